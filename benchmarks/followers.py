@@ -17,11 +17,11 @@ import aiohttp
 import psutil
 
 from benchmarks.measure import HEADING, Figure
-from playground.folders import OVERRIDE
-from playground.tui.session.leading import lead_run
+from playground.folders import DATA_VARIABLE
+from playground.tui.session.leading import publish_run
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
-from playground.web.server.followers import NARROW, WIDE
+from playground.web.server.followers import NARROW_SIZE, WIDE_SIZE
 
 TARGET = 3.0
 ROUNDS = 3
@@ -41,7 +41,7 @@ async def _lecture(followers: Sequence[Follower]) -> None:
     narrator = ScriptNarrator(opened)
     while opened.scripted:
         step = opened.finish(opened.begin())
-        lead_run(opened, narrator, opened.began)
+        publish_run(opened, narrator, opened.began)
         await asyncio.gather(*(_sees(each, f"{step.number} of ") for each in followers))
         await asyncio.sleep(0.3)
     opened.close()
@@ -74,7 +74,7 @@ def cost(sizes: Sequence[tuple[int, int]]) -> tuple[float, float]:
         port = probe.getsockname()[1]
     command = [sys.executable, "-m", "playground", "serve", "--follow", "--host", "127.0.0.1"]
     with TemporaryDirectory() as folder:
-        os.environ[OVERRIDE] = folder
+        os.environ[DATA_VARIABLE] = folder
         with subprocess.Popen([*command, "--port", str(port)], stdout=subprocess.PIPE) as server:
             assert server.stdout is not None
             server.stdout.readline()
@@ -86,8 +86,11 @@ def cost(sizes: Sequence[tuple[int, int]]) -> tuple[float, float]:
 
 
 def main() -> int:
-    one, figures = cost([WIDE]), []
-    for name, sizes in (("one size", [WIDE] * 100), ("both sizes", [WIDE, NARROW] * 50)):
+    one, figures = cost([WIDE_SIZE]), []
+    for name, sizes in (
+        ("one size", [WIDE_SIZE] * 100),
+        ("both sizes", [WIDE_SIZE, NARROW_SIZE] * 50),
+    ):
         for what, unit, many, single in zip(
             ("CPU", "memory"), ("s", "MB"), cost(sizes), one, strict=True
         ):

@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 
 from benchmarks.planted import HELD_OUT, TUNING
 from playground.catalog import catalog, scenario, scenarios
-from playground.catalog.settings import settings
+from playground.catalog.settings import parse_settings
 from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
 from playground.fuzz.planning import Scope
 from playground.model_checker.errors import Stopped
@@ -55,7 +55,7 @@ def _setup(bug: catalog.Bug) -> Mapping[str, Any]:
     words = shlex.split(bug.search)
     if words and not words[0].startswith("-"):
         return scenario.load(scenarios.find(words[0])).scenario.setup
-    return settings([value for option, value in pairwise(words) if option == "--set"])
+    return parse_settings([value for option, value in pairwise(words) if option == "--set"])
 
 
 def attempt(case: Case, seconds: float, seed: int) -> tuple[bool, str]:

@@ -12,7 +12,7 @@ from statistics import median
 
 from benchmarks.baseline import measure_event_rate
 from benchmarks.measure import Figure, child, cpu, resident, start_session, timed
-from playground.session.history import RECENT
+from playground.session.history import MAX_CACHED_STATES
 
 STEPS = 100_000
 CHUNKS = 10
@@ -33,7 +33,9 @@ def figures(scale: float) -> Iterator[Figure]:
 def measure(steps: int) -> dict[str, float]:
     """Measure a long run: times in seconds or in bare events, memory in bytes per step."""
     session = start_session("raft")
-    session.say(f"run live {2 * RECENT}")  # fills the cache of recent states, whose size is fixed
+    session.say(
+        f"run live {2 * MAX_CACHED_STATES}"
+    )  # fills the cache of recent states, whose size is fixed
     chunk = steps // CHUNKS
     gc.collect()
     before = resident()

@@ -16,7 +16,7 @@ from time import process_time
 from typing import Any
 
 from playground.catalog.catalog import load
-from playground.session.history import gc_paused
+from playground.session.history import pause_gc
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.session.transitions import MessageAction
@@ -82,7 +82,7 @@ def timed(work: Callable[[], object]) -> float:
 def cpu(work: Callable[[], object]) -> float:
     """Time `work` with the garbage collector off, as it is in a session's runs."""
     gc.collect()
-    with gc_paused():
+    with pause_gc():
         return timed(work)
 
 

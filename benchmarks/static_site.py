@@ -13,9 +13,9 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from benchmarks.measure import HEADING, Figure
-from playground.web.shared import Shared
+from playground.web.shared import SharedFiles
 from playground.web.site import runtime
-from playground.web.site.build import build, npm_package, write_all
+from playground.web.site.build import build, read_npm_package, write_all
 from tests.web.browser import PATIENCE, chromium, hosting
 
 TARGET = 1.6
@@ -45,8 +45,8 @@ def seconds(browser: Any, address: str) -> float:
 
 def main(runs: int = 5) -> int:
     with TemporaryDirectory() as folder:
-        size = build(Path(folder, "site"), Shared(), print)
-        write_all(Path(folder, "floor"), npm_package(runtime.PYODIDE) | FLOOR)
+        size = build(Path(folder, "site"), SharedFiles(), print)
+        write_all(Path(folder, "floor"), read_npm_package(runtime.PYODIDE) | FLOOR)
         print(f"The site has {size / 1e6:.1f} MB.  Wall time, median of {runs}.\n\n{HEADING}")
         paths = {"floor": "floor/"} | {name: f"site/{link}" for name, link in PAGES.items()}
         with hosting(Path(folder), typed=True) as address, chromium() as browser:

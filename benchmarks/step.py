@@ -7,7 +7,7 @@ from functools import partial
 from statistics import median
 
 from benchmarks.measure import Figure, cpu, flood, start_session
-from playground.core.handling import handled
+from playground.core.handling import run_handlers
 from playground.core.layers import call_for
 from playground.session.schedule import RandomSchedule
 from playground.session.session import Session
@@ -29,7 +29,7 @@ def record_handlers(session: Session, first: int) -> Callable[[], None]:
     calls, state = [], session.history.at(first)
     for number, result in session.history.walk(first + 1, session.state.step):
         action = session.history.action(number)
-        for taken in result.step.node_steps[:1]:  # `handled` repeats the others
+        for taken in result.step.node_steps[:1]:  # `run_handlers` repeats the others
             src = [state.flights[action.key].envelope.src] if type(action) is MessageAction else []
             if taken.event is not None and (call := call_for(taken.before, taken.event, *src)):
                 calls.append((taken.before, taken.event, call, None))
@@ -37,7 +37,7 @@ def record_handlers(session: Session, first: int) -> Callable[[], None]:
 
     def repeat() -> None:
         for arguments in calls:
-            handled(*arguments)
+            run_handlers(*arguments)
 
     return repeat
 

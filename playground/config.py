@@ -8,9 +8,9 @@ from typing import Annotated, Any
 import msgspec
 from platformdirs import user_config_path
 
-from playground.text.encodings import text_of
+from playground.text.encodings import read_text
 from playground.text.errors import BadInput
-from playground.text.files import place, read
+from playground.text.files import locate_key, read
 
 
 class Config(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
@@ -78,16 +78,16 @@ def themes_path() -> Path:
 def load(path: Path | None = None) -> Config:
     """Load the config file, or return the defaults if there is none. Raises BadInput."""
     path = path or config_path()
-    return read(text_of(path), path, Config) if path.is_file() else Config()
+    return read(read_text(path), path, Config) if path.is_file() else Config()
 
 
-def theme_files() -> dict[Path, ThemeFile]:
+def load_theme_files() -> dict[Path, ThemeFile]:
     """Load the user's themes. Raises BadInput, with the location."""
     paths = sorted(themes_path().glob("*.toml"))
-    return {path: read(text_of(path), path, ThemeFile) for path in paths}
+    return {path: read(read_text(path), path, ThemeFile) for path in paths}
 
 
-def wrong(sentence: str, *keys: str, path: Path | None = None) -> BadInput:
+def config_error(sentence: str, *keys: str, path: Path | None = None) -> BadInput:
     """Return an error located at a key path in the config file, or in the file at `path`."""
     path = path or config_path()
-    return BadInput(sentence, place(text_of(path), path, *keys) if path.is_file() else None)
+    return BadInput(sentence, locate_key(read_text(path), path, *keys) if path.is_file() else None)

@@ -35,7 +35,7 @@ _policies = [_Policy()]
 
 
 @contextmanager
-def policy(
+def set_policy(
     everything: bool = False, ask: Callable[[Path], bool] | None = None, advice: str = ""
 ) -> Iterator[None]:
     """Replace all earlier consent within this block.  Without arguments, nothing is allowed."""

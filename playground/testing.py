@@ -20,7 +20,7 @@ from playground.session import simulate as simulation
 from playground.session.schedule import Odds
 from playground.session.session import Session
 from playground.session.simulate import Plan, Policy, Summary
-from playground.session.verdicts import Word, bugs
+from playground.session.verdicts import Status, bugs
 from playground.text.errors import BadInput
 
 __all__ = [
@@ -98,7 +98,7 @@ def fuzz(
     if any(limit is not None and not limit > 0 for limit in (steps, seconds)):
         raise BadInput("steps and seconds must be positive")
     session = Session(protocol, setup)
-    scope = Scope(search_inputs.asks(session, asks), not asks, tuple(properties), seed)
+    scope = Scope(search_inputs.parse_inputs(session, asks), not asks, tuple(properties), seed)
     budget = campaign.Budget(seconds or inf, steps or (inf if seconds else 20_000))
     result = campaign.fuzz(session, scope, budget)
     if result.stopped == "interrupt":  # an interrupted test must not pass
@@ -117,7 +117,7 @@ class Replayed(NamedTuple):
     """
 
     refused: str | None
-    verdicts: dict[str, Word]
+    verdicts: dict[str, Status]
     bugs: list[str]
     outside: list[str]
     nodes: Mapping[Pid, Any]

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from playground.catalog.catalog import ProtocolFile, load
 from playground.catalog.scenario import parse
-from playground.core.client_programs import client
+from playground.core.client_programs import start_client
 from playground.protocol import Map
 from playground.session.playback.playback import Playback
 from playground.session.schedule import Odds
@@ -34,7 +34,7 @@ def with_workload(protocol: ProtocolFile) -> Session:
     """Return a session in which the protocol's workload has been submitted."""
     result = Session(protocol)
     for ask in protocol.workload(result.nodes):
-        result.history.do(client(*ask))
+        result.history.do(start_client(*ask))
     return result
 
 

@@ -30,10 +30,10 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.catalog.catalog import load
-from playground.catalog.protocol_index import packaged
+from playground.catalog.protocol_index import bundled_files
 from playground.catalog.scenario import load as load_scenario
 from playground.protocol.events import Emit
-from playground.session.playback.save import script
+from playground.session.playback.save import script_lines
 from playground.session.schedule import RandomSchedule
 from playground.session.session import Session
 from playground.text.errors import BadInput
@@ -225,7 +225,7 @@ def runs(protocol: str) -> list[Run]:
     for seed in range(RUNS):
         session = with_workload(load(protocol))
         session.run(RandomSchedule(seed, allowed_faults(session)), STEPS)
-        found.append(({}, script(session)))
+        found.append(({}, script_lines(session)))
     return found
 
 
@@ -273,7 +273,7 @@ class Judge:
 
     def __init__(self, protocol: str) -> None:
         self._protocol = protocol
-        self.source = packaged()[protocol].read_text("utf-8")
+        self.source = bundled_files()[protocol].read_text("utf-8")
         if failed := apart(tested, protocol, self.source):
             sys.exit(f"{protocol}: {failed} fails before anything is changed")
         self._runs = apart(runs, protocol)
@@ -299,7 +299,7 @@ def told(facts: Counter[str]) -> str:
 
 def main() -> None:
     parser = argparse.ArgumentParser("python -m tests.mutants", description=__doc__)
-    parser.add_argument("protocols", nargs="+", metavar="PROTOCOL", choices=packaged())
+    parser.add_argument("protocols", nargs="+", metavar="PROTOCOL", choices=bundled_files())
     parser.add_argument("--sample", type=int, default=40, help="changes to try, chosen at random")
     parser.add_argument("--seed", type=int, default=0)
     given = parser.parse_args()
@@ -313,7 +313,7 @@ def main() -> None:
             noticed += missed is None
             relevant += missed != ""
             if missed is not None:
-                place = f"{packaged()[protocol].relative_to(TESTS.parent)}:{mutant.line}"
+                place = f"{bundled_files()[protocol].relative_to(TESTS.parent)}:{mutant.line}"
                 print(f"{place}: {mutant.new} instead of {mutant.old}")
                 print(f"    {missed or 'makes no difference here'}", flush=True)
         print(f"{protocol}: {noticed} of {relevant} changes noticed", flush=True)

@@ -18,9 +18,9 @@ from playground.protocol.labels import declared_label
 from playground.protocol.roles import stack, variables
 from playground.session.playback.playback import Playback
 from playground.session.schedule import RandomSchedule
-from playground.text.styled_text import plain
+from playground.text.styled_text import plain_text
 from playground.tui.widgets.node_lines import pane_height, pane_lines
-from playground.tui.widgets.queue import AGE, queue_line
+from playground.tui.widgets.queue import AGE_COLUMNS, queue_line
 from playground.values import parts_of
 from playground.views.view import node_view, queue_row
 from tests.helpers import allowed_faults, with_workload
@@ -64,11 +64,11 @@ def states(session):
 
 
 def pane(view, columns=PANE):
-    return [plain(cells) for cells in pane_lines(view, columns, pane_height(view))]
+    return [plain_text(cells) for cells in pane_lines(view, columns, pane_height(view))]
 
 
 def message(state, flight, columns=QUEUE):
-    return plain(queue_line(queue_row(state, flight), (4, 9), columns - AGE))
+    return plain_text(queue_line(queue_row(state, flight), (4, 9), columns - AGE_COLUMNS))
 
 
 def text_problems(lines, unabridged):
@@ -132,7 +132,7 @@ def show(name):
         views = [node_view(pid, run[at - 1], run[at]) for pid in run[at].world.rules.pids][:6]
         height = max(map(pane_height, views))
         for row in zip(*(pane_lines(view, PANE, height) for view in views), strict=True):
-            print("".join(map(plain, row)))
+            print("".join(map(plain_text, row)))
     flights = ((s, f) for each in sessions[::-1] for s in states(each) for f in s.in_flight())
     for state, flight in {type(f.envelope.message): (s, f) for s, f in flights}.values():
         print(message(state, flight).rstrip())

@@ -14,14 +14,14 @@ from random import Random
 from playground.catalog.catalog import load, names
 from playground.protocol import Map
 from playground.protocol.events import dotted
-from playground.session.events import typed
+from playground.session.events import spell_event
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from playground.values import parts_of, replace, text
-from playground.views.cluster import cluster
+from playground.views.cluster import draw_cluster
 from playground.views.picture_export import as_json
-from playground.views.pictures import drawings, stacked
-from playground.views.view import happened, node_view
+from playground.views.pictures import drawings, stack_pictures
+from playground.views.view import node_view, summarize_step
 from tests.helpers import with_workload
 from tests.readability import message, pane, random_run, scripted_runs, states
 
@@ -75,7 +75,7 @@ def attacks(state, flight):
     e, pids = flight.envelope, state.world.rules.pids
     signs = state.world.rules.model.auth in ("mac", "sig")
     keys, deliver = [f"corrupt {e.src}"] * signs, f"deliver m{state.numbers + 1}"
-    kind, _, fields = typed(e.message).partition(" ")
+    kind, _, fields = spell_event(e.message).partition(" ")
     yield [f"drop {flight.name}"]
     yield [f"duplicate {flight.name}"]
     yield [f"run fifo {STEPS}", f"replay {flight.name}"]
@@ -93,10 +93,10 @@ def draw(session, before):
         pane(view)
     for flight in state.in_flight()[-3:]:
         message(state, flight)
-    cluster(state, views, 100, 24, None)
-    stacked(drawings(session, before, state), 80)
+    draw_cluster(state, views, 100, 24, None)
+    stack_pictures(drawings(session, before, state), 80)
     json.dumps(as_json(session))
-    happened(session.last())
+    summarize_step(session.last())
 
 
 def play(session, lines):

@@ -12,8 +12,8 @@ def test_the_baseline_of_a_step_repeats_every_handler_call(monkeypatch) -> None:
     session.say("run random 200")
     steps = session.history.walk(first + 1, session.state.step)
     expected = [taken for _, result in steps for taken in result.step.node_steps]
-    repeated, handled = [], step.handled
-    monkeypatch.setattr(step, "handled", lambda *call: repeated.extend(handled(*call)))
+    repeated, handled = [], step.run_handlers
+    monkeypatch.setattr(step, "run_handlers", lambda *call: repeated.extend(handled(*call)))
     step.record_handlers(session, first)()
     assert len(repeated) > 100 and repeated == expected
 

@@ -16,9 +16,9 @@ from typing import Any
 
 from docs.generate.bugs import report_of
 from playground.catalog.catalog import load, names
-from playground.catalog.searched import FILE, Covered, searched
+from playground.catalog.searched import FILE, RecordedSearch, load_searches
 from playground.text.errors import BadInput
-from playground.text.notation import snake
+from playground.text.notation import to_snake_case
 
 HEAD = "# Search bounds of each protocol. `python -m docs.generate.bounds` recounts the states.\n\n"
 WHOLE = "--states 200000 --time 10"
@@ -33,7 +33,7 @@ def attempts(protocol: str) -> list[str]:
     file = load(protocol)
     model = file.model(file.setup())
     if model.byzantine:
-        role = f"{snake(model.among.__name__)}=1" if model.among else "1"
+        role = f"{to_snake_case(model.among.__name__)}=1" if model.among else "1"
         liar = f"--corrupt {LIARS.get(protocol, role)} --timers 0 --forgeries"
         return [f"{liar} 3", f"{liar} 1"]
     plain = "--crashes 1 --timers 1" if model.crashes else "--timers 1"
@@ -45,24 +45,24 @@ def attempts(protocol: str) -> list[str]:
     return [plain]
 
 
-def covered(protocol: str) -> Covered:
+def covered(protocol: str) -> RecordedSearch:
     """Find bounds within which a search is clean. Raises ValueError on a violation."""
     tried = attempts(protocol)
     for options in tried:
         report = found(protocol, options, WHOLE)
         if report["complete"]:
-            return Covered(options, report["states"])
+            return RecordedSearch(options, report["states"])
     options = tried[-1] if "--forgeries" in tried[-1] else tried[0]
     depth = found(protocol, options, PART)["depth"] - 1
     options = f"{options} --depth {depth}"
-    return Covered(options, found(protocol, options, "--time 600")["states"])
+    return RecordedSearch(options, found(protocol, options, "--time 600")["states"])
 
 
-def again(protocol: str, options: str) -> Covered | None:
+def again(protocol: str, options: str) -> RecordedSearch | None:
     """Repeat a recorded search, and return None if it no longer finishes."""
     report = found(protocol, options, "--time 300")
     whole = report["complete"] or report["stopped"] == "depth"
-    return Covered(options, report["states"]) if whole else None
+    return RecordedSearch(options, report["states"]) if whole else None
 
 
 def found(protocol: str, options: str, limit: str) -> dict[str, Any]:
@@ -74,7 +74,7 @@ def found(protocol: str, options: str, limit: str) -> dict[str, Any]:
 
 def text(renewed: Collection[str] = ()) -> str:
     """Return the file's text, updating only the named protocols if any are given."""
-    rows = dict(searched())
+    rows = dict(load_searches())
     for name in names():
         if name in renewed or name not in rows:
             rows[name] = covered(name)
@@ -83,7 +83,7 @@ def text(renewed: Collection[str] = ()) -> str:
     return HEAD + "".join(row(name, rows[name]) for name in names())
 
 
-def row(name: str, found: Covered) -> str:
+def row(name: str, found: RecordedSearch) -> str:
     return f'"{name}" = {{ states = {found.states}, options = "{found.options}" }}\n'
 
 

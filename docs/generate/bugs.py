@@ -16,7 +16,14 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, NamedTuple
 
-from playground.catalog.catalog import PLAIN, Bug, ProtocolFile, load, names, search_for
+from playground.catalog.catalog import (
+    PLAIN_SEARCH_OPTIONS,
+    Bug,
+    ProtocolFile,
+    load,
+    names,
+    search_arguments,
+)
 from playground.catalog.scenarios import find
 from playground.cli.run import run
 
@@ -76,7 +83,7 @@ class Row(NamedTuple):
 
     def __str__(self) -> str:
         steps = f"{'' if self.shortest else '~'}{self.steps}{'°' if self.outside else ''}"
-        options = search_for("", self.bug, self.property, self.options).strip()
+        options = search_arguments("", self.bug, self.property, self.options).strip()
         return f"| {self.bug} | {self.property} | {steps} | {self.states:,} | `{options}` |"
 
 
@@ -89,11 +96,11 @@ def rows(protocol: str) -> Iterator[Row]:
 
 
 def row(file: ProtocolFile, bug: Bug, broken: str) -> Row:
-    return searched(file.name, bug.name, broken, bug.search or PLAIN)
+    return searched(file.name, bug.name, broken, bug.search or PLAIN_SEARCH_OPTIONS)
 
 
 def searched(protocol: str, bug: str, broken: str, options: str) -> Row:
-    command = search_for(protocol, bug, broken, options)
+    command = search_arguments(protocol, bug, broken, options)
     report = report_of(command)
     violation = report["violation"]
     if violation is None or not (violation["bug"] or harmless(command)):

@@ -16,14 +16,22 @@ from playground.catalog import scenarios
 from playground.cli.app import app
 from playground.cli.table import COMMANDS
 from playground.search.option_table import OPTIONS, screen_defaults
-from playground.text.command_help import NOTATION, SCREEN
-from playground.text.grammar import WORDS
+from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
+from playground.text.grammar import COMMAND_WORDS
 from playground.text.terms import TERMS
-from playground.tui.dialogs.pages import SIGNS
-from playground.tui.keys.actions import COMPARE, COURSE, GROUPS, LECTURE, MENU, PLAY, UserAction
-from playground.tui.keys.borrowed import IN_LECTURE
-from playground.tui.keys.keynames import printed
-from playground.tui.screens.menu_entries import START, YOURS, MenuEntry, all_entries
+from playground.tui.dialogs.pages import SYMBOL_HELP
+from playground.tui.keys.actions import (
+    COMPARE_ACTIONS,
+    COURSE_ACTIONS,
+    GROUPS,
+    LECTURE_ACTIONS,
+    MENU_ACTIONS,
+    PLAY_ACTIONS,
+    UserAction,
+)
+from playground.tui.keys.borrowed import LECTURE_EXTRAS
+from playground.tui.keys.keynames import format_key
+from playground.tui.screens.menu_entries import LOCAL_FAMILY, START_FAMILY, MenuEntry, all_entries
 
 HERE = Path(__file__).parents[1]
 
@@ -85,7 +93,7 @@ background = "#14171c"  # there are also surface, panel and foreground
 
 def catalog() -> str:
     """Return the text of docs/catalog.md."""
-    mixed = (START, YOURS)  # repeated entries, and files in the working directory
+    mixed = (START_FAMILY, LOCAL_FAMILY)  # repeated entries, and files in the working directory
     found = [
         entry for entry in all_entries() if entry.kind != "continue" and entry.family not in mixed
     ]
@@ -127,28 +135,28 @@ def reference() -> str:
         *_commands(),
         "## The notation\n",
         "These commands are used in scripts, in the log, and after `:` on the screen.\n",
-        _table(("Line", "What happens"), ((f"`{line}`", told) for line, told in NOTATION)),
+        _table(("Line", "What happens"), ((f"`{line}`", told) for line, told in NOTATION_HELP)),
         "### On the screen only\n",
         "These commands, and the action names in the tables below, can also be typed after `:`.\n",
-        _table(("Line", "What happens"), ((f"`{line}`", told) for line, told in SCREEN)),
+        _table(("Line", "What happens"), ((f"`{line}`", told) for line, told in SCREEN_HELP)),
         f"Examples of conditions: {', '.join(f'`{condition}`' for condition in CONDITIONS)}.\n",
         "Searches may end with [options](#search-options), as in `search crashes=2 time=any`.\n",
         "## Search options\n",
         SEARCH_OPTIONS,
         _table(("Flag, with its default", "On the screen", "In Python", "Meaning"), _option_rows()),
         "## Keys\n",
-        *_keys(PLAY),
+        *_keys(PLAY_ACTIONS),
         "In the menu:\n",
-        _rows(MENU),
+        _rows(MENU_ACTIONS),
         "In a lecture:\n",
-        _rows(LECTURE),
-        f"These keys also work there as above: {' '.join(f'`{a.key}`' for a in IN_LECTURE)}.\n",
+        _rows(LECTURE_ACTIONS),
+        f"These keys also work there as above: {' '.join(f'`{a.key}`' for a in LECTURE_EXTRAS)}.\n",
         "Side by side:\n",
-        _rows(COMPARE),
+        _rows(COMPARE_ACTIONS),
         "In a course:\n",
-        _rows(COURSE),
+        _rows(COURSE_ACTIONS),
         "## Signs on the screen\n",
-        _table(("Sign", "Meaning"), SIGNS),
+        _table(("Sign", "Meaning"), SYMBOL_HELP),
         "## Terms\n",
         _table(("Term", "Meaning", "Example"), terms),
         "## The config file\n",
@@ -240,7 +248,7 @@ def _keys(actions: Iterable[UserAction]) -> Iterator[str]:
 
 def _rows(actions: Iterable[UserAction]) -> str:
     rows = (
-        (" ".join(f"`{printed(key)}`" for key in a.keys.split(",")), f"`{a.name}`", a.help)
+        (" ".join(f"`{format_key(key)}`" for key in a.keys.split(",")), f"`{a.name}`", a.help)
         for a in actions
     )
     return _table(("Keys", "Action", "What it does"), rows)
@@ -259,7 +267,7 @@ def _cell(text: str) -> str:
 
 def unexplained() -> set[str]:
     """Return the commands of the notation that the reference does not list."""
-    return set(WORDS) - {line.split()[0] for line, _ in NOTATION}
+    return set(COMMAND_WORDS) - {line.split()[0] for line, _ in NOTATION_HELP}
 
 
 def main() -> None:

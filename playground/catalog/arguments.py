@@ -6,18 +6,18 @@ import re
 from typing import Any
 
 from playground.text.errors import BadInput
-from playground.text.notation import value
+from playground.text.notation import parse_value
 from playground.values import quoted, text
 
-LARGEST = 1000
+MAX_SETUP_NUMBER = 1000
 """The largest allowed integer argument. Larger systems are too slow to run and too big to show."""
 
 
-def setup_argument(given: Any, kind: Any) -> Any:
+def convert_argument(given: Any, kind: Any) -> Any:
     """Convert a TOML value, or text in the notation, to this type.  Raises BadInput."""
-    found = value(given if isinstance(given, str) else as_notation(given), kind)
-    if isinstance(found, int) and abs(found) > LARGEST:
-        raise BadInput(f"{found} is too large; the maximum is {LARGEST}")
+    found = parse_value(given if isinstance(given, str) else as_notation(given), kind)
+    if isinstance(found, int) and abs(found) > MAX_SETUP_NUMBER:
+        raise BadInput(f"{found} is too large; the maximum is {MAX_SETUP_NUMBER}")
     return found
 
 
@@ -28,11 +28,15 @@ def as_notation(given: Any) -> str:
             comma = "," if len(given) == 1 else ""
             return "(" + ", ".join(map(as_notation, given)) + comma + ")"
         case dict():
-            return "{" + ", ".join(f"{_key(k)}: {as_notation(v)}" for k, v in given.items()) + "}"
+            return (
+                "{"
+                + ", ".join(f"{_format_key(k)}: {as_notation(v)}" for k, v in given.items())
+                + "}"
+            )
         case _:
             return text(given)
 
 
-def _key(name: str) -> str:
+def _format_key(name: str) -> str:
     """Format a table key. TOML keys are strings, so leave a possible number unquoted."""
     return name if re.fullmatch(r"[\w.-]+", name) else quoted(name)

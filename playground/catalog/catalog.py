@@ -13,21 +13,21 @@ from typing import Any, TypeVar, get_type_hints
 from warnings import warn_explicit
 
 from playground.catalog import comparisons, courses, scenarios
-from playground.catalog.arguments import setup_argument
+from playground.catalog.arguments import convert_argument
 from playground.catalog.modules import (
-    calling,
-    from_file,
-    from_package,
-    imported,
+    import_bundled,
+    import_file,
+    import_from_package,
+    import_sibling,
     is_confined,
-    sibling,
+    report_errors,
 )
 from playground.catalog.program_names import is_program, refuse_bare_program
-from playground.catalog.protocol_index import first_line as first_line
+from playground.catalog.protocol_index import bundled_files, plugin_modules
 from playground.catalog.protocol_index import names as names
-from playground.catalog.protocol_index import offered, packaged
+from playground.catalog.protocol_index import read_title as read_title
 from playground.catalog.protocol_index import titles as titles
-from playground.catalog.silence import silent
+from playground.catalog.silence import make_silent
 from playground.core import Action, Envelope, World
 from playground.protocol import (
     Ask,
@@ -49,12 +49,12 @@ from playground.protocol.pictures import Picture
 from playground.protocol.roles import kinds
 from playground.protocol.setups import Below, assumed, with_layers
 from playground.protocol.showpieces import Showpiece
-from playground.text.errors import BadInput, nearest, unknown, unlisted
+from playground.text.errors import BadInput, describe_unknown, describe_unlisted, nearest_name
 from playground.text.notation import (
     classes_in,
     fields_of,
     has_fields,
-    snake,
+    to_snake_case,
     types_in,
 )
 from playground.values import Record
@@ -76,7 +76,7 @@ class Bug(Record):
 
     def command(self, protocol: str, broken: str) -> str:
         """Return the search command that finds a violation of the property `broken`."""
-        found = search_for(protocol, self.name, broken, self.search or PLAIN)
+        found = search_arguments(protocol, self.name, broken, self.search or PLAIN_SEARCH_OPTIONS)
         return f"playground search {found}"
 
     @property
@@ -84,11 +84,11 @@ class Bug(Record):
         return inspect.cleandoc(self.role.__doc__ or "")
 
 
-PLAIN = "--timers 0"
+PLAIN_SEARCH_OPTIONS = "--timers 0"
 """The search options for a bug that needs no fault."""
 
 
-def search_for(protocol: str, bug: str, broken: str, options: str) -> str:
+def search_arguments(protocol: str, bug: str, broken: str, options: str) -> str:
     """Return the arguments of `playground search` for a bug. If `options` starts with a scenario,
     that scenario already selects the protocol and the bug.
     """
@@ -153,7 +153,9 @@ class ProtocolFile:
         for event in known:
             if name.lower() in (event.label.lower(), event.__name__.lower()):
                 return [e for e in known if e.__name__ == event.__name__]
-        raise BadInput(unknown(base.__name__.lower(), name, sorted({e.__name__ for e in known})))
+        raise BadInput(
+            describe_unknown(base.__name__.lower(), name, sorted({e.__name__ for e in known}))
+        )
 
     @cached_property
     def roles(self) -> tuple[type[Role], ...]:
@@ -170,7 +172,7 @@ class ProtocolFile:
                 twin = found.get(x.name)
                 if twin and twin.each and x.each and twin.each is not x.each:
                     # monotone(A, "term") and monotone(B, "term") have the same name.
-                    name = f"{snake(twin.each.__name__)}_{twin.name}"
+                    name = f"{to_snake_case(twin.each.__name__)}_{twin.name}"
                     found[name] = replace(twin, name=name)
                 found[x.name] = x
         return tuple(found.values())
@@ -180,7 +182,7 @@ class ProtocolFile:
         for p in self.properties:
             if name.lower() in (p.name.lower(), *(i.lower() for i in p.ids)):
                 return p
-        raise BadInput(unknown("property", name, [p.name for p in self.properties]))
+        raise BadInput(describe_unknown("property", name, [p.name for p in self.properties]))
 
     @cached_property
     def showpieces(self) -> dict[str, Showpiece]:
@@ -207,11 +209,13 @@ class ProtocolFile:
     @cached_property
     def bugs(self) -> dict[str, Bug]:
         """The known bugs of the sibling module `<name>_wrong`."""
-        module = self._sibling("_wrong")
+        module = self._import_sibling("_wrong")
         own = vars(module).values() if module else ()
         found = [c for c in own if isinstance(c, type) and "__breaks__" in vars(c)]
         bugs = {
-            (n := snake(c.__name__)): Bug(n, c, vars(c)["__breaks__"], vars(c)["__found_by__"])
+            (n := to_snake_case(c.__name__)): Bug(
+                n, c, vars(c)["__breaks__"], vars(c)["__found_by__"]
+            )
             for c in found
         }
         for name, broken in ((bug.name, p) for bug in bugs.values() for p in bug.breaks):
@@ -226,15 +230,15 @@ class ProtocolFile:
         return self.
         """
         for ending in ("_wrong", "_traitor"):
-            self._sibling(ending)
+            self._import_sibling(ending)
         return self
 
     def program_hash(self) -> str:
         """Return a hash of the source, if the nodes run an external program."""
         return ""
 
-    def _sibling(self, ending: str) -> ModuleType | None:
-        return sibling(self.module, ending)
+    def _import_sibling(self, ending: str) -> ModuleType | None:
+        return import_sibling(self.module, ending)
 
     def finish(self, world: World) -> Sequence[Action] | None:
         """Return custom actions for the `finish` command, or None to use the fair schedule."""
@@ -250,10 +254,10 @@ class ProtocolFile:
         """
         right = [c for c in self.roles if "__breaks__" not in vars(c)]
         honest: Any = next(c for c in role.__mro__ if c in right)
-        module = self._sibling("_traitor")
+        module = self._import_sibling("_traitor")
         classes = [x for x in vars(module).values() if isinstance(x, type)] if module else []
         found = [c for c in classes if issubclass(c, honest) and c not in self.roles]
-        return {"silent": silent(honest)} | {snake(c.__name__): c for c in found}
+        return {"silent": make_silent(honest)} | {to_snake_case(c.__name__): c for c in found}
 
     @cached_property
     def parameters(self) -> dict[str, inspect.Parameter]:
@@ -264,33 +268,33 @@ class ProtocolFile:
         """Create the nodes. String arguments are parsed as notation; `bug` selects a bug."""
         given = dict(arguments)
         bug = given.pop("bug", None)
-        with calling(self.module, "setup"):
+        with report_errors(self.module, "setup"):
             hints = get_type_hints(self.module.setup, include_extras=True)
         for name, argument in given.items():
             if name not in self.parameters:
                 known = [*self.parameters, *(["bug"] if self.bugs else [])]
-                raise BadInput(unknown(f"setup argument of {self.name}", name, known))
+                raise BadInput(describe_unknown(f"setup argument of {self.name}", name, known))
             if hints.get(name) is not Layers:
-                given[name] = self._argument(name, argument, hints.get(name))
-        given = with_layers(self.module.setup, given, self._below)
-        with calling(self.module, "setup"):
+                given[name] = self._convert_argument(name, argument, hints.get(name))
+        given = with_layers(self.module.setup, given, self._load_layers)
+        with report_errors(self.module, "setup"):
             try:
                 nodes = self.module.setup(**given)
             except ValueError as error:  # setup() rejects invalid sizes this way
                 raise BadInput(f"{self.name} can't be set up: {error}") from None
-        if not _are(Role, nodes):
+        if not _is_sequence_of(Role, nodes):
             raise BadInput(f"{self.name}: setup() returned {nodes!r}, not a list of nodes")
         if not nodes:
             raise BadInput(f"{self.name} can't be set up: setup() returned no nodes")
         return self._with_bug(nodes, bug) if bug else nodes
 
-    def _argument(self, name: str, given: Any, kind: Any) -> Any:
+    def _convert_argument(self, name: str, given: Any, kind: Any) -> Any:
         try:
-            return setup_argument(given, kind)
+            return convert_argument(given, kind)
         except BadInput as error:
             raise BadInput(f"setup argument {name}: {error.sentence}") from None
 
-    def _below(self, layers: Layers | str) -> Below:
+    def _load_layers(self, layers: Layers | str) -> Below:
         """Load a protocol that supplies layers to this one."""
         name = layers.protocol if isinstance(layers, Layers) else str(layers)
         below = load(name, Path(str(self.module.__file__)).parent, again=False)
@@ -303,18 +307,18 @@ class ProtocolFile:
 
     def _with_bug(self, nodes: Nodes, name: Any) -> Nodes:
         if str(name) not in self.bugs:
-            raise BadInput(unknown(f"bug of {self.name}", str(name), self.bugs))
+            raise BadInput(describe_unknown(f"bug of {self.name}", str(name), self.bugs))
         wrong = self.bugs[name].role
         base = wrong.__mro__[1]
         there = dict.fromkeys(type(part).__name__ for node in nodes for part in kinds(node))
         if base.__name__ not in there:
             has = f"this setup has only {', '.join(there)}"
             raise BadInput(f"the bug {name} needs a {base.__name__}, but {has}")
-        return [_wronged(wrong, base, node) for node in nodes]
+        return [_inject_bug(wrong, base, node) for node in nodes]
 
     def model(self, nodes: Nodes) -> Model:
         """Return the protocol's model, combined with the models of its layers."""
-        with calling(self.module, "model"):
+        with report_errors(self.module, "model"):
             try:
                 model = assumed(self.module, nodes)
             except ValueError as error:
@@ -325,9 +329,11 @@ class ProtocolFile:
 
     def workload(self, nodes: Nodes) -> list[Ask]:
         """Return the default inputs, which lead to one failure-free decision."""
-        with calling(self.module, "workload"):
+        with report_errors(self.module, "workload"):
             asks = self.module.workload(nodes)
-        if not _are(tuple, asks) or not all(len(a) > 1 and _are(Input, a[1:]) for a in asks):
+        if not _is_sequence_of(tuple, asks) or not all(
+            len(a) > 1 and _is_sequence_of(Input, a[1:]) for a in asks
+        ):
             like = 'a list of nodes with inputs, such as [("p1", Begin())]'
             raise BadInput(f"{self.name}: workload() returned {asks!r}, not {like}")
         return list(asks)
@@ -354,16 +360,16 @@ def load(name: str, folder: Path | None = None, again: bool = True) -> ProtocolF
     if name.lower().endswith(".py"):
         beside = (folder or Path()) / name
         path = beside if beside.is_file() else Path(name)
-        protocol = _checked(str(path), from_file(path, again))
+        protocol = _validate_module(str(path), import_file(path, again))
         _warn_of_addresses(protocol)
         return protocol
-    ours = packaged()
-    full = name if name in ours else _by_short_name(name, ours)
+    ours = bundled_files()
+    full = name if name in ours else _find_full_name(name, ours)
     if full:
-        return _checked(full, imported(f"protocols.{full.replace('/', '.')}"))
-    others = offered()
-    if full := name if name in others else _by_short_name(name, others):
-        return _checked(full, from_package(full, others[full]))
+        return _validate_module(full, import_bundled(f"protocols.{full.replace('/', '.')}"))
+    others = plugin_modules()
+    if full := name if name in others else _find_full_name(name, others):
+        return _validate_module(full, import_from_package(full, others[full]))
     if scenarios.exists(name):
         raise BadInput(f"{name} is a scenario, not a protocol")
     if comparisons.exists(name):
@@ -372,16 +378,16 @@ def load(name: str, folder: Path | None = None, again: bool = True) -> ProtocolF
         raise BadInput(f"{name} is a course, not a protocol")
     known = [*ours, *others]
     short = [full.split("/")[-1] for full in known] if "/" not in name else []
-    known = [*known, *short] if nearest(name, short) else known
-    raise BadInput(unlisted("protocol", name, known, ".py"))
+    known = [*known, *short] if nearest_name(name, short) else known
+    raise BadInput(describe_unlisted("protocol", name, known, ".py"))
 
 
-def _by_short_name(name: str, known: Mapping[str, Any]) -> str | None:
+def _find_full_name(name: str, known: Mapping[str, Any]) -> str | None:
     found = [full for full in known if full.split("/")[-1] == name]
     return found[0] if len(found) == 1 else None
 
 
-def _checked(name: str, module: ModuleType) -> ProtocolFile:
+def _validate_module(name: str, module: ModuleType) -> ProtocolFile:
     missing = [f for f in ("setup", "model", "workload") if not callable(getattr(module, f, None))]
     if missing:
         raise BadInput(f"{name} is not a protocol file: it defines no {missing[0]}()")
@@ -409,13 +415,13 @@ def _warn_of_addresses(protocol: ProtocolFile) -> None:
             warn_explicit(f"{message}; {advice}", UserWarning, protocol.name, line, registry=shown)
 
 
-def _are(kind: type[Any], found: object) -> bool:
+def _is_sequence_of(kind: type[Any], found: object) -> bool:
     return isinstance(found, Sequence) and all(isinstance(x, kind) for x in found)
 
 
-def _wronged(wrong: type[Role], base: type[Role], node: Role) -> Role:
+def _inject_bug(wrong: type[Role], base: type[Role], node: Role) -> Role:
     """Return the node with its role `base` replaced by the buggy subclass `wrong`, in any layer."""
     parts = {f.name: getattr(node, f.name) for f in fields(node) if f.init}
     below = {name: part for name, part in parts.items() if isinstance(part, Role)}
-    parts |= {name: _wronged(wrong, base, part) for name, part in below.items()}
+    parts |= {name: _inject_bug(wrong, base, part) for name, part in below.items()}
     return (wrong if type(node) is base else type(node))(**parts)

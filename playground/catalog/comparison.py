@@ -24,14 +24,14 @@ from msgspec.structs import replace
 
 from playground.catalog import comparisons, scenario
 from playground.catalog.scenario import Assumptions, Question
-from playground.catalog.scenarios import LANE
-from playground.text.encodings import text_of
+from playground.catalog.scenarios import LANE_PATTERN
+from playground.text.encodings import read_text
 from playground.text.errors import BadInput, Place
-from playground.text.files import place, read
+from playground.text.files import locate_key, read
 
-BESIDE = re.compile(r"^[ \t]*beside\s*=", re.MULTILINE)
+BESIDE_PATTERN = re.compile(r"^[ \t]*beside\s*=", re.MULTILINE)
 
-Words = dict[str, str | list[str]]
+LaneVariables = dict[str, str | list[str]]
 
 
 class Lane(msgspec.Struct, forbid_unknown_fields=True):
@@ -39,7 +39,9 @@ class Lane(msgspec.Struct, forbid_unknown_fields=True):
     protocol: str
     setup: dict[str, Any] = {}
     model: Assumptions = msgspec.field(default_factory=Assumptions)
-    words: Annotated[Words, msgspec.Meta(description="values of the script's variables")] = {}
+    words: Annotated[
+        LaneVariables, msgspec.Meta(description="values of the script's variables")
+    ] = {}
     end: Annotated[dict[str, Any], msgspec.Meta(description="expectations at the end")] = {}
 
 
@@ -90,20 +92,20 @@ class ComparisonFile:
             keys = (keys[0], own, *keys[2:])
         if keys[0] == "step" and self.numbers:
             return Place(str(self.path), self.numbers[int(keys[1])])
-        return place(self.source, self.path, *keys)
+        return locate_key(self.source, self.path, *keys)
 
 
 def load(path: Path, protocols: Sequence[str]) -> ComparisonFile:
     """Load and validate a comparison, using `protocols` if it has no lanes. Raises BadInput."""
-    source = text_of(path)
-    if path.suffix.lower() == ".toml" and LANE.search(source):
-        if BESIDE.search(source):
-            return _beside(source, path)
+    source = read_text(path)
+    if path.suffix.lower() == ".toml" and LANE_PATTERN.search(source):
+        if BESIDE_PATTERN.search(source):
+            return _load_extra_lanes(source, path)
         return ComparisonFile(path, source, read(source, path, Comparison))
     if len(protocols) < 2:
         raise BadInput(f"{path.name} has no lanes of its own; name two protocols to compare")
     if path.suffix.lower() == ".toml":
-        return ComparisonFile(path, source, _of_scenario(source, path, protocols))
+        return ComparisonFile(path, source, _convert_scenario(source, path, protocols))
     rows = [(n, row.strip()) for n, row in enumerate(source.splitlines(), start=1)]
     rows = [(n, row) for n, row in rows if row and not row.startswith("#")]
     if not rows:
@@ -114,22 +116,22 @@ def load(path: Path, protocols: Sequence[str]) -> ComparisonFile:
     return ComparisonFile(path, source, found, tuple(n for n, _ in rows))
 
 
-def _beside(source: str, path: Path) -> ComparisonFile:
+def _load_extra_lanes(source: str, path: Path) -> ComparisonFile:
     """Load a file that adds lanes to another comparison, looking in the same folder first."""
     more = read(source, path, MoreLanes)
     try:
         near = path.parent / more.beside
         other = near if near.is_file() else comparisons.find(more.beside)
     except BadInput as error:
-        raise error.at(place(source, path, "beside")) from None
-    text = text_of(other)
+        raise error.at(locate_key(source, path, "beside")) from None
+    text = read_text(other)
     found = ComparisonFile(other, text, read(text, other, Comparison))
     lanes = [*found.comparison.lane, *more.lane]
     whole = replace(found.comparison, lane=lanes, title=more.title or found.comparison.title)
     return ComparisonFile(path, source, whole, beside=found)
 
 
-def _of_scenario(source: str, path: Path, protocols: Sequence[str]) -> Comparison:
+def _convert_scenario(source: str, path: Path, protocols: Sequence[str]) -> Comparison:
     """Turn a scenario into a comparison, without its expectations. Its set-up and model apply only
     to its own protocol.
     """

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from playground.catalog import plugins, scenarios
-from playground.text.errors import BadInput, unknown
+from playground.text.errors import BadInput, describe_unknown
 
 FOLDER = scenarios.ROOT / scenarios.COMPARISONS
 
@@ -17,25 +17,29 @@ def names() -> list[str]:
 
 def files() -> dict[str, Path]:
     """Return the file of each comparison, by name."""
-    others = {n: p for n, p in plugins.scripts().items() if scenarios.has(scenarios.LANE, p)}
+    others = {
+        n: p
+        for n, p in plugins.find_scripts().items()
+        if scenarios.has_pattern(scenarios.LANE_PATTERN, p)
+    }
     return {path.stem: path for path in FOLDER.glob("*.toml")} | others
 
 
 def titles() -> dict[str, str]:
     """Return the title of each comparison, without parsing its TOML."""
-    return {name: scenarios.title(path) for name, path in sorted(files().items())}
+    return {name: scenarios.read_title(path) for name, path in sorted(files().items())}
 
 
 def exists(name: str) -> bool:
     """Check whether `name` is an installed comparison or the path of a comparison file."""
     if name.lower().endswith(".toml"):
-        return scenarios.has(scenarios.LANE, Path(name))
-    return _short(name) in files()
+        return scenarios.has_pattern(scenarios.LANE_PATTERN, Path(name))
+    return _strip_prefix(name) in files()
 
 
 def find(name: str) -> Path:
     """Return the file of a comparison or scenario, given by name or path. Raises BadInput."""
-    if path := files().get(_short(name)):
+    if path := files().get(_strip_prefix(name)):
         return path
     if Path(name).is_file():
         return Path(name)
@@ -43,8 +47,8 @@ def find(name: str) -> Path:
         raise BadInput(f"there is no file {name}")
     if scenarios.exists(name):
         return scenarios.find(name)
-    raise BadInput(unknown("script", name, names()))
+    raise BadInput(describe_unknown("script", name, names()))
 
 
-def _short(name: str) -> str:
+def _strip_prefix(name: str) -> str:
     return name.removeprefix("compare/")

@@ -13,9 +13,9 @@ from typing import Annotated
 import msgspec
 
 from playground.catalog import comparisons, courses, scenarios
-from playground.text.encodings import text_of
+from playground.text.encodings import read_text
 from playground.text.errors import BadInput, Place
-from playground.text.files import place, read
+from playground.text.files import locate_key, read
 
 
 class CoursePart(msgspec.Struct, forbid_unknown_fields=True):
@@ -46,7 +46,7 @@ class CourseFile:
 
     def place(self, *keys: str | int) -> Place:
         """Return the location of a key path in the file."""
-        return place(self.source, self.path, *keys)
+        return locate_key(self.source, self.path, *keys)
 
     @property
     def minutes(self) -> int:
@@ -68,7 +68,7 @@ class CourseFile:
     def title(self, number: int) -> str:
         """Return a part's title, or else that of its script. Raises BadInput."""
         script = self.script(number)
-        return self.course.part[number].title or (scenarios.title(script) if script else "")
+        return self.course.part[number].title or (scenarios.read_title(script) if script else "")
 
 
 @dataclass(frozen=True)
@@ -109,7 +109,7 @@ class CoursePlace:
 
 def load(path: Path) -> CourseFile:
     """Load a course and check that all its scripts exist. Raises BadInput, with the location."""
-    source = text_of(path)
+    source = read_text(path)
     found = CourseFile(path, source, read(source, path, Course))
     for number, part in enumerate(found.course.part):
         if bool(part.play) == bool(part.text):
@@ -121,42 +121,44 @@ def load(path: Path) -> CourseFile:
     return found
 
 
-def after(script: Path, place: CoursePlace | None) -> CoursePlace | None:
+def find_next_part(script: Path, place: CoursePlace | None) -> CoursePlace | None:
     """Return the part that follows a scenario or comparison in its course.
 
     If `place` is None, use the first course that contains the script, or else its protocol's
     scenarios.
     """
-    place = place or _somewhere(script)
+    place = place or _find_default_course(script)
     return place.following if place else None
 
 
 @cache
-def _somewhere(script: Path) -> CoursePlace | None:
+def _find_default_course(script: Path) -> CoursePlace | None:
     """Find a script's default course. Cached, because the screen asks after every step."""
-    return next(_places(script), None) or _among_neighbours(script)
+    return next(_find_places(script), None) or _place_among_siblings(script)
 
 
-def _among_neighbours(script: Path) -> CoursePlace | None:
+def _place_among_siblings(script: Path) -> CoursePlace | None:
     """Return a script's position among the scenarios of its protocol, in menu order."""
     names = {path: name for name, path in scenarios.files().items() if path.parent == script.parent}
     if script not in names:
         return None
-    own = _protocol(script)
-    parts = [CoursePart(1, play=name) for path, name in names.items() if _protocol(path) == own]
+    own = _read_protocol_name(script)
+    parts = [
+        CoursePart(1, play=name) for path, name in names.items() if _read_protocol_name(path) == own
+    ]
     number = [part.play for part in parts].index(names[script])
     return CoursePlace(CourseFile(script, "", Course(own, parts), implied=True), number)
 
 
-def _protocol(script: Path) -> str:
-    found = re.search(r'^protocol\s*=\s*"(.*)"', text_of(script), re.MULTILINE)
+def _read_protocol_name(script: Path) -> str:
+    found = re.search(r'^protocol\s*=\s*"(.*)"', read_text(script), re.MULTILINE)
     return found.group(1) if found else ""
 
 
-def _places(script: Path) -> Iterator[CoursePlace]:
+def _find_places(script: Path) -> Iterator[CoursePlace]:
     for path in courses.files().values():
         with suppress(BadInput):  # the error is reported when the course is opened
-            if re.search(rf'[/"]{re.escape(script.stem)}["\.]', text_of(path)):
+            if re.search(rf'[/"]{re.escape(script.stem)}["\.]', read_text(path)):
                 file = load(path)
                 scripts = map(file.script, range(len(file.course.part)))
                 yield from (

@@ -5,12 +5,12 @@ from __future__ import annotations
 from pathlib import Path
 
 from playground.catalog import plugins, scenarios
-from playground.text.errors import BadInput, unknown
+from playground.text.errors import BadInput, describe_unknown
 
 FOLDER = scenarios.ROOT / scenarios.COURSES
-FAMILY = f"{scenarios.COURSES}/"
+NAME_PREFIX = f"{scenarios.COURSES}/"
 
-LESSONS = (
+COURSE_ORDER = (
     "cap",
     "models",
     "coordination",
@@ -34,19 +34,25 @@ LESSONS = (
 
 def files() -> dict[str, Path]:
     """Return the files of the bundled courses and those of other packages, by name."""
-    others = {n: p for n, p in plugins.scripts().items() if scenarios.has(scenarios.PART, p)}
-    ours = {path.stem: path for path in sorted(FOLDER.glob("*.toml"), key=_rank)}
+    others = {
+        n: p
+        for n, p in plugins.find_scripts().items()
+        if scenarios.has_pattern(scenarios.PART_PATTERN, p)
+    }
+    ours = {path.stem: path for path in sorted(FOLDER.glob("*.toml"), key=_sort_key)}
     return ours | others
 
 
-def _rank(path: Path) -> tuple[int, str]:
-    return LESSONS.index(path.stem) if path.stem in LESSONS else len(LESSONS), path.stem
+def _sort_key(path: Path) -> tuple[int, str]:
+    return COURSE_ORDER.index(path.stem) if path.stem in COURSE_ORDER else len(
+        COURSE_ORDER
+    ), path.stem
 
 
 def titles() -> dict[str, str]:
     """Return the title of each course by its full name, without parsing its TOML."""
     return {
-        name if "/" in name else f"{FAMILY}{name}": scenarios.title(path)
+        name if "/" in name else f"{NAME_PREFIX}{name}": scenarios.read_title(path)
         for name, path in files().items()
     }
 
@@ -54,16 +60,16 @@ def titles() -> dict[str, str]:
 def exists(name: str) -> bool:
     """Check whether `name` is a course's full name or path. A short name may be a protocol's."""
     if name.lower().endswith(".toml"):
-        return scenarios.has(scenarios.PART, Path(name))
-    return "/" in name and name.removeprefix(FAMILY) in files()
+        return scenarios.has_pattern(scenarios.PART_PATTERN, Path(name))
+    return "/" in name and name.removeprefix(NAME_PREFIX) in files()
 
 
 def find(name: str) -> Path:
     """Return the file of a course, given by full name, short name or path. Raises BadInput."""
-    if path := files().get(name.removeprefix(FAMILY)):
+    if path := files().get(name.removeprefix(NAME_PREFIX)):
         return path
     if name.lower().endswith(".toml"):
         if not Path(name).is_file():
             raise BadInput(f"there is no file {name}")
         return Path(name)
-    raise BadInput(unknown("course", name, files()))
+    raise BadInput(describe_unknown("course", name, files()))

@@ -17,49 +17,51 @@ from traceback import extract_tb
 from types import CodeType, ModuleType
 from typing import Any, cast
 
-from playground.catalog.set_order import HELPER, in_order, with_ordered_sets
+from playground.catalog.set_order import HELPER_NAME, in_order, with_ordered_sets
 from playground.text.errors import BadInput, Place
 
 ROOT = Path(__file__).parents[2]
 
-NEEDED = frozenset({"msgspec", "platformdirs", "playground", "rich", "textual", "tomli", "typer"})
+RESERVED_MODULES = frozenset(
+    {"msgspec", "platformdirs", "playground", "rich", "textual", "tomli", "typer"}
+)
 """Packages that a user's file must not shadow, because parts of them are imported later."""
 
-_STARTED = time()
-_refusal: ContextVar[str] = ContextVar("refusal", default="")
-_confinement: list[Path] = []
+_START_TIME = time()
+_refusal_advice: ContextVar[str] = ContextVar("refusal", default="")
+_allowed_folders: list[Path] = []
 
 
 @contextmanager
-def files_refused(advice: str) -> Iterator[None]:
+def refuse_files(advice: str) -> Iterator[None]:
     """Allow only installed protocols, also as layers. `advice` ends the error message."""
-    token = _refusal.set(advice)
+    token = _refusal_advice.set(advice)
     try:
         yield
     finally:
-        _refusal.reset(token)
+        _refusal_advice.reset(token)
 
 
 def confine_to(folder: Path) -> None:
     """Refuse Python files outside this folder for the rest of the process."""
-    _confinement.append(folder.resolve())
+    _allowed_folders.append(folder.resolve())
 
 
 def is_confined() -> bool:
-    return bool(_confinement)
+    return bool(_allowed_folders)
 
 
-def imported(name: str) -> ModuleType:
+def import_bundled(name: str) -> ModuleType:
     """Import a bundled protocol, even if the user has a module or package called `protocols`."""
     family = name.rpartition(".")[0]
     for parent in ("protocols", family):
         package, ours = importlib.import_module(parent), str(ROOT.joinpath(*parent.split(".")))
         if ours not in (folders := getattr(package, "__path__", [])):
             package.__path__ = [*folders, ours]
-    return from_package(name, name)
+    return import_from_package(name, name)
 
 
-def from_package(protocol: str, module: str) -> ModuleType:
+def import_from_package(protocol: str, module: str) -> ModuleType:
     """Import a protocol module from a package. Raises BadInput for any error in it."""
     try:
         return importlib.import_module(module)
@@ -78,11 +80,11 @@ class _Loader(SourceFileLoader):
         return self.source_to_code(with_ordered_sets(ast.parse(self.source, self.path)), self.path)
 
     def exec_module(self, module: ModuleType) -> None:
-        setattr(module, HELPER, in_order)
+        setattr(module, HELPER_NAME, in_order)
         super().exec_module(module)
 
 
-class _Beside:
+class _SiblingFinder:
     """Finds the modules that a file imports from its own folder."""
 
     def __init__(self, folder: Path) -> None:
@@ -92,52 +94,56 @@ class _Beside:
         self, name: str, path: Sequence[str] | None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
         file = self._folder / f"{name}.py"
-        if path is not None or name in sys.stdlib_module_names or name in NEEDED:
+        if path is not None or name in sys.stdlib_module_names or name in RESERVED_MODULES:
             return None
-        return _spec(file) if file.is_file() else None
+        return _make_spec(file) if file.is_file() else None
 
 
-def from_file(path: Path, again: bool = True) -> ModuleType:
+def import_file(path: Path, again: bool = True) -> ModuleType:
     """Import a protocol file under its plain name, which sibling files and pickle use to find it.
 
     Modules from the same folder are re-imported only if any of them has changed. The same holds
     for the file itself unless `again` is set.
     """
-    if advice := _refusal.get():
+    if advice := _refusal_advice.get():
         raise BadInput(f"refusing to run the Python file {path.name}; {advice}")
-    if not all(path.resolve().is_relative_to(folder) for folder in _confinement):
+    if not all(path.resolve().is_relative_to(folder) for folder in _allowed_folders):
         raise BadInput(f"{path.name} is not one of the protocols that are shared here")
     if not path.is_file():
         raise BadInput(f"there is no file {path}")
     if path.stem in sys.stdlib_module_names:
         raise BadInput(f"{path} has the name of a standard Python module; rename it")
     folder = path.resolve().parent
-    ours = {name: file for name, module in sys.modules.items() if (file := _file(module))}
+    ours = {name: file for name, module in sys.modules.items() if (file := _source_file(module))}
     here = [name for name, file in ours.items() if file.parent == folder]
-    if any(_changed(sys.modules[name]) for name in here):
+    if any(_has_changed(sys.modules[name]) for name in here):
         for name in here:
             del sys.modules[name]
-    elif _name(path) in here and not again:
-        return sys.modules[_name(path)]
+    elif _module_name(path) in here and not again:
+        return sys.modules[_module_name(path)]
     for name, file in ours.items():
         if file.parent != folder and (folder / file.name).is_file():
             del sys.modules[name]  # a module of the same name from another folder
-    return _imported(path)
+    return _import_path(path)
 
 
 @contextmanager
-def reloading(protocol: ModuleType) -> Iterator[None]:
+def reload_edited(protocol: ModuleType) -> Iterator[None]:
     """Within this block, loading a protocol reads its edited files again.  If the block fails, the
     old modules are restored: their classes are looked up by name while a session runs."""
     packages = {"protocols", (protocol.__package__ or "protocols").partition(".")[0]}
 
     def loaded() -> dict[str, ModuleType]:
         modules = [*sys.modules.items()]
-        return {name: m for name, m in modules if name.partition(".")[0] in packages or _file(m)}
+        return {
+            name: m for name, m in modules if name.partition(".")[0] in packages or _source_file(m)
+        }
 
     before = loaded()
-    packaged = {name: m for name, m in before.items() if not _file(m)}  # from_file() does the rest
-    if edited := [module for module in packaged.values() if _edited(module)]:
+    packaged = {
+        name: m for name, m in before.items() if not _source_file(m)
+    }  # from_file() does the rest
+    if edited := [module for module in packaged.values() if _is_edited(module)]:
         for name in packaged:
             del sys.modules[name]
         for module in edited:
@@ -153,51 +159,53 @@ def reloading(protocol: ModuleType) -> Iterator[None]:
         raise
 
 
-def _edited(module: ModuleType) -> bool:
+def _is_edited(module: ModuleType) -> bool:
     """Check whether a packaged module's file has changed since the playground started."""
     file = getattr(module, "__file__", None)
-    return file is not None and (not Path(file).exists() or Path(file).stat().st_mtime > _STARTED)
+    return file is not None and (
+        not Path(file).exists() or Path(file).stat().st_mtime > _START_TIME
+    )
 
 
-def _imported(path: Path) -> ModuleType:
-    module = importlib.util.module_from_spec(_spec(path))
-    sys.modules[_name(path)] = module
-    finder = _Beside(path.resolve().parent)
+def _import_path(path: Path) -> ModuleType:
+    module = importlib.util.module_from_spec(_make_spec(path))
+    sys.modules[_module_name(path)] = module
+    finder = _SiblingFinder(path.resolve().parent)
     sys.meta_path.insert(0, finder)
     try:
         cast(_Loader, module.__loader__).exec_module(module)
     except BaseException as error:
-        del sys.modules[_name(path)]
+        del sys.modules[_module_name(path)]
         if isinstance(error, SyntaxError):
             place = Place(error.filename or str(path), error.lineno, error.offset)
             encoded = "null byte" in error.msg or "codec can't decode" in error.msg
             hint = "; save the file as UTF-8" if encoded else ""
             raise BadInput(f"this is not valid Python: {error.msg}{hint}", place) from error
         if isinstance(error, Exception | SystemExit):
-            raise _mistake(module, str(path), "importing it", error) from error
+            raise _locate_error(module, str(path), "importing it", error) from error
         raise
     finally:
         sys.meta_path.remove(finder)
     return module
 
 
-def _name(path: Path) -> str:
-    return f"{path.stem}_protocol" if path.stem in NEEDED else path.stem
+def _module_name(path: Path) -> str:
+    return f"{path.stem}_protocol" if path.stem in RESERVED_MODULES else path.stem
 
 
-def _spec(path: Path) -> ModuleSpec:
-    name = _name(path)
+def _make_spec(path: Path) -> ModuleSpec:
+    name = _module_name(path)
     loader = _Loader(name, str(path.absolute()))
     return cast(ModuleSpec, importlib.util.spec_from_file_location(name, path, loader=loader))
 
 
-def _file(module: ModuleType) -> Path | None:
+def _source_file(module: ModuleType) -> Path | None:
     """Return the path of a module that was imported from a protocol file, or else None."""
     loader = getattr(module, "__loader__", None)
     return Path(loader.path).resolve() if isinstance(loader, _Loader) else None
 
 
-def _changed(module: Any) -> bool:
+def _has_changed(module: Any) -> bool:
     try:
         return bool(module.__loader__.source != Path(module.__loader__.path).read_bytes())
     except OSError:
@@ -205,30 +213,30 @@ def _changed(module: Any) -> bool:
 
 
 @lru_cache
-def sibling(module: ModuleType, ending: str) -> ModuleType | None:
+def import_sibling(module: ModuleType, ending: str) -> ModuleType | None:
     """Import `<name>_wrong.py` or `<name>_traitor.py` next to a protocol, or return None."""
     path = Path(str(module.__file__))
     path = path.with_name(path.stem + ending + ".py")
     if not path.is_file():
         return None
     if "." in module.__name__:
-        return from_package(module.__name__, module.__name__ + ending)
+        return import_from_package(module.__name__, module.__name__ + ending)
     sys.modules[module.__name__] = module  # the sibling must import this version
-    return _imported(path)
+    return _import_path(path)
 
 
 @contextmanager
-def calling(module: ModuleType, function: str) -> Iterator[None]:
+def report_errors(module: ModuleType, function: str) -> Iterator[None]:
     """Turn any exception from a protocol's function into BadInput, with the line that raised it."""
     try:
         yield
     except BadInput:
         raise
     except (Exception, SystemExit) as error:
-        raise _mistake(module, str(module.__file__), f"{function}()", error) from error
+        raise _locate_error(module, str(module.__file__), f"{function}()", error) from error
 
 
-def _mistake(module: ModuleType, file: str, what: str, error: BaseException) -> BadInput:
+def _locate_error(module: ModuleType, file: str, what: str, error: BaseException) -> BadInput:
     """Locate an error at the innermost running line of the module, or of a file beside it."""
     running = extract_tb(error.__traceback__)
     folder = Path(str(module.__file__)).parent

@@ -14,18 +14,20 @@ from pathlib import Path
 PROTOCOLS, SCENARIOS = "playground.protocols", "playground.scenarios"
 
 
-def offered(group: str) -> dict[str, str]:
+def find_entry_points(group: str) -> dict[str, str]:
     """Return the target of each entry point in a group, by name."""
-    if not any(group in text for text in _entry_points()):
+    if not any(group in text for text in _read_entry_points()):
         return {}
     from importlib.metadata import entry_points
 
     return {e.name: e.value for e in entry_points(group=group)}
 
 
-def scripts() -> dict[str, Path]:
+def find_scripts() -> dict[str, Path]:
     """Return the script files of other packages, by family/name."""
-    folders = ((family, file_of(package)) for family, package in offered(SCENARIOS).items())
+    folders = (
+        (family, file_of(package)) for family, package in find_entry_points(SCENARIOS).items()
+    )
     return {
         f"{family}/{path.stem}": path
         for family, folder in folders
@@ -49,7 +51,7 @@ def file_of(module: str) -> Path | None:
     )
 
 
-def _entry_points() -> Iterator[str]:
+def _read_entry_points() -> Iterator[str]:
     """Yield the text of every entry_points.txt, for a quick check. importlib.metadata would take
     longer than the rest of `playground list`.
     """

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TypeVar, cast
 
 from playground.catalog.catalog import ProtocolFile
-from playground.catalog.program_names import program_name, split
+from playground.catalog.program_names import program_name, split_name
 from playground.core import Action, Envelope, World
 from playground.maelstrom.definition import ProgramProtocol
 from playground.maelstrom.messages import JsonMessage, classes_with_fields, line_of
@@ -21,16 +21,16 @@ from playground.maelstrom.settling import settle
 from playground.maelstrom.workloads import WORKLOADS
 from playground.protocol import Event, Map, Message
 from playground.protocol.pictures import Picture
-from playground.text.errors import BadInput, unknown
+from playground.text.errors import BadInput, describe_unknown
 
 E = TypeVar("E", bound=Event)
 
 
 def load_program(name: str, folder: Path | None) -> ProgramFile:
     """Load node:WORKLOAD:PATH, where PATH starts at `folder`.  Raises BadInput."""
-    workload, written = split(name)
+    workload, written = split_name(name)
     if workload not in WORKLOADS:
-        raise BadInput(unknown("workload", workload, WORKLOADS))
+        raise BadInput(describe_unknown("workload", workload, WORKLOADS))
     if os.name != "posix" or sys.platform == "emscripten":
         raise BadInput("programs as nodes need Linux or macOS; on Windows, use WSL")
     path = (folder or Path()) / written
@@ -66,7 +66,7 @@ class ProgramFile(ProtocolFile):
     def pictures(self) -> tuple[Picture, ...]:
         return self.module.requests.pictures
 
-    def _sibling(self, ending: str) -> None:
+    def _import_sibling(self, ending: str) -> None:
         """Return None: a program has no bug or strategy modules, so nothing is imported."""
 
     def namesakes(self, base: type[E], name: str, fields: Collection[str] = ()) -> list[type[E]]:

@@ -21,7 +21,7 @@ def program_name(workload: str, path: str | Path) -> str:
     return f"{PREFIX}{workload}:{path}"
 
 
-def split(name: str) -> tuple[str, str]:
+def split_name(name: str) -> tuple[str, str]:
     """Return the workload and the path."""
     workload, _, path = name.removeprefix(PREFIX).partition(":")
     return workload, path
@@ -48,4 +48,4 @@ def allow(name: str, folder: Path = Path()) -> None:
     Call this only for names that the user typed, not for names read from a file.
     """
     if is_program(name):
-        consent.allow(folder / split(name)[1])
+        consent.allow(folder / split_name(name)[1])

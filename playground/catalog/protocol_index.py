@@ -8,7 +8,7 @@ from functools import cache
 from pathlib import Path
 
 from playground.catalog import plugins
-from playground.text.encodings import text_or_nothing
+from playground.text.encodings import try_read_text
 
 ROOT = Path(__file__).resolve().parents[2]
 PROTOCOLS = ROOT / "protocols"
@@ -16,70 +16,70 @@ PROTOCOLS = ROOT / "protocols"
 
 def names() -> list[str]:
     """Return the name of every protocol, as family/name."""
-    return sorted({*packaged(), *offered()})
+    return sorted({*bundled_files(), *plugin_modules()})
 
 
-def in_order() -> list[str]:
+def teaching_order() -> list[str]:
     """Return the names in teaching order: as each family's docstring lists them, then the rest."""
-    return sorted(names(), key=_lesson)
+    return sorted(names(), key=_teaching_rank)
 
 
-def _lesson(name: str) -> tuple[str, int, str]:
+def _teaching_rank(name: str) -> tuple[str, int, str]:
     family, _, protocol = name.partition("/")
-    order = _words_of(family)
+    order = _read_family_words(family)
     return family, order.index(protocol) if protocol in order else len(order), protocol
 
 
 @cache
-def _words_of(family: str) -> tuple[str, ...]:
+def _read_family_words(family: str) -> tuple[str, ...]:
     path = PROTOCOLS / family / "__init__.py"
     return (*re.findall(r"\w+", path.read_text(encoding="utf-8")),) if path.is_file() else ()
 
 
-def known(name: str) -> bool:
+def is_known(name: str) -> bool:
     """Check whether `name` is a protocol's name, with or without its family."""
     return any(name in (full, full.split("/")[-1]) for full in names())
 
 
 def titles() -> dict[str, str]:
     """Return the title of each protocol: the first line of its docstring."""
-    files = dict(packaged())
-    for name, module in offered().items():
+    files = dict(bundled_files())
+    for name, module in plugin_modules().items():
         if (path := plugins.file_of(module)) is not None:
             files[name] = path / "__init__.py" if path.is_dir() else path
-    return {name: first_line(path) for name, path in sorted(files.items()) if path.is_file()}
+    return {name: read_title(path) for name, path in sorted(files.items()) if path.is_file()}
 
 
-def first_line(path: Path) -> str:
+def read_title(path: Path) -> str:
     """Return the first line of a module's docstring."""
-    match = re.match(r'\s*(?:#.*\n)*\s*[rR]?"""\s*(.*)', text_or_nothing(path))
+    match = re.match(r'\s*(?:#.*\n)*\s*[rR]?"""\s*(.*)', try_read_text(path))
     return match.group(1).removesuffix('"""').strip() if match else path.stem
 
 
-def mentioning(words: str) -> list[str]:
+def find_by_term(words: str) -> list[str]:
     """Return the bundled protocols whose docstrings mention a term, such as FLP or 2PC."""
     wanted = " ".join(words.lower().split())
-    return [name for name, page in _pages() if wanted in page]
+    return [name for name, page in _read_docstrings() if wanted in page]
 
 
 @cache
-def _pages() -> tuple[tuple[str, str], ...]:
+def _read_docstrings() -> tuple[tuple[str, str], ...]:
     """Return each bundled protocol's name and normalised docstring."""
     found = []
-    for name, path in sorted(packaged().items()):
+    for name, path in sorted(bundled_files().items()):
         parts = path.read_text(encoding="utf-8").lower().split('"""', 2)
         found.append((name, " ".join("".join(parts[1:2]).split())))
     return tuple(found)
 
 
 @cache
-def packaged() -> Mapping[str, Path]:
+def bundled_files() -> Mapping[str, Path]:
     """Return the files in protocols/ by family/name, except siblings such as paxos_wrong."""
     found = {f"{path.parts[-2]}/{path.stem}": path for path in PROTOCOLS.glob("*/[!_]*.py")}
     siblings = {f"{name}{end}" for name in found for end in ("_wrong", "_traitor")}
     return {name: found[name] for name in sorted(found.keys() - siblings)}
 
 
-def offered() -> dict[str, str]:
+def plugin_modules() -> dict[str, str]:
     """Return the protocol modules of other packages, by family/name."""
-    return plugins.offered(plugins.PROTOCOLS)
+    return plugins.find_entry_points(plugins.PROTOCOLS)

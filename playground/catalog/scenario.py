@@ -11,10 +11,10 @@ import msgspec
 from playground.catalog import scenarios
 from playground.protocol import Instant, Model
 from playground.protocol.model import Assumption, Auth, Link, Partitions, Timing
-from playground.text.encodings import text_of
+from playground.text.encodings import read_text
 from playground.text.errors import BadInput, Place
-from playground.text.files import place, read
-from playground.text.numbers import fraction
+from playground.text.files import locate_key, read
+from playground.text.numbers import parse_fraction
 from playground.values import Record, text
 
 Span = int | float | str
@@ -61,7 +61,7 @@ class Assumptions(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True
     def over(self, default: Model) -> Model:
         """Return the model with these overrides applied."""
         given = {name: getattr(self, name) for name in self.__struct_fields__}
-        changes = {k: _exact(k, v) for k, v in given.items() if v is not None}
+        changes = {k: _to_model_value(k, v) for k, v in given.items() if v is not None}
         return replace(default, **changes)
 
 
@@ -73,14 +73,14 @@ def assumptions_of(model: Model) -> Assumptions:
     return msgspec.convert({**given, **spans}, Assumptions)
 
 
-def _exact(name: str, given: Any) -> Any:
+def _to_model_value(name: str, given: Any) -> Any:
     """Convert a value from the file to the type that Model uses."""
     if name in ("links", "gives_up", "provides"):
         return tuple(given)
     if name not in ("delay", "drift"):
         return given
     try:
-        return fraction(str(given))
+        return parse_fraction(str(given))
     except BadInput as error:
         raise BadInput(f"model.{name}: {error}") from None
 
@@ -127,7 +127,7 @@ class ScenarioFile(Record):
 
     def place(self, *path: str | int) -> Place:
         """Return the location of a key path, as in place("step", 2, "do", 0)."""
-        return place(self.source, self.path, *path)
+        return locate_key(self.source, self.path, *path)
 
     @property
     def solves(self) -> str:
@@ -140,13 +140,15 @@ class ScenarioFile(Record):
             named = str(self.path.resolve())
         if not PureWindowsPath(named).anchor:
             return named
-        installed = {str(path.resolve()): name for name, path in scenarios.installed().items()}
+        installed = {
+            str(path.resolve()): name for name, path in scenarios.installed_files().items()
+        }
         return installed.get(named) or PureWindowsPath(named).name
 
 
 def load(path: Path) -> ScenarioFile:
     """Load and validate a scenario file. Raises BadInput, with the location."""
-    return parse(text_of(path), path)
+    return parse(read_text(path), path)
 
 
 def parse(source: str, path: Path) -> ScenarioFile:

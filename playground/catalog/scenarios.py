@@ -7,12 +7,12 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from playground.catalog import plugins
-from playground.text.encodings import text_or_nothing
-from playground.text.errors import BadInput, unlisted
+from playground.text.encodings import try_read_text
+from playground.text.errors import BadInput, describe_unlisted
 
 ROOT = Path(__file__).resolve().parents[2] / "scenarios"
-LANE = re.compile(r"^[ \t]*\[\[\s*lane\s*\]\]", re.MULTILINE)
-PART = re.compile(r"^[ \t]*\[\[\s*part\s*\]\]", re.MULTILINE)
+LANE_PATTERN = re.compile(r"^[ \t]*\[\[\s*lane\s*\]\]", re.MULTILINE)
+PART_PATTERN = re.compile(r"^[ \t]*\[\[\s*part\s*\]\]", re.MULTILINE)
 """Matches a [[part]] header, which identifies a file as a course."""
 
 COMPARISONS, COURSES, CHALLENGES = "compare", "courses", "challenges"
@@ -30,46 +30,54 @@ def files() -> dict[str, Path]:
     """
     ours = (path for path in ROOT.glob("*/*.toml") if _is_family(path.parent))
     lessons = (path for path in ours if path.parent.name != CHALLENGES)
-    return dict(sorted((_named_by(lessons) | shared()).items()))
+    return dict(sorted((_index_by_name(lessons) | plugin_files()).items()))
 
 
 def challenges() -> dict[str, Path]:
     """Return the file of each bundled challenge, by name."""
-    return _named_by(sorted((ROOT / CHALLENGES).glob("*.toml")))
+    return _index_by_name(sorted((ROOT / CHALLENGES).glob("*.toml")))
 
 
-def installed() -> dict[str, Path]:
+def installed_files() -> dict[str, Path]:
     """Return the bundled challenges and the scenario files of other packages, by name."""
-    return challenges() | shared()
+    return challenges() | plugin_files()
 
 
-def _named_by(paths: Iterable[Path]) -> dict[str, Path]:
+def _index_by_name(paths: Iterable[Path]) -> dict[str, Path]:
     return {f"{path.parent.name}/{path.stem}": path for path in paths}
 
 
-def shared() -> dict[str, Path]:
+def plugin_files() -> dict[str, Path]:
     """Return the scenario files of other packages, by name."""
-    found = plugins.scripts().items()
-    return {name: path for name, path in found if not has(LANE, path) and not has(PART, path)}
+    found = plugins.find_scripts().items()
+    return {
+        name: path
+        for name, path in found
+        if not has_pattern(LANE_PATTERN, path) and not has_pattern(PART_PATTERN, path)
+    }
 
 
 def _is_family(folder: Path) -> bool:
     return folder.name not in (COMPARISONS, COURSES)
 
 
-def has(table: re.Pattern[str], path: Path) -> bool:
+def has_pattern(table: re.Pattern[str], path: Path) -> bool:
     """Check whether a file contains a pattern, such as the header that identifies its kind."""
-    return bool(table.search(text_or_nothing(path)))
+    return bool(table.search(try_read_text(path)))
 
 
 def titles() -> dict[str, str]:
     """Return the title of each installed scenario, without parsing its TOML."""
-    return {name: title(path) for name, path in files().items()}
+    return {name: read_title(path) for name, path in files().items()}
 
 
 def exists(name: str) -> bool:
     """Check whether `name` is an installed scenario or a .toml path."""
-    return name.lower().endswith(".toml") or bool(_named(name)) or _brought(name) is not None
+    return (
+        name.lower().endswith(".toml")
+        or bool(_find_full_names(name))
+        or _find_in_plugins(name) is not None
+    )
 
 
 def find(name: str) -> Path:
@@ -79,23 +87,23 @@ def find(name: str) -> Path:
         if not path.is_file():
             raise BadInput(f"there is no file {name}")
         return path
-    found = _named(name)
-    if not found and (brought := _brought(name)):
+    found = _find_full_names(name)
+    if not found and (brought := _find_in_plugins(name)):
         return brought
     if len(found) != 1:
         known = names()
         short = (k.split("/")[1] for k in known)
-        raise BadInput(unlisted("scenario", name, [*known, *short], ".toml"))
+        raise BadInput(describe_unlisted("scenario", name, [*known, *short], ".toml"))
     return ROOT / f"{found[0]}.toml"
 
 
-def _brought(name: str) -> Path | None:
+def _find_in_plugins(name: str) -> Path | None:
     """Return another package's scenario with this full or short name, or None."""
-    found = (path for full, path in shared().items() if name in (full, full.split("/")[1]))
+    found = (path for full, path in plugin_files().items() if name in (full, full.split("/")[1]))
     return next(found, None)
 
 
-def _named(name: str) -> list[str]:
+def _find_full_names(name: str) -> list[str]:
     """Return the full names that match, without listing every scenario. The match is case-sensitive
     on any file system.
     """
@@ -108,9 +116,7 @@ def _named(name: str) -> list[str]:
     ]
 
 
-def title(path: Path) -> str:
+def read_title(path: Path) -> str:
     """Return a file's title without parsing its TOML."""
-    found = re.search(
-        r"""^title\s*=\s*(?:"(.*)"|'(.*)')\s*$""", text_or_nothing(path), re.MULTILINE
-    )
+    found = re.search(r"""^title\s*=\s*(?:"(.*)"|'(.*)')\s*$""", try_read_text(path), re.MULTILINE)
     return (found.group(1) or found.group(2) or "").replace('\\"', '"') if found else path.stem

@@ -12,7 +12,7 @@ from playground.values import Record
 FILE = PROTOCOLS / "searched.toml"
 
 
-class Covered(Record):
+class RecordedSearch(Record):
     """Options of `playground search` that find no violation, and the number of states explored."""
 
     options: str
@@ -20,7 +20,7 @@ class Covered(Record):
 
 
 @cache
-def searched() -> Mapping[str, Covered]:
+def load_searches() -> Mapping[str, RecordedSearch]:
     """Return the recorded search of each protocol, by name."""
     table = tomllib.loads(FILE.read_text(encoding="utf-8")) if FILE.is_file() else {}
-    return {name: Covered(**row) for name, row in table.items()}
+    return {name: RecordedSearch(**row) for name, row in table.items()}

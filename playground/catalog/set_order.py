@@ -12,10 +12,10 @@ from typing import Any
 
 from playground.values import FixedSet
 
-HELPER = "__in_order__"
+HELPER_NAME = "__in_order__"
 """The global name by which the compiled file calls `in_order`."""
 
-ITERATING = frozenset(
+ITERATING_BUILTINS = frozenset(
     {"enumerate", "filter", "iter", "list", "map", "max", "min", "sorted", "tuple", "zip"}
 )
 """Built-in functions whose result may depend on the order of an argument, if only in a tie."""
@@ -32,20 +32,22 @@ def with_ordered_sets(tree: ast.Module) -> ast.Module:
     for node in list(ast.walk(tree)):
         match node:
             case ast.For() | ast.comprehension():
-                node.iter = _ordered(node.iter)
+                node.iter = _wrap_in_order(node.iter)
             case ast.Starred(ctx=ast.Load()) | ast.Assign(targets=[ast.Tuple() | ast.List()]):
-                node.value = _ordered(node.value)
-            case ast.Call(func=ast.Name(id=name)) if _iterates(name, node):
-                node.args = [_ordered(argument) for argument in node.args]
+                node.value = _wrap_in_order(node.value)
+            case ast.Call(func=ast.Name(id=name)) if _is_iterating_call(name, node):
+                node.args = [_wrap_in_order(argument) for argument in node.args]
     return ast.fix_missing_locations(tree)
 
 
-def _iterates(function: str, call: ast.Call) -> bool:
+def _is_iterating_call(function: str, call: ast.Call) -> bool:
     """Check whether a call iterates over its arguments, like `max(xs)` but not `max(a, b)`."""
-    return function in ITERATING and not (function in ("max", "min") and len(call.args) > 1)
+    return function in ITERATING_BUILTINS and not (
+        function in ("max", "min") and len(call.args) > 1
+    )
 
 
-def _ordered(value: ast.expr) -> ast.expr:
+def _wrap_in_order(value: ast.expr) -> ast.expr:
     if isinstance(value, ast.Starred):
         return value
-    return ast.copy_location(ast.Call(ast.Name(HELPER, ast.Load()), [value], []), value)
+    return ast.copy_location(ast.Call(ast.Name(HELPER_NAME, ast.Load()), [value], []), value)

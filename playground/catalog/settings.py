@@ -17,7 +17,7 @@ MAX_NODES = 50
 """The largest cluster that settings may ask the screen for; scenario files may have more."""
 
 
-def settings(pairs: list[str], prefix: str = "--set") -> dict[str, Any]:
+def parse_settings(pairs: list[str], prefix: str = "--set") -> dict[str, Any]:
     """Read `name=value` pairs; errors show an example after `prefix`.  Raises BadInput."""
     found: dict[str, Any] = {}
     example = f"{prefix} acceptors=5"
@@ -29,23 +29,23 @@ def settings(pairs: list[str], prefix: str = "--set") -> dict[str, Any]:
             raise BadInput(f"{name} has no value; write it as in {example}")
         if name in found:
             raise BadInput(f"{name} is set twice")
-        found[name] = _native(value)
+        found[name] = _to_toml_value(value)
     return found
 
 
-def _native(typed: str) -> int | bool | str:
+def _to_toml_value(typed: str) -> int | bool | str:
     """Convert a typed value to what a scenario file would hold."""
     if re.fullmatch(r"-?\d{1,9}", typed):
         return int(typed)
     return {"true": True, "false": False}.get(typed, typed)
 
 
-def assignments(setup: Mapping[str, Any]) -> list[str]:
+def format_settings(setup: Mapping[str, Any]) -> list[str]:
     """Write each setting as `name=value`."""
     return [f"{k}={str(v).lower() if isinstance(v, bool) else v}" for k, v in setup.items()]
 
 
-def playable_nodes(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Nodes:
+def create_nodes(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Nodes:
     """Create the nodes of a set-up.  Raises BadInput if it is invalid or too large to show."""
     numbers = {name: value for name, value in setup.items() if type(value) is int}
     # Building a huge cluster takes long, and a number may be a size or just a timeout.  Smaller
@@ -64,6 +64,6 @@ def playable_nodes(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Nodes:
 def _check_size(protocol: ProtocolFile, setup: Mapping[str, Any], nodes: Nodes) -> None:
     if len(nodes) > MAX_NODES and len(nodes) > len(protocol.setup()):
         raise BadInput(
-            f"{', '.join(assignments(setup))} needs more than {MAX_NODES} nodes; "
+            f"{', '.join(format_settings(setup))} needs more than {MAX_NODES} nodes; "
             "choose a smaller size, or use playground simulate"
         )

@@ -17,9 +17,9 @@ from typer._click.shell_completion import CompletionItem
 from typer.core import TyperCommand, TyperGroup
 
 from playground.cli import names
-from playground.cli.table import COMMANDS, COMPLETING
+from playground.cli.table import COMMANDS, COMPLETION_VARIABLE
 from playground.consent import FLAG
-from playground.text.errors import BadInput, nearest
+from playground.text.errors import BadInput, nearest_name
 
 
 class Interrupted(Exception):
@@ -37,7 +37,7 @@ class PlaygroundCommand(TyperCommand):
         return [piece.strip("{}") for piece in super().collect_usage_pieces(ctx)]
 
 
-class Opening(PlaygroundCommand):
+class OpenCommand(PlaygroundCommand):
     """The hidden default command, which runs for `playground NAME` and opens that name."""
 
     def make_context(self, info_name: Any, args: Any, parent: Any = None, **extra: Any) -> Any:
@@ -57,15 +57,15 @@ class CommandGroup(TyperGroup):
         if args[0] == "help":
             of = " ".join(["playground", *args[1:2], "--help"])
             raise BadInput(f"unknown command 'help'; try {of}")
-        near = nearest(args[0], [name for name, c in self.commands.items() if not c.hidden])
-        if near and not names.known(args[0]):
+        near = nearest_name(args[0], [name for name, c in self.commands.items() if not c.hidden])
+        if near and not names.is_known(args[0]):
             raise BadInput(f"unknown command {args[0]!r}; did you mean {near}?")
         return "open", self.commands["open"], args
 
     def shell_complete(self, ctx: Any, incomplete: str) -> list[CompletionItem]:
         found = super().shell_complete(ctx, incomplete)
         if not incomplete.startswith("-"):
-            found += [CompletionItem(n, help=h) for n, h in names.anything(incomplete)]
+            found += [CompletionItem(n, help=h) for n, h in names.complete_any_name(incomplete)]
         return found
 
     def invoke(self, ctx: Any) -> Any:
@@ -77,7 +77,7 @@ class CommandGroup(TyperGroup):
             raise OutputClosed from broken
 
 
-def version(wanted: bool) -> None:
+def print_version(wanted: bool) -> None:
     if wanted:
         from playground import __version__
 
@@ -99,7 +99,8 @@ def playground(
         bool, typer.Option(FLAG, help="Start the programs that files name, without asking.")
     ] = False,
     version: Annotated[
-        bool, typer.Option("--version", help="Print the version.", callback=version, is_eager=True)
+        bool,
+        typer.Option("--version", help="Print the version.", callback=print_version, is_eager=True),
     ] = False,
 ) -> int:
     """Step through distributed protocols, one message at a time.
@@ -131,16 +132,16 @@ def app(used: Container[str]) -> typer.Typer:
     made.callback()(playground)
     for name, entry in COMMANDS.items():
         module, function = entry.where.split(":")
-        command = _unused
+        command = _placeholder_command
         if name in used:
             command = getattr(import_module(f"playground.cli.{module}"), function)
         opens = name == "open"
-        kind = Opening if opens else PlaygroundCommand
+        kind = OpenCommand if opens else PlaygroundCommand
         made.command(name, cls=kind, short_help=entry.help, hidden=opens)(command)
     return made
 
 
-def _unused() -> None:
+def _placeholder_command() -> None:
     """Placeholder for a command that this process does not import."""
 
 
@@ -149,11 +150,11 @@ def main(arguments: list[str]) -> int:
 
     Raises BadInput for a usage error. Exceptions from the command propagate.
     """
-    program = typer.main.get_command(app(_used(arguments)))
+    program = typer.main.get_command(app(_find_used_commands(arguments)))
     try:
         status = program.main(arguments, prog_name="playground", standalone_mode=False)
     except typer.TyperException as bad:
-        raise BadInput(_usage(bad)) from None
+        raise BadInput(_format_usage_error(bad)) from None
     except Interrupted as interrupted:
         raise KeyboardInterrupt(*interrupted.args) from None
     except OutputClosed:
@@ -161,8 +162,8 @@ def main(arguments: list[str]) -> int:
     return int(status or 0)
 
 
-def _used(arguments: list[str]) -> Container[str]:
-    if COMPLETING in os.environ:
+def _find_used_commands(arguments: list[str]) -> Container[str]:
+    if COMPLETION_VARIABLE in os.environ:
         # Typer would render the titles with Rich, which slows down every completion and wraps them.
         sys.modules["rich"] = None  # type: ignore[assignment]
         return COMMANDS
@@ -170,7 +171,7 @@ def _used(arguments: list[str]) -> Container[str]:
     return {"open", next(words, "open")}
 
 
-def _usage(bad: typer.TyperException) -> str:
+def _format_usage_error(bad: typer.TyperException) -> str:
     """Turn a Typer usage error into one sentence that points to --help."""
     ctx = getattr(bad, "ctx", None)
     message = bad.format_message().rstrip(".")

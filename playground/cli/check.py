@@ -8,8 +8,8 @@ import typer
 
 from playground.catalog import comparisons, course, courses, scenario, scenarios
 from playground.cli import names
-from playground.cli.out import emit, error, say
-from playground.cli.play import opened
+from playground.cli.out import print_error, print_json, print_text
+from playground.cli.play import open_playback
 from playground.consent import NotAllowed
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
@@ -17,7 +17,7 @@ from playground.text.grammar import parse
 Files = Annotated[
     list[str],
     typer.Argument(
-        metavar="FILE...", help="Names or files (.toml).", autocompletion=names.scenario
+        metavar="FILE...", help="Names or files (.toml).", autocompletion=names.complete_scenario
     ),
 ]
 
@@ -32,11 +32,11 @@ def command(file: Files) -> int:
         try:
             _validate(name)
         except NotAllowed:
-            status = max(status, _without_program(name))
+            status = max(status, _check_without_program(name))
         except BadInput as bad:
-            status = error(str(bad), 2)
+            status = print_error(str(bad), 2)
         else:
-            say(f"{name}: fine")
+            print_text(f"{name}: fine")
     return status
 
 
@@ -46,7 +46,7 @@ def _validate(name: str) -> None:
         course.load(courses.find(name))
         return
     if not comparisons.exists(name):
-        file = opened(name).file
+        file = open_playback(name).file
         if file.scenario.challenge is not None:
             from playground.teaching.grading.challenge import Task
 
@@ -57,7 +57,7 @@ def _validate(name: str) -> None:
     SideBySide(comparisons.find(name))
 
 
-def _without_program(name: str) -> int:
+def _check_without_program(name: str) -> int:
     """Check what can be checked of a file without starting the program that it names."""
     if scenarios.exists(name) and not comparisons.exists(name):
         file = scenario.load(scenarios.find(name))
@@ -66,8 +66,8 @@ def _without_program(name: str) -> int:
                 try:
                     parse(line)
                 except BadInput as bad:
-                    return error(str(bad.at(file.place("step", number, "do", index))), 2)
-    say(f"{name}: fine in form; its names are not checked, as check never starts a program")
+                    return print_error(str(bad.at(file.place("step", number, "do", index))), 2)
+    print_text(f"{name}: fine in form; its names are not checked, as check never starts a program")
     return 0
 
 
@@ -75,4 +75,4 @@ def schema() -> None:
     """Print the JSON schema of scenario files, for editors."""
     from playground.catalog.scenario import schema
 
-    emit(schema())
+    print_json(schema())

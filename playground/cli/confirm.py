@@ -8,11 +8,13 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 
 from playground import consent
-from playground.cli.out import shown
+from playground.cli.out import escape_controls
 from playground.cli.table import COMMANDS
 from playground.text.errors import BadInput
 
-MAY_START = frozenset({"open", "node", "play", "export", "fuzz", "simulate", "compare", "course"})
+PROGRAM_COMMANDS = frozenset(
+    {"open", "node", "play", "export", "fuzz", "simulate", "compare", "course"}
+)
 """The commands that may start an external program."""
 
 
@@ -23,21 +25,22 @@ def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
     """
     first = next((word for word in arguments if not word.startswith("-")), "open")
     command, flagged = first if first in COMMANDS else "open", consent.FLAG in arguments
-    if command not in MAY_START:
+    if command not in PROGRAM_COMMANDS:
         never = f"{command} never starts a program"
         if flagged:
             raise BadInput(f"{never}; leave out {consent.FLAG}")
-        return consent.policy(advice=f"{never}, but play and fuzz do")
+        return consent.set_policy(advice=f"{never}, but play and fuzz do")
     if os.environ.get("TEXTUAL_DRIVER", "").endswith(":WebDriver"):
-        return consent.policy(advice="a session in a browser never starts one")
-    return consent.policy(flagged, _ask, f"if you trust it, add {consent.FLAG}")
+        return consent.set_policy(advice="a session in a browser never starts one")
+    return consent.set_policy(flagged, _ask_consent, f"if you trust it, add {consent.FLAG}")
 
 
-def _ask(path: Path) -> bool:
+def _ask_consent(path: Path) -> bool:
     if not all(stream and stream.isatty() for stream in (sys.stdin, sys.stderr)):
         return False
     sys.stderr.write(
-        f"This would start the program {shown(str(path))}, with your permissions.\nStart it? [y/N] "
+        f"This would start the program {escape_controls(str(path))}, "
+        "with your permissions.\nStart it? [y/N] "
     )
     sys.stderr.flush()
     return sys.stdin.readline().strip().lower() in ("y", "yes")

@@ -9,14 +9,16 @@ import typer
 from playground.catalog import courses
 from playground.cli import names, opening
 from playground.cli.course_text import print_course
-from playground.cli.out import table
+from playground.cli.out import print_table
 
 
 def command(
     name: Annotated[
         str,
         typer.Argument(
-            metavar="[COURSE]", help="A name or a file (.toml).", autocompletion=names.course
+            metavar="[COURSE]",
+            help="A name or a file (.toml).",
+            autocompletion=names.complete_course,
         ),
     ] = "",
     text: Annotated[
@@ -28,16 +30,16 @@ def command(
     Without a terminal, the course is printed as plain text.
     """
     if not name:
-        _list()
+        _list_courses()
         return 0
-    if text or not opening.terminal():
+    if text or not opening.has_terminal():
         return print_course(name)
     return opening.open_screen(str(courses.find(name)))
 
 
-def _list() -> None:
+def _list_courses() -> None:
     from playground.catalog.course import load
 
     files = {name: load(path) for name, path in courses.files().items()}
     rows = ((name, str(file.minutes), file.course.title) for name, file in files.items())
-    table(("course", "minutes", "title"), rows)
+    print_table(("course", "minutes", "title"), rows)

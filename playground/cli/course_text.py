@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from playground.catalog import comparisons, courses
-from playground.cli.out import say
-from playground.text.english import sentence
-from playground.text.markdown import paragraphs
-from playground.text.styled_text import plain
+from playground.cli.out import print_text
+from playground.text.english import add_full_stop
+from playground.text.markdown import parse_paragraphs
+from playground.text.styled_text import plain_text
 
 
 def print_course(name: str) -> int:
@@ -15,16 +15,16 @@ def print_course(name: str) -> int:
 
     file = load(courses.find(name))
     parts = file.course.part
-    title = sentence(file.course.title)
-    say(f"{title} A course of {len(parts)} parts, {file.minutes} minutes.", "bold")
-    _paragraphs(file.course.lesson)
+    title = add_full_stop(file.course.title)
+    print_text(f"{title} A course of {len(parts)} parts, {file.minutes} minutes.", "bold")
+    _print_paragraphs(file.course.lesson)
     status = 0
     for number, part in enumerate(parts):
-        say()
+        print_text()
         heading = f"Part {number + 1} of {len(parts)}, {part.minutes} minutes"
-        say(f"{heading}: {file.title(number)}", "bold")
-        say()
-        _paragraphs(part.text)
+        print_text(f"{heading}: {file.title(number)}", "bold")
+        print_text()
+        _print_paragraphs(part.text)
         if script := file.script(number):
             status |= _play(str(script))
     return status
@@ -34,12 +34,12 @@ def _play(script: str) -> int:
     from playground.cli import compare, play
 
     if not comparisons.exists(script):
-        return play.print_playback(play.opened(script))
+        return play.print_playback(play.open_playback(script))
     from playground.teaching.compare.lanes import SideBySide
 
     return compare.print_comparison(SideBySide(comparisons.find(script)))
 
 
-def _paragraphs(text: str) -> None:
-    for paragraph in paragraphs(text):
-        say(plain(paragraph))
+def _print_paragraphs(text: str) -> None:
+    for paragraph in parse_paragraphs(text):
+        print_text(plain_text(paragraph))

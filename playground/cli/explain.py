@@ -8,12 +8,12 @@ import typer
 
 from playground.cli import names
 from playground.cli.listing import JSON
-from playground.cli.out import columns, emit, is_terminal, shown
+from playground.cli.out import escape_controls, is_terminal, print_json, terminal_width
 
 Protocol = Annotated[
     str,
     typer.Argument(
-        metavar="PROTOCOL", help="A name or a file (.py).", autocompletion=names.protocol
+        metavar="PROTOCOL", help="A name or a file (.py).", autocompletion=names.complete_protocol
     ),
 ]
 
@@ -21,20 +21,20 @@ Protocol = Annotated[
 def command(protocol: Protocol, as_json: JSON = False) -> None:
     """Describe a protocol: its guarantees, model, messages, properties, costs, bugs and code."""
     from playground.catalog.catalog import load
-    from playground.views.explain.page import page
-    from playground.views.explain.page_text import markdown
+    from playground.views.explain.page import build_page
+    from playground.views.explain.page_text import render_markdown
 
-    found = page(load(protocol))
+    found = build_page(load(protocol))
     if as_json:
-        emit(found.report())
+        print_json(found.report())
     elif is_terminal():
-        _render(shown(markdown(found)))
+        _render(escape_controls(render_markdown(found)))
     else:
-        print(shown(markdown(found)), end="")
+        print(escape_controls(render_markdown(found)), end="")
 
 
 def _render(text: str) -> None:
     from rich.console import Console
     from rich.markdown import Markdown
 
-    Console(width=columns()).print(Markdown(text, hyperlinks=False, code_theme="ansi_dark"))
+    Console(width=terminal_width()).print(Markdown(text, hyperlinks=False, code_theme="ansi_dark"))

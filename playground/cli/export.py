@@ -15,11 +15,11 @@ import typer
 
 from playground.catalog import comparisons
 from playground.cli import names
-from playground.cli.out import error, is_terminal
-from playground.cli.play import Until, opened, result
+from playground.cli.out import is_terminal, print_error
+from playground.cli.play import UntilOption, open_playback, scenario_json
 from playground.formats.export.recognition import is_export
-from playground.text.errors import BadInput, unknown
-from playground.text.writing import protect, write_text
+from playground.text.errors import BadInput, describe_unknown
+from playground.text.writing import refuse_overwrite, write_text
 
 if TYPE_CHECKING:
     from playground.session.playback.playback import Playback
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True)
-class Exported:
+class ExportSubject:
     """The subject of an export: a scenario or comparison, optionally up to a given step."""
 
     name: str
@@ -40,7 +40,7 @@ class Exported:
         """The scenario's playback, played up to `until` or to its end. Raises BadInput."""
         if self.compared:
             raise BadInput(f"{self.name} is a comparison; export it as svg, text or json")
-        playback = opened(self.name)
+        playback = open_playback(self.name)
         for _ in playback.play(self.until):
             pass
         return playback
@@ -74,103 +74,105 @@ class Exported:
         return SideBySide(comparisons.find(self.name))
 
 
-def as_json(wanted: Exported) -> str:
+def as_json(wanted: ExportSubject) -> str:
     """Return the JSON that `playground play --json` or `compare --json` prints."""
     import json
 
     from playground.cli import compare
 
     if wanted.compared:
-        found = compare.result(wanted.name, wanted.side_by_side(), wanted.until)
+        found = compare.comparison_json(wanted.name, wanted.side_by_side(), wanted.until)
     else:
-        found = result(wanted.name, wanted.until)
+        found = scenario_json(wanted.name, wanted.until)
     return json.dumps(found, indent=2) + "\n"
 
 
-def as_text(wanted: Exported) -> str:
+def as_text(wanted: ExportSubject) -> str:
     """Return the space-time diagram as text. A comparison gets one per protocol and a verdict
     table.
     """
     from playground.formats.export.drawing import as_text
-    from playground.text.styled_text import visible
+    from playground.text.styled_text import make_visible
 
     if not wanted.compared:
         return as_text(wanted.playback.session)
-    runs = [f"{visible(title)}\n{as_text(session)}" for title, session in wanted.sessions().items()]
-    return "\n".join([*runs, _verdicts(wanted.lanes)])
+    runs = [
+        f"{make_visible(title)}\n{as_text(session)}" for title, session in wanted.sessions().items()
+    ]
+    return "\n".join([*runs, _format_verdicts(wanted.lanes)])
 
 
-def _verdicts(lanes: SideBySide) -> str:
+def _format_verdicts(lanes: SideBySide) -> str:
     """Format the verdict table, with a row per verdict and a column per protocol."""
     from playground.teaching.compare.verdict_table import verdict_table
-    from playground.text.styled_text import pad, plain, visible, width
+    from playground.text.styled_text import make_visible, pad, plain_text, width
 
     table = verdict_table(lanes)
     rows = [[table.about, *lanes.sessions]]
-    rows += [[name, *map(plain, cells)] for name, cells, _ in table.rows]
-    rows = [[*map(visible, row)] for row in rows]
+    rows += [[name, *map(plain_text, cells)] for name, cells, _ in table.rows]
+    rows = [[*map(make_visible, row)] for row in rows]
     widths = [max(map(width, column)) + 2 for column in zip(*rows, strict=True)]
     lines = ("".join(map(pad, row, widths)).rstrip() for row in rows)
     return "\n".join(lines) + "\n"
 
 
-def as_svg(wanted: Exported) -> str:
+def as_svg(wanted: ExportSubject) -> str:
     """Return the space-time diagram as SVG."""
     from playground.formats.export.drawing import stacked_svg
 
     return stacked_svg(wanted.sessions())
 
 
-def as_mermaid(wanted: Exported) -> str:
+def as_mermaid(wanted: ExportSubject) -> str:
     """Return a Mermaid sequence diagram, for GitHub and wikis."""
     from playground.formats.export.mermaid import as_mermaid
 
     return as_mermaid(wanted.playback.session, wanted.title)
 
 
-def as_shiviz(wanted: Exported) -> str:
+def as_shiviz(wanted: ExportSubject) -> str:
     """Return a log with vector clocks, for ShiViz."""
     from playground.formats.export.shiviz import as_shiviz
 
     return as_shiviz(wanted.playback.session)
 
 
-def as_cast(wanted: Exported) -> str:
+def as_cast(wanted: ExportSubject) -> str:
     """Return an asciinema recording of the narration and the diagram."""
     from playground.formats.export.cast import as_cast
 
-    return as_cast(opened(wanted.name), wanted.until)
+    return as_cast(open_playback(wanted.name), wanted.until)
 
 
-def as_itf(wanted: Exported) -> str:
+def as_itf(wanted: ExportSubject) -> str:
     """Return all states in ITF, the trace format of Apalache and Quint."""
     from playground.formats.export.states import as_itf
 
     return as_itf(wanted.playback.session, wanted.title)
 
 
-def as_tla(wanted: Exported) -> str:
+def as_tla(wanted: ExportSubject) -> str:
     """Return all states as a TLA+ module, named after the output file as TLA+ requires."""
     from playground.formats.export.states import as_tla
 
     stem = (wanted.output or Path(wanted.name)).stem
     name = re.sub(r"\W", "_", stem, flags=re.ASCII)
     if wanted.output and name != stem:
-        error(
+        print_error(
             f"TLA+ needs the file name to match the module; rename it to {name}.tla",
             0,
         )
     return as_tla(wanted.playback.session, name)
 
 
-def as_jepsen(wanted: Exported) -> str:
+def as_jepsen(wanted: ExportSubject) -> str:
     """Return the reads and writes as a Jepsen history."""
     from playground.formats.export.operations import as_jepsen
 
     return as_jepsen(wanted.playback.session)
 
 
-FORMATS: dict[str, Callable[[Exported], str]] = {
+FORMATS: dict[str, Callable[[ExportSubject], str]] = {
     "svg": as_svg,
     "text": as_text,
     "mermaid": as_mermaid,
@@ -183,7 +185,7 @@ FORMATS: dict[str, Callable[[Exported], str]] = {
 }
 
 
-def formats(incomplete: str) -> list[str]:
+def complete_format(incomplete: str) -> list[str]:
     return [f for f in FORMATS if f.startswith(incomplete)]
 
 
@@ -193,33 +195,33 @@ def command(
         typer.Argument(
             metavar="SCENARIO",
             help="A name or a file (.toml); svg, text and json also accept a comparison.",
-            autocompletion=names.scenario,
+            autocompletion=names.complete_scenario,
         ),
     ],
     to: Annotated[
         str,
         typer.Option(
-            metavar="FORMAT", help=f"One of {', '.join(FORMATS)}.", autocompletion=formats
+            metavar="FORMAT", help=f"One of {', '.join(FORMATS)}.", autocompletion=complete_format
         ),
     ],
     output: Annotated[
         Path | None, typer.Option("-o", "--output", metavar="FILE", help="Write to this file.")
     ] = None,
-    until: Until = None,
+    until: UntilOption = None,
     force: Annotated[
         bool, typer.Option("--force", help="Let -o replace a file that is not an export.")
     ] = False,
 ) -> None:
     """Export a scenario's run as a diagram, a recording, or a trace for other tools."""
     if to not in FORMATS:
-        raise BadInput(unknown("format", to, FORMATS))
+        raise BadInput(describe_unknown("format", to, FORMATS))
     until = until and min(until, sys.maxsize)
-    written = FORMATS[to](Exported(scenario, until, output))
+    written = FORMATS[to](ExportSubject(scenario, until, output))
     if output is None:
         if not is_terminal() and (reconfigure := getattr(sys.stdout, "reconfigure", None)):
             reconfigure(encoding="utf-8")  # these formats require UTF-8 in any locale
         print(written, end="")
         return
     if not force:
-        protect(output, lambda old: old == written or is_export(old), "an earlier export")
+        refuse_overwrite(output, lambda old: old == written or is_export(old), "an earlier export")
     write_text(written, output, in_place=True)

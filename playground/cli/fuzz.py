@@ -15,9 +15,9 @@ from playground.cli import node
 from playground.cli import search_options as flags
 from playground.cli import search_shared as shared
 from playground.cli.listing import JSON
-from playground.cli.open_tui import Sets
-from playground.cli.out import emit, say
-from playground.text.english import listed
+from playground.cli.open_tui import SetOptions
+from playground.cli.out import print_json, print_text
+from playground.text.english import join_words
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
@@ -53,7 +53,7 @@ def command(
     target: flags.Target,
     workload: node.Workload = "",
     nodes: node.NodeCount = None,
-    set_: Sets = None,
+    set_: SetOptions = None,
     ask: Asks = None,
     until: flags.Until = 0,
     property_: flags.Properties = None,
@@ -78,11 +78,11 @@ def command(
 
     if workload or nodes is not None:
         save = save or Path(f"{Path(target).resolve().stem}_failure.toml")
-        target, set_ = node.named(target, workload, nodes, set_ or [])
+        target, set_ = node.resolve_program(target, workload, nodes, set_ or [])
     shared.check_options(time, save, force)
     if jobs and cluster:
         raise BadInput("a cluster uses all its workers; leave out --jobs or --cluster")
-    budget = Budget(time, steps or inf, jobs or min(_cores(), DEFAULT_JOBS), cluster)
+    budget = Budget(time, steps or inf, jobs or min(_count_cores(), DEFAULT_JOBS), cluster)
     try:
         with shared.progress_line(str) as progress, redirect_stdout(sys.stderr):
             session, asked = shared.starting_point(target, set_ or [], ask or [], until, "")
@@ -93,26 +93,26 @@ def command(
     except FailingRun as failing:
         return shared.print_exception(failing, save)
     if as_json:
-        emit(result.report())
+        print_json(result.report())
     else:
-        _print(result, save)
+        _print_result(result, save)
     return (
         130 if result.stopped == "interrupt" else int(bool(result.violation or result.complaints))
     )
 
 
-def _cores() -> int:
+def _count_cores() -> int:
     affinity = getattr(os, "sched_getaffinity", None)
     return len(affinity(0)) if affinity else os.cpu_count() or 1
 
 
-def _print(result: FuzzResult, save: Path | None) -> None:
+def _print_result(result: FuzzResult, save: Path | None) -> None:
     from playground.fuzz.report import describe_verdict
 
-    faults = f" with {listed(result.faults)}" if result.faults else ""
-    say(f"{result.session.protocol.name}, random runs{faults}.", "bold")
-    say(result.summary())
-    say()
+    faults = f" with {join_words(result.faults)}" if result.faults else ""
+    print_text(f"{result.session.protocol.name}, random runs{faults}.", "bold")
+    print_text(result.summary())
+    print_text()
     shared.print_sentences(describe_verdict(result))
     found = result.violation
     if found is None:
@@ -121,5 +121,5 @@ def _print(result: FuzzResult, save: Path | None) -> None:
     heading = f"Counterexample{how * found.replayable}"
     shared.print_counterexample(heading, found.trace, found.sentences)
     for hint in found.hints():
-        say(hint, hang=2)
+        print_text(hint, hang=2)
     shared.print_saved(save)

@@ -13,8 +13,8 @@ import typer
 
 from playground.cli import names
 from playground.cli.listing import JSON
-from playground.cli.out import emit, error, table
-from playground.text.english import quantity
+from playground.cli.out import print_error, print_json, print_table
+from playground.text.english import format_count
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ Files = Annotated[
     typer.Argument(
         metavar="FILE...",
         help="Saved solutions: files, folders or patterns. For a challenge file, verify its par.",
-        autocompletion=names.file,
+        autocompletion=names.complete_file,
     ),
 ]
 Challenge = Annotated[
@@ -33,7 +33,7 @@ Challenge = Annotated[
     typer.Option(
         metavar="NAME",
         help="Grade against this challenge, which may load Python. Without files, verify its par.",
-        autocompletion=names.challenge,
+        autocompletion=names.complete_challenge,
     ),
 ]
 CSV = Annotated[bool, typer.Option("--csv", help="Print a gradebook as CSV.")]
@@ -58,7 +58,7 @@ def command(
     Exits with 0 if all are solved, with 1 if any is not, and with 2 on bad input.
     """
     from playground.teaching.grading import grader, rows
-    from playground.teaching.grading.submissions import collect, student
+    from playground.teaching.grading.submissions import collect, student_name
     from playground.teaching.grading.worker import Limits
 
     if as_json and as_csv:
@@ -71,23 +71,25 @@ def command(
     found = grader.grade(submissions, challenge, Limits(time, steps, memory * 1e6))
     unreadable = any(row.kind == "unreadable" for row in found)
     if unreadable and len(found) == 1 and all(s.explicit for s in submissions) and not as_csv:
-        error(found[0].why, 2)
+        print_error(found[0].why, 2)
         if not as_json:
             return 2
     warnings = [] if challenge else grader.warnings(found)
     if skipped:
-        others = quantity(len(skipped), "other file")
+        others = format_count(len(skipped), "other file")
         warnings.append(f"skipped {others} next to the solutions, such as {skipped[0]}")
     solved = all(row.solved for row in found)
     if as_json:
-        results = [row._asdict() | {"student": student(row.file)} for row in found]
-        emit({"verdict": "pass" if solved else "fail", "results": results, "warnings": warnings})
+        results = [row._asdict() | {"student": student_name(row.file)} for row in found]
+        print_json(
+            {"verdict": "pass" if solved else "fail", "results": results, "warnings": warnings}
+        )
     elif as_csv:
         sys.stdout.buffer.write(rows.as_csv(found))
     else:
-        table(("file", "challenge", "verdict", "moves", "par", ""), map(_cells, found))
+        print_table(("file", "challenge", "verdict", "moves", "par", ""), map(_format_cells, found))
     for warning in warnings:
-        error(f"warning: {warning}", 0)
+        print_error(f"warning: {warning}", 0)
     return 2 if unreadable else int(not solved)
 
 
@@ -98,7 +100,7 @@ def _is_output(path: Path) -> bool:
     return False
 
 
-def _cells(row: Row) -> list[str]:
+def _format_cells(row: Row) -> list[str]:
     challenge = row.challenge if row.kind == "challenge" else row.judged_by
     cells = (row.file, challenge or None, row.verdict, row.moves, row.par, row.why)
     return ["-" if cell is None else str(cell) for cell in cells]

@@ -8,7 +8,7 @@ from typing import Annotated
 import typer
 
 from playground.cli.listing import JSON
-from playground.cli.out import emit
+from playground.cli.out import print_json
 from playground.text.errors import BadInput
 
 MODELS = (
@@ -37,19 +37,19 @@ GUARANTEES = (
     "safe",
     "convergent",
 )
-STATUS = {True: 0, False: 1, None: 3}
+EXIT_STATUS = {True: 0, False: 1, None: 3}
 
 
-def files(incomplete: str) -> list[str]:
+def complete_file(incomplete: str) -> list[str]:
     """Offer no completions, so that the shell completes file names itself."""
     return []
 
 
-def models(incomplete: str) -> list[str]:
+def complete_model(incomplete: str) -> list[str]:
     return [name for name in MODELS if name.startswith(incomplete)]
 
 
-def guarantees(incomplete: str) -> list[str]:
+def complete_guarantee(incomplete: str) -> list[str]:
     return [name for name in GUARANTEES if name.startswith(incomplete)]
 
 
@@ -58,7 +58,7 @@ File = Annotated[
     typer.Argument(
         metavar="FILE",
         help="A Jepsen, Knossos or Porcupine history: EDN, JSON or a log. Use - for stdin.",
-        autocompletion=files,
+        autocompletion=complete_file,
     ),
 ]
 Model = Annotated[
@@ -67,23 +67,23 @@ Model = Annotated[
         metavar="MODEL",
         help=f"The data type under test: {', '.join(MODELS)}, or a Python file that defines one. "
         "By default it is inferred from the operations.",
-        autocompletion=models,
+        autocompletion=complete_model,
     ),
 ]
-Init = Annotated[
+InitOption = Annotated[
     str | None,
     typer.Option(
         metavar="V",
         help="The initial state, such as 0 or nil; '{:x 0 :y 0}' gives one for each key.",
     ),
 ]
-Asked = Annotated[
+GuaranteeOption = Annotated[
     str,
     typer.Option(
         "--guarantee",
         metavar="G",
         help=f"The guarantee to check: {', '.join(GUARANTEES)}.",
-        autocompletion=guarantees,
+        autocompletion=complete_guarantee,
     ),
 ]
 Porcupine = Annotated[
@@ -94,7 +94,7 @@ Porcupine = Annotated[
         "Porcupine's tests do. By default it is ignored, as in Jepsen.",
     ),
 ]
-Strict = Annotated[
+StrictOption = Annotated[
     bool,
     typer.Option(
         "--strict",
@@ -108,12 +108,12 @@ Time = Annotated[float, typer.Option(min=0.001, metavar="S", help="Time limit in
 def command(
     file: File,
     model: Model = None,
-    init: Init = None,
-    guarantee: Asked = "linearizable",
+    init: InitOption = None,
+    guarantee: GuaranteeOption = "linearizable",
     porcupine: Porcupine = False,
     time: Time = 60.0,
     as_json: JSON = False,
-    strict: Strict = False,
+    strict: StrictOption = False,
 ) -> int:
     """Check whether a recorded history is linearizable.
 
@@ -124,16 +124,16 @@ def command(
 
     from playground.cli.lincheck_json import report
     from playground.cli.lincheck_text import print_result
-    from playground.formats.jepsen.hints import hints
+    from playground.formats.jepsen.hints import find_hints
     from playground.formats.jepsen.loading import load
     from playground.protocol.consistency.errors import BadHistory
     from playground.protocol.consistency.guarantees import check_guarantee as judge
-    from playground.text.errors import unknown
+    from playground.text.errors import describe_unknown
 
     if not time > 0:  # also rejects nan
         raise BadInput("--time needs a number of seconds above 0")
     if guarantee not in GUARANTEES:
-        raise BadInput(unknown("guarantee", guarantee, GUARANTEES))
+        raise BadInput(describe_unknown("guarantee", guarantee, GUARANTEES))
     recording = load(file, model, init, porcupine, strict)
     began = perf_counter()
     try:
@@ -141,7 +141,7 @@ def command(
     except BadHistory as bad:
         raise BadInput(f"{file}: {bad}") from None
     seconds = perf_counter() - began
-    notes = hints(recording, result, max(time - seconds, 0.1))
-    show = (lambda *arguments: emit(report(*arguments))) if as_json else print_result
+    notes = find_hints(recording, result, max(time - seconds, 0.1))
+    show = (lambda *arguments: print_json(report(*arguments))) if as_json else print_result
     show(str(file), recording, guarantee, result, seconds, notes)
-    return STATUS[result.holds]
+    return EXIT_STATUS[result.holds]

@@ -40,30 +40,30 @@ def report(
         "seconds": round(seconds, 6),
         "configurations": linear.tried,
         "clash": result.clash or None,
-        "possible": [native(state) for state in linear.possible],
+        "possible": [edn_to_json(state) for state in linear.possible],
         "shortest": None if linear.holds is not False else linear.shortest,
-        "prefix": [operation(op, recording) for op in linear.prefix] or None,
+        "prefix": [operation_json(op, recording) for op in linear.prefix] or None,
         "hints": hints,
-        "order": [operation(op, recording) for op in linear.order] if linear.holds else None,
+        "order": [operation_json(op, recording) for op in linear.order] if linear.holds else None,
     }
 
 
-def operation(op: Operation, recording: Recording) -> dict[str, Any]:
+def operation_json(op: Operation, recording: Recording) -> dict[str, Any]:
     """Convert an operation to JSON. `invoked` and `responded` are line numbers in the file."""
     answered = None if op.responded is None else recording.lines[op.responded]
     return {
-        "process": native(op.process),
+        "process": edn_to_json(op.process),
         "f": op.f,
-        "key": native(op.key),
-        "value": native(op.value),
-        "result": None if op.result is UNKNOWN else native(op.result),
+        "key": edn_to_json(op.key),
+        "value": edn_to_json(op.value),
+        "result": None if op.result is UNKNOWN else edn_to_json(op.result),
         "outcome": op.outcome,
         "invoked": recording.lines[op.invoked],
         "responded": answered,
     }
 
 
-def native(value: Any) -> Any:
+def edn_to_json(value: Any) -> Any:
     """Convert an EDN value to JSON. Keywords become their names, and unknown types their text."""
     match value:
         case None | bool() | int() | float() | str():
@@ -73,11 +73,12 @@ def native(value: Any) -> Any:
         case Symbol("true") | Symbol("false"):
             return value.name == "true"
         case tuple():
-            return [native(part) for part in value]
+            return [edn_to_json(part) for part in value]
         case frozenset():
-            return [native(part) for part in sorted(value, key=text)]
+            return [edn_to_json(part) for part in sorted(value, key=text)]
         case Map():
             return {
-                k if isinstance(k, str) else text(native(k)): native(v) for k, v in value.items()
+                k if isinstance(k, str) else text(edn_to_json(k)): edn_to_json(v)
+                for k, v in value.items()
             }
     return text(value)

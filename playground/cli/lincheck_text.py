@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from playground.cli.lincheck_json import native
-from playground.cli.out import say, shown
+from playground.cli.lincheck_json import edn_to_json
+from playground.cli.out import escape_controls, print_text
 from playground.formats.jepsen.loading import Recording
 from playground.protocol.consistency.guarantees import GUARANTEES
 from playground.protocol.consistency.history import CheckResult
 from playground.protocol.consistency.linear import LinearizabilityResult
-from playground.views.intervals import drawn, relevant
+from playground.views.intervals import draw_operations, select_operations
 
-DRAWN = 24
+MAX_DRAWN_OPERATIONS = 24
 """The maximum number of operations to draw. The JSON output has all of them."""
 
 
@@ -22,56 +22,59 @@ def print_result(
     seconds: float,
     hints: list[str],
 ) -> None:
-    _about(name, recording)
+    _print_header(name, recording)
     meaning = GUARANTEES[guarantee].meaning
     if result.holds is None:
         late = result.clash.startswith("no answer")
         more = f"there was {result.clash}; allow more with --time S" if late else result.clash
-        say(f"Unknown: {more}.", "warn")
+        print_text(f"Unknown: {more}.", "warn")
     elif result.holds:
-        say(f"{meaning[:1].upper()}{meaning[1:]} ({seconds:.2f} seconds).", "good")
+        print_text(f"{meaning[:1].upper()}{meaning[1:]} ({seconds:.2f} seconds).", "good")
     else:
-        say(f"Not {meaning} ({seconds:.2f} seconds).", "bad")
-        say(f"{result.clash[:1].upper()}{result.clash[1:]}.")
+        print_text(f"Not {meaning} ({seconds:.2f} seconds).", "bad")
+        print_text(f"{result.clash[:1].upper()}{result.clash[1:]}.")
         if isinstance(result, LinearizabilityResult):
-            _beginning(recording, result)
+            _describe_prefix(recording, result)
     for hint in hints:
-        say(hint, "warn")
+        print_text(hint, "warn")
     if result.holds is False:
         _draw(recording, result)
 
 
-def _about(name: str, recording: Recording) -> None:
+def _print_header(name: str, recording: Recording) -> None:
     processes = len({op.process for op in recording.operations})
     guessed = ", inferred from its operations" if recording.guessed else ""
-    say(
-        f"{name}: {_counted(len(recording.operations), 'operation')} of "
-        f"{_counted(processes, 'process', 'processes')}; the model is {recording.model}{guessed}."
+    print_text(
+        f"{name}: {_format_count(len(recording.operations), 'operation')} of "
+        f"{_format_count(processes, 'process', 'processes')}; "
+        f"the model is {recording.model}{guessed}."
     )
     if lines := recording.skipped:
         first = f"line {lines[0]}" if len(lines) == 1 else f"the first is line {lines[0]}"
-        say(f"Skipped {_counted(len(lines), 'line')} without an operation: {first}.", "warn")
+        print_text(
+            f"Skipped {_format_count(len(lines), 'line')} without an operation: {first}.", "warn"
+        )
     if recording.order != "lines":
-        say(f"The lines are not in time order, so :{recording.order} is used.")
+        print_text(f"The lines are not in time order, so :{recording.order} is used.")
 
 
 def _draw(recording: Recording, result: CheckResult) -> None:
     operations = result.prefix if isinstance(result, LinearizabilityResult) else result.operations
     if not operations:
         return
-    say()
-    say("Each operation takes effect between its [ and ]; > marks a pending operation.")
-    near = relevant(operations, DRAWN)
-    for row in drawn(near, recording.lines.__getitem__, operations[-1]):
-        print(shown(row))
+    print_text()
+    print_text("Each operation takes effect between its [ and ]; > marks a pending operation.")
+    near = select_operations(operations, MAX_DRAWN_OPERATIONS)
+    for row in draw_operations(near, recording.lines.__getitem__, operations[-1]):
+        print(escape_controls(row))
     if hidden := len(operations) - len(near):
-        say(f"Not drawn: {_counted(hidden, 'earlier or concurrent operation')}.")
+        print_text(f"Not drawn: {_format_count(hidden, 'earlier or concurrent operation')}.")
 
 
-def _beginning(recording: Recording, result: LinearizabilityResult) -> None:
+def _describe_prefix(recording: Recording, result: LinearizabilityResult) -> None:
     clash = result.prefix[-1]
     line = recording.lines[clash.responded or 0]
-    about = f" on {native(clash.key)}" if clash.key is not None else ""
+    about = f" on {edn_to_json(clash.key)}" if clash.key is not None else ""
     number = len(result.prefix)
     first = "first operation" if number == 1 else f"first {number} operations"
     known = (
@@ -79,8 +82,8 @@ def _beginning(recording: Recording, result: LinearizabilityResult) -> None:
         if result.shortest
         else ". There was no time to look for a shorter prefix; allow more with --time S."
     )
-    say(f"So no order explains the {first}{about}, up to line {line}{known}")
+    print_text(f"So no order explains the {first}{about}, up to line {line}{known}")
 
 
-def _counted(number: int, one: str, several: str = "") -> str:
+def _format_count(number: int, one: str, several: str = "") -> str:
     return f"{number} {one if number == 1 else several or one + 's'}"

@@ -7,7 +7,7 @@ from typing import Annotated
 import typer
 
 from playground.catalog import comparisons, courses, protocol_index, scenarios
-from playground.cli.out import emit, painted, say
+from playground.cli.out import colour_text, print_json, print_text
 
 JSON = Annotated[bool, typer.Option("--json", help="Print one JSON object.")]
 
@@ -16,13 +16,13 @@ def command(as_json: JSON = False) -> None:
     """List protocols, scenarios, challenges, comparisons and courses by family."""
     protocols, lessons, lectures = protocol_index.titles(), scenarios.titles(), courses.titles()
     compared = {f"compare/{name}": title for name, title in comparisons.titles().items()}
-    challenges = {name: scenarios.title(path) for name, path in scenarios.challenges().items()}
-    for name in protocol_index.offered():
+    challenges = {name: scenarios.read_title(path) for name, path in scenarios.challenges().items()}
+    for name in protocol_index.plugin_modules():
         protocols.setdefault(name, "from another package")
     if as_json:
         catalog = {"protocols": protocols, "scenarios": lessons, "comparisons": compared}
         catalog |= {"courses": lectures, "challenges": challenges}
-        emit({kind: _entries(titles) for kind, titles in catalog.items()})
+        print_json({kind: _entries_json(titles) for kind, titles in catalog.items()})
         return
     width = max(map(len, (*protocols, *lessons, *compared, *lectures, *challenges)), default=0)
     kinds = (
@@ -36,14 +36,14 @@ def command(as_json: JSON = False) -> None:
         for kind, titles in kinds:
             found = {n: t for n, t in titles.items() if n.split("/")[0] == family}
             if found:
-                print(painted(f"{family} {kind}", "bold"))
+                print(colour_text(f"{family} {kind}", "bold"))
             for name, title in found.items():
-                say(f"{name.ljust(width)}  {title}", indent=2, hang=width + 2)
+                print_text(f"{name.ljust(width)}  {title}", indent=2, hang=width + 2)
     if not lessons and not protocols:
-        say("There are no protocols and no scenarios.")
+        print_text("There are no protocols and no scenarios.")
 
 
-def _entries(titles: dict[str, str]) -> list[dict[str, str]]:
+def _entries_json(titles: dict[str, str]) -> list[dict[str, str]]:
     return [
         {"name": name, "family": name.split("/")[0], "title": title}
         for name, title in titles.items()

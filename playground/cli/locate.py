@@ -7,13 +7,13 @@ from typing import Annotated
 
 import typer
 
-from playground.cli.out import table
-from playground.text.errors import BadInput, unknown
+from playground.cli.out import print_table
+from playground.text.errors import BadInput, describe_unknown
 
 PLACES = ("config", "themes", "data", "log")
 
 
-def places(incomplete: str) -> list[str]:
+def complete_place(incomplete: str) -> list[str]:
     return [place for place in PLACES if place.startswith(incomplete)]
 
 
@@ -21,7 +21,7 @@ def command(
     what: Annotated[
         str | None,
         typer.Argument(
-            metavar="[WHAT]", help=f"One of {', '.join(PLACES)}.", autocompletion=places
+            metavar="[WHAT]", help=f"One of {', '.join(PLACES)}.", autocompletion=complete_place
         ),
     ] = None,
 ) -> None:
@@ -31,14 +31,14 @@ def command(
     Without an argument, print all four. The paths need not exist yet.
     """
     if what is None:
-        table(("name", "path"), [(place, str(_path(place))) for place in PLACES])
+        print_table(("name", "path"), [(place, str(_locate_path(place))) for place in PLACES])
     elif what in PLACES:
-        print(_path(what))
+        print(_locate_path(what))
     else:
-        raise BadInput(unknown("place", what, PLACES))
+        raise BadInput(describe_unknown("place", what, PLACES))
 
 
-def _path(what: str) -> Path:
+def _locate_path(what: str) -> Path:
     from platformdirs import user_log_path
 
     from playground.config import config_path, themes_path

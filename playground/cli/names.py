@@ -13,54 +13,54 @@ from playground.catalog import comparisons, courses, program_names, protocol_ind
 Completion = tuple[str, str]
 
 
-def known(name: str) -> bool:
+def is_known(name: str) -> bool:
     """Check whether `name` is a bundled name or a path, rather than a mistyped command."""
     return (
         "/" in name
         or program_names.is_program(name)
         or name.lower().endswith((".py", ".toml"))
         or scenarios.exists(name)
-        or name in {full.split("/")[1] for full in protocol_index.packaged()}
+        or name in {full.split("/")[1] for full in protocol_index.bundled_files()}
         or comparisons.exists(name)
     )
 
 
-def scenario(incomplete: str) -> list[Completion]:
-    return [*_matching(incomplete, scenarios.titles()), *_files(incomplete, ".toml")]
+def complete_scenario(incomplete: str) -> list[Completion]:
+    return [*_match_prefix(incomplete, scenarios.titles()), *_complete_path(incomplete, ".toml")]
 
 
-def protocol(incomplete: str) -> list[Completion]:
-    return [*_matching(incomplete, protocol_index.titles()), *_files(incomplete, ".py")]
+def complete_protocol(incomplete: str) -> list[Completion]:
+    return [*_match_prefix(incomplete, protocol_index.titles()), *_complete_path(incomplete, ".py")]
 
 
-def compared(incomplete: str) -> list[Completion]:
+def complete_lane(incomplete: str) -> list[Completion]:
     sides = {f"compare/{name}": title for name, title in comparisons.titles().items()}
-    return [*protocol(incomplete), *_matching(incomplete, sides)]
+    return [*complete_protocol(incomplete), *_match_prefix(incomplete, sides)]
 
 
-def anything(incomplete: str) -> list[Completion]:
+def complete_any_name(incomplete: str) -> list[Completion]:
     """Return shell completions for the name of anything that can be opened.
 
     Courses match only by full name, because a short one may also be a protocol's.
     """
     lectures = [row for row in courses.titles().items() if row[0].startswith(incomplete)]
-    return [*scenario(incomplete), *compared(incomplete), *lectures]
+    return [*complete_scenario(incomplete), *complete_lane(incomplete), *lectures]
 
 
-def course(incomplete: str) -> list[Completion]:
-    return [*_matching(incomplete, courses.titles()), *_files(incomplete, ".toml")]
+def complete_course(incomplete: str) -> list[Completion]:
+    return [*_match_prefix(incomplete, courses.titles()), *_complete_path(incomplete, ".toml")]
 
 
-def challenge(incomplete: str) -> list[Completion]:
-    titles = {name: scenarios.title(path) for name, path in scenarios.challenges().items()}
-    return [*_matching(incomplete, titles), *_files(incomplete, ".toml")]
+def complete_challenge(incomplete: str) -> list[Completion]:
+    titles = {name: scenarios.read_title(path) for name, path in scenarios.challenges().items()}
+    return [*_match_prefix(incomplete, titles), *_complete_path(incomplete, ".toml")]
 
 
-def file(incomplete: str) -> list[Completion]:
-    return list(_files(incomplete, ".toml"))
+def complete_file(incomplete: str) -> list[Completion]:
+    return list(_complete_path(incomplete, ".toml"))
 
 
-def _matching(incomplete: str, titles: Mapping[str, str]) -> list[Completion]:
+def _match_prefix(incomplete: str, titles: Mapping[str, str]) -> list[Completion]:
     """Return the full names with this prefix or, if there are none, the short names."""
     full = [(name, title) for name, title in titles.items() if name.startswith(incomplete)]
     if full:
@@ -69,7 +69,7 @@ def _matching(incomplete: str, titles: Mapping[str, str]) -> list[Completion]:
     return [(name, title) for name, title in short if name.startswith(incomplete)]
 
 
-def _files(incomplete: str, ending: str) -> Iterable[Completion]:
+def _complete_path(incomplete: str, ending: str) -> Iterable[Completion]:
     """Complete a partial path with folders and with files that have this suffix."""
     folder, slash, begun = incomplete.rpartition("/")
     if not slash or folder.split("/")[0] not in ("", ".", "..", "~"):

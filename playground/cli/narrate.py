@@ -3,29 +3,29 @@
 from __future__ import annotations
 
 from playground.catalog.scenario import Question
-from playground.cli.out import say
+from playground.cli.out import print_text
 from playground.session.playback.expectations import Expectation
-from playground.text.styled_text import plain, prose
-from playground.views.narration import word
+from playground.text.styled_text import plain_text, style_prose
+from playground.views.narration import spell_out
 
 
-def expectation(e: Expectation) -> str:
+def describe_expectation(e: Expectation) -> str:
     """Describe an expectation and, if it failed, the actual value."""
     if e.what == "refused" and e.ok:
         return f"As expected, {e.expected} is refused: {e.got.removeprefix('refused: ')}."
-    text = _expected(e)
+    text = _describe_expected(e)
     return f"As expected, {text}." if e.ok else f"Expected: {text}; found: {e.got}."
 
 
-def question(asked: Question, proof: int | None = None) -> None:
+def print_question(asked: Question, proof: int | None = None) -> None:
     """Print a question and its answer. `proof` is the number of the event that shows the answer."""
-    say(f"Question: {plain(prose(asked.question))}")
-    say(f"Possible answers: {'; '.join(asked.choices)}.", indent=2)
+    print_text(f"Question: {plain_text(style_prose(asked.question))}")
+    print_text(f"Possible answers: {'; '.join(asked.choices)}.", indent=2)
     shown = f" See event {proof}." if proof else ""
-    say(f"Answer: {asked.answer}.{shown}", indent=2)
+    print_text(f"Answer: {asked.answer}.{shown}", indent=2)
 
 
-def _expected(e: Expectation) -> str:
+def _describe_expected(e: Expectation) -> str:
     name, _, kind = e.what.partition(".")
     if name in ("in_flight", "messages"):
         done = "in flight" if name == "in_flight" else "sent"
@@ -38,4 +38,4 @@ def _expected(e: Expectation) -> str:
         return f"outside the model: {e.expected}"
     if e.expected in ("holds", "down", "up"):
         return f"{e.what} {'holds' if e.expected == 'holds' else f'is {e.expected}'}"
-    return f"{e.what} is {word(e.expected)}"
+    return f"{e.what} is {spell_out(e.expected)}"

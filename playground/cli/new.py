@@ -14,16 +14,16 @@ from typing import Annotated
 import typer
 
 from playground.cli import names
-from playground.cli.out import say
-from playground.text.errors import BadInput, unknown
+from playground.cli.out import print_text
+from playground.text.errors import BadInput, describe_unknown
 
 KINDS = ("protocol", "scenario", "programs")
-DEFAULT = "consensus/paxos"
+DEFAULT_PROTOCOL = "consensus/paxos"
 SCAFFOLD = Path(__file__).parent / "scaffold"
 PROGRAMS = Path(__file__).parents[1] / "maelstrom" / "examples"
 
 
-def kinds(incomplete: str) -> list[str]:
+def complete_kind(incomplete: str) -> list[str]:
     return [kind for kind in KINDS if kind.startswith(incomplete)]
 
 
@@ -31,7 +31,7 @@ def command(
     kind: Annotated[
         str,
         typer.Argument(
-            metavar="KIND", help="protocol, scenario or programs.", autocompletion=kinds
+            metavar="KIND", help="protocol, scenario or programs.", autocompletion=complete_kind
         ),
     ],
     name: Annotated[
@@ -43,31 +43,34 @@ def command(
             "--of",
             metavar="PROTOCOL",
             help="The protocol for a new scenario.",
-            autocompletion=names.protocol,
+            autocompletion=names.complete_protocol,
         ),
-    ] = DEFAULT,
+    ] = DEFAULT_PROTOCOL,
 ) -> None:
     """Create a protocol with its tests, a scenario, or a folder of example Maelstrom programs."""
     if kind not in KINDS:
-        raise BadInput(unknown("template", kind, KINDS))
-    if kind != "scenario" and of != DEFAULT:
+        raise BadInput(describe_unknown("template", kind, KINDS))
+    if kind != "scenario" and of != DEFAULT_PROTOCOL:
         raise BadInput("--of is for scenarios only")
     if kind == "programs":
         _copy_programs(Path(name))
         return
-    path = _path(name, ".py" if kind == "protocol" else ".toml")
+    path = _new_file_path(name, ".py" if kind == "protocol" else ".toml")
     if kind == "protocol":
-        _write(_protocol(path))
-        say(f"Created {path} and its test {path.with_name(f'test_{path.name}')}. Try these:")
-        say(f"playground explain {_typed(path)}", indent=2)
-        say(f"playground simulate {_typed(path)} --runs 100 --schedule random --loss 0.2", indent=2)
-        say(f"playground fuzz {_typed(path)} --steps 2000", indent=2)
-        say(f"python -m pytest {path.with_name(f'test_{path.name}')}", indent=2)
+        _write(_generate_protocol(path))
+        print_text(f"Created {path} and its test {path.with_name(f'test_{path.name}')}. Try these:")
+        print_text(f"playground explain {_format_path(path)}", indent=2)
+        print_text(
+            f"playground simulate {_format_path(path)} --runs 100 --schedule random --loss 0.2",
+            indent=2,
+        )
+        print_text(f"playground fuzz {_format_path(path)} --steps 2000", indent=2)
+        print_text(f"python -m pytest {path.with_name(f'test_{path.name}')}", indent=2)
     else:
-        _write({path: _scenario(path, of)})
-        say(f"Created {path}, a scenario of {of}. Try these:")
-        say(f"playground play {_typed(path)}", indent=2)
-        say(f"playground {_typed(path)}", indent=2)
+        _write({path: _generate_scenario(path, of)})
+        print_text(f"Created {path}, a scenario of {of}. Try these:")
+        print_text(f"playground play {_format_path(path)}", indent=2)
+        print_text(f"playground {_format_path(path)}", indent=2)
 
 
 def _copy_programs(folder: Path) -> None:
@@ -77,12 +80,12 @@ def _copy_programs(folder: Path) -> None:
         shutil.copytree(PROGRAMS, folder, ignore=shutil.ignore_patterns("__*"))
     except OSError as error:
         raise BadInput(f"{folder} can't be written: {error.strerror}") from None
-    say(f"Created {folder}, with example programs for Maelstrom's workloads. Try these:")
-    say(f"playground node {folder / 'broadcast.py'} --workload broadcast", indent=2)
-    say(f"playground fuzz {folder / 'broadcast_no_retry.py'} --workload broadcast", indent=2)
+    print_text(f"Created {folder}, with example programs for Maelstrom's workloads. Try these:")
+    print_text(f"playground node {folder / 'broadcast.py'} --workload broadcast", indent=2)
+    print_text(f"playground fuzz {folder / 'broadcast_no_retry.py'} --workload broadcast", indent=2)
 
 
-def _path(name: str, ending: str) -> Path:
+def _new_file_path(name: str, ending: str) -> Path:
     """Return the path of the new file. Raises BadInput if the name or the folder is unusable."""
     path = Path(name.removesuffix(ending) + ending)
     if not re.fullmatch(r"[a-z][a-z0-9_]*", path.stem):
@@ -104,12 +107,12 @@ def _check_module_name(path: Path) -> None:
         raise BadInput(f"{name!r} is the name of an installed package; choose another")
 
 
-def _typed(path: Path) -> str:
+def _format_path(path: Path) -> str:
     """Format a path so that it can't be mistaken for the name of a bundled protocol or scenario."""
     return str(path) if path.is_absolute() or path.parts[0] == ".." else f"./{path}"
 
 
-def _protocol(path: Path) -> dict[Path, str]:
+def _generate_protocol(path: Path) -> dict[Path, str]:
     """Return the sources of the template protocol and its test, by path."""
     title = path.stem.replace("_", " ").capitalize()
     texts = {path: "echo.py", path.with_name(f"test_{path.name}"): "test_echo.py"}
@@ -122,7 +125,7 @@ def _protocol(path: Path) -> dict[Path, str]:
     }
 
 
-def _scenario(path: Path, protocol: str) -> str:
+def _generate_scenario(path: Path, protocol: str) -> str:
     """Return a scenario that submits the workload, finishes fairly and expects the outcome."""
 
     from playground.catalog.catalog import load

@@ -9,9 +9,9 @@ import typer
 
 from playground import consent
 from playground.catalog.program_names import program_name
-from playground.catalog.settings import settings
+from playground.catalog.settings import parse_settings
 from playground.cli import opening
-from playground.cli.open_tui import Sets
+from playground.cli.open_tui import SetOptions
 from playground.text.errors import BadInput
 
 WORKLOADS = (
@@ -27,7 +27,7 @@ WORKLOADS = (
 )
 
 
-def workloads(incomplete: str) -> list[str]:
+def complete_workload(incomplete: str) -> list[str]:
     return [name for name in WORKLOADS if name.startswith(incomplete)]
 
 
@@ -38,7 +38,7 @@ Workload = Annotated[
         "-w",
         metavar="NAME",
         help=f"The Maelstrom workload that a program implements: {', '.join(WORKLOADS)}.",
-        autocompletion=workloads,
+        autocompletion=complete_workload,
     ),
 ]
 NodeCount = Annotated[
@@ -49,7 +49,9 @@ NodeCount = Annotated[
 ]
 
 
-def named(program: str, workload: str, nodes: int | None, sets: list[str]) -> tuple[str, list[str]]:
+def resolve_program(
+    program: str, workload: str, nodes: int | None, sets: list[str]
+) -> tuple[str, list[str]]:
     """Return the protocol name and the settings of a program that the user has asked to run."""
     if not workload:
         raise BadInput(f"a program needs --workload; choose from {', '.join(WORKLOADS)}")
@@ -68,12 +70,12 @@ def command(
     ],
     workload: Workload = "",
     nodes: NodeCount = None,
-    setup: Sets = None,
+    setup: SetOptions = None,
 ) -> int:
     """Open an unmodified Maelstrom program on the screen, as the nodes of a cluster.
 
     The program runs with your permissions. `playground new programs FOLDER` writes examples, and
     `playground fuzz PROGRAM --workload NAME` looks for bugs.
     """
-    name, sets = named(program, workload, nodes, setup or [])
-    return opening.open_screen(name, setup=settings(sets))
+    name, sets = resolve_program(program, workload, nodes, setup or [])
+    return opening.open_screen(name, setup=parse_settings(sets))

@@ -6,10 +6,10 @@ from typing import Annotated
 
 import typer
 
-from playground.catalog.settings import settings
+from playground.catalog.settings import parse_settings
 from playground.cli import names, opening
 
-Sets = Annotated[
+SetOptions = Annotated[
     list[str] | None,
     typer.Option(
         "--set",
@@ -17,7 +17,7 @@ Sets = Annotated[
         help="Set a size or option, such as acceptors=5 or bug=NAME. Repeatable.",
     ),
 ]
-Until = Annotated[
+UntilOption = Annotated[
     int | None, typer.Option(min=0, metavar="N", help="Open after step N of the script.")
 ]
 
@@ -29,12 +29,12 @@ def command(
         typer.Argument(
             metavar="SCENARIO|PROTOCOL",
             help="A name or a file (.toml, .py).",
-            autocompletion=names.anything,
+            autocompletion=names.complete_any_name,
         ),
     ],
-    until: Until = None,
-    setup: Sets = None,
+    until: UntilOption = None,
+    setup: SetOptions = None,
     resume: Annotated[bool, typer.Option("--resume", hidden=True)] = False,
 ) -> int:
     """Open a scenario or protocol on the screen; without a terminal, play it as plain text."""
-    return opening.open_screen(name, resume or bool(ctx.obj), until, settings(setup or []))
+    return opening.open_screen(name, resume or bool(ctx.obj), until, parse_settings(setup or []))

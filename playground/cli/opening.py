@@ -12,29 +12,29 @@ from typing import Any, Literal
 
 from playground.catalog import comparisons, courses, protocol_index, scenarios
 from playground.cli import names
-from playground.cli.out import dumb
-from playground.cli.table import COMMANDS, COMPLETING
-from playground.text.errors import BadInput, nearest, unlisted
+from playground.cli.out import is_dumb_terminal
+from playground.cli.table import COMMANDS, COMPLETION_VARIABLE
+from playground.text.errors import BadInput, describe_unlisted, nearest_name
 
-DEFAULT = "consensus/px_duel"
+DEFAULT_SCENARIO = "consensus/px_duel"
 
-FEW = 3
+MAX_SUGGESTIONS = 3
 """The maximum number of protocols to suggest for an unknown name."""
 
 
-def opens_directly(arguments: list[str]) -> bool:
+def can_open_directly(arguments: list[str]) -> bool:
     """Check whether a command line is empty or just a name to open, so that Typer is not needed."""
-    if COMPLETING in os.environ or len(arguments) > 1 or not terminal():
+    if COMPLETION_VARIABLE in os.environ or len(arguments) > 1 or not has_terminal():
         return False
     return all(
-        not name.startswith("-") and name not in COMMANDS and names.known(name)
+        not name.startswith("-") and name not in COMMANDS and names.is_known(name)
         for name in arguments
     )
 
 
 def open_follower(kind: Literal["notes", "audience"]) -> int:
     """Follow a lecture that runs in another terminal. Raises BadInput without a terminal."""
-    if not terminal():
+    if not has_terminal():
         raise BadInput("a lecture can only be followed on a terminal")
     from playground.tui.launch import run
 
@@ -55,15 +55,17 @@ def open_screen(
         raise BadInput("--resume continues the last session, so it takes no name")
     if setup and name is not None:
         _check_setup(name, setup)
-    if not terminal():
+    if not has_terminal():
         if resume:
             raise BadInput("a session can only be resumed on a terminal")
         if sys.stdout.isatty() and sys.stderr.isatty():
             # The user is at a terminal and probably expected the screen.
-            sys.stderr.write(f"playground: {_lacking()}, so the run is printed as plain text.\n")
-        return _as_text(DEFAULT if name is None else name, until, setup or {})
+            sys.stderr.write(
+                f"playground: {_explain_no_terminal()}, so the run is printed as plain text.\n"
+            )
+        return _play_as_text(DEFAULT_SCENARIO if name is None else name, until, setup or {})
     if name is not None:
-        must_be_known(name)
+        require_known(name)
     from playground.tui.launch import run
 
     return run(name, resume, until, setup=setup)
@@ -73,7 +75,7 @@ def _check_setup(name: str, setup: dict[str, Any]) -> None:
     """Raise BadInput unless `name` is a protocol that can be played with these settings."""
     from playground.catalog import catalog, scenario, settings
 
-    must_be_known(name)
+    require_known(name)
     if courses.exists(name) or comparisons.exists(name):
         raise BadInput(f"--set needs a protocol, and {name} is not one; see playground list")
     if scenarios.exists(name):
@@ -81,17 +83,19 @@ def _check_setup(name: str, setup: dict[str, Any]) -> None:
         raise BadInput(
             f"the script of {name} depends on its own set-up; use --set with {protocol} instead"
         )
-    settings.playable_nodes(catalog.load(name), setup)
+    settings.create_nodes(catalog.load(name), setup)
 
 
-def terminal() -> bool:
+def has_terminal() -> bool:
     """Check for a terminal or browser that can show the screen. Textual draws on stderr."""
     if os.environ.get("TEXTUAL_DRIVER", "").endswith(":WebDriver"):
         return True
-    return not dumb() and all(each.isatty() for each in (sys.stdin, sys.stdout, sys.stderr))
+    return not is_dumb_terminal() and all(
+        each.isatty() for each in (sys.stdin, sys.stdout, sys.stderr)
+    )
 
 
-def _lacking() -> str:
+def _explain_no_terminal() -> str:
     """Return the reason why the screen can't be shown."""
     return (
         "stdin is not a terminal"
@@ -100,19 +104,21 @@ def _lacking() -> str:
     )
 
 
-def must_be_known(name: str) -> None:
+def require_known(name: str) -> None:
     """Raise BadInput, with suggestions, if there is nothing to open under this name."""
-    if names.known(name) or protocol_index.known(name):
+    if names.is_known(name) or protocol_index.is_known(name):
         return
     known = [*scenarios.names(), *protocol_index.names(), *comparisons.titles()]
     known += [name.split("/")[-1] for name in known]
-    related = [] if nearest(name, known) else protocol_index.mentioning(name)
+    related = [] if nearest_name(name, known) else protocol_index.find_by_term(name)
     if related:
-        raise BadInput(f"unknown scenario or protocol {name!r}; try {' or '.join(related[:FEW])}")
-    raise BadInput(unlisted("scenario or protocol", name, dict.fromkeys(known)))
+        raise BadInput(
+            f"unknown scenario or protocol {name!r}; try {' or '.join(related[:MAX_SUGGESTIONS])}"
+        )
+    raise BadInput(describe_unlisted("scenario or protocol", name, dict.fromkeys(known)))
 
 
-def _as_text(name: str, until: int | None, setup: dict[str, Any]) -> int:
+def _play_as_text(name: str, until: int | None, setup: dict[str, Any]) -> int:
     if courses.exists(name):
         from playground.cli.course_text import print_course
 
@@ -124,15 +130,15 @@ def _as_text(name: str, until: int | None, setup: dict[str, Any]) -> int:
 
         return compare.command([name])
     if scenarios.exists(name):
-        from playground.cli.play import opened, print_playback
+        from playground.cli.play import open_playback, print_playback
 
-        return print_playback(opened(name), until=until)
+        return print_playback(open_playback(name), until=until)
     from playground.catalog.catalog import load
     from playground.catalog.scenario import dump, parse
     from playground.cli.play_text import PlaybackPrinter
     from playground.session.playback.outline import outline
     from playground.session.playback.playback import Playback
 
-    must_be_known(name)
+    require_known(name)
     scenario = outline(load(name), setup)
     return PlaybackPrinter(Playback(parse(dump(scenario), Path(name)))).play()

@@ -13,26 +13,26 @@ import textwrap
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TextIO
 
-from playground.text.english import listed, quantity
-from playground.text.errors import shortened
+from playground.text.english import format_count, join_words
+from playground.text.errors import shorten
 
-MAX_ERROR = 1200
+MAX_ERROR_LENGTH = 1200
 
 STYLES = {"bold": "1", "dim": "2", "good": "32", "bad": "31", "warn": "33"}
 
 
-def shown(text: str) -> str:
+def escape_controls(text: str) -> str:
     r"""Escape every character that a terminal might interpret, as in \x1b."""
     if text.isprintable():
         return text
     from playground.values import is_legible  # imported late, for a faster start-up
 
     return "".join(
-        c if c in "\n\t" or is_legible(text, at) else _spelled(c) for at, c in enumerate(text)
+        c if c in "\n\t" or is_legible(text, at) else _escape_char(c) for at, c in enumerate(text)
     )
 
 
-def _spelled(char: str) -> str:
+def _escape_char(char: str) -> str:
     if char.isspace() and char > "\x85":  # Unicode spaces
         return " "
     return char.encode("unicode_escape").decode("ascii")
@@ -41,16 +41,16 @@ def _spelled(char: str) -> str:
 def is_terminal(stream: TextIO | None = None) -> bool:
     """Check whether the stream is a terminal, where text may be wrapped, coloured and redrawn."""
     stream = stream or sys.stdout
-    return stream is not None and stream.isatty() and not dumb()
+    return stream is not None and stream.isatty() and not is_dumb_terminal()
 
 
-def dumb() -> bool:
+def is_dumb_terminal() -> bool:
     """Check for a terminal without cursor control. An unset TERM counts, except on Windows."""
     name = os.environ.get("TERM", "" if os.name != "nt" else "windows")
     return name in ("", "dumb", "unknown")
 
 
-def painted(text: str, style: str, stream: TextIO | None = None) -> str:
+def colour_text(text: str, style: str, stream: TextIO | None = None) -> str:
     """Colour the text if the stream supports it. The text must be complete without the colour."""
     if not style or os.environ.get("NO_COLOR") or not is_terminal(stream):
         return text
@@ -59,58 +59,58 @@ def painted(text: str, style: str, stream: TextIO | None = None) -> str:
     return f"\x1b[{STYLES[style]}m{text}\x1b[0m"
 
 
-def columns() -> int | None:
+def terminal_width() -> int | None:
     """Return the width to wrap text at, or None if the output is not a terminal."""
     return min(shutil.get_terminal_size().columns, 100) if is_terminal() else None
 
 
-def say(text: str = "", style: str = "", indent: int = 0, hang: int = 0) -> None:
+def print_text(text: str = "", style: str = "", indent: int = 0, hang: int = 0) -> None:
     """Print one paragraph. Continuation lines are indented by `hang` more columns."""
-    margin, width = " " * indent, columns()
-    line = margin + shown(text)
+    margin, width = " " * indent, terminal_width()
+    line = margin + escape_controls(text)
     if width is not None and len(line) > width:
         line = textwrap.fill(
-            shown(text),
+            escape_controls(text),
             max(width, indent + hang + 20),
             initial_indent=margin,
             subsequent_indent=margin + " " * hang,
             break_on_hyphens=False,
         )
-    print(painted(line, style))
+    print(colour_text(line, style))
 
 
-def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> None:
+def print_table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> None:
     """Print a table without borders, so that screen readers and tools such as awk can read it."""
     breaks = str.maketrans({"\n": r"\n", "\t": r"\t"})  # a cell must not fake another row
-    lines = [[shown(cell).translate(breaks) for cell in row] for row in (head, *rows)]
+    lines = [[escape_controls(cell).translate(breaks) for cell in row] for row in (head, *rows)]
     widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
     for i, row in enumerate(lines):
         cells = (c.ljust(w) for c, w in zip(row, widths, strict=True))
-        print(painted("  ".join(cells).rstrip(), "" if i else "bold"))
+        print(colour_text("  ".join(cells).rstrip(), "" if i else "bold"))
 
 
-def costs(cost: Mapping[str, Any]) -> str:
+def describe_cost(cost: Mapping[str, Any]) -> str:
     """Describe the cost of a run in one sentence."""
     kinds = [f"{n} {kind}" for kind, n in cost["messages"].items()]
     parts = [
-        quantity(cost["total"], "message") + (f" ({listed(kinds)})" if kinds else ""),
-        quantity(cost["delays"], "delay"),
-        quantity(cost["stable_writes"], "disk write"),
+        format_count(cost["total"], "message") + (f" ({join_words(kinds)})" if kinds else ""),
+        format_count(cost["delays"], "delay"),
+        format_count(cost["stable_writes"], "disk write"),
     ]
-    return f"Cost: {listed(parts)}."
+    return f"Cost: {join_words(parts)}."
 
 
-def emit(value: Any) -> None:
+def print_json(value: Any) -> None:
     """Print one JSON object, with control and non-ASCII characters escaped."""
     import json
 
     print(json.dumps(value, indent=2 if is_terminal() else None))
 
 
-def error(sentence: str, status: int) -> int:
+def print_error(sentence: str, status: int) -> int:
     """Print one sentence on stderr and return `status`."""
-    line = " ".join(shown(shortened(sentence, MAX_ERROR)).splitlines())
-    print(painted("playground: ", "bad", sys.stderr) + line, file=sys.stderr)
+    line = " ".join(escape_controls(shorten(sentence, MAX_ERROR_LENGTH)).splitlines())
+    print(colour_text("playground: ", "bad", sys.stderr) + line, file=sys.stderr)
     return status
 
 

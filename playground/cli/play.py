@@ -10,7 +10,7 @@ import typer
 from playground.catalog import comparisons, courses, protocol_index, scenarios
 from playground.cli import names
 from playground.cli.listing import JSON
-from playground.cli.out import emit, say
+from playground.cli.out import print_json, print_text
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
@@ -19,14 +19,16 @@ if TYPE_CHECKING:
 Scenarios = Annotated[
     list[str],
     typer.Argument(
-        metavar="SCENARIO...", help="Names or files (.toml).", autocompletion=names.scenario
+        metavar="SCENARIO...",
+        help="Names or files (.toml).",
+        autocompletion=names.complete_scenario,
     ),
 ]
 Speed = Annotated[
     float | None,
     typer.Option(min=0.01, metavar="X", help="Playback speed in events per second."),
 ]
-Until = Annotated[
+UntilOption = Annotated[
     int | None, typer.Option(min=0, metavar="N", help="Stop after step N of the script.")
 ]
 Seed = Annotated[
@@ -39,7 +41,7 @@ def command(
     scenario: Scenarios,
     as_json: JSON = False,
     speed: Speed = None,
-    until: Until = None,
+    until: UntilOption = None,
     seed: Seed = None,
 ) -> int:
     """Play scenarios as plain text and check their expectations.
@@ -47,32 +49,32 @@ def command(
     Exits with 0 if all expectations are met, with 1 if any is not, and with 2 on bad input.
     """
     if as_json:
-        return _as_json(scenario, until, seed)
+        return _print_json(scenario, until, seed)
     if speed != speed:  # nan
         raise BadInput("--speed should be a number of events per second, not nan")
     status = 0
-    for i, playback in enumerate([opened(name, seed) for name in scenario]):
+    for i, playback in enumerate([open_playback(name, seed) for name in scenario]):
         if i:
-            say()
+            print_text()
         status |= print_playback(playback, speed, until)
     return status
 
 
-def _as_json(names: list[str], until: int | None, seed: int | None) -> int:
-    results = [result(name, until, seed) for name in names]
+def _print_json(names: list[str], until: int | None, seed: int | None) -> int:
+    results = [scenario_json(name, until, seed) for name in names]
     failed = any(r["verdict"] == "fail" for r in results)
     if len(results) == 1:
-        emit(results[0])
+        print_json(results[0])
     else:
-        emit({"verdict": "fail" if failed else "pass", "results": results})
+        print_json({"verdict": "fail" if failed else "pass", "results": results})
     return int(failed)
 
 
-def result(name: str, until: int | None = None, seed: int | None = None) -> dict[str, Any]:
+def scenario_json(name: str, until: int | None = None, seed: int | None = None) -> dict[str, Any]:
     """Return the run of a scenario as one JSON object. Raises BadInput."""
     from playground.formats.export.playback_json import report
 
-    playback = opened(name, seed)
+    playback = open_playback(name, seed)
     compared = [e for played in playback.play(until) for e in played.expectations]
     compared += playback.end() if playback.done == playback.total else playback.surprises()
     return report(name, playback, compared)
@@ -85,7 +87,7 @@ def print_playback(playback: Playback, speed: float | None = None, until: int | 
     return PlaybackPrinter(playback, speed).play(until)
 
 
-def opened(name: str, seed: int | None = None) -> Playback:
+def open_playback(name: str, seed: int | None = None) -> Playback:
     """Load and validate a scenario. Raises BadInput, with the location or the closest name."""
     from playground.catalog.scenario import load
     from playground.session.playback.playback import Playback
@@ -96,7 +98,9 @@ def opened(name: str, seed: int | None = None) -> Playback:
         raise BadInput(f"{name} is a course; try playground course {name}")
     if name.lower().endswith(".py") and not Path(name).is_file():
         raise BadInput(f"there is no file {name}")
-    if not scenarios.exists(name) and (name.lower().endswith(".py") or protocol_index.known(name)):
+    if not scenarios.exists(name) and (
+        name.lower().endswith(".py") or protocol_index.is_known(name)
+    ):
         hint = f"try playground simulate {name}, or playground new scenario NAME --of {name}"
         raise BadInput(f"{name} is a protocol, not a scenario; {hint}")
     return Playback(load(scenarios.find(name)), seed)

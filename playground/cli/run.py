@@ -14,10 +14,10 @@ from pathlib import Path
 
 from playground import consent
 from playground.cli import confirm, opening
-from playground.cli.out import error, escape_unencodable, shown
+from playground.cli.out import escape_controls, escape_unencodable, print_error
 from playground.text.errors import BadInput
 
-HERE = Path(__file__).resolve().parents[1]
+PACKAGE_FOLDER = Path(__file__).resolve().parents[1]
 
 
 def run(arguments: list[str]) -> int:
@@ -29,9 +29,9 @@ def run(arguments: list[str]) -> int:
         if sys.stdout:  # None if the process started with stdout closed
             sys.stdout.flush()
     except BadInput as bad:
-        return error(str(bad), 2)
+        return print_error(str(bad), 2)
     except KeyboardInterrupt as interrupted:
-        return error(str(interrupted) or "Interrupted.", 130)
+        return print_error(str(interrupted) or "Interrupted.", 130)
     except BrokenPipeError:
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return 141
@@ -39,15 +39,15 @@ def run(arguments: list[str]) -> int:
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         if os.name == "nt" and failed.errno == errno.EINVAL and not failed.filename:
             return 141  # how Windows reports a closed pipe
-        return error(f"{failed.filename or 'the output'} can't be used: {failed.strerror}", 2)
+        return print_error(f"{failed.filename or 'the output'} can't be used: {failed.strerror}", 2)
     except Exception as bug:  # noqa: BLE001 - users get one sentence, not a traceback
-        return _bug(bug)
+        return _report_bug(bug)
     return status
 
 
 def _dispatch(arguments: list[str]) -> int:
     """Dispatch a command line. Opening a plain name skips the slow import of Typer."""
-    if opening.opens_directly(arguments):
+    if opening.can_open_directly(arguments):
         return opening.open_screen(arguments[0] if arguments else None)
     from playground.cli import app
 
@@ -55,7 +55,7 @@ def _dispatch(arguments: list[str]) -> int:
     return app.main(arguments)
 
 
-def _bug(bug: Exception) -> int:
+def _report_bug(bug: Exception) -> int:
     """Report an unexpected exception with its line: status 3 in the playground, 2 in a protocol."""
     import traceback
 
@@ -63,7 +63,7 @@ def _bug(bug: Exception) -> int:
         traceback.print_exception(bug)
     frames = [f for f in traceback.extract_tb(bug.__traceback__) if Path(f.filename).is_file()]
     last = frames[-1]
-    ours = Path(last.filename).resolve().is_relative_to(HERE)
-    message = f"{last.filename}:{last.lineno}: {type(bug).__name__}: {shown(str(bug))}"
+    ours = Path(last.filename).resolve().is_relative_to(PACKAGE_FOLDER)
+    message = f"{last.filename}:{last.lineno}: {type(bug).__name__}: {escape_controls(str(bug))}"
     hint = " (a bug; PLAYGROUND_TRACEBACK=1 shows the traceback)"
-    return error(message + hint, 3 if ours else 2)
+    return print_error(message + hint, 3 if ours else 2)

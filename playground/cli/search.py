@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any
 from playground.cli import search_options as flags
 from playground.cli import search_shared as shared
 from playground.cli.listing import JSON
-from playground.cli.open_tui import Sets
-from playground.cli.out import emit, say
+from playground.cli.open_tui import SetOptions
+from playground.cli.out import print_json, print_text
 from playground.cli.simulate import Asks
 from playground.search.option_table import OPTIONS
 from playground.text.errors import BadInput
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 @flags.with_search_options
 def command(
     target: flags.Target,
-    set_: Sets = None,
+    set_: SetOptions = None,
     ask: Asks = None,
     until: flags.Until = 0,
     property_: flags.Properties = None,
@@ -65,7 +65,7 @@ def command(
     if as_json:
         with redirect_stdout(sys.stderr):
             report = found.report()
-        emit(report)
+        print_json(report)
     else:
         sets = [word for setting in set_ or () for word in ("--set", setting)]
         _print_result(found, save, shlex.join(["playground", "fuzz", target, *sets]))
@@ -81,9 +81,9 @@ def _format_progress(p: Progress) -> str:
 def _print_result(found: SearchOutcome, save: Path | None, fuzz: str) -> None:
     from playground.search import sentences
 
-    say(f"{found.session.protocol.name}, {sentences.describe_scope(found)}.", "bold")
+    print_text(f"{found.session.protocol.name}, {sentences.describe_scope(found)}.", "bold")
     shared.print_sentences(sentences.describe_effort(found))
-    say()
+    print_text()
     with redirect_stdout(sys.stderr):  # tracing the lines that never ran calls handlers
         verdict = sentences.describe_verdict(found, "--{} {}", fuzz)
     shared.print_sentences(verdict)

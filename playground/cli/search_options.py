@@ -45,7 +45,7 @@ Target = Annotated[
     typer.Argument(
         metavar="SCENARIO|PROTOCOL",
         help="A name or a file (.toml, .py).",
-        autocompletion=names.anything,
+        autocompletion=names.complete_any_name,
     ),
 ]
 Until = Annotated[

@@ -10,11 +10,11 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
 
-from playground.catalog.settings import settings
-from playground.cli.out import error, is_terminal, say
+from playground.catalog.settings import parse_settings
+from playground.cli.out import is_terminal, print_error, print_text
 from playground.text.errors import BadInput
 from playground.text.shell import quote
-from playground.text.writing import protect
+from playground.text.writing import refuse_overwrite
 
 if TYPE_CHECKING:
     from playground.core import Ask
@@ -39,7 +39,7 @@ def check_options(time: float, save: Path | None, force: bool) -> None:
     if save is not None and (save.is_dir() or not os.access(save.absolute().parent, os.W_OK)):
         raise BadInput(f"{save} can't be written; choose another file")
     if save is not None and not force:
-        protect(save, is_saved_run, "a run saved by a search")
+        refuse_overwrite(save, is_saved_run, "a run saved by a search")
 
 
 def starting_point(
@@ -47,7 +47,7 @@ def starting_point(
 ) -> tuple[Session, tuple[Ask, ...]]:
     """Return the session to search from and the inputs that the search may submit."""
     from playground.catalog import catalog, scenario, scenarios
-    from playground.search.inputs import asks, asks_left
+    from playground.search.inputs import parse_inputs, remaining_inputs
     from playground.session.playback.playback import Playback
     from playground.session.session import Session
 
@@ -55,10 +55,10 @@ def starting_point(
         if until:
             raise BadInput(f"{target} is a protocol and has no steps; leave out --until")
         protocol = catalog.load(target)
-        session = Session(protocol, settings(sets))
+        session = Session(protocol, parse_settings(sets))
         if auth:
             session = Session(protocol, session.setup, _with_auth(session, auth))
-        return session, asks(session, lines)
+        return session, parse_inputs(session, lines)
     if auth:
         raise BadInput(f"{target} is a scenario and has its own model; leave out --auth")
     if sets:
@@ -68,7 +68,7 @@ def starting_point(
         raise BadInput(f"{target} has only {playback.total} steps, so there is no step {until}")
     for _ in playback.play(until):
         pass
-    asked = asks(playback.session, lines) if lines else asks_left(playback)
+    asked = parse_inputs(playback.session, lines) if lines else remaining_inputs(playback)
     return playback.session, asked
 
 
@@ -109,37 +109,39 @@ def progress_line(describe: Callable[[P], str]) -> Iterator[Callable[[P], None]]
 
 def print_sentences(sentences: Iterable[Sentence]) -> None:
     for text, tone, indent in sentences:
-        say(text, tone, indent, hang=2)
+        print_text(text, tone, indent, hang=2)
 
 
 def print_counterexample(heading: str, lines: Sequence[str], sentences: Sequence[str]) -> None:
-    say(f"{heading}:" if lines else "The starting state already shows the violation.")
+    print_text(f"{heading}:" if lines else "The starting state already shows the violation.")
     print_run(lines, sentences)
 
 
 def print_run(lines: Sequence[str], sentences: Sequence[str]) -> None:
     for n, line in enumerate(lines, 1):
-        say(f"{n:3}. {line}", indent=1, hang=5)
+        print_text(f"{n:3}. {line}", indent=1, hang=5)
         if n <= len(sentences):
-            say(sentences[n - 1], "dim", indent=6)
+            print_text(sentences[n - 1], "dim", indent=6)
 
 
 def print_exception(failing: FailingRun, save: Path | None) -> int:
     """Report a handler's exception with the run that leads to it, and return the exit status."""
     from playground.search.save_run import save_failing_run
 
-    status = error(str(failing), 2)
+    status = print_error(str(failing), 2)
     with redirect_stdout(sys.stderr):
-        say("The run that leads to the exception:")
+        print_text("The run that leads to the exception:")
         print_run(failing.trace, failing.sentences)
         if save is not None:
             save_failing_run(failing, save)
-            say(f"Saved as {save}, without the last step; playground {quote(str(save))} opens it.")
+            print_text(
+                f"Saved as {save}, without the last step; playground {quote(str(save))} opens it."
+            )
     return status
 
 
 def print_saved(save: Path | None) -> None:
     if save is not None:
         command = "pytest" if save.suffix.lower() == ".py" else "playground play"
-        say()
-        say(f"Saved as {save}; {command} {quote(str(save))} replays it.")
+        print_text()
+        print_text(f"Saved as {save}; {command} {quote(str(save))} replays it.")

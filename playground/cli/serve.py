@@ -9,10 +9,10 @@ from typing import Annotated
 import typer
 
 from playground.cli import names, opening
-from playground.cli.out import say, shown
+from playground.cli.out import escape_controls, print_text
 from playground.text.errors import BadInput
 
-SESSIONS, FOLLOWERS = 20, 500
+MAX_SESSIONS, MAX_FOLLOWERS = 20, 500
 """The default limits.  A session takes up to three processes, and a follower only a socket."""
 
 
@@ -22,7 +22,7 @@ def command(
         typer.Argument(
             metavar="[NAME]",
             help="What to open, as with playground NAME; without it, the menu.",
-            autocompletion=names.anything,
+            autocompletion=names.complete_any_name,
         ),
     ] = "",
     follow: Annotated[
@@ -40,7 +40,10 @@ def command(
         typer.Option(
             min=1,
             metavar="N",
-            help=f"Refuse more than N tabs: by default {SESSIONS}, or {FOLLOWERS} with --follow.",
+            help=(
+                f"Refuse more than N tabs: by default {MAX_SESSIONS}, "
+                f"or {MAX_FOLLOWERS} with --follow."
+            ),
         ),
     ] = None,
 ) -> None:
@@ -54,14 +57,14 @@ def command(
     import asyncio
 
     from playground.web.server.access import Address
-    from playground.web.shared import SUFFIXES, Shared, check, check_settings, collect
+    from playground.web.shared import SUFFIXES, SharedFiles, check, check_settings, collect
 
-    address, shared, title = Address.of(host, port, public_url), Shared(), name
+    address, shared, title = Address.of(host, port, public_url), SharedFiles(), name
     if name.lower().endswith(SUFFIXES):
         shared = collect([name])
         name = title = shared.listed[0]
     elif name:
-        opening.must_be_known(name)
+        opening.require_known(name)
         check(name)
     check_settings()
     if not (find_spec("aiohttp") and find_spec("textual_serve")):
@@ -70,11 +73,11 @@ def command(
     from playground.web.server.server import Server
     from playground.web.server.visitors import Visitors
 
-    limit = viewers or (FOLLOWERS if follow else SESSIONS)
+    limit = viewers or (MAX_FOLLOWERS if follow else MAX_SESSIONS)
 
     def ready() -> None:
-        say(f"Open {address.url} in a browser; ctrl+c ends it.")
-        say(f"The limit of viewers is {limit}; --viewers changes it.")
+        print_text(f"Open {address.url} in a browser; ctrl+c ends it.")
+        print_text(f"The limit of viewers is {limit}; --viewers changes it.")
         sys.stdout.flush()
 
     served = Followers() if follow else Visitors(name, shared)
@@ -82,4 +85,4 @@ def command(
 
 
 def _report(problem: str) -> None:
-    print(f"playground: {shown(problem)}", file=sys.stderr, flush=True)
+    print(f"playground: {escape_controls(problem)}", file=sys.stderr, flush=True)

@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from playground.catalog.settings import settings
+from playground.catalog.settings import parse_settings
 from playground.cli.explain import Protocol
 from playground.cli.listing import JSON
-from playground.cli.open_tui import Sets
-from playground.cli.out import emit, is_terminal
-from playground.text.errors import BadInput, unknown
+from playground.cli.open_tui import SetOptions
+from playground.cli.out import is_terminal, print_json
+from playground.text.errors import BadInput, describe_unknown
 from playground.text.numbers import parse_by_role
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 SCHEDULES: tuple[Policy, ...] = ("fifo", "live", "random", "rounds")
 
 
-def schedules(incomplete: str) -> list[str]:
+def complete_schedule(incomplete: str) -> list[str]:
     return [s for s in SCHEDULES if s.startswith(incomplete)]
 
 
@@ -42,7 +42,7 @@ Schedule = Annotated[
     typer.Option(
         metavar="NAME",
         help="The schedule: fifo (oldest first), live (like a real cluster), random, or rounds.",
-        autocompletion=schedules,
+        autocompletion=complete_schedule,
     ),
 ]
 Seed = Annotated[
@@ -62,7 +62,7 @@ Crash = Annotated[
     str,
     typer.Option(metavar="N|ROLE=N,..", help="Maximum crashes per run, in total or per role."),
 ]
-Vary = Annotated[
+VaryOption = Annotated[
     str,
     typer.Option(
         metavar="K[=V,V..]",
@@ -80,7 +80,7 @@ Histogram = Annotated[
 
 def command(
     protocol: Protocol,
-    set_: Sets = None,
+    set_: SetOptions = None,
     ask: Asks = None,
     schedule: Schedule = "fifo",
     seed: Seed = 0,
@@ -88,7 +88,7 @@ def command(
     loss: Loss = 0.0,
     duplicate: Duplicate = 0.0,
     crash: Crash = "0",
-    vary: Vary = "",
+    vary: VaryOption = "",
     histogram: Histogram = None,
     as_json: JSON = False,
 ) -> int:
@@ -106,31 +106,31 @@ def command(
     for name, odd in (("loss", loss), ("duplicate", duplicate)):
         if not 0 <= odd <= 1:  # also rejects nan
             raise BadInput(f"--{name} should be a probability from 0 to 1, not {odd}")
-    policy = _policy(schedule)
+    policy = _parse_policy(schedule)
     odds = Odds(loss, duplicate, parse_by_role("--crash", crash))
-    plan = Plan(load(protocol), settings(set_ or []), tuple(ask or ()), policy, odds)
+    plan = Plan(load(protocol), parse_settings(set_ or []), tuple(ask or ()), policy, odds)
     plans = variations(plan, vary)
-    with _progress(runs * len(plans)) as on_outcome:
+    with _show_progress(runs * len(plans)) as on_outcome:
         summaries = {name: simulate(each, runs, seed, on_outcome) for name, each in plans.items()}
     drawn = histogram or ()
     if not as_json:
         print_summaries(plan, summaries, drawn)
     elif vary:
-        emit({"vary": vary, "setups": {n: s.report(drawn) for n, s in summaries.items()}})
+        print_json({"vary": vary, "setups": {n: s.report(drawn) for n, s in summaries.items()}})
     else:
-        emit(summaries[""].report(drawn))
+        print_json(summaries[""].report(drawn))
     return int(any(summary.bug for summary in summaries.values()))
 
 
-def _policy(name: str) -> Policy:
+def _parse_policy(name: str) -> Policy:
     for policy in SCHEDULES:
         if name == policy:
             return policy
-    raise BadInput(unknown("schedule", name, SCHEDULES))
+    raise BadInput(describe_unknown("schedule", name, SCHEDULES))
 
 
 @contextmanager
-def _progress(runs: int) -> Iterator[Callable[[Outcome], None]]:
+def _show_progress(runs: int) -> Iterator[Callable[[Outcome], None]]:
     """Show a progress bar on stderr, if that is a terminal and there are several runs."""
     if runs == 1 or not is_terminal(sys.stderr):
         yield lambda _: None

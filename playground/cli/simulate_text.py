@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 
-from playground.cli.out import costs, say, table
-from playground.core.crash_bounds import budgets
+from playground.cli.out import describe_cost, print_table, print_text
+from playground.core.crash_bounds import crash_budgets
 from playground.protocol.measures import Number
 from playground.session.simulate import BrokenInRun, Plan, Summary
 from playground.session.statistics import histogram, spread
 from playground.text.property_names import full_title
 
-WORDS = ("holds", "violated", "reached", "blocked", "livelock", "open")
-NUMBERS = ("min", "median", "max")
-WIDTH = 40
+VERDICT_ORDER = ("holds", "violated", "reached", "blocked", "livelock", "open")
+STATISTICS = ("min", "median", "max")
+BAR_WIDTH = 40
 """The total width of a histogram's bars, shared between its series."""
 
 
@@ -26,107 +26,119 @@ def print_summaries(
     else:
         _print_side_by_side(plan, summaries)
     for name in drawn:
-        say()
-        _draw(name, {setup: summary.numbers(name) for setup, summary in summaries.items()})
+        print_text()
+        _draw_histogram(
+            name, {setup: summary.numbers(name) for setup, summary in summaries.items()}
+        )
 
 
 def _print_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
     first = next(iter(summaries.values()))
-    say(f"{plan.protocol.name}, {_what(plan, first)}, for each set-up.", "bold")
-    say()
+    print_text(f"{plan.protocol.name}, {_describe_runs(plan, first)}, for each set-up.", "bold")
+    print_text()
     verdicts = [summary.verdicts() for summary in summaries.values()]
-    table(
+    print_table(
         ["property", *summaries],
         [
-            [_title(first, name), *(_counted(each[name]) for each in verdicts)]
+            [_property_title(first, name), *(_format_counts(each[name]) for each in verdicts)]
             for name in verdicts[0]
         ],
     )
-    say()
+    print_text()
     names = dict.fromkeys([*first.outcomes[0].measures, "messages", "delays", "disk_writes"])
-    rows = [[name, *(_in_brief(s.numbers(name)) for s in summaries.values())] for name in names]
-    table(["median (min to max)", *summaries], rows)
+    rows = [
+        [name, *(_format_spread(s.numbers(name)) for s in summaries.values())] for name in names
+    ]
+    print_table(["median (min to max)", *summaries], rows)
     for setup, summary in summaries.items():
         for name in dict.fromkeys(v.property for v in summary.violations):
-            say()
-            say(f"With {setup}:", "bold")
+            print_text()
+            print_text(f"With {setup}:", "bold")
             _print_frequency(summary, [v for v in summary.violations if v.property == name])
 
 
-def _title(summary: Summary, name: str) -> str:
+def _property_title(summary: Summary, name: str) -> str:
     return full_title(name, summary.labels.get(name, ""))
 
 
-def _counted(verdicts: Mapping[str, int]) -> str:
+def _format_counts(verdicts: Mapping[str, int]) -> str:
     """Format verdict counts, as in "holds" or "93 reached, 7 blocked"."""
     if len(verdicts) == 1:
         return next(iter(verdicts))
-    return ", ".join(f"{verdicts[word]} {word}" for word in WORDS if word in verdicts)
+    return ", ".join(f"{verdicts[word]} {word}" for word in VERDICT_ORDER if word in verdicts)
 
 
-def _in_brief(numbers: Iterable[Number]) -> str:
+def _format_spread(numbers: Iterable[Number]) -> str:
     """Format the median and range, as in "2 (1 to 7)", or "2" if all values are equal."""
     found = spread(numbers)
     if found is None:
         return "-"
-    least, middle, most = (_short(found[name]) for name in NUMBERS)
+    least, middle, most = (_format_number(found[name]) for name in STATISTICS)
     return middle if least == most else f"{middle} ({least} to {most})"
 
 
-def _short(number: Number) -> str:
+def _format_number(number: Number) -> str:
     return f"{float(number):g}"
 
 
-def _draw(name: str, series: Mapping[str, Sequence[Number]]) -> None:
+def _draw_histogram(name: str, series: Mapping[str, Sequence[Number]]) -> None:
     bars = histogram(list(series.values()))
     if not bars:
-        say(f"No run has a value for {name}.", "warn")
+        print_text(f"No run has a value for {name}.", "warn")
         return
     longest = max(count for bar in bars for count in bar.counts)
-    width = min(longest, WIDTH // len(series))
+    width = min(longest, BAR_WIDTH // len(series))
     digits = len(str(longest))
     rows = []
     for bar in bars:
-        value = _short(bar.low) if bar.high is None else f"{_short(bar.low)} to <{_short(bar.high)}"
+        value = (
+            _format_number(bar.low)
+            if bar.high is None
+            else f"{_format_number(bar.low)} to <{_format_number(bar.high)}"
+        )
         drawn = ("█" * -(-count * width // longest) for count in bar.counts)
         cells = (f"{n:>{digits}} {b}" for n, b in zip(bar.counts, drawn, strict=True))
         rows.append([value, *cells])
-    table([name, *(setup or "count" for setup in series)], rows)
+    print_table([name, *(setup or "count" for setup in series)], rows)
 
 
 def _print_summary(plan: Plan, summary: Summary) -> None:
-    say(f"{plan.protocol.name}, {_what(plan, summary)}.", "bold")
-    say()
+    print_text(f"{plan.protocol.name}, {_describe_runs(plan, summary)}.", "bold")
+    print_text()
     _print_verdicts(summary)
-    say()
+    print_text()
     _print_cost(summary)
     _print_measures(summary)
     for name in dict.fromkeys(v.property for v in summary.violations):
-        say()
+        print_text()
         _print_violations(summary, [v for v in summary.violations if v.property == name])
     if summary.violations and not summary.bug:
-        say()
-        say("No property was violated while its assumptions held.", "good")
+        print_text()
+        print_text("No property was violated while its assumptions held.", "good")
 
 
 def _print_verdicts(summary: Summary) -> None:
-    verdicts = {_title(summary, name): counts for name, counts in summary.verdicts().items()}
+    verdicts = {
+        _property_title(summary, name): counts for name, counts in summary.verdicts().items()
+    }
     if not verdicts:
-        say("The protocol has no properties to check.", "warn")
+        print_text("The protocol has no properties to check.", "warn")
         return
     if len(summary.outcomes) == 1:
-        table(["property", "verdict"], [[name, *counts] for name, counts in verdicts.items()])
+        print_table(["property", "verdict"], [[name, *counts] for name, counts in verdicts.items()])
         return
-    words = sorted({word for counts in verdicts.values() for word in counts}, key=WORDS.index)
+    words = sorted(
+        {word for counts in verdicts.values() for word in counts}, key=VERDICT_ORDER.index
+    )
     rows = [[name, *(str(counts.get(w, 0)) for w in words)] for name, counts in verdicts.items()]
-    table(["property", *words], rows)
+    print_table(["property", *words], rows)
 
 
-def _what(plan: Plan, summary: Summary) -> str:
+def _describe_runs(plan: Plan, summary: Summary) -> str:
     """Describe the runs, as in "1000 runs with seeds 0 to 999, random schedule, loss 0.1"."""
     runs, first = len(summary.outcomes), summary.seed
     odds: dict[str, float] = {"loss": plan.odds.loss, "duplicate": plan.odds.duplicate}
-    for name, most in budgets(plan.odds.crashes).items():
+    for name, most in crash_budgets(plan.odds.crashes).items():
         odds[name.replace("crashes", "crash")] = most
     faults = [f"{name} {value:g}" for name, value in odds.items() if value]
     seeds = f"with seed {first}" if runs == 1 else f"with seeds {first} to {first + runs - 1}"
@@ -138,36 +150,38 @@ def _print_measures(summary: Summary) -> None:
     measures = {name: summary.numbers(name) for name in summary.outcomes[0].measures}
     if not measures:
         return
-    say()
+    print_text()
     if all(len(numbers) <= 1 for numbers in measures.values()):
-        table(["measure", "value"], [[name, _in_brief(n)] for name, n in measures.items()])
+        print_table(
+            ["measure", "value"], [[name, _format_spread(n)] for name, n in measures.items()]
+        )
     else:
         found = {name: spread(numbers) or {} for name, numbers in measures.items()}
         rows = [
-            [name, *(_short(each[n]) if each else "-" for n in NUMBERS)]
+            [name, *(_format_number(each[n]) if each else "-" for n in STATISTICS)]
             for name, each in found.items()
         ]
-        table(["measure", *NUMBERS], rows)
+        print_table(["measure", *STATISTICS], rows)
 
 
 def _print_cost(summary: Summary) -> None:
     cost = summary.cost()
     if len(summary.outcomes) == 1:
-        say(costs(cost))
+        print_text(describe_cost(cost))
         return
     spreads = {"messages": cost["total"], "delays": cost["delays"]}
     spreads["disk writes"] = cost["stable_writes"]
     spreads |= cost["messages"]
-    rows = [[name, *(f"{each[n]:g}" for n in NUMBERS)] for name, each in spreads.items()]
-    table(["cost", *NUMBERS], rows)
+    rows = [[name, *(f"{each[n]:g}" for n in STATISTICS)] for name, each in spreads.items()]
+    print_table(["cost", *STATISTICS], rows)
 
 
 def _print_violations(summary: Summary, violations: list[BrokenInRun]) -> None:
     first = _print_frequency(summary, violations)
-    say(first.blame.sentence(), indent=2, hang=2)
-    say("Counterexample:", indent=2)
+    print_text(first.blame.sentence(), indent=2, hang=2)
+    print_text("Counterexample:", indent=2)
     for line in first.trace:
-        say(line, indent=4, hang=2)
+        print_text(line, indent=4, hang=2)
 
 
 def _print_frequency(summary: Summary, violations: list[BrokenInRun]) -> BrokenInRun:
@@ -176,12 +190,12 @@ def _print_frequency(summary: Summary, violations: list[BrokenInRun]) -> BrokenI
     The example is the first violation within the model's assumptions, if there is one.
     """
     first = min(violations, key=lambda v: not v.blame.bug)
-    runs, title = len(summary.outcomes), _title(summary, first.property)
+    runs, title = len(summary.outcomes), _property_title(summary, first.property)
     if runs > 1:
         bugs = sum(v.blame.bug for v in violations)
         often = f"{title} was violated in {len(violations)} of {runs} runs"
-        say(f"{often}, in {bugs} of them inside its model.", "bad" if bugs else "warn")
+        print_text(f"{often}, in {bugs} of them inside its model.", "bad" if bugs else "warn")
     else:
-        say(f"{title} was violated.", "bad" if first.blame.bug else "warn")
-    say(f"With seed {first.seed}: {first.why}.", indent=2, hang=2)
+        print_text(f"{title} was violated.", "bad" if first.blame.bug else "warn")
+    print_text(f"With seed {first.seed}: {first.why}.", indent=2, hang=2)
     return first

@@ -8,7 +8,7 @@ from typing import Annotated
 import typer
 
 from playground.cli import names
-from playground.cli.out import say
+from playground.cli.out import print_text
 from playground.text.shell import quote
 
 
@@ -19,7 +19,7 @@ def command(
         typer.Argument(
             metavar="[FILE]...",
             help="Your scenarios, courses, challenges and protocols, to publish as well.",
-            autocompletion=names.file,
+            autocompletion=names.complete_file,
         ),
     ] = None,
 ) -> None:
@@ -33,7 +33,7 @@ def command(
 
     shared = collect(files or [])
     size = build(Path(folder), shared, lambda step: print(step, flush=True))
-    say(f"Wrote {folder} ({size / 1e6:.1f} MB).")
+    print_text(f"Wrote {folder} ({size / 1e6:.1f} MB).")
     if shared.files:
-        say(f"It publishes {', '.join(shared.files)}, with any notes and answers in them.")
-    say(f"To try it: python -m http.server --bind 127.0.0.1 --directory {quote(folder)}")
+        print_text(f"It publishes {', '.join(shared.files)}, with any notes and answers in them.")
+    print_text(f"To try it: python -m http.server --bind 127.0.0.1 --directory {quote(folder)}")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-COMPLETING = "_PLAYGROUND_COMPLETE"
+COMPLETION_VARIABLE = "_PLAYGROUND_COMPLETE"
 """The environment variable that is set during shell completion."""
 
 

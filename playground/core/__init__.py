@@ -17,8 +17,8 @@ from playground.core.actions import Recover as Recover
 from playground.core.actions import Replay as Replay
 from playground.core.actions import SetClock as SetClock
 from playground.core.actions import Tick as Tick
-from playground.core.enabled import enabled as enabled
-from playground.core.enabled import undeliverable as undeliverable
+from playground.core.enabled import enabled_actions as enabled_actions
+from playground.core.enabled import why_undeliverable as why_undeliverable
 from playground.core.errors import CannotStep as CannotStep
 from playground.core.errors import HandlerFailed as HandlerFailed
 from playground.core.errors import NotEnabled as NotEnabled

@@ -35,7 +35,7 @@ def as_forged(world: World, envelope: Envelope) -> Envelope:
     return replace(envelope, genuine=not tagged, path=path)
 
 
-def corrupted(world: World, pid: Pid, strategy: type[Role] | None) -> World:
+def corrupt_node(world: World, pid: Pid, strategy: type[Role] | None) -> World:
     """Corrupt a node. With a strategy, it keeps its fields but runs the strategy's handlers."""
     node = world.nodes[pid]
     if strategy is not None:

@@ -37,13 +37,13 @@ class Breach(Record):
     what: str
 
 
-def breaches(before: World, action: Action, after: Step) -> list[Breach]:
+def find_breaches(before: World, action: Action, after: Step) -> list[Breach]:
     """Return the assumptions that `action` violates; [] if it stays within the model."""
     model = before.rules.model
-    if before.rules.memory and (how := _memory_fault(before, action)):
+    if before.rules.memory and (how := _describe_memory_fault(before, action)):
         return [Breach("stable memory", how)]
     found: list[Breach] = []
-    if (lost := _loss(before, action, after)) and "lossy" not in model.links:
+    if (lost := _describe_loss(before, action, after)) and "lossy" not in model.links:
         found.append(Breach("reliable links", lost))
     match action:
         case Duplicate(envelope) | Replay(envelope) if "duplicating" not in model.links:
@@ -62,7 +62,9 @@ def breaches(before: World, action: Action, after: Step) -> list[Breach]:
                 found.append(Breach(left, f"{type(asked).__name__} at {pid}"))
         case Tick():
             if late := sum(_is_late(before, e) for e in before.network):
-                found.append(Breach("synchrony", f"{_count(late, 'message')} late for the round"))
+                found.append(
+                    Breach("synchrony", f"{_format_count(late, 'message')} late for the round")
+                )
         case Elapse() | Fire() | SetClock():
             found += _timing_breaches(before, action, after.world)
         case Recover(pid, amnesia):
@@ -70,10 +72,10 @@ def breaches(before: World, action: Action, after: Step) -> list[Breach]:
                 found.append(Breach("stable memory", f"amnesia of {pid}"))
             if not model.recovery:
                 found.append(Breach("crash-stop", f"recovery of {pid} in a crash-stop model"))
-    return found + _exceeded_bound(before, after.world)
+    return found + _check_fault_bounds(before, after.world)
 
 
-def _memory_fault(before: World, action: Action) -> str | None:
+def _describe_memory_fault(before: World, action: Action) -> str | None:
     """Describe a fault that the action applies to shared memory or an access, if any."""
     match action:
         case Crash(pid) | Corrupt(pid) if pid in before.rules.memory:
@@ -83,34 +85,34 @@ def _memory_fault(before: World, action: Action) -> str | None:
     return None
 
 
-def _exceeded_bound(before: World, after: World) -> list[Breach]:
+def _check_fault_bounds(before: World, after: World) -> list[Breach]:
     """Report a violated fault bound. Each crash beyond the crash bound counts as a silent Byzantine
     node.
     """
     if before.down is after.down and before.corrupt is after.corrupt:
         return []
     crashes, bound = before.rules.model.crashes, tolerated_traitors(before)
-    byzantine, silent = _traitors(after)
-    if not sum(_traitors(before)) < byzantine + silent > bound:
+    byzantine, silent = _count_traitors(after)
+    if not sum(_count_traitors(before)) < byzantine + silent > bound:
         return []
     if not byzantine and not bound:
-        down = len(after.down.intersection(counted(after)))
-        return [Breach("crash bound", f"{_count(down, 'crash')} > {crashes}")]
-    faults = [_count(byzantine, "traitor")] * bool(byzantine) + [_count(silent, "crash")] * bool(
-        silent
-    )
+        down = len(after.down.intersection(counted_nodes(after)))
+        return [Breach("crash bound", f"{_format_count(down, 'crash')} > {crashes}")]
+    faults = [_format_count(byzantine, "traitor")] * bool(byzantine) + [
+        _format_count(silent, "crash")
+    ] * bool(silent)
     return [Breach("byzantine bound", f"{' and '.join(faults)} > {bound}")]
 
 
-def _traitors(world: World) -> tuple[int, int]:
+def _count_traitors(world: World) -> tuple[int, int]:
     """Return the number of corrupted nodes, and the number of crashes beyond the crash bound."""
-    nodes, model = counted(world), world.rules.model
+    nodes, model = counted_nodes(world), world.rules.model
     down = len((world.down - world.corrupt).intersection(nodes))
     byzantine = world.corrupt.intersection(nodes) if model.byzantine else world.corrupt
     return len(byzantine), max(0, down - model.crashes)
 
 
-def counted(world: World) -> Sequence[Pid]:
+def counted_nodes(world: World) -> Sequence[Pid]:
     """Return the nodes whose faults count towards the model's bounds."""
     role, nodes = world.rules.model.among, world.nodes
     if role is None:
@@ -123,10 +125,10 @@ def tolerated_traitors(world: World) -> int:
     model = world.rules.model
     if not model.resilience:
         return model.byzantine
-    return min(model.byzantine, (len(counted(world)) - 1) // model.resilience)
+    return min(model.byzantine, (len(counted_nodes(world)) - 1) // model.resilience)
 
 
-def _count(number: int, what: str) -> str:
+def _format_count(number: int, what: str) -> str:
     plural = "es" if what.endswith("sh") else "s"
     return f"1 {what}" if number == 1 else f"{number} {what}{plural}"
 
@@ -140,7 +142,7 @@ def _is_late(world: World, envelope: Envelope) -> bool:
     return envelope.dst not in world.down and envelope.src not in world.corrupt
 
 
-def unsent(world: World, envelope: Envelope) -> bool:
+def may_be_unsent(world: World, envelope: Envelope) -> bool:
     """Return whether the envelope's sender crashed during this round, in which case the message may
     or may not have been sent.
     """
@@ -151,7 +153,7 @@ def _timing_breaches(before: World, action: Action, after: World) -> list[Breach
     """Return the violations of the model's bounds on message delay and clock drift."""
     match action:
         case Elapse() if before.rules.model.delay is not None:
-            return [Breach("synchrony", what) for what in _late(before, after)]
+            return [Breach("synchrony", what) for what in _describe_late(before, after)]
         case Fire(pid, timer) if before.time and not before.time.is_due(pid, timer):
             return [Breach("drift", f"{type(timer.bare).__name__} of {pid} fired early")]
         case SetClock(pid, rate):
@@ -164,7 +166,7 @@ def _timing_breaches(before: World, action: Action, after: World) -> list[Breach
     return []
 
 
-def _late(before: World, after: World) -> list[str]:
+def _describe_late(before: World, after: World) -> list[str]:
     """Describe the messages and timers that became late as time passed. Messages held at a
     partition count too, and with bounded delays a due timer must fire immediately.
     """
@@ -182,11 +184,13 @@ def _late(before: World, after: World) -> list[str]:
     return late
 
 
-def _loss(before: World, action: Action, after: Step) -> str | None:
+def _describe_loss(before: World, action: Action, after: Step) -> str | None:
     """Describe a message loss, if any. Dropping a Byzantine node's message is not a loss."""
     if after.lost and not isinstance(action, Tick | Elapse):
         return "loss on reliable links across a partition"
     match action:
-        case Drop(e) if not (e.dst in before.down or e.src in before.corrupt or unsent(before, e)):
+        case Drop(e) if not (
+            e.dst in before.down or e.src in before.corrupt or may_be_unsent(before, e)
+        ):
             return "drop on a reliable link"
     return None

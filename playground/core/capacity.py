@@ -10,17 +10,17 @@ from playground.core.network import Envelope
 from playground.core.world import World
 
 
-class Full(NotEnabled):
+class LinkFull(NotEnabled):
     """A step would send on a full link."""
 
 
 def require_capacity(world: World, sent: Iterable[Envelope]) -> None:
-    """Raise Full if any of these envelopes would exceed its link's capacity."""
-    if overfull := first_overfull(world.network, sent, world.rules.model.capacity or 0):
-        raise Full(overfull)
+    """Raise LinkFull if any of these envelopes would exceed its link's capacity."""
+    if overfull := describe_overflow(world.network, sent, world.rules.model.capacity or 0):
+        raise LinkFull(overfull)
 
 
-def first_overfull(there: Iterable[Envelope], sent: Iterable[Envelope], capacity: int) -> str:
+def describe_overflow(there: Iterable[Envelope], sent: Iterable[Envelope], capacity: int) -> str:
     """Describe the first envelope that does not fit, or return "". The capacity applies to each
     message type separately.
     """

@@ -15,42 +15,42 @@ from playground.values import replace
 
 Option = tuple[Pid, Timer]
 
-ONE_AT_A_TIME = "one choice at a time: call choose() again after the pending choice is made"
+ONE_CHOICE_MESSAGE = "one choice at a time: call choose() again after the pending choice is made"
 
 
-def options(world: World) -> list[Option]:
+def pending_options(world: World) -> list[Option]:
     """Return all pending options in a deterministic order."""
     if not world.choosing:
         return []
     return sorted((t for t in world.timers if isinstance(t[1].bare, Choice)), key=repr)
 
 
-def pending_at(path: Path, pid: Pid, timers: Iterable[Option]) -> list[Option]:
+def layer_options(path: Path, pid: Pid, timers: Iterable[Option]) -> list[Option]:
     """Return the pending options of one layer of a node."""
     own = [(p, t) for p, t in timers if p == pid and isinstance(t.bare, Choice)]
     return [(p, t) for p, t in own if t.path == path]
 
 
-def undecided(world: World, pid: Pid) -> str | None:
+def describe_pending_choice(world: World, pid: Pid) -> str | None:
     """Describe the pending choice that blocks this node, or return None."""
     if pid not in world.choosing:
         return None
-    what = " or ".join(str(option) for p, option in options(world) if p == pid)
+    what = " or ".join(str(option) for p, option in pending_options(world) if p == pid)
     return f"{pid} has to choose first: {what}"
 
 
 def require_decided(world: World, *pids: Pid) -> None:
     """Raise NotEnabled if any of these nodes has a pending choice."""
     for pid in pids if world.choosing else ():
-        if why := undecided(world, pid):
+        if why := describe_pending_choice(world, pid):
             raise NotEnabled(why)
 
 
-def chosen(world: World, pid: Pid, option: Timer) -> World:
+def resolve_choice(world: World, pid: Pid, option: Timer) -> World:
     """Return the world after a node has picked `option`: all options of that choice are removed.
     The option's handler is not run.
     """
-    gone, time = pending_at(option.path, pid, world.timers), world.time
+    gone, time = layer_options(option.path, pid, world.timers), world.time
     for timer in gone:
         time = time and time.unset(*timer)
     timers = world.timers.difference(gone)

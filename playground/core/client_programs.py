@@ -12,12 +12,12 @@ from playground.protocol.observations import NodeStep
 from playground.values import Map, replace
 
 
-def client(pid: Pid, first: Input, *then: Input) -> Ask:
+def start_client(pid: Pid, first: Input, *then: Input) -> Ask:
     """Build the action that starts a client's program."""
     return Ask(pid, first, then)
 
 
-def asked(world: World, ask: Ask) -> World:
+def record_ask(world: World, ask: Ask) -> World:
     """Return the world with the client's queue of remaining inputs updated for `ask`. The input's
     handler is not run.
     """
@@ -32,21 +32,21 @@ def asked(world: World, ask: Ask) -> World:
     return replace(world, programs=world.programs | {ask.pid: Program(inputs, busy=True)})
 
 
-def answered(world: World, pid: Pid, steps: Iterable[NodeStep]) -> Map[Pid, Program]:
+def record_answer(world: World, pid: Pid, steps: Iterable[NodeStep]) -> Map[Pid, Program]:
     """Return the clients' programs, with that of `pid` no longer waiting if one of `steps` answered
     its pending input.
     """
     program = world.programs.get(pid)
-    if program is None or not program.busy or not any(map(_answers, steps)):
+    if program is None or not program.busy or not any(map(_is_answer, steps)):
         return world.programs
     return world.programs | {pid: Program(program.inputs)}
 
 
-def _answers(step: NodeStep) -> bool:
+def _is_answer(step: NodeStep) -> bool:
     return any(type(e) is Emit and isinstance(e.output, Decision) for e in step.effects)
 
 
-def after_crash(world: World, pid: Pid) -> Map[Pid, Program]:
+def abandon_input(world: World, pid: Pid) -> Map[Pid, Program]:
     """Return the programs after a crash, which abandons the node's pending input."""
     program = world.programs.get(pid)
     if program is None or not program.busy:

@@ -18,18 +18,18 @@ class Clock(Record):
 
     def shows(self, now: Instant) -> Instant:
         """Return the local time at real time `now`."""
-        if self is PERFECT:
+        if self is PERFECT_CLOCK:
             return now
         return self.reading + self.rate * (now - self.at)
 
     def when(self, local: Instant) -> Instant | None:
         """Return the real time at which the clock shows `local`, or None if it is stopped."""
-        if self is PERFECT:
+        if self is PERFECT_CLOCK:
             return local
         return self.at + (local - self.reading) / self.rate if self.rate else None
 
 
-PERFECT = Clock()
+PERFECT_CLOCK = Clock()
 """The perfect clock. Nearly all clocks are perfect, so it has a fast path."""
 
 

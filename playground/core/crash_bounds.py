@@ -10,11 +10,11 @@ Crashes = int | Map[str, int]
 """A total, or a bound per role such as {acceptor: 1, proposer: 1}; other roles do not crash."""
 
 
-def total(crashes: Crashes) -> int:
+def total_crashes(crashes: Crashes) -> int:
     return crashes if isinstance(crashes, int) else sum(crashes.values())
 
 
-def members(world: World, role: str) -> tuple[Pid, ...]:
+def role_members(world: World, role: str) -> tuple[Pid, ...]:
     """Return the nodes of a role, whose name is matched case-insensitively."""
     return tuple(
         pid
@@ -25,22 +25,22 @@ def members(world: World, role: str) -> tuple[Pid, ...]:
 
 def require_members(world: World, role: str) -> tuple[Pid, ...]:
     """Return the nodes of a role. Raises NotEnabled if there are none."""
-    if found := members(world, role):
+    if found := role_members(world, role):
         return found
     roles = sorted({type(node).__name__ for node in world.nodes.values()})
     raise NotEnabled(f"no node has the role {role}; choose from {', '.join(roles)}")
 
 
-def budgets(crashes: Crashes) -> dict[str, int]:
+def crash_budgets(crashes: Crashes) -> dict[str, int]:
     """Return the number of crashes allowed, by budget name."""
     if isinstance(crashes, int):
         return {"crashes": crashes}
     return {f"crashes of {role}": most for role, most in crashes.items()}
 
 
-def crashable(world: World, crashes: Crashes) -> frozenset[Pid]:
+def crashable_nodes(world: World, crashes: Crashes) -> frozenset[Pid]:
     """Return the nodes that may crash."""
-    most = budgets(crashes)
+    most = crash_budgets(crashes)
     return frozenset(pid for pid, name in budget_of(world, crashes).items() if most[name])
 
 

@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from playground.core.actions import Action, Ask, Deliver, Elapse, Fire, Tick
-from playground.core.capacity import Full
+from playground.core.capacity import LinkFull
 from playground.core.errors import CannotStep
-from playground.core.faults import delivery_block, time_of
+from playground.core.faults import time_of, why_blocked
 from playground.core.network import Envelope
 from playground.core.step import perform
 from playground.core.world import World
 from playground.protocol import Choice, Instant, Pid, Timer
 
 
-def enabled(world: World) -> Iterator[Action]:
+def enabled_actions(world: World) -> Iterator[Action]:
     """Yield the enabled actions other than faults, in a deterministic order."""
-    arriving = [e for e in world.network.heads() if undeliverable(world, e) is None]
+    arriving = [e for e in world.network.heads() if why_undeliverable(world, e) is None]
     if world.programs:
         yield from next_inputs(world)
     yield from map(Deliver, arriving)
@@ -24,8 +24,8 @@ def enabled(world: World) -> Iterator[Action]:
         yield Tick()
     time = world.time
     firing = (Fire(*t) for t in sorted(world.timers, key=repr) if may_fire(world, *t))
-    yield from (fire for fire in firing if capacity_block(world, fire) is None)
-    if time and not world.choosing and (by := until_due(world)):
+    yield from (fire for fire in firing if why_link_full(world, fire) is None)
+    if time and not world.choosing and (by := time_until_due(world)):
         yield Elapse(by)
 
 
@@ -38,7 +38,7 @@ def may_fire(world: World, pid: Pid, timer: Timer) -> bool:
     return world.time is None or world.time.is_due(pid, timer)
 
 
-def until_due(world: World) -> Instant | None:
+def time_until_due(world: World) -> Instant | None:
     """Return the time until the next timer or message deadline, or None if there is none.
 
     With bounded delays, anything that is due now blocks time and the result is 0. A message that is
@@ -53,14 +53,14 @@ def until_due(world: World) -> Instant | None:
     return min((when - time.now for when in due if when >= time.now), default=None)
 
 
-def undeliverable(world: World, envelope: Envelope) -> str | None:
+def why_undeliverable(world: World, envelope: Envelope) -> str | None:
     """Return why `envelope` cannot be delivered now, or None if it can."""
-    if why := delivery_block(world, envelope):
+    if why := why_blocked(world, envelope):
         return why
     if world.rules.model.capacity is None:
         return None
     assert isinstance(world, World), "link capacity needs a World, which has the network"
-    return capacity_block(world, Deliver(envelope))
+    return why_link_full(world, Deliver(envelope))
 
 
 def next_inputs(world: World) -> list[Ask]:
@@ -73,16 +73,16 @@ def next_inputs(world: World) -> list[Ask]:
     if world.rules.model.capacity is None:
         return asks
     assert isinstance(world, World), "link capacity needs a World, which has the network"
-    return [ask for ask in asks if capacity_block(world, ask) is None]
+    return [ask for ask in asks if why_link_full(world, ask) is None]
 
 
-def capacity_block(world: World, action: Action) -> str | None:
+def why_link_full(world: World, action: Action) -> str | None:
     """Return why a full link blocks this action, or None."""
     if world.rules.model.capacity is None:
         return None
     try:
         perform(world, action)
-    except Full as full:
+    except LinkFull as full:
         return str(full)
     except CannotStep:
         return None

@@ -20,13 +20,13 @@ class HandlerFailed(CannotStep):
 
     def __init__(self, pid: Pid, event: Event | None, cause: BaseException) -> None:
         what = "its start" if event is None else repr(event)
-        super().__init__(f"{pid} failed on {what}: {_describe(cause)}{_where(cause)}")
+        super().__init__(f"{pid} failed on {what}: {_describe(cause)}{_format_location(cause)}")
         self.pid = pid
         self.event = event
         self.cause = cause
 
 
-class Discarded(Record):
+class DiscardedStep(Record):
     """A record of a handler that raised after a message was forged or edited.
 
     Protocols need not handle such input, so the step records the failure instead of raising
@@ -46,14 +46,14 @@ class PropertyFailed(CannotStep):
     """A property's check raised the exception in `__cause__`."""
 
     def __init__(self, name: str, cause: Exception) -> None:
-        super().__init__(f"the property {name} failed: {_describe(cause)}{_where(cause)}")
+        super().__init__(f"the property {name} failed: {_describe(cause)}{_format_location(cause)}")
 
 
 class MeasureFailed(CannotStep):
     """A measure raised the exception in `__cause__`."""
 
     def __init__(self, name: str, cause: Exception) -> None:
-        super().__init__(f"the measure {name} failed: {_describe(cause)}{_where(cause)}")
+        super().__init__(f"the measure {name} failed: {_describe(cause)}{_format_location(cause)}")
 
 
 def nondeterminism_message(pid: Pid, role: Role, event: Event | None) -> str:
@@ -70,6 +70,6 @@ def _describe(cause: BaseException) -> str:
     return f"{type(cause).__name__}: {cause}" if str(cause) else type(cause).__name__
 
 
-def _where(cause: BaseException) -> str:
+def _format_location(cause: BaseException) -> str:
     where = location(cause)
     return f" ({where})" if where else ""

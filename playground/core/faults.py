@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from playground.core.choices import undecided
-from playground.core.client_programs import after_crash
+from playground.core.choices import describe_pending_choice
+from playground.core.client_programs import abandon_input
 from playground.core.clocks import Time
 from playground.core.errors import HandlerFailed, NotEnabled
 from playground.core.network import Envelope
@@ -15,7 +15,7 @@ from playground.protocol.roles import forgotten
 from playground.values import replace
 
 
-def crashed(world: World, pid: Pid, node: Role) -> World:
+def crash_node(world: World, pid: Pid, node: Role) -> World:
     """Mark a node as down, and discard its volatile fields and timers."""
     try:
         left = forgotten(node)
@@ -29,7 +29,7 @@ def crashed(world: World, pid: Pid, node: Role) -> World:
         crash_points=world.crash_points.without(pid),
         time=world.time and world.time.forget(pid),
         choosing=world.choosing - {pid},
-        programs=after_crash(world, pid) if world.programs else world.programs,
+        programs=abandon_input(world, pid) if world.programs else world.programs,
     )
 
 
@@ -38,7 +38,7 @@ def without_timer(world: World, pid: Pid, timer: Timer) -> World:
     return replace(world, timers=world.timers - {(pid, timer)}, time=time)
 
 
-def without(world: World, lost: Iterable[Envelope]) -> World:
+def remove_envelopes(world: World, lost: Iterable[Envelope]) -> World:
     """Return the world without these envelopes."""
     network = world.network
     for envelope in lost:
@@ -53,7 +53,7 @@ def time_of(world: World) -> Time:
     return world.time
 
 
-def dropped_by_partition(world: World, envelope: Envelope) -> bool:
+def is_dropped_by_partition(world: World, envelope: Envelope) -> bool:
     """Return whether a partition drops this envelope."""
     drops = world.rules.model.partitions == "drop"
     return drops and (envelope.src, envelope.dst) in world.cuts
@@ -61,10 +61,10 @@ def dropped_by_partition(world: World, envelope: Envelope) -> bool:
 
 def require_known(world: World, pid: Pid) -> None:
     if pid not in world.nodes:
-        raise unknown(world, pid)
+        raise unknown_node_error(world, pid)
 
 
-def unknown(world: World, pid: Pid) -> NotEnabled:
+def unknown_node_error(world: World, pid: Pid) -> NotEnabled:
     """Return the error for an unknown node, with a suggestion."""
     from difflib import get_close_matches  # imported late to keep start-up fast
 
@@ -79,14 +79,14 @@ def require_up(world: World, pid: Pid) -> None:
         raise NotEnabled(f"{pid} is down")
 
 
-def delivery_block(world: World, envelope: Envelope) -> str | None:
+def why_blocked(world: World, envelope: Envelope) -> str | None:
     """Return why `envelope` cannot be delivered now, ignoring link capacity, or None."""
-    if world.choosing and (why := undecided(world, envelope.dst)):
+    if world.choosing and (why := describe_pending_choice(world, envelope.dst)):
         return why
-    return unreachable(world, envelope)
+    return why_unreachable(world, envelope)
 
 
-def unreachable(world: World, envelope: Envelope) -> str | None:
+def why_unreachable(world: World, envelope: Envelope) -> str | None:
     """Return the crash or partition that blocks `envelope`, or None."""
     if envelope.dst in world.down:
         return f"{envelope.dst} is down"

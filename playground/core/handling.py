@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from playground.core.errors import HandlerFailed, NotEnabled
-from playground.core.layers import LayerCall, call_for, reaction
+from playground.core.layers import LayerCall, call_for, run_call
 from playground.core.network import Envelope
 from playground.protocol import (
     Event,
@@ -30,7 +30,7 @@ assumed to be in an infinite loop.
 """
 
 
-def ignores(node: Role, envelope: Envelope, observed: Iterable[Observation[Any]]) -> bool:
+def is_ignored(node: Role, envelope: Envelope, observed: Iterable[Observation[Any]]) -> bool:
     """Return whether delivering the envelope would have no effect: the node's state stays the same,
     it sends and outputs nothing, and no observation records it. Applies to nodes without a clock.
     """
@@ -39,7 +39,7 @@ def ignores(node: Role, envelope: Envelope, observed: Iterable[Observation[Any]]
     if call is None:
         return True
     try:
-        done = _called(node, message, call, None)
+        done = _call_handler(node, message, call, None)
     except HandlerFailed:
         return False
     if done.effects or vars(done.after) != vars(node):
@@ -51,31 +51,33 @@ def ignores(node: Role, envelope: Envelope, observed: Iterable[Observation[Any]]
 def delivery_steps(node: Role, envelope: Envelope) -> list[NodeStep]:
     """Run the handlers for a message at a node without a clock, and apply none of the effects."""
     call = call_for(node, envelope.message, envelope.src, path=envelope.path)
-    return [] if call is None else handled(node, envelope.message, call, None)
+    return [] if call is None else run_handlers(node, envelope.message, call, None)
 
 
-def handled(
+def run_handlers(
     before: Role, event: Event | None, call: LayerCall, clock: Instant | None
 ) -> list[NodeStep]:
     pid = before.pid
-    last = _called(before, event, call, clock)
+    last = _call_handler(before, event, call, clock)
     node_steps = [last]
-    local = _local(pid, last.effects)
+    local = _self_messages(pid, last.effects)
     for path, message in local:  # the list grows during the loop
         if len(node_steps) > MAX_LOCAL_STEPS:
             raise HandlerFailed(pid, event, RecursionError("it sends messages to itself forever"))
         own = call_for(last.after, message, pid, path=path)
         if own is None:
             continue
-        last = _called(last.after, message, own, clock)
+        last = _call_handler(last.after, message, own, clock)
         node_steps.append(last)
-        local += _local(pid, last.effects)
+        local += _self_messages(pid, last.effects)
     return node_steps
 
 
-def _called(before: Role, event: Event | None, call: LayerCall, clock: Instant | None) -> NodeStep:
+def _call_handler(
+    before: Role, event: Event | None, call: LayerCall, clock: Instant | None
+) -> NodeStep:
     try:
-        after, effects = reaction(before, call, clock)
+        after, effects = run_call(before, call, clock)
     except (Overrun, NotEnabled):
         raise
     except (Exception, SystemExit) as error:
@@ -89,5 +91,5 @@ def _called(before: Role, event: Event | None, call: LayerCall, clock: Instant |
     return NodeStep(before.pid, event, before, after, effects, restarted)
 
 
-def _local(pid: Pid, effects: Iterable[Effect]) -> list[tuple[Path, Message]]:
+def _self_messages(pid: Pid, effects: Iterable[Effect]) -> list[tuple[Path, Message]]:
     return [(e.path, e.message) for e in effects if type(e) is Send and e.to == pid]

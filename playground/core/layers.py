@@ -75,54 +75,54 @@ def call_for(node: Role, event: Event, *src: Pid, path: Path = ()) -> LayerCall 
     return LayerCall(name, (*src, *event), path, original)
 
 
-def reaction(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Role, list[Effect]]:
+def run_call(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Role, list[Effect]]:
     """Run a call and return the new node and its effects in order. Exceptions propagate."""
     if not node.layers:
-        return _alone(node, call, clock)
+        return _run_in_role(node, call, clock)
     if call.path:
         place, path = place_of(node, call.path)
-        return _below(node, place, replace(call, path=path), clock)
+        return _run_below(node, place, replace(call, path=path), clock)
     done: list[Effect] = []
     if call.handler in ("start", "recover", TICK):  # bottom up: layers build on those below
         for place, _ in below(node):
-            node, effects = _below(node, place, call, clock)
+            node, effects = _run_below(node, place, call, clock)
             done += effects
-    node, effects = _alone(node, call, clock)
-    node, effects = _settled(node, effects, clock)
+    node, effects = _run_in_role(node, call, clock)
+    node, effects = _route_effects(node, effects, clock)
     return node, done + effects
 
 
-def _alone(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Role, list[Effect]]:
+def _run_in_role(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Role, list[Effect]]:
     if call.handler is not TICK:
         return acted(node, call.handler, call.args, clock, call.original)
     tick = node.handlers.get(Tick)
     return (node, []) if tick is None else acted(node, tick, (), clock)
 
 
-def _below(
+def _run_below(
     node: Role, place: Path, call: LayerCall, clock: Instant | None
 ) -> tuple[Role, list[Effect]]:
     """Run a call in a lower layer, and pass its outputs to the layers above."""
-    node, effects = _within(node, place, call, clock)
-    return _settled(node, effects, clock)
+    node, effects = _run_in_sublayer(node, place, call, clock)
+    return _route_effects(node, effects, clock)
 
 
-def _within(
+def _run_in_sublayer(
     node: Role, place: Path, call: LayerCall, clock: Instant | None
 ) -> tuple[Role, list[Effect]]:
     """Run a handler call in the sublayer at `place`, starting that layer first if it is new.
 
-    Return the updated node, and the layer's effects translated by `_lifted`.
+    Return the updated node, and the layer's effects translated by `_lift_effects`.
     """
     layer = part_of(node, place)
     begun: list[Effect] = []
     if len(place) > 1 and place[1] not in getattr(node, place[0]):
-        layer, begun = reaction(layer, START, clock)
-    layer, effects = reaction(layer, call, clock)
-    return with_layer(node, place, layer), list(_lifted(node, place, begun + effects))
+        layer, begun = run_call(layer, START, clock)
+    layer, effects = run_call(layer, call, clock)
+    return with_layer(node, place, layer), list(_lift_effects(node, place, begun + effects))
 
 
-def _settled(
+def _route_effects(
     node: Role, effects: Iterable[Effect], clock: Instant | None
 ) -> tuple[Role, list[Effect]]:
     """Process the effects that pass between a role and its direct sublayers: run the handlers for
@@ -139,10 +139,10 @@ def _settled(
         if type(effect) is Request and "." not in effect.layer:
             node, more = _pass_down(node, effect, clock)
         elif type(effect) is Indicate and "." not in effect.layer:
-            if carried := _carried(node, effect):
+            if carried := _unwrap_arrival(node, effect):
                 node, more = _deliver_carried(node, *carried, clock)
             elif call := _output_handler(node, effect):
-                node, more = _alone(node, call, clock)
+                node, more = _run_in_role(node, call, clock)
             else:
                 done[-1] = Emit(effect.output, (effect.layer, *effect.key))
         todo.extendleft(reversed(more))
@@ -156,7 +156,7 @@ def _pass_down(node: Role, asked: Request, clock: Instant | None) -> tuple[Role,
     call = None if path is None else call_for(layer, asked.input, path=path)
     if call is None:
         raise TypeError(f"{type(layer).__name__} takes no {type(asked.input).__name__}")
-    return _within(node, place, call, clock)
+    return _run_in_sublayer(node, place, call, clock)
 
 
 def _output_handler(node: Role, indication: Indicate) -> LayerCall | None:
@@ -168,7 +168,7 @@ def _output_handler(node: Role, indication: Indicate) -> LayerCall | None:
     return LayerCall(name, tuple(indication.output)) if name else None
 
 
-def _carried(node: Role, indication: Indicate) -> tuple[Pid, Message, Path] | None:
+def _unwrap_arrival(node: Role, indication: Indicate) -> tuple[Pid, Message, Path] | None:
     """Unwrap the message in a transport layer's `Arrived` output.
 
     Return (sender, message, path of the receiving layer), or None if the output is not a message
@@ -190,10 +190,10 @@ def _deliver_carried(
     if call is None:
         return node, []
     place, rest = place_of(node, path)
-    return _within(node, place, replace(call, path=rest), clock)
+    return _run_in_sublayer(node, place, replace(call, path=rest), clock)
 
 
-def _sent(node: Role, place: Path, sent: Send) -> Effect:
+def _route_send(node: Role, place: Path, sent: Send) -> Effect:
     """Route a layer's message to the network or to its transport. Messages to the node itself
     bypass the transport.
     """
@@ -207,13 +207,13 @@ def _sent(node: Role, place: Path, sent: Send) -> Effect:
     )
 
 
-def _lifted(node: Role, place: Path, effects: Iterable[Effect]) -> Iterator[Effect]:
+def _lift_effects(node: Role, place: Path, effects: Iterable[Effect]) -> Iterator[Effect]:
     """Translate a layer's effects into effects of the role above it."""
     layer, *key = place
     for effect in effects:
         match effect:
             case Send():
-                yield _sent(node, place, effect)
+                yield _route_send(node, place, effect)
             case SetTimer(timer, after):
                 yield SetTimer(Within(place, timer), after)
             case CancelTimer(timer):

@@ -20,7 +20,7 @@ R = TypeVar("R", bound=Role)
 Verdicts = list[tuple[Property, Verdict]]
 
 
-class _Clocks(Role):
+class _ClockMarker(Role):
     """A marker class that is added to a property's read set when the property reads a clock."""
 
 
@@ -39,7 +39,7 @@ class Change(Record):
     moved: bool = False
 
 
-class _Watch:
+class _WatchedProperty:
     """A property with its read set: the roles that it has read so far."""
 
     def __init__(self, p: Property, observed: Sequence[Observation[object]]) -> None:
@@ -55,7 +55,7 @@ class _Watch:
         known = len(self._read)
         try:
             verdict = self.property(
-                *[_Watched(system, self._read, self.property.sees) for system in systems]
+                *[_TrackedView(system, self._read, self.property.sees) for system in systems]
             )
         except Exception as error:  # the check is protocol code
             raise PropertyFailed(self.property.name, error) from error
@@ -84,7 +84,7 @@ class _Watch:
         return verdict
 
     def _is_affected(self, change: Change) -> bool:
-        if change.clocks and self._has_read(_Clocks):
+        if change.clocks and self._has_read(_ClockMarker):
             return True
         for _, node in change.nodes:
             if self._has_read(type(node)):
@@ -100,7 +100,7 @@ class _Watch:
         return has_read
 
 
-class _Nodes(Sequence[R]):
+class _TrackedNodes(Sequence[R]):
     """The nodes of a role, as a sequence that records that a property has read that role.
 
     Only access to an element is recorded. The length changes only in steps after which every
@@ -133,7 +133,7 @@ class _Nodes(Sequence[R]):
         return isinstance(other, Sequence) and list(self) == list(other)
 
 
-class _Watched(SystemView):
+class _TrackedView(SystemView):
     """A view of a world that records which roles a property reads."""
 
     __slots__ = ("_read", "_sees", "_world", "tampered")
@@ -156,7 +156,7 @@ class _Watched(SystemView):
         return self._world.corrupt
 
     def local_time(self, pid: Pid) -> Instant:
-        self._read.add(_Clocks)
+        self._read.add(_ClockMarker)
         return self._world.local_time(pid)
 
     def recorded(self, observation: Observation[Any]) -> Any:
@@ -167,8 +167,8 @@ class _Watched(SystemView):
         granted(messages, self._sees)
         return self._world.network
 
-    def _result(self, role: type[R], nodes: list[R]) -> Sequence[R]:
-        return _Nodes(nodes, role, self._read)
+    def _wrap_nodes(self, role: type[R], nodes: list[R]) -> Sequence[R]:
+        return _TrackedNodes(nodes, role, self._read)
 
 
 class Monitor:
@@ -178,7 +178,7 @@ class Monitor:
 
     def __init__(self, properties: Iterable[Property], observed: Sequence[Observation[object]]):
         self.properties = tuple(properties)
-        self._watches = [_Watch(p, observed) for p in self.properties]
+        self._watches = [_WatchedProperty(p, observed) for p in self.properties]
         self._in_flight = in_flight_indices(observed)
 
     def first(self, world: World) -> Verdicts:
@@ -212,10 +212,10 @@ class Monitor:
         return verdicts
 
 
-def measured(measure: Measure, world: World) -> tuple[Number, ...]:
+def evaluate_measure(measure: Measure, world: World) -> tuple[Number, ...]:
     """Evaluate a measure on this world. Raises MeasureFailed."""
     try:
-        return measure(_Watched(world, set(), measure.sees))
+        return measure(_TrackedView(world, set(), measure.sees))
     except Exception as error:  # the measure is protocol code
         if world.tampered:
             return ()

@@ -29,14 +29,14 @@ class Envelope(Record, cache_hash=True):
 
 
 @lru_cache(maxsize=1 << 16)
-def _rank(envelope: Envelope) -> tuple[str, str, str, bool, str, Instant]:
+def _sort_key(envelope: Envelope) -> tuple[str, str, str, bool, str, Instant]:
     src, dst, message = envelope.src, envelope.dst, repr(envelope.message)
     return src, dst, message, envelope.genuine, dotted(envelope.path), envelope.at or Instant(0)
 
 
-def in_order(envelopes: Iterable[Envelope], fifo: bool) -> list[Envelope]:
+def sort_envelopes(envelopes: Iterable[Envelope], fifo: bool) -> list[Envelope]:
     """Sort envelopes as a network yields them. On FIFO links, each link keeps its order."""
-    return sorted(envelopes, key=(lambda e: (e.src, e.dst)) if fifo else _rank)
+    return sorted(envelopes, key=(lambda e: (e.src, e.dst)) if fifo else _sort_key)
 
 
 class Bag(Record):
@@ -67,7 +67,7 @@ class Bag(Record):
 
     def heads(self) -> list[Envelope]:
         """Return the distinct envelopes that may arrive next, in a deterministic order."""
-        return sorted(self.counts, key=_rank)
+        return sorted(self.counts, key=_sort_key)
 
     def __iter__(self) -> Iterator[Envelope]:
         """Yield every envelope, once per copy."""
@@ -104,7 +104,7 @@ class Fifo(Record):
         return self.links.get((envelope.src, envelope.dst), ())[:1] == (envelope,)
 
     def heads(self) -> list[Envelope]:
-        return sorted((queue[0] for queue in self.links.values()), key=_rank)
+        return sorted((queue[0] for queue in self.links.values()), key=_sort_key)
 
     def __iter__(self) -> Iterator[Envelope]:
         for link in sorted(self.links):

@@ -10,7 +10,7 @@ from playground.protocol.detector import Accuse, Appoint, Clear, Detector, Oracl
 from playground.protocol.roles import stack
 
 
-def beliefs(node: Role) -> dict[str, type[Oracle]]:
+def detector_inputs(node: Role) -> dict[str, type[Oracle]]:
     """Return the failure detector inputs, such as Accuse, that a node or its layers handle.
 
     The keys are the names of their commands, such as "suspect".
@@ -19,20 +19,20 @@ def beliefs(node: Role) -> dict[str, type[Oracle]]:
     return {kind.label: kind for kind in kinds if issubclass(kind, Oracle)}
 
 
-def corrections(world: World) -> Iterator[Ask]:
+def oracle_corrections(world: World) -> Iterator[Ask]:
     """Yield the reports of a perfect oracle that would change a node."""
-    return (belief for belief in facts(world) if step(world, belief).nodes != world.nodes)
+    return (belief for belief in oracle_reports(world) if step(world, belief).nodes != world.nodes)
 
 
-def facts(world: World) -> Iterator[Ask]:
+def oracle_reports(world: World) -> Iterator[Ask]:
     """Yield all reports of a perfect oracle.  The leader is the node that all follow, if it is up,
     or else the first live node that accepts leader reports."""
     up = [pid for pid in world.rules.pids if pid not in world.down]
     followed = {detector.leader for detector in world.up(Detector)}
-    led = [pid for pid in up if Appoint in beliefs(world.nodes[pid]).values()]
+    led = [pid for pid in up if Appoint in detector_inputs(world.nodes[pid]).values()]
     candidates = [pid for pid in up if followed == {pid}] or led
     for pid in up:
-        taken = set(beliefs(world.nodes[pid]).values())
+        taken = set(detector_inputs(world.nodes[pid]).values())
         for who in world.rules.pids:
             belief = Clear if who in up else Accuse
             if who != pid and belief in taken:

@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING, Any, TypeVar
 K = TypeVar("K")
 V = TypeVar("V")
 
-SMALL = 100
+MAX_COPIED_SIZE = 100
 """The size up to which copying a whole dict is faster than finding and copying a shard."""
 
-SHARDS = 251
+SHARD_COUNT = 251
 """A prime, so that keys at regular intervals spread over all shards."""
 
 
@@ -29,7 +29,7 @@ class CopiedMap(dict[K, V]):
     _hash: int
 
     def set(self, key: K, value: V) -> CopiedMap[K, V] | ShardedMap[K, V]:
-        if len(self) > SMALL:
+        if len(self) > MAX_COPIED_SIZE:
             return ShardedMap.of(self).set(key, value)
         copy = CopiedMap(self)
         copy[key] = value
@@ -37,7 +37,7 @@ class CopiedMap(dict[K, V]):
 
     def delete(self, key: K) -> CopiedMap[K, V] | ShardedMap[K, V]:
         """Return a copy without the key. Raises KeyError if it is missing."""
-        if len(self) > SMALL:
+        if len(self) > MAX_COPIED_SIZE:
             return ShardedMap.of(self).delete(key)
         copy = CopiedMap(self)
         del copy[key]
@@ -68,29 +68,29 @@ class ShardedMap(Mapping[K, V]):
 
     @classmethod
     def of(cls, items: Mapping[K, V]) -> ShardedMap[K, V]:
-        shards: list[dict[K, V]] = [{} for _ in range(SHARDS)]
+        shards: list[dict[K, V]] = [{} for _ in range(SHARD_COUNT)]
         for key, value in items.items():
-            shards[hash(key) % SHARDS][key] = value
+            shards[hash(key) % SHARD_COUNT][key] = value
         return cls(shards, len(items))
 
     def set(self, key: K, value: V) -> ShardedMap[K, V]:
-        shards, at = self._shards.copy(), hash(key) % SHARDS
+        shards, at = self._shards.copy(), hash(key) % SHARD_COUNT
         new = key not in shards[at]
         shards[at] = {**shards[at], key: value}
         return ShardedMap(shards, self._size + new)
 
     def delete(self, key: K) -> ShardedMap[K, V]:
         """Return a copy without the key. Raises KeyError if it is missing."""
-        shards, at = self._shards.copy(), hash(key) % SHARDS
+        shards, at = self._shards.copy(), hash(key) % SHARD_COUNT
         shards[at] = shards[at].copy()
         del shards[at][key]
         return ShardedMap(shards, self._size - 1)
 
     def get(self, key: K, default: Any = None) -> Any:
-        return self._shards[hash(key) % SHARDS].get(key, default)
+        return self._shards[hash(key) % SHARD_COUNT].get(key, default)
 
     def __getitem__(self, key: K) -> V:
-        return self._shards[hash(key) % SHARDS][key]
+        return self._shards[hash(key) % SHARD_COUNT][key]
 
     def __iter__(self) -> Iterator[K]:
         return chain.from_iterable(self._shards)

@@ -19,32 +19,32 @@ from itertools import pairwise
 from types import UnionType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
 
-from playground.core.faults import unreachable
+from playground.core.faults import why_unreachable
 from playground.core.world import World
 from playground.protocol import Instant, Pid, Role, Timer, ranked
 from playground.protocol.events import deadline, moment
 from playground.values import Map, names_of
 
-ORIGIN = Instant(0)
+TIME_ORIGIN = Instant(0)
 
 Rename = Callable[[Any, Any], Any]
 """A function from a number or time, and its type, to its canonical value."""
 
 
 @lru_cache(maxsize=4096)  # a run is scanned again after each step
-def canonical(world: World) -> tuple[Any, ...]:
+def canonical_key(world: World) -> tuple[Any, ...]:
     """Return a key that ignores ballot numbers beyond their rank, and undeliverable messages."""
-    messages = {e for e in world.network.heads() if unreachable(world, e) is None}
-    rank = {n: i for i, n in enumerate(_in_use(world), start=1)}
+    messages = {e for e in world.network.heads() if why_unreachable(world, e) is None}
+    rank = {n: i for i, n in enumerate(_numbers_in_use(world), start=1)}
 
     def rename(part: Any, pid: Pid) -> Any:
-        now = world.time.local(pid) if world.time else ORIGIN
-        return _normalised(now, tuple((n, rank[n]) for n in _ranked_in(part)), part)
+        now = world.time.local(pid) if world.time else TIME_ORIGIN
+        return _normalise(now, tuple((n, rank[n]) for n in _ranked_numbers(part)), part)
 
     return (
         tuple(rename(node, pid) for pid, node in world.nodes.items()),
         frozenset((e.src, e.dst, rename(e.message, e.src), e.genuine, e.path) for e in messages),
-        frozenset((pid, rename(t, pid), _wait(world, pid, t)) for pid, t in world.timers),
+        frozenset((pid, rename(t, pid), _time_until_due(world, pid, t)) for pid, t in world.timers),
         world.down,
         world.cuts,
         world.crash_points,
@@ -53,17 +53,17 @@ def canonical(world: World) -> tuple[Any, ...]:
     )
 
 
-def shifted(world: World, period: int) -> tuple[Any, ...]:
+def shift_invariant_key(world: World, period: int) -> tuple[Any, ...]:
     """Return a key for an untimed world that ignores a shift of all ranked numbers by a multiple of
     `period`. Unlike ranks, this preserves the gaps between them.
     """
     flying = sorted(world.network, key=lambda e: (e.src, e.dst))
     parts = [*world.nodes.values(), *(e.message for e in flying), *(t for _, t in world.timers)]
-    lowest = min((n for part in parts for n in _ranked_in(part)), default=1)
+    lowest = min((n for part in parts for n in _ranked_numbers(part)), default=1)
     shift = (lowest - 1) // period * period
 
     def lower(part: Any) -> Any:
-        return _normalised(ORIGIN, tuple((n, n - shift) for n in _ranked_in(part)), part)
+        return _normalise(TIME_ORIGIN, tuple((n, n - shift) for n in _ranked_numbers(part)), part)
 
     return (
         tuple(map(lower, world.nodes.values())),
@@ -75,71 +75,71 @@ def shifted(world: World, period: int) -> tuple[Any, ...]:
     )
 
 
-def overtaking(before: World, after: World) -> bool:
+def is_overtaking(before: World, after: World) -> bool:
     """Return whether the gap between two adjacent ballot numbers is smaller in `after` than in
     `before`. Both worlds must contain equally many distinct ballot numbers.
     """
-    pairs = zip(pairwise(_in_use(before)), pairwise(_in_use(after)), strict=True)
+    pairs = zip(pairwise(_numbers_in_use(before)), pairwise(_numbers_in_use(after)), strict=True)
     return any(high - low > above - below for (low, high), (below, above) in pairs)
 
 
 @lru_cache(maxsize=4096)
-def _in_use(world: World) -> tuple[int, ...]:
+def _numbers_in_use(world: World) -> tuple[int, ...]:
     """Return the distinct ranked numbers in the world, in ascending order."""
-    messages = (e.message for e in world.network.heads() if unreachable(world, e) is None)
+    messages = (e.message for e in world.network.heads() if why_unreachable(world, e) is None)
     parts = [*world.nodes.values(), *messages, *(timer for _, timer in world.timers)]
-    return tuple(sorted({n for part in parts for n in _ranked_in(part)}))
+    return tuple(sorted({n for part in parts for n in _ranked_numbers(part)}))
 
 
 @lru_cache(maxsize=4096)  # a step changes one node, and leaves most messages as they are
-def _ranked_in(part: Any) -> frozenset[int]:
+def _ranked_numbers(part: Any) -> frozenset[int]:
     """Return the ranked numbers in a node, message or timer."""
-    return frozenset(n for n in _numbers(part, type(part)) if n > 0)
+    return frozenset(n for n in _find_numbers(part, type(part)) if n > 0)
 
 
 @lru_cache(maxsize=4096)
-def _normalised(now: Instant, ranks: tuple[tuple[int, int], ...], part: Any) -> Any:
+def _normalise(now: Instant, ranks: tuple[tuple[int, int], ...], part: Any) -> Any:
     """Replace the numbers in a node, message or timer by ranks, and its times by offsets."""
     rank = dict(ranks)
 
     def called(value: Any, kind: Any) -> Any:
-        if _is(deadline, kind):
+        if _has_mark(deadline, kind):
             return max(value - now, 0)
-        return value - now if _is(moment, kind) else rank.get(value, value)
+        return value - now if _has_mark(moment, kind) else rank.get(value, value)
 
-    return _renamed(part, type(part), called)
+    return _rename_value(part, type(part), called)
 
 
-def _wait(world: World, pid: Pid, timer: Timer) -> Instant | None:
+def _time_until_due(world: World, pid: Pid, timer: Timer) -> Instant | None:
     """Return the local time until the timer is due, or None in an untimed model."""
     time = world.time
     return max(time.due[pid, timer] - time.local(pid), Instant(0)) if time else None
 
 
-def _hints(kind: type[Any]) -> tuple[tuple[str, Any], ...]:
+def _field_types(kind: type[Any]) -> tuple[tuple[str, Any], ...]:
     """Return the (name, type) pairs of a record's or role's fields; () for other types."""
     known: Any = kind  # mypy takes the hash of a value for that of its class
-    return _hints_of(known)
+    return _record_field_types(known)
 
 
 @cache
-def _hints_of(record: Any) -> tuple[tuple[str, Any], ...]:
+def _record_field_types(record: Any) -> tuple[tuple[str, Any], ...]:
     names = record.names() if issubclass(record, Role) else names_of(record)
     hints = get_type_hints(record, include_extras=True) if names else {}
     return tuple((name, hints[name]) for name in names or ())
 
 
-def _numbers(value: Any, kind: Any) -> Iterator[int]:
+def _find_numbers(value: Any, kind: Any) -> Iterator[int]:
     kind = _union_member(value, kind)
-    if _is(ranked, kind):
+    if _has_mark(ranked, kind):
         if isinstance(value, int):
             yield value
         return
-    for part, part_kind in _parts(value, kind):
-        yield from _numbers(part, part_kind)
+    for part, part_kind in _typed_parts(value, kind):
+        yield from _find_numbers(part, part_kind)
 
 
-def _parts(value: Any, kind: Any) -> Iterator[tuple[Any, Any]]:
+def _typed_parts(value: Any, kind: Any) -> Iterator[tuple[Any, Any]]:
     """Yield the components of a value, each with its declared type."""
     if get_origin(kind) is Annotated:
         kind = get_args(kind)[0]
@@ -157,14 +157,14 @@ def _parts(value: Any, kind: Any) -> Iterator[tuple[Any, Any]]:
         case tuple() | frozenset() | Map():
             return
         case _:
-            yield from ((getattr(value, f), k) for f, k in _hints(type(value)))
+            yield from ((getattr(value, f), k) for f, k in _field_types(type(value)))
 
 
-def _renamed(value: Any, kind: Any, rename: Rename) -> Any:
+def _rename_value(value: Any, kind: Any, rename: Rename) -> Any:
     kind = _union_member(value, kind)
-    if _is(ranked, kind) if isinstance(value, int) else _is_time(kind):
+    if _has_mark(ranked, kind) if isinstance(value, int) else _is_time(kind):
         return rename(value, kind)
-    parts = tuple(_renamed(p, k, rename) for p, k in _parts(value, kind))
+    parts = tuple(_rename_value(p, k, rename) for p, k in _typed_parts(value, kind))
     match value:
         case frozenset():
             return frozenset(parts) if parts else value
@@ -175,25 +175,25 @@ def _renamed(value: Any, kind: Any, rename: Rename) -> Any:
     return value
 
 
-def _is(mark: str, kind: Any) -> bool:
+def _has_mark(mark: str, kind: Any) -> bool:
     return get_origin(kind) is Annotated and mark in get_args(kind)[1:]
 
 
 def _is_time(kind: Any) -> bool:
-    return _is(moment, kind) or _is(deadline, kind)
+    return _has_mark(moment, kind) or _has_mark(deadline, kind)
 
 
 def _union_member(value: Any, kind: Any) -> Any:
     """Return the member of a union type that the value belongs to."""
     if get_origin(kind) not in (Union, UnionType):
         return kind
-    return next((arm for arm in get_args(kind) if _fits(value, arm)), Any)
+    return next((arm for arm in get_args(kind) if _has_type(value, arm)), Any)
 
 
-def _fits(value: Any, kind: Any) -> bool:
+def _has_type(value: Any, kind: Any) -> bool:
     origin, args = get_origin(kind), get_args(kind)
     if origin is Annotated:
-        return _fits(value, args[0])
+        return _has_type(value, args[0])
     if origin is Literal:
         return value in args
     return kind is Any or isinstance(value, origin or kind)

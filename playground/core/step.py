@@ -26,24 +26,29 @@ from playground.core.actions import (
     SetClock,
     Tick,
 )
-from playground.core.adversary import as_forged, corrupted
+from playground.core.adversary import as_forged, corrupt_node
 from playground.core.capacity import require_capacity
-from playground.core.choices import ONE_AT_A_TIME, chosen, pending_at, require_decided
-from playground.core.client_programs import answered, asked
-from playground.core.clocks import PERFECT, Time
-from playground.core.errors import Discarded, HandlerFailed, NotEnabled
+from playground.core.choices import (
+    ONE_CHOICE_MESSAGE,
+    layer_options,
+    require_decided,
+    resolve_choice,
+)
+from playground.core.client_programs import record_answer, record_ask
+from playground.core.clocks import PERFECT_CLOCK, Time
+from playground.core.errors import DiscardedStep, HandlerFailed, NotEnabled
 from playground.core.faults import (
-    crashed,
-    delivery_block,
-    dropped_by_partition,
+    crash_node,
+    is_dropped_by_partition,
+    remove_envelopes,
     require_known,
     require_up,
     time_of,
-    unknown,
-    without,
+    unknown_node_error,
+    why_blocked,
     without_timer,
 )
-from playground.core.handling import handled
+from playground.core.handling import run_handlers
 from playground.core.layers import RECOVER, START, LayerCall, call_for
 from playground.core.network import Bag, Envelope, Fifo
 from playground.core.world import Rules, World
@@ -86,7 +91,7 @@ class Step(Record):
     sent: tuple[Envelope, ...] = ()  # in order, including those that were lost immediately
     lost: tuple[Envelope, ...] = ()  # dropped by a partition, or addressed to a crashed node
     rejected: Envelope | None = None  # failed authentication at the receiver
-    discarded: tuple[Discarded, ...] = ()
+    discarded: tuple[DiscardedStep, ...] = ()
 
 
 def begin(
@@ -95,10 +100,10 @@ def begin(
     observed: Iterable[Observation[Any]] = (),
 ) -> World:
     """Return the initial world, in which every node has just started."""
-    return started(nodes, model, observed).world
+    return start_nodes(nodes, model, observed).world
 
 
-def started(nodes: Sequence[Role], model: Model, observed: Iterable[Observation[Any]]) -> Step:
+def start_nodes(nodes: Sequence[Role], model: Model, observed: Iterable[Observation[Any]]) -> Step:
     """Start every node, and return the world together with what the nodes did."""
     pids = tuple(node.pid for node in nodes)
     if twice := [pid for pid, count in Counter(pids).items() if count > 1]:
@@ -110,7 +115,7 @@ def started(nodes: Sequence[Role], model: Model, observed: Iterable[Observation[
         nodes=Map((node.pid, node) for node in nodes),
         network=Fifo() if model.fifo else Bag(),
         ghosts=tuple(o.none for o in rules.observed),
-        time=Time(Map((pid, PERFECT) for pid in pids)) if model.timing == "timed" else None,
+        time=Time(Map((pid, PERFECT_CLOCK) for pid in pids)) if model.timing == "timed" else None,
     )
     node_steps: list[NodeStep] = []
     for node in nodes:
@@ -134,20 +139,22 @@ def perform(world: World, action: Action) -> Step:
             if (pid, timer) not in world.timers:
                 raise NotEnabled(f"{pid} has not set {timer}")
             if isinstance(timer.bare, Choice):
-                return _react(chosen(world, pid, timer), pid, timer.bare, path=timer.path)
+                return _react(resolve_choice(world, pid, timer), pid, timer.bare, path=timer.path)
             require_decided(world, pid)
             return _react(without_timer(world, pid, timer), pid, timer.bare, path=timer.path)
         case Ask(pid, what):
             require_up(world, pid)
             require_decided(world, pid)
-            return _react(asked(world, action), pid, what, path=_input_path(world.nodes[pid], what))
+            return _react(
+                record_ask(world, action), pid, what, path=_input_path(world.nodes[pid], what)
+            )
         case Drop(envelope):
             return Step(replace(world, network=world.network.take(envelope)))
         case Duplicate(envelope):
             world.network.take(envelope)
-            return _put(world, envelope)
+            return _put_in_flight(world, envelope)
         case Replay(envelope):
-            return _put(world, envelope)
+            return _put_in_flight(world, envelope)
         case Forge(envelope):
             require_known(world, envelope.dst)
             return _inject(world, envelope)
@@ -163,13 +170,13 @@ def perform(world: World, action: Action) -> Step:
         case Recover(pid, amnesia):
             return _recover(world, pid, amnesia)
         case Cut(links):
-            return _cut(world, links)
+            return _cut_links(world, links)
         case Heal(links):
             healed = world.cuts if links is None else links
             return Step(replace(world, cuts=world.cuts - healed))
         case Corrupt(pid, strategy):
             require_known(world, pid)
-            return Step(corrupted(world, pid, strategy))
+            return Step(corrupt_node(world, pid, strategy))
         case Tick():
             return _tick(world)
         case Elapse(by):
@@ -187,7 +194,7 @@ def _tick(world: World) -> Step:
         raise NotEnabled(f"there are no rounds to end: timing is {world.rules.model.timing}")
     require_decided(world, *world.rules.pids)
     lost = tuple(e for e in world.network if e.dst in world.down)
-    world = without(world, lost)
+    world = remove_envelopes(world, lost)
     result = Step(world, lost=lost)
     for pid in world.rules.pids:
         if pid not in world.down:
@@ -208,11 +215,11 @@ def _elapse(world: World, by: Instant) -> Step:
         old = time.now - delay
         waiting = [e for e in world.network if e.dst in world.down]
         lost = tuple(e for e in waiting if e.at is not None and e.at < old)
-    return Step(replace(without(world, lost), time=time), lost=lost)
+    return Step(replace(remove_envelopes(world, lost), time=time), lost=lost)
 
 
 def _deliver(world: World, envelope: Envelope) -> Step:
-    if why := delivery_block(world, envelope):
+    if why := why_blocked(world, envelope):
         raise NotEnabled(f"{envelope} can't arrive: {why}")
     rest = replace(world, network=world.network.take(envelope))
     auth = world.rules.model.auth
@@ -235,18 +242,18 @@ def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
         return _run_until_crash(world, pid, event, call)
     clock = world.time.local(pid) if world.time else None
     if not world.tampered:
-        node_steps = handled(before, event, call, clock)
+        node_steps = run_handlers(before, event, call, clock)
         return _apply(world, pid, node_steps[-1].after, node_steps)
     # Papers do not validate messages, so a forged value may break any handler, now or much later.
     # The event is used up and the step has no effect, as in a server that catches the exception.
     try:
-        node_steps = bounded(partial(handled, before, event, call, clock), (before, event))
+        node_steps = bounded(partial(run_handlers, before, event, call, clock), (before, event))
         return _apply(world, pid, node_steps[-1].after, node_steps)
     except NotEnabled:
         raise
     except Exception as error:  # noqa: BLE001 - observers run the protocol's code, too
         cause = error.cause if isinstance(error, HandlerFailed) else error
-        return Step(world, discarded=(Discarded(pid, event, in_plain_words(cause)),))
+        return Step(world, discarded=(DiscardedStep(pid, event, in_plain_words(cause)),))
 
 
 def _input_path(node: Role, asked: Input) -> Path:
@@ -272,13 +279,13 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
                 if to == pid:
                     continue
                 if to not in world.nodes:
-                    raise HandlerFailed(pid, node_step.event, unknown(world, to))
+                    raise HandlerFailed(pid, node_step.event, unknown_node_error(world, to))
                 if graph is not None and to not in graph.get(pid, ()):
                     raise HandlerFailed(pid, node_step.event, ValueError(f"no link {pid}>{to}"))
                 path = effect.path
                 envelope = Envelope(pid, to, effect.message, at=now, path=path)
                 sent.append(envelope)
-                if world.cuts and dropped_by_partition(world, envelope):
+                if world.cuts and is_dropped_by_partition(world, envelope):
                     lost.append(envelope)
                 else:
                     try:
@@ -292,8 +299,8 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
                 timers -= {(pid, effect.timer)}
                 time = time and time.unset(pid, effect.timer)
             elif isinstance(effect, Choose):
-                if pending_at(effect.options[0].path, pid, timers):
-                    raise HandlerFailed(pid, node_step.event, ValueError(ONE_AT_A_TIME))
+                if layer_options(effect.options[0].path, pid, timers):
+                    raise HandlerFailed(pid, node_step.event, ValueError(ONE_CHOICE_MESSAGE))
                 choosing |= {pid}
                 timers |= {(pid, option) for option in effect.options}
                 for option in effect.options:
@@ -302,7 +309,7 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
         require_capacity(world, sent)
     spoken = world.spoken
     if (auth := world.rules.model.auth) in ("mac", "sig"):
-        spoken |= _signed(node_steps, auth)
+        spoken |= _sent_signatures(node_steps, auth)
     world = replace(
         world,
         nodes=world.nodes | {pid: after},
@@ -312,12 +319,12 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
         spoken=spoken,
         time=time,
         choosing=choosing,
-        programs=answered(world, pid, node_steps) if world.programs else world.programs,
+        programs=record_answer(world, pid, node_steps) if world.programs else world.programs,
     )
     return Step(world, tuple(node_steps), tuple(sent), tuple(lost))
 
 
-def _signed(node_steps: list[NodeStep], auth: Auth) -> frozenset[Signed]:
+def _sent_signatures(node_steps: list[NodeStep], auth: Auth) -> frozenset[Signed]:
     """Return the signatures and MACs that these steps sent, which the adversary can now copy. They
     include those in message fields and those on whole signed messages.
     """
@@ -363,7 +370,7 @@ def _run_until_crash(world: World, pid: Pid, event: Event | None, call: LayerCal
 def _crash(world: World, pid: Pid, node: Role) -> World:
     """Crash the node, and record the crash in traces."""
     last = NodeStep(pid, Crashed(), node, node, ())
-    return replace(crashed(world, pid, node), ghosts=observe(world, [last]))
+    return replace(crash_node(world, pid, node), ghosts=observe(world, [last]))
 
 
 def _recover(world: World, pid: Pid, amnesia: bool) -> Step:
@@ -376,12 +383,12 @@ def _recover(world: World, pid: Pid, amnesia: bool) -> Step:
     return _run(world, pid, None, RECOVER)
 
 
-def _cut(world: World, links: frozenset[tuple[Pid, Pid]]) -> Step:
+def _cut_links(world: World, links: frozenset[tuple[Pid, Pid]]) -> Step:
     for pid in sorted({pid for link in links for pid in link}):
         require_known(world, pid)
     world = replace(world, cuts=world.cuts | links)
-    lost = tuple(e for e in world.network if dropped_by_partition(world, e))
-    return Step(without(world, lost), lost=lost)
+    lost = tuple(e for e in world.network if is_dropped_by_partition(world, e))
+    return Step(remove_envelopes(world, lost), lost=lost)
 
 
 def _inject(world: World, wanted: Envelope) -> Step:
@@ -389,10 +396,10 @@ def _inject(world: World, wanted: Envelope) -> Step:
     authentication.
     """
     forgery = as_forged(world, wanted)
-    return _put(replace(world, tampered=world.tampered or forgery.genuine), forgery)
+    return _put_in_flight(replace(world, tampered=world.tampered or forgery.genuine), forgery)
 
 
-def _put(world: World, envelope: Envelope) -> Step:
+def _put_in_flight(world: World, envelope: Envelope) -> Step:
     require_known(world, envelope.src)
     require_known(world, envelope.dst)
     return Step(replace(world, network=world.network.put(envelope)), sent=(envelope,))

@@ -23,15 +23,15 @@ class SystemView:
     __slots__ = ()
 
     def all(self, role: type[R]) -> Sequence[R]:
-        return self._result(role, self.members(role))
+        return self._wrap_nodes(role, self.members(role))
 
     def up(self, role: type[R]) -> Sequence[R]:
         down = self.crashed(role)
-        return self._result(role, [n for n in self.members(role) if n.pid not in down])
+        return self._wrap_nodes(role, [n for n in self.members(role) if n.pid not in down])
 
     def correct(self, role: type[R]) -> Sequence[R]:
         traitors = self.traitors()
-        return self._result(role, [n for n in self.members(role) if n.pid not in traitors])
+        return self._wrap_nodes(role, [n for n in self.members(role) if n.pid not in traitors])
 
     def seen(self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
         facts: frozenset[tuple[Pid, F]] = self.recorded(observation)
@@ -65,6 +65,6 @@ class SystemView:
         """Return all envelopes in flight, in a network's order, to a reader of `messages`."""
         raise NotImplementedError
 
-    def _result(self, role: type[R], nodes: list[R]) -> Sequence[R]:
+    def _wrap_nodes(self, role: type[R], nodes: list[R]) -> Sequence[R]:
         """Return the answer to a query for nodes. A subclass may wrap it to record reads."""
         return nodes

@@ -18,12 +18,12 @@ from time import monotonic, time_ns
 from typing import TYPE_CHECKING, NamedTuple
 
 from playground.catalog import catalog
-from playground.fuzz.finding import stalls_live
-from playground.fuzz.planning import Scope, plan
+from playground.fuzz.finding import confirm_stall
+from playground.fuzz.planning import Scope, make_plan
 from playground.fuzz.runs.fuzzer import Fuzzer, Tally
 from playground.model_checker.errors import SearchError, Stopped
-from playground.model_checker.exhaustive.breadth_first import without_gc
-from playground.search.cluster import loader
+from playground.model_checker.exhaustive.breadth_first import pause_gc
+from playground.search.cluster import make_loader
 from playground.search.snapshot import SessionSnapshot
 from playground.session.session import Session
 from playground.text.errors import BadInput
@@ -31,12 +31,12 @@ from playground.text.errors import BadInput
 if TYPE_CHECKING:
     from playground.model_checker.cluster.connection import Cluster
 
-_BUSY = Lock()
+_WORKER_LOCK = Lock()
 """The threads of a Dask worker share one cached fuzzer."""
 
 
 def fuzzer_for(session: Session, scope: Scope) -> Fuzzer:
-    return Fuzzer(plan(session, scope), partial(stalls_live, session))
+    return Fuzzer(make_plan(session, scope), partial(confirm_stall, session))
 
 
 class Task(NamedTuple):
@@ -53,14 +53,14 @@ class Workers(NamedTuple):
     submit: Callable[[int, float, float], Task]
 
 
-def job(session: Session, scope: Scope) -> bytes:
+def pickle_job(session: Session, scope: Scope) -> bytes:
     """Pickle what workers need.  The inner part can be read only once the protocol is loaded."""
     try:
         inner = pickle.dumps((SessionSnapshot.of(session), scope))
     except (pickle.PicklingError, AttributeError, TypeError, BadInput) as error:
         raise SearchError(f"this can't be sent to another process: {error}") from error
     # The timestamp keeps a worker from reusing the fuzzer of an earlier job.
-    return pickle.dumps((loader(session.protocol), inner, time_ns()))
+    return pickle.dumps((make_loader(session.protocol), inner, time_ns()))
 
 
 @contextmanager
@@ -95,14 +95,14 @@ def run_batch(sent: bytes, number: int, seconds: float, steps: float) -> bytes:
         if monotonic() > deadline or max(tally.effort.steps, tally.effort.runs) >= steps:
             raise Stopped
 
-    with _BUSY, suppress(Stopped), without_gc():
-        fuzzer, seed = _opened(sent)
-        fuzzer.batch(seed, number, tally, poll)
+    with _WORKER_LOCK, suppress(Stopped), pause_gc():
+        fuzzer, seed = _unpickle_job(sent)
+        fuzzer.run_batch(seed, number, tally, poll)
     return pickle.dumps(tally)
 
 
 @lru_cache(maxsize=1)
-def _opened(sent: bytes) -> tuple[Fuzzer, int]:
+def _unpickle_job(sent: bytes) -> tuple[Fuzzer, int]:
     load, inner, _ = pickle.loads(sent)
     sys.modules.update(load())
     snapshot, scope = pickle.loads(inner)

@@ -14,20 +14,20 @@ from typing import NamedTuple
 from playground.catalog.program_names import is_program
 from playground.core import Heal
 from playground.fuzz import batches
-from playground.fuzz.finding import confirmed, scratch
-from playground.fuzz.planning import Scope, faults
+from playground.fuzz.finding import confirm_failure, copy_session
+from playground.fuzz.planning import Scope, list_fault_kinds
 from playground.fuzz.result import FuzzResult, Reason
 from playground.fuzz.runs.fuzzer import LATER_BATCHES, Effort, Tally
 from playground.model_checker.errors import SearchError, Stopped
-from playground.model_checker.exhaustive.breadth_first import without_gc
-from playground.search.cluster import reached
-from playground.search.find import as_bad_input
+from playground.model_checker.exhaustive.breadth_first import pause_gc
+from playground.search.cluster import connect_cluster
+from playground.search.find import convert_errors
 from playground.session.session import Session
 
-PAUSE = 0.01
+POLL_SECONDS = 0.01
 """The polling interval for workers, in seconds."""
 
-GRACE = 1.0
+GRACE_SECONDS = 1.0
 """Seconds that workers get after the deadline to report their last batch."""
 
 
@@ -69,15 +69,15 @@ def fuzz(
         from playground.fuzz.programs.campaign import fuzz_program
 
         return fuzz_program(session, scope, budget, progress)
-    start, healing = scratch(session), (Heal(),) if session.world.cuts else ()
+    start, healing = copy_session(session), (Heal(),) if session.world.cuts else ()
     for action in healing:  # runs make their own partitions, and goals need this one to end
         start.history.do(action)
-    with as_bad_input(scratch(session), healing), without_gc():
+    with convert_errors(copy_session(session), healing), pause_gc():
         campaign = _Campaign(start, scope, budget, progress)
         campaign.run()
         effort, failure = campaign.tally.effort, campaign.tally.failure
         seconds, plan = campaign.seconds, campaign.fuzzer.plan
-        found = failure and confirmed(
+        found = failure and confirm_failure(
             start,
             campaign.fuzzer,
             failure,
@@ -87,14 +87,14 @@ def fuzz(
         sentences = ("The partition heals.", *found.sentences)
         found = replace(found, trace=("heal", *found.trace), sentences=sentences)
     return FuzzResult(
-        session=scratch(session),
+        session=copy_session(session),
         violation=found,
         stopped=None if found else campaign.stopped,
         seed=scope.seed,
         effort=effort,
         seconds=seconds,
         workers=campaign.workers,
-        faults=tuple(faults(campaign.fuzzer.limits)),
+        faults=tuple(list_fault_kinds(campaign.fuzzer.limits)),
         checked=tuple(dict.fromkeys(p.name for p in plan.properties)),
         workload_goals=tuple(sorted(plan.workload_goals)),
     )
@@ -129,31 +129,31 @@ class _Campaign:
         """
         with (
             suppress(KeyboardInterrupt, Stopped),
-            reached(self._budget.cluster, "") as cluster,
+            connect_cluster(self._budget.cluster, "") as cluster,
         ):
             self._began = self._budget.clock()
-            sent = cluster and batches.job(self._session, self._scope)
-            self._batch()  # most bugs show before other processes could have started
-            if self.tally.found("safety") or self.tally.found("exception"):
+            sent = cluster and batches.pickle_job(self._session, self._scope)
+            self._run_batch()  # most bugs show before other processes could have started
+            if self.tally.has_found("safety") or self.tally.has_found("exception"):
                 return
             if cluster and sent:
-                self._spread(batches.on_cluster(sent, cluster))
+                self._run_on_workers(batches.on_cluster(sent, cluster))
             else:
-                self._on_this_machine()
+                self._run_locally()
 
-    def _on_this_machine(self) -> None:
+    def _run_locally(self) -> None:
         sent = None
         if self._budget.jobs > 1:
             with suppress(SearchError):  # one process finds the same, only later
-                sent = batches.job(self._session, self._scope)
+                sent = batches.pickle_job(self._session, self._scope)
         if sent:
             with batches.on_cores(sent, self._budget.jobs) as workers:
-                self._spread(workers)
+                self._run_on_workers(workers)
         else:
-            while not self.tally.found("safety"):
-                self._batch()
+            while not self.tally.has_found("safety"):
+                self._run_batch()
 
-    def _batch(self) -> None:
+    def _run_batch(self) -> None:
         tally = Tally()
 
         def poll() -> None:
@@ -161,7 +161,7 @@ class _Campaign:
                 raise Stopped
 
         try:
-            self.fuzzer.batch(self._scope.seed, next(self._numbers), tally, poll)
+            self.fuzzer.run_batch(self._scope.seed, next(self._numbers), tally, poll)
         finally:
             self.tally += tally
 
@@ -179,15 +179,15 @@ class _Campaign:
         effort, (size, _) = self.tally.effort, LATER_BATCHES
         return self._budget.steps - max(effort.steps, effort.runs) - running * size
 
-    def _spread(self, workers: batches.Workers) -> None:
+    def _run_on_workers(self, workers: batches.Workers) -> None:
         self.workers = workers.size
         tasks: dict[int, batches.Task] = {}
         tallies, decisive = {0: self.tally}, inf
-        while self.seconds < self._budget.seconds + GRACE:
+        while self.seconds < self._budget.seconds + GRACE_SECONDS:
             for number in [number for number, task in tasks.items() if task.done()]:
                 tallies[number] = pickle.loads(tasks.pop(number).result())
                 self.tally = sum((tallies[n] for n in sorted(tallies)), Tally())
-                if tallies[number].found("safety"):
+                if tallies[number].has_found("safety"):
                     decisive = min(decisive, number)
             if not self._is_spent(self.tally) and decisive == inf:
                 while len(tasks) < workers.size and (steps := self._steps_left(len(tasks))) > 0:
@@ -195,5 +195,5 @@ class _Campaign:
                     tasks[number] = workers.submit(number, seconds, steps)
             elif all(number > decisive for number in tasks):
                 break
-            sleep(PAUSE)
+            sleep(POLL_SECONDS)
         self._is_spent(self.tally)

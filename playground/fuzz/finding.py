@@ -9,17 +9,17 @@ from dataclasses import dataclass, replace
 from typing import Literal
 
 from playground.core import Action, CannotStep
-from playground.fuzz.liveness import is_dead_end, live_run
+from playground.fuzz.liveness import is_dead_end, run_live
 from playground.fuzz.runs.convergence import Stall
 from playground.fuzz.runs.fuzzer import Failure, Fuzzer
 from playground.fuzz.runs.shrinker import Shrinker
-from playground.model_checker.errors import Mismatch, SearchError, Stopped
-from playground.model_checker.traces.causality import reordered
+from playground.model_checker.errors import CoreMismatch, SearchError, Stopped
+from playground.model_checker.traces.causality import reorder
 from playground.protocol import Property
-from playground.search.counterexample import follow, lines, narration
+from playground.search.counterexample import narrate_steps, replay_actions, trace_lines
 from playground.session.session import Session
-from playground.session.verdicts import Blame, blame, promised
-from playground.text.english import listed
+from playground.session.verdicts import Blame, blame, is_guaranteed
+from playground.text.english import join_words
 from playground.text.property_names import verdict_phrase
 
 SHRINK_STEPS = 300_000
@@ -67,27 +67,27 @@ class Finding:
         if self.kind != "safety" and down:
             name = self.property.name
             hints.append(
-                f"If the goal may wait for {listed(down)} to recover, declare "
+                f"If the goal may wait for {join_words(down)} to recover, declare "
                 f'{name} = {name}.unless("permanent crash").'
             )
         return hints
 
 
-def scratch(session: Session) -> Session:
+def copy_session(session: Session) -> Session:
     """Return a copy of a session that can move without affecting it."""
     other = copy(session)
     other.history, other.listeners = session.history.alone(), []
     return other
 
 
-def stalls_live(session: Session, stall: Stall) -> bool:
+def confirm_stall(session: Session, stall: Stall) -> bool:
     """Check whether the live schedule also misses the goal."""
-    session = scratch(session)
-    follow(session, stall.faulty)
-    return live_run(session, stall) is not None
+    session = copy_session(session)
+    replay_actions(session, stall.faulty)
+    return run_live(session, stall) is not None
 
 
-def confirmed(
+def confirm_failure(
     session: Session, fuzzer: Fuzzer, failure: Failure, progress: Callable[[int], None]
 ) -> Finding:
     """Shrink a failure and confirm it by replay. For an exception in a handler, raise Raised with
@@ -95,7 +95,7 @@ def confirmed(
     """
     shrinker, runner = Shrinker(fuzzer, failure), fuzzer.runner
     runner.steps, runner.poll = 0, lambda: None
-    shortest, minimal = shrinker.failing(failure.actions), False
+    shortest, minimal = shrinker.find_failing_prefix(failure.actions), False
     if shortest is None:
         raise SearchError("a failing run cannot be repeated; a property is not deterministic")
     stalls, length = [shrinker.stall], len(shortest)
@@ -116,35 +116,41 @@ def confirmed(
         raise shrinker.raised
     if failure.kind == "safety":
         with suppress(CannotStep):  # on links with a capacity, another order may be impossible
-            shortest = shrinker.failing(reordered(runner.start, shortest)) or shortest
-        violation = _violation(scratch(session), failure.name, shortest, minimal)
-        return replace(violation, varied=fuzzer.plan.inputs.exceeded_by(shortest))
+            shortest = shrinker.find_failing_prefix(reorder(runner.start, shortest)) or shortest
+        violation = _confirm_violation(copy_session(session), failure.name, shortest, minimal)
+        return replace(violation, varied=fuzzer.plan.inputs.is_exceeded_by(shortest))
     # The live schedule confirmed the first stall; it may get past a shorter one.
     for stall in reversed(stalls):
-        if stall and (found := _stall(scratch(session), stall, minimal and stall is stalls[-1])):
-            return replace(found, varied=fuzzer.plan.inputs.exceeded_by(stall.faulty))
-    raise Mismatch(f"the run that missed {failure.name} cannot be replayed")
+        if stall and (
+            found := _build_stall_finding(
+                copy_session(session), stall, minimal and stall is stalls[-1]
+            )
+        ):
+            return replace(found, varied=fuzzer.plan.inputs.is_exceeded_by(stall.faulty))
+    raise CoreMismatch(f"the run that missed {failure.name} cannot be replayed")
 
 
-def _violation(session: Session, name: str, actions: tuple[Action, ...], minimal: bool) -> Finding:
-    steps = follow(session, actions)
+def _confirm_violation(
+    session: Session, name: str, actions: tuple[Action, ...], minimal: bool
+) -> Finding:
+    steps = replay_actions(session, actions)
     broken = next((b for b in session.state.broken if b.property == name), None)
     if broken is None:
         raise SearchError(
             f"{name} was violated in a run but not in its replay; is it deterministic?"
         )
     violated = session.protocol.property(name)
-    trace, sentences = tuple(lines(session, steps)), tuple(narration(session, steps))
+    trace, sentences = tuple(trace_lines(session, steps)), tuple(narrate_steps(session, steps))
     cause = blame(session.state, violated, broken)
     return Finding("safety", violated, broken.why, cause, trace, sentences, minimal, session)
 
 
-def _stall(session: Session, stall: Stall, minimal: bool) -> Finding | None:
-    steps = follow(session, stall.faulty)
-    trace, sentences = lines(session, steps), narration(session, steps)
+def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Finding | None:
+    steps = replay_actions(session, stall.faulty)
+    trace, sentences = trace_lines(session, steps), narrate_steps(session, steps)
     # The retries have ruled out a lost request; a counterexample reads better without them.
-    retried = live_run(scratch(session), stall)
-    live = retried and live_run(session, stall._replace(requests=stall.requests[:1]))
+    retried = run_live(copy_session(session), stall)
+    live = retried and run_live(session, stall._replace(requests=stall.requests[:1]))
     if live is None:
         return None
     goal, world = stall.goal, session.world
@@ -156,7 +162,7 @@ def _stall(session: Session, stall: Stall, minimal: bool) -> Finding | None:
         "the faults have stopped, and no order of messages and timeouts leads to it"
         if dead_end
         else f"no progress in {live.steps:,} steps after the faults stopped",
-        Blame(promised(world.rules.model, goal) and not left, tuple(dict.fromkeys(left))),
+        Blame(is_guaranteed(world.rules.model, goal) and not left, tuple(dict.fromkeys(left))),
         (*trace, *(line.command for line in live.lines)),
         (*sentences, *(line.sentence for line in live.lines)),
         minimal,

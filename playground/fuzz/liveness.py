@@ -11,14 +11,14 @@ from playground.model_checker.engine import run
 from playground.model_checker.faults import Faults
 from playground.model_checker.result import Bounds
 from playground.protocol import Property
-from playground.search.counterexample import spelled
-from playground.session.live import LiveSchedule, Steady
+from playground.search.counterexample import spell_action
+from playground.session.live import LiveSchedule, SteadyStateDetector
 from playground.session.session import Session
 
-STEPS = 1_000
+MAX_LIVE_STEPS = 1_000
 """Steps of the live schedule after each round of requests."""
 
-PROOF = Bounds(states=3_000)
+PROOF_BOUNDS = Bounds(states=3_000)
 
 
 class Line(NamedTuple):
@@ -33,7 +33,7 @@ class LiveRun(NamedTuple):
     steps: int
 
 
-def live_run(session: Session, stall: Stall) -> LiveRun | None:
+def run_live(session: Session, stall: Stall) -> LiveRun | None:
     """Continue a session whose faults have stopped.  Return None if it reaches the goal."""
     lines: list[Line] = []
 
@@ -47,7 +47,7 @@ def live_run(session: Session, stall: Stall) -> LiveRun | None:
     since, reached = session.state.step, False
     for number, requests in enumerate(((), *stall.requests)):
         for ask in requests:
-            if session.refusal(command := spelled(session, ask)) is None:
+            if session.refusal(command := spell_action(session, ask)) is None:
                 say(command, f"{ask.pid} gets a new request.")
         steps, reached = _settle(session, stall.goal)
         if reached and number:
@@ -63,16 +63,16 @@ def live_run(session: Session, stall: Stall) -> LiveRun | None:
 
 def _settle(session: Session, goal: Property) -> tuple[int, bool]:
     """Return how many steps the live schedule took, and whether it reached the goal."""
-    steady = Steady()
+    steady = SteadyStateDetector()
     live = LiveSchedule(
         session.properties, session.seed, lambda s: goal.name in s.goals or steady(s)
     )
     steps, reached = 0, False
-    while steps < STEPS and (action := live.next(session.state)) is not None:
+    while steps < MAX_LIVE_STEPS and (action := live.next(session.state)) is not None:
         session.history.do(action)
         steps += 1
         # Where traffic never ends, the goal may hold only now and then.
-        reached |= steps > STEPS // 2 and goal.name in session.state.goals
+        reached |= steps > MAX_LIVE_STEPS // 2 and goal.name in session.state.goals
     return steps, reached or goal.name in session.state.goals
 
 
@@ -83,4 +83,4 @@ def is_dead_end(world: World, goal: Property) -> bool:
     # Unlimited duplicates only add runs, and they make retransmissions finite.
     counts_messages = model.fifo or model.capacity or in_flight_indices(goal.sees)
     copies = bool(world.timers) and model.timing == "async" and not counts_messages
-    return run(world, [never], Faults(), PROOF, copies=copies).complete
+    return run(world, [never], Faults(), PROOF_BOUNDS, copies=copies).complete

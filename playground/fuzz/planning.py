@@ -7,19 +7,19 @@ from dataclasses import dataclass, replace
 from functools import cache
 
 from playground.core import Ask, Corrupt, Envelope
-from playground.core.assumptions import counted, tolerated_traitors
+from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.fuzz.runs.inputs import Inputs
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Plan
 from playground.fuzz.runs.workload_goals import with_workload_goals
-from playground.fuzz.workload import varied
-from playground.model_checker.start import narrowed
+from playground.fuzz.workload import vary_workload
+from playground.model_checker.start import narrow_observations
 from playground.protocol import Pid, Property, System
-from playground.search.inputs import asks
-from playground.search.traitors import forgeable, unlisted
+from playground.search.inputs import parse_inputs
+from playground.search.traitors import select_forgeries, unlisted_forgeries
 from playground.session.live import needs_perfect_detector
 from playground.session.session import Session
-from playground.session.verdicts import promised
+from playground.session.verdicts import is_guaranteed
 
 
 @dataclass(frozen=True)
@@ -37,17 +37,17 @@ class Scope:
     seed: int = 0
 
 
-def plan(session: Session, scope: Scope) -> Plan:
+def make_plan(session: Session, scope: Scope) -> Plan:
     world = session.world
-    properties = _properties(session, scope.properties)
+    properties = _select_properties(session, scope.properties)
     properties += tuple(
-        _stays_reached(p) for p in properties if p.kind == "eventually" and p.lasting
+        _stability_property(p) for p in properties if p.kind == "eventually" and p.lasting
     )
-    workload = asks(session) if scope.asks is None else scope.asks
+    workload = parse_inputs(session) if scope.asks is None else scope.asks
     inputs = Inputs(workload)
     if scope.vary:
-        inputs = varied(session, workload, [*workload, *asks(session)])
-    honest = [pid for pid in counted(world) if pid not in world.corrupt | world.rules.memory]
+        inputs = vary_workload(session, workload, [*workload, *parse_inputs(session)])
+    honest = [pid for pid in counted_nodes(world) if pid not in world.corrupt | world.rules.memory]
     traitors = {
         pid: list(session.protocol.strategies(type(world.nodes[pid])).values())
         for pid in (honest if tolerated_traitors(world) else ())
@@ -55,13 +55,14 @@ def plan(session: Session, scope: Scope) -> Plan:
 
     @cache
     def forgeries(corrupt: frozenset[Pid]) -> Sequence[Envelope]:
-        listed = forgeable(session, tuple(Corrupt(pid) for pid in sorted(corrupt)))
-        derived = unlisted(session, corrupt, listed)
+        listed = select_forgeries(session, tuple(Corrupt(pid) for pid in sorted(corrupt)))
+        derived = unlisted_forgeries(session, corrupt, listed)
         # The listed forgeries are more targeted, so they are repeated to get most of the draws.
         return listed * (1 + 3 * len(derived) // max(len(listed), 1)) + derived
 
-    # Unlike a search, a run can compare histories step by step, which `narrowed` would refuse.
-    start = narrowed(world, tuple(replace(p, kind="always") for p in properties))
+    # Unlike a search, a run can compare histories step by step, which `narrow_observations` would
+    # refuse.
+    start = narrow_observations(world, tuple(replace(p, kind="always") for p in properties))
     perfect = (
         needs_perfect_detector(session.properties) or "synchrony" in world.rules.model.provides
     )
@@ -69,7 +70,7 @@ def plan(session: Session, scope: Scope) -> Plan:
     return with_workload_goals(made) if scope.vary and not scope.properties else made
 
 
-def _properties(session: Session, names: Sequence[str]) -> tuple[Property, ...]:
+def _select_properties(session: Session, names: Sequence[str]) -> tuple[Property, ...]:
     if names:
         return tuple(session.protocol.property(name) for name in names)
     model = session.world.rules.model
@@ -77,11 +78,11 @@ def _properties(session: Session, names: Sequence[str]) -> tuple[Property, ...]:
     return tuple(
         p
         for p in session.properties
-        if promised(model, p) and not (p.kind == "eventually" and p.needs & left)
+        if is_guaranteed(model, p) and not (p.kind == "eventually" and p.needs & left)
     )
 
 
-def _stays_reached(goal: Property) -> Property:
+def _stability_property(goal: Property) -> Property:
     """Return a safety property that a lasting goal stays reached, as a session requires."""
 
     def check(before: System, after: System) -> bool:
@@ -90,7 +91,7 @@ def _stays_reached(goal: Property) -> Property:
     return replace(goal, kind="between", check=check, each=None)
 
 
-def faults(limits: Limits) -> list[str]:
+def list_fault_kinds(limits: Limits) -> list[str]:
     """Name the kinds of fault that runs may have."""
     model = limits.model
     crashes = limits.crashes or limits.byzantine or len(limits.counted) < len(limits.processes)

@@ -11,14 +11,14 @@ from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import Progress
-from playground.search.counterexample import lines, narration
+from playground.search.counterexample import narrate_steps, trace_lines
 from playground.search.failing_run import FailingRun
 from playground.search.report import SearchReport, exception_report
 from playground.search.request import SearchRequest, default_limits
 from playground.search.sentences import Sentence
 from playground.session.session import Session
 
-SHOWN = 60
+MAX_SHOWN_STEPS = 60
 """Steps of the live schedule that the screen lists for a run without progress."""
 
 
@@ -62,12 +62,12 @@ def fuzz_report(
     # The screen walks one step per line, so `run live N` is spelled out.
     steps = range(session.state.step + 1, found.session.state.step + 1)
     if found.kind == "no_progress":
-        steps = steps[: len(found.trace) + SHOWN]
+        steps = steps[: len(found.trace) + MAX_SHOWN_STEPS]
     return SearchReport(
         f"breaks-{found.property.name}",
         head.text,
         grounds,
-        tuple(lines(found.session, steps)),
-        tuple(narration(found.session, steps)),
+        tuple(trace_lines(found.session, steps)),
+        tuple(narrate_steps(found.session, steps)),
         found.blame.bug,
     )

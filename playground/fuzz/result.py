@@ -9,17 +9,17 @@ from typing import Any, Literal
 from playground.catalog.scenario import ScenarioStep
 from playground.fuzz.finding import Finding
 from playground.fuzz.runs.fuzzer import Effort
-from playground.search.save_run import HOLDS, NO_BUG, regression_test
-from playground.session.playback.save import as_scenario, script, write
+from playground.search.save_run import HOLDS_ASSERTION, NO_BUG_ASSERTION, regression_test
+from playground.session.playback.save import as_scenario, script_lines, write
 from playground.session.session import Session
-from playground.text.english import listed
+from playground.text.english import join_words
 from playground.text.errors import BadInput
 from playground.text.property_names import full_titles
 from playground.text.writing import write_text
 
 Reason = Literal["seconds", "steps", "interrupt"]
 
-_REACHED = 'run.verdicts[{name!r}] == "reached"'
+_REACHED_ASSERTION = 'run.verdicts[{name!r}] == "reached"'
 
 
 @dataclass(frozen=True)
@@ -78,7 +78,7 @@ class FuzzResult:
             "step": effort.steps,
             "liveness check": effort.liveness_checks,
         }
-        work = listed([f"{n:,} {noun}{'s' * (n != 1)}" for noun, n in counts.items()])
+        work = join_words([f"{n:,} {noun}{'s' * (n != 1)}" for noun, n in counts.items()])
         workers = f" on {self.workers} workers" if self.workers > 1 else ""
         return f"{work} in {self.seconds:.1f} s{workers}, seed {self.seed}."
 
@@ -86,8 +86,8 @@ class FuzzResult:
         """Return sentences about what was and was not checked."""
         titles = full_titles(self.session.properties)
         done, left = ([titles[name] for name in names] for names in (self.checked, self.unchecked))
-        checked = listed(done) if done else "only that no handler raises an exception"
-        skipped = [f"Not checked: {listed(left)}."] if left else []
+        checked = join_words(done) if done else "only that no handler raises an exception"
+        skipped = [f"Not checked: {join_words(left)}."] if left else []
         limited = [
             f"{name} was checked with the workload alone, because further requests violate it even "
             f"without faults. To see how, pass --property {name}."
@@ -130,16 +130,16 @@ class FuzzResult:
             raise BadInput("the fuzzer found no run to save")
         name = found.property.name
         if path.suffix.lower() == ".py":
-            trace, claim = found.trace, NO_BUG if found.blame.bug else HOLDS
+            trace, claim = found.trace, NO_BUG_ASSERTION if found.blame.bug else HOLDS_ASSERTION
             if found.kind != "safety":  # a fixed protocol may need more steps than this one took
-                trace, claim = (*trace, "finish"), _REACHED
+                trace, claim = (*trace, "finish"), _REACHED_ASSERTION
             write_text(
                 regression_test(self.session, trace, name, found.why, claim, path, "fuzz"), path
             )
             return
         title = f"How {name} of {self.session.protocol.name} is violated"
         scenario = as_scenario(found.session, title, f"Found by fuzzing: {found.headline()}")
-        before = script(self.session)
+        before = script_lines(self.session)
         scenario.step = [ScenarioStep(do=before)] if before or not found.trace else []
         for line, sentence in zip(found.trace, found.sentences, strict=True):
             scenario.step.append(ScenarioStep(say=sentence, do=[line]))

@@ -8,7 +8,7 @@ from string import ascii_uppercase
 from typing import Annotated, Any, Literal, get_args, get_origin
 
 from playground.core import Ask
-from playground.fuzz.runs.inputs import Fresh, Inputs, Request, Template
+from playground.fuzz.runs.inputs import FreshValue, Inputs, Request, Template
 from playground.protocol import Input, Pid, Role
 from playground.protocol.detector import Oracle
 from playground.protocol.membership import NewView
@@ -17,10 +17,10 @@ from playground.protocol.services import OBJECTS, Call, Client, reads, understoo
 from playground.session.session import Session
 from playground.text.notation import fields_of, types_in
 
-NAMES = [f"{letter}{suffix}" for suffix in ("", 2, 3) for letter in ascii_uppercase]
+VALUE_NAMES = [f"{letter}{suffix}" for suffix in ("", 2, 3) for letter in ascii_uppercase]
 
 
-def varied(session: Session, workload: Sequence[Ask], examples: Sequence[Ask]) -> Inputs:
+def vary_workload(session: Session, workload: Sequence[Ask], examples: Sequence[Ask]) -> Inputs:
     """Return the workload, with further requests modelled on the examples."""
     examples = [ask for ask in examples if _is_request(type(ask.input))]
     domains = _Domains(session, [each for ask in examples for each in (ask.input, *ask.then)])
@@ -28,21 +28,21 @@ def varied(session: Session, workload: Sequence[Ask], examples: Sequence[Ask]) -
     repeats: list[Request] = []
     for ask in examples:
         for pid in domains.peers(ask.pid):
-            request = Request(pid, tuple(domains.like(i, pid) for i in (ask.input, *ask.then)))
+            request = Request(pid, tuple(domains.vary(i, pid) for i in (ask.input, *ask.then)))
             if request not in repeats:
                 repeats.append(request)
-    others = [other for request in repeats if (other := _other_keys(request)) != request]
+    others = [other for request in repeats if (other := _spread_over_keys(request)) != request]
     for pid, node in nodes.items():
         used = {t.kind for request in repeats if request.pid == pid for t in request.templates}
         for kind in node.handlers:
             if issubclass(kind, Input) and _is_request(kind) and kind not in used:
                 others += [Request(pid, (template,)) for template in domains.invent(kind, pid)]
         if Call in used:
-            repeats += [Request(pid, (template,)) for template in _queries(node)]
+            repeats += [Request(pid, (template,)) for template in _query_operations(node)]
     return Inputs(tuple(workload), tuple(repeats), tuple(others))
 
 
-def _other_keys(request: Request) -> Request:
+def _spread_over_keys(request: Request) -> Request:
     """Spread a request over more keys, which a store may place on other nodes."""
 
     def spread(template: Template) -> Template:
@@ -59,7 +59,7 @@ def _is_request(kind: type[Input]) -> bool:
     return not issubclass(kind, Oracle | NewView) and kind.leaves is None
 
 
-def _queries(node: Role) -> Iterator[Template]:
+def _query_operations(node: Role) -> Iterator[Template]:
     """Yield the operations without an argument of a client's object, such as `read` and `pop`."""
     if isinstance(node, Client):
         for name in OBJECTS[node.object].calls:
@@ -77,8 +77,10 @@ class _Domains:
         self._literals = [get_args(kind) for kind in kinds if get_origin(kind) is Literal]
         earlier = [request.input for request in session.state.requests]
         used = {getattr(each, name) for each in (*examples, *earlier) for name in each.names()}
-        self._names = Fresh([n for n in NAMES if n not in used and n not in self._roles] or NAMES)
-        self._numbers = Fresh([n for n in range(1, 100 + len(used)) if n not in used])
+        self._names = FreshValue(
+            [n for n in VALUE_NAMES if n not in used and n not in self._roles] or VALUE_NAMES
+        )
+        self._numbers = FreshValue([n for n in range(1, 100 + len(used)) if n not in used])
 
     def peers(self, pid: Pid) -> list[Pid]:
         """Return a node and the others of its role."""
@@ -87,7 +89,7 @@ class _Domains:
             *(p for p, role in self._roles.items() if role is self._roles[pid] and p != pid),
         ]
 
-    def like(self, example: Input, pid: Pid) -> Template:
+    def vary(self, example: Input, pid: Pid) -> Template:
         """Vary an example.  Its payload becomes unique, so that lost and reordered requests show;
         other text, such as a key or the name of an operation, stays."""
         fields: dict[str, Sequence[Any]] = {}
@@ -95,9 +97,9 @@ class _Domains:
             value = getattr(example, name)
             if isinstance(value, str) and value in self._roles:
                 fields[name] = [p for p in self.peers(value) if p != pid] or [value]
-            elif options := _enumerated(kind):
+            elif options := _enumerate_values(kind):
                 fields[name] = options
-            elif name == _payload(example):
+            elif name == _payload_name(example):
                 fields[name] = self._payloads(example, name)
             else:
                 fields[name] = [value]
@@ -115,22 +117,22 @@ class _Domains:
         """Yield a template for a kind of input, if the types of its fields suggest values."""
         example = next((each for each in self._examples if type(each) is kind), None)
         if example is not None:
-            yield self.like(example, pid)
+            yield self.vary(example, pid)
             return
-        fields = {name: self._of_type(field) for name, field in fields_of(kind).items()}
+        fields = {name: self._values_of_type(field) for name, field in fields_of(kind).items()}
         if all(fields.values()):
             yield Template(kind, fields)
 
-    def _of_type(self, kind: Any) -> Sequence[Any]:
+    def _values_of_type(self, kind: Any) -> Sequence[Any]:
         if get_origin(kind) is Annotated:
             base, *marks = get_args(kind)
-            return list(self._roles) if "pid" in marks else self._of_type(base)
+            return list(self._roles) if "pid" in marks else self._values_of_type(base)
         if kind in (int, str):
             return [self._numbers if kind is int else self._names]
-        return _enumerated(kind)
+        return _enumerate_values(kind)
 
 
-def _enumerated(kind: Any) -> Sequence[Any]:
+def _enumerate_values(kind: Any) -> Sequence[Any]:
     if get_origin(kind) is Literal:
         return get_args(kind)
     if isinstance(kind, type) and issubclass(kind, Enum):
@@ -138,6 +140,6 @@ def _enumerated(kind: Any) -> Sequence[Any]:
     return (False, True) if kind is bool else ()
 
 
-def _payload(example: Input) -> str:
+def _payload_name(example: Input) -> str:
     names = example.names()
     return payload_field(example) or ("value" if "value" in names else names[-1])

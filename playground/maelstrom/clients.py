@@ -15,7 +15,7 @@ from playground.protocol.observations import Told, trace
 from playground.protocol.replies import answers, no_reply, one_at_a_time
 from playground.values import replace
 
-ERRORS = {
+ERROR_NAMES = {
     0: "timeout",
     1: "node-not-found",
     10: "not-supported",
@@ -29,7 +29,7 @@ ERRORS = {
     30: "txn-conflict",
 }
 
-DEFINITE = frozenset(ERRORS) - {0, 13}
+DEFINITE_ERRORS = frozenset(ERROR_NAMES) - {0, 13}
 """After these errors an operation never takes effect.  After any other, it may."""
 
 
@@ -48,7 +48,9 @@ class Request(Input):
         return None
 
 
-def field(reply: Body, key: str, what: str = "", valid: Callable[[Any], bool] | None = None) -> Any:
+def read_field(
+    reply: Body, key: str, what: str = "", valid: Callable[[Any], bool] | None = None
+) -> Any:
     """Return a field of a reply.  Raises ValueError unless it is `what` it should be."""
     if key not in reply:
         raise ValueError(f'has no "{key}"')
@@ -142,7 +144,7 @@ class Client(Role):
     def _complete(self, number: int, request: Request, reply: Body) -> None:
         code, result, expected = None, None, f"{request.__type__}_ok"
         if reply.get("type") == "error":
-            code = field(reply, "code", "an integer", is_integer)
+            code = read_field(reply, "code", "an integer", is_integer)
         elif reply.get("type") == expected:
             result = request.result(reply)
         else:
@@ -164,21 +166,21 @@ class Client(Role):
 
 
 def error_name(code: int) -> str:
-    return ERRORS.get(code, f"error {code}")
+    return ERROR_NAMES.get(code, f"error {code}")
 
 
-def client_role(requests: Iterable[type[Request]]) -> type[Client]:
+def make_client_role(requests: Iterable[type[Request]]) -> type[Client]:
     """Return a client role that takes these requests."""
     role: type[Client] = type("Client", (Client,), {"__doc__": Client.__doc__})
     role.handlers = {}
     for kind in requests:
         role.handlers[kind] = f"send_{kind.__type__}"
-        setattr(role, role.handlers[kind], _sender(kind))
+        setattr(role, role.handlers[kind], _make_sender(kind))
     role.handlers[GiveUp] = "give_up"
     return role
 
 
-def _sender(kind: type[Request]) -> Callable[..., None]:
+def _make_sender(kind: type[Request]) -> Callable[..., None]:
     def send(self: Client, *fields: Any) -> None:
         """Send the request to the client's node."""
         self.submit(kind(*fields))
@@ -209,11 +211,11 @@ class Operation(Record):
 
 history = trace(Request, Ok, Failed, LateReply, GiveUp)
 
-_DEFINITE_NAMES = frozenset(map(error_name, DEFINITE))
+_DEFINITE_NAMES = frozenset(map(error_name, DEFINITE_ERRORS))
 
 
 @lru_cache(maxsize=16)
-def operations(told: Told) -> tuple[Operation, ...]:
+def pair_operations(told: Told) -> tuple[Operation, ...]:
     """Pair the requests of a history with their outcomes."""
     found: list[Operation] = []
     indices: dict[Pid, list[int]] = {}
@@ -227,11 +229,11 @@ def operations(told: Told) -> tuple[Operation, ...]:
                 found[own[-1]] = replace(found[own[-1]], final=True)
         elif own:
             index = own[-1 - event.later_requests if isinstance(event, LateReply) else -1]
-            found[index] = _answered(found[index], event, position)
+            found[index] = _record_outcome(found[index], event, position)
     return tuple(found)
 
 
-def _answered(op: Operation, event: Ok | Failed | LateReply, position: int) -> Operation:
+def _record_outcome(op: Operation, event: Ok | Failed | LateReply, position: int) -> Operation:
     if isinstance(event, Ok) or (isinstance(event, LateReply) and event.code is None):
         return replace(op, responded=position, outcome="ok", result=event.result)
     error = event.error if isinstance(event, Failed) else error_name(event.code or 0)

@@ -15,15 +15,21 @@ from playground.maelstrom.clients import (
     GiveUp,
     LateReply,
     Ok,
-    client_role,
     history,
+    make_client_role,
 )
 from playground.maelstrom.messages import from_body
 from playground.maelstrom.node import Alarm, Misbehaved, Node, Wake
 from playground.maelstrom.reactions import Program
 from playground.maelstrom.services import SERVICES, Answer
 from playground.maelstrom.workloads import WORKLOADS
-from playground.maelstrom.workloads.base import NEEDS, History, Workload, checker, first_clash
+from playground.maelstrom.workloads.base import (
+    DEFAULT_ASSUMPTIONS,
+    History,
+    Workload,
+    first_clash,
+    safety_property,
+)
 from playground.protocol import (
     Ask,
     Map,
@@ -46,13 +52,13 @@ Topology = Literal["grid", "line", "total", "tree"]
 misbehaviour = outputs(Misbehaved)
 
 
-@always(sees=[misbehaviour], needs=NEEDS)
+@always(sees=[misbehaviour], needs=DEFAULT_ASSUMPTIONS)
 def well_behaved(system: System) -> Verdict:
     """Every node keeps running, and follows Maelstrom's protocol."""
     return first_clash(sorted(f"{pid} {what.how}" for pid, what in system.seen(misbehaviour)))
 
 
-@always(sees=[history], needs=NEEDS)
+@always(sees=[history], needs=DEFAULT_ASSUMPTIONS)
 def quiescent(system: System) -> Verdict:
     """Messages do not cause further messages for ever."""
     return first_clash(
@@ -62,7 +68,7 @@ def quiescent(system: System) -> Verdict:
     )
 
 
-def availability(workload: Workload) -> Property:
+def availability_property(workload: Workload) -> Property:
     def available(ops: History) -> Verdict:
         """Once the faults have stopped, every node answers requests."""
         return first_clash(
@@ -72,7 +78,7 @@ def availability(workload: Workload) -> Property:
             if op.final and not workload.is_answered(op)
         )
 
-    return checker(available)
+    return safety_property(available)
 
 
 def neighbours(nodes: tuple[Pid, ...], shape: Topology) -> Map[Pid, tuple[Pid, ...]]:
@@ -98,7 +104,7 @@ def neighbours(nodes: tuple[Pid, ...], shape: Topology) -> Map[Pid, tuple[Pid, .
 @cache
 def _client_role(workload: str) -> type[Client]:
     """Return the client role of a workload.  Pickle finds it here by its qualified name."""
-    role = client_role(WORKLOADS[workload].requests)
+    role = make_client_role(WORKLOADS[workload].requests)
     role.__module__, role.__qualname__ = __name__, "Client_" + re.sub(r"\W", "_", workload)
     globals()[role.__qualname__] = role
     return role
@@ -125,7 +131,7 @@ class ProgramProtocol(ModuleType):
         members: list[Any] = [
             *(Node, self._client, *SERVICES.values()),
             *(*requests.requests, GiveUp, Ok, Failed, LateReply, Misbehaved, Alarm, Wake, Answer),
-            *(*requests.properties, availability(requests), well_behaved, quiescent),
+            *(*requests.properties, availability_property(requests), well_behaved, quiescent),
             *requests.pictures,
         ]
         vars(self).update((f"member_{index}", member) for index, member in enumerate(members))
@@ -148,7 +154,7 @@ class ProgramProtocol(ModuleType):
             raise ValueError(f"nodes must be from 1 to {MAX_NODES}")
         # Maelstrom counts from 0, whatever its documents say, and programs rely on that.
         names, clients = (tuple(f"{letter}{i}" for i in range(nodes)) for letter in "nc")
-        wanted = self._services(services)
+        wanted = self._select_services(services)
         allowed: dict[Link, bool] = {"lossy": loss, "duplicating": duplicates, "reordering": True}
         model = Model(
             links=tuple(link for link, on in allowed.items() if on),
@@ -167,10 +173,10 @@ class ProgramProtocol(ModuleType):
             *(SERVICES[name](name, frozenset((*names, *clients))) for name in wanted),
         ]
 
-    def _services(self, wanted: str) -> tuple[str, ...]:
+    def _select_services(self, wanted: str) -> tuple[str, ...]:
         known = tuple(SERVICES)
         if wanted == "auto":
-            return sources.mentioned(self.program.path, known)
+            return sources.find_services(self.program.path, known)
         names = {"none": (), "all": known}.get(wanted, tuple(wanted.split("+")))
         for name in names:
             if name not in known:

@@ -9,7 +9,7 @@ class CannotRun(NotEnabled):
     """The program cannot take this step, for example because its toolchain is missing."""
 
 
-class Fatal(Exception):
+class ProcessFailed(Exception):
     """A process has ended or must be stopped.  The text follows the name of its node."""
 
 

@@ -14,7 +14,7 @@ from platformdirs import user_cache_path
 from playground.maelstrom.children import spawn
 from playground.maelstrom.errors import CannotRun, excerpt
 
-KEPT = 40
+MAX_CACHED_FILES = 40
 """Files in the cache.  Each takes several megabytes."""
 
 
@@ -25,7 +25,7 @@ def require_wasmtime(program: Path) -> None:
 
 def build(path: Path, go: str, wasi: bool = True) -> Path:
     """Build a folder, or the package of a file, or else that file alone.  Raises CannotRun."""
-    output = _cached(bytes(path), ".wasm" if wasi else ".bin")
+    output = _cache_path(bytes(path), ".wasm" if wasi else ".bin")
     target = {"GOOS": "wasip1", "GOARCH": "wasm", "CGO_ENABLED": "0"} if wasi else {}
     folder = path if path.is_dir() else path.parent
     in_module = any((each / "go.mod").is_file() for each in (folder, *folder.parents))
@@ -36,17 +36,19 @@ def build(path: Path, go: str, wasi: bool = True) -> Path:
         sys.stderr.write(f"Building {path.name}; the first build can take a minute.\n")
     for sources in attempts:
         arguments = ["-buildvcs=false", "-o", str(output), *sources]
-        printed = _errors([go, "build", *arguments], folder, target)
+        printed = _run_for_errors([go, "build", *arguments], folder, target)
         if printed and "logrus" in printed:  # old versions need this tag to build for WASI
-            printed = _errors([go, "build", "-tags=appengine", *arguments], folder, target)
+            printed = _run_for_errors([go, "build", "-tags=appengine", *arguments], folder, target)
         if printed is None:
             return output
         errors.append(printed)
     # In a folder of separate programs, the errors of the single file are the relevant ones.
-    raise CannotRun(_failure(path, errors[-1] if "redeclared" in errors[0] else errors[0], wasi))
+    raise CannotRun(
+        _describe_failure(path, errors[-1] if "redeclared" in errors[0] else errors[0], wasi)
+    )
 
 
-def _errors(command: list[str], folder: Path, variables: dict[str, str]) -> str | None:
+def _run_for_errors(command: list[str], folder: Path, variables: dict[str, str]) -> str | None:
     """Run a command, and return its output if it fails."""
     child = spawn(
         command,
@@ -60,7 +62,7 @@ def _errors(command: list[str], folder: Path, variables: dict[str, str]) -> str 
     return printed if child.returncode else None
 
 
-def _failure(path: Path, printed: str, wasi: bool) -> str:
+def _describe_failure(path: Path, printed: str, wasi: bool) -> str:
     lines = [line for line in printed.splitlines() if not line.startswith(("#", "go: download"))]
     first = excerpt(lines[0], 200) if lines else "no message"
     if not wasi:
@@ -71,10 +73,10 @@ def _failure(path: Path, printed: str, wasi: bool) -> str:
     return f"go build for WASI failed for {path.name}: {first}{hint}"
 
 
-def compiled(module: Path) -> Path:
+def compile_module(module: Path) -> Path:
     """Return the file with a module's machine code.  Raises CannotRun."""
     code = module.read_bytes()
-    output = _cached(code + metadata.version("wasmtime").encode(), ".cwasm")
+    output = _cache_path(code + metadata.version("wasmtime").encode(), ".cwasm")
     if not output.exists():
         wasmtime = import_module("wasmtime")
         try:
@@ -88,11 +90,11 @@ def compiled(module: Path) -> Path:
     return output
 
 
-def _cached(key: bytes, suffix: str) -> Path:
+def _cache_path(key: bytes, suffix: str) -> Path:
     folder = user_cache_path("playground", appauthor=False) / "programs"
     try:
         folder.mkdir(parents=True, exist_ok=True)
-        for old in sorted(folder.iterdir(), key=os.path.getmtime)[:-KEPT]:
+        for old in sorted(folder.iterdir(), key=os.path.getmtime)[:-MAX_CACHED_FILES]:
             old.unlink(missing_ok=True)
     except OSError as error:
         raise CannotRun(f"the cache {folder} cannot be used: {error.strerror}") from None

@@ -10,14 +10,14 @@ from typing import Any, ClassVar, NoReturn, cast
 
 from playground.protocol import Map, Message, Pid
 from playground.protocol.display import describe, label_as, phrase
-from playground.text.notation import DEEPEST
+from playground.text.notation import MAX_DEPTH
 
 Body = dict[str, Any]
 
 CLAIMED_SRC = "claimed_src"
 """The field that holds a message's `src`, if that is not the node that sent it."""
 
-IDS = ("msg_id", "in_reply_to")
+ID_KEYS = ("msg_id", "in_reply_to")
 
 _CLAIMED_KEY = "\0src"
 
@@ -41,13 +41,13 @@ class JsonMessage(Message):
     __hash__ = Message.__hash__
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return _unpickled, (self.__type__, self.__keys__, tuple(self))
+        return _unpickle_message, (self.__type__, self.__keys__, tuple(self))
 
 
-_by_name: dict[str, list[type[JsonMessage]]] = {}
+_classes_by_name: dict[str, list[type[JsonMessage]]] = {}
 
 
-def _unpickled(kind: Any, keys: tuple[str, ...], values: tuple[Any, ...]) -> JsonMessage:
+def _unpickle_message(kind: Any, keys: tuple[str, ...], values: tuple[Any, ...]) -> JsonMessage:
     return message_class(kind, keys)(*values)
 
 
@@ -64,7 +64,7 @@ def message_class(kind: str | None, keys: tuple[str, ...]) -> type[JsonMessage]:
     metaclass: Any = type(JsonMessage)
     made = metaclass(_class_name(kind), (JsonMessage,), {"__module__": __name__, **namespace})
     label_as(made, _label)
-    _by_name.setdefault(made.__name__, []).append(made)
+    _classes_by_name.setdefault(made.__name__, []).append(made)
     return cast(type[JsonMessage], made)
 
 
@@ -86,7 +86,7 @@ def _field_name(key: str) -> str:
 def _label(message: JsonMessage) -> str:
     """Show short names first and ids last: the end of a label is dropped where space is short."""
     fields = dict(zip(message.names(), message, strict=True))
-    names = sorted(fields, key=lambda name: (name in IDS, len(name)))
+    names = sorted(fields, key=lambda name: (name in ID_KEYS, len(name)))
     short = {"msg_id": "#", "in_reply_to": "re #", CLAIMED_SRC: "as "}
     return phrase(*(f"{short.get(name, name + ' ')}{describe(fields[name])}" for name in names))
 
@@ -103,22 +103,22 @@ def classes_with_fields(
     for known in (each for each in seen if each.__name__ == name):
         kind = known.__type__
         spelling |= zip(known.names(), known.__keys__, strict=True)
-    exact = message_class(kind, _ordered(spelling.get(field, field) for field in fields))
-    return [exact, *_by_name.get(name, ())]
+    exact = message_class(kind, _sort_keys(spelling.get(field, field) for field in fields))
+    return [exact, *_classes_by_name.get(name, ())]
 
 
-def _ordered(keys: Iterable[str]) -> tuple[str, ...]:
+def _sort_keys(keys: Iterable[str]) -> tuple[str, ...]:
     """Maelstrom does not preserve the order of keys either."""
-    return tuple(sorted(keys, key=lambda key: (key in IDS, key == _CLAIMED_KEY, key)))
+    return tuple(sorted(keys, key=lambda key: (key in ID_KEYS, key == _CLAIMED_KEY, key)))
 
 
 def from_body(body: Mapping[str, Any], claimed_src: str | None = None) -> JsonMessage:
     """Convert a body.  Raises ValueError if it is nested too deeply."""
-    fields = {key: frozen(value) for key, value in body.items()}
+    fields = {key: freeze(value) for key, value in body.items()}
     kind = fields.pop("type") if isinstance(fields.get("type"), str) else None
     if claimed_src is not None:
         fields[_CLAIMED_KEY] = claimed_src
-    keys = _ordered(fields)
+    keys = _sort_keys(fields)
     return message_class(kind, keys)(*(fields[key] for key in keys))
 
 
@@ -158,18 +158,18 @@ def parse_line(line: str, src: Pid) -> tuple[Pid, JsonMessage]:
     return found["dest"], from_body(found["body"], None if found["src"] == src else found["src"])
 
 
-def frozen(value: Any, depth: int = 0) -> Any:
+def freeze(value: Any, depth: int = 0) -> Any:
     """Convert decoded JSON to an immutable value."""
     if not isinstance(value, list | dict):
         return value
-    if depth >= DEEPEST - 2:
-        raise ValueError(f"is nested more than {DEEPEST - 2} levels deep")
+    if depth >= MAX_DEPTH - 2:
+        raise ValueError(f"is nested more than {MAX_DEPTH - 2} levels deep")
     if isinstance(value, list):
-        return tuple([frozen(item, depth + 1) for item in value])
-    return Map({key: frozen(item, depth + 1) for key, item in value.items()})
+        return tuple([freeze(item, depth + 1) for item in value])
+    return Map({key: freeze(item, depth + 1) for key, item in value.items()})
 
 
-def _typed_value(value: Any) -> Any:
+def _encode_typed_value(value: Any) -> Any:
     """Encode what only a user can type.  The notation reads {} as an empty set."""
     if isinstance(value, frozenset):
         return sorted(value, key=repr) or {}
@@ -181,4 +181,4 @@ def _refuse_constant(name: str) -> NoReturn:
 
 
 _DECODER = json.JSONDecoder(parse_constant=_refuse_constant)
-encode = json.JSONEncoder(separators=(",", ":"), default=_typed_value).encode
+encode = json.JSONEncoder(separators=(",", ":"), default=_encode_typed_value).encode

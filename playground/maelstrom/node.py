@@ -13,13 +13,13 @@ from playground.maelstrom.services import SERVICES
 from playground.protocol import Instant, Map, Message, Model, Output, Pid, Role, Timer, stable, upon
 from playground.protocol.display import Pane, describe, label_as
 
-UNIT = SECOND // 10
+TIME_UNIT = SECOND // 10
 """One unit of the live schedule's nominal time."""
 
-NEVER = 10**9
+NO_TIMEOUT = 10**9
 """The nominal duration of Wake, which keeps the live schedule from firing it."""
 
-LOG_ENTRIES = 500
+MAX_LOG_ENTRIES = 500
 
 
 class Alarm(Timer):
@@ -39,7 +39,7 @@ class Misbehaved(Output):
 label_as(Misbehaved, lambda output: output.how)
 
 
-def seconds(micros: int) -> str:
+def format_seconds(micros: int) -> str:
     return f"{micros / SECOND:.3f} s"
 
 
@@ -117,11 +117,11 @@ class Node(Role):
                 # Unflushed output is only detected in a program that has no deadline.
                 undetected = self.real_time or self.deadline is not None
                 hint = "; is stdout flushed after each message?" if undetected else ""
-                self._fail(f"did not answer {kind} with {kind}_ok{hint}{self._last_words()}")
+                self._fail(f"did not answer {kind} with {kind}_ok{hint}{self._quote_last_log()}")
             else:
                 asked_others = self._run(Wait.OUTPUT)
 
-    def _last_words(self) -> str:
+    def _quote_last_log(self) -> str:
         entry = next(log_entries(self.past), "")
         return f" (its log ends with `{excerpt(entry, 200)}`)" if entry else ""
 
@@ -138,7 +138,7 @@ class Node(Role):
         sent = [self._route(dst, message) for dst, message in messages if dst != SETUP_CLIENT]
         for dst, message in messages:
             if dst == SETUP_CLIENT and self.awaited and not self.stopped:
-                self._acknowledged(message)
+                self._check_setup_reply(message)
         return any(sent)
 
     def _route(self, dst: Pid, message: JsonMessage) -> bool:
@@ -153,7 +153,7 @@ class Node(Role):
             self._fail(f"sent {type(message).__name__} to `{excerpt(dst)}`, which is not a node")
         return False
 
-    def _acknowledged(self, message: JsonMessage) -> None:
+    def _check_setup_reply(self, message: JsonMessage) -> None:
         body, kind = body_of(message), self.awaited
         if body.get("type") != f"{kind}_ok":
             self._fail(f"answered {kind} with {excerpt(describe(message), 120)}")
@@ -172,8 +172,10 @@ class Node(Role):
             self.cancel_timer(Alarm())
             self.cancel_timer(Wake())
         else:
-            self.set_timer(Alarm(), after=Instant(max(self.deadline - self.clock, UNIT), UNIT))
-            self.set_timer(Wake(), after=NEVER)
+            self.set_timer(
+                Alarm(), after=Instant(max(self.deadline - self.clock, TIME_UNIT), TIME_UNIT)
+            )
+            self.set_timer(Wake(), after=NO_TIMEOUT)
 
     def _fail(self, how: str) -> None:
         if not self.failure or self.stopped:
@@ -181,7 +183,7 @@ class Node(Role):
             self.output(Misbehaved(how))
 
     def __log__(self) -> list[str]:
-        return list(islice(log_entries(self.past), LOG_ENTRIES))
+        return list(islice(log_entries(self.past), MAX_LOG_ENTRIES))
 
     def __note__(self, before: Node) -> str:
         if before.stopped:
@@ -190,7 +192,7 @@ class Node(Role):
             return f"it waits until {self.pid} has answered {self.awaited}"
         assert self.past is not None
         if isinstance(self.past.stimulus, Wait):
-            return f"its clock runs to {seconds(self.clock)}"
+            return f"its clock runs to {format_seconds(self.clock)}"
         return "" if any(self.past.output) else "it sends nothing"
 
     def __pane__(self) -> Pane:
@@ -199,11 +201,11 @@ class Node(Role):
             status = "STOPPED"
         elif self.awaited:
             status = f"in {self.awaited}"
-        deadline = "" if self.deadline is None else seconds(self.deadline)
+        deadline = "" if self.deadline is None else format_seconds(self.deadline)
         return Pane(
             status,
             log=next(log_entries(self.past), ""),
-            clock=seconds(self.clock) if self.past else "",
+            clock=format_seconds(self.clock) if self.past else "",
             deadline="unknown" if self.real_time else deadline,
             answer=describe(self.answer) if self.answer else "",
         )

@@ -19,23 +19,23 @@ from enum import Enum
 from time import monotonic
 
 from playground.maelstrom.children import spawn
-from playground.maelstrom.errors import CannotRun, Fatal, excerpt
+from playground.maelstrom.errors import CannotRun, ProcessFailed, excerpt
 from playground.values import Record
 
 SECOND = 1_000_000
 
-DELIVERY = 1_000
+DELIVERY_MICROS = 1_000
 """Time that a delivery takes, so that timestamps in milliseconds differ."""
 
-POLLING, POLLING_SLICE = 20_000, 100_000
-"""A node whose next deadline is nearer than POLLING gets up to a slice of time in one step."""
+POLLING_MICROS, POLLING_SLICE = 20_000, 100_000
+"""A node whose next deadline is within POLLING_MICROS gets up to a slice of time in one step."""
 
 WAKE_LIMIT = 10 * SECOND
 
-CHUNK = 4096
+CHUNK_BYTES = 4096
 """Bytes of input that are written at once.  Any pipe holds that much."""
 
-LOG_KEPT = 16_384
+MAX_LOG_BYTES = 16_384
 """Bytes of stderr that are kept of one reaction."""
 
 
@@ -114,13 +114,13 @@ class Process:
             else:
                 self._unsent += stimulus.encode() + b"\n"
                 self._deliver()
-        except Fatal as error:
+        except ProcessFailed as error:
             failure, fatal, self._deadline = str(error), True, None
             self.close()
         *lines, self._output = self._output.split(b"\n")
         log, self._log = self._log.decode(errors="replace"), bytearray()
         texts = tuple(line.decode(errors="replace") for line in lines)
-        failure = failure or self._unfinished()
+        failure = failure or self._describe_stuck_output()
         return Reaction(texts, log, self._clock, self._deadline, failure, fatal)
 
     def _deliver(self) -> None:
@@ -129,7 +129,7 @@ class Process:
     def _wait(self, how: Wait) -> None:
         raise NotImplementedError
 
-    def _unfinished(self) -> str:
+    def _describe_stuck_output(self) -> str:
         """Describe output that is stuck: without a deadline, nothing will complete it."""
         if self._deadline is not None:
             return ""
@@ -143,7 +143,7 @@ class Process:
     def _write(self) -> bool:
         """Write a chunk of input, unless the program has stopped reading."""
         try:
-            count = os.write(self._stdin, self._unsent[:CHUNK])
+            count = os.write(self._stdin, self._unsent[:CHUNK_BYTES])
         except (BlockingIOError, BrokenPipeError):
             return False
         del self._unsent[:count]
@@ -151,11 +151,11 @@ class Process:
         return True
 
     def _collect(self, milliseconds: float = 0) -> None:
-        """Read what arrives on stdout and stderr within this time.  Raises Fatal."""
+        """Read what arrives on stdout and stderr within this time.  Raises ProcessFailed."""
         for fd, _ in self._pipes.poll(milliseconds):
             if fd in (self._stdout, self._stderr) and not self._read(fd):
                 if fd == self._stdout:
-                    raise self._exited()
+                    raise self._exit_error()
                 self._pipes.unregister(fd)  # a program may send its log elsewhere
 
     def _read(self, fd: int) -> bool:
@@ -166,8 +166,8 @@ class Process:
             return True
         if fd == self._stderr:
             self._log += data
-            if len(self._log) > LOG_KEPT:
-                self._log[:-LOG_KEPT] = "…".encode()
+            if len(self._log) > MAX_LOG_BYTES:
+                self._log[:-MAX_LOG_BYTES] = "…".encode()
         else:
             self._output += data
             self._check_output()
@@ -183,20 +183,20 @@ class Process:
         else:
             return
         self._output.clear()
-        raise Fatal(f"{failure} and was stopped")
+        raise ProcessFailed(f"{failure} and was stopped")
 
-    def _exited(self) -> Fatal:
+    def _exit_error(self) -> ProcessFailed:
         try:
             status = self._child.wait(LIMITS.blocked_seconds)
         except subprocess.TimeoutExpired:
-            return Fatal("closed its output and was stopped")
+            return ProcessFailed("closed its output and was stopped")
         self._read(self._stdout)
         self._read(self._stderr)
         how = f"exited with status {status}"
         if status < 0:
             how = f"was killed by a signal ({signal.strsignal(-status)})"
-        cause = _cause(self._log.decode(errors="replace"))
-        return Fatal(f"{how}: {excerpt(cause, 160)}" if cause else how)
+        cause = _guess_exit_cause(self._log.decode(errors="replace"))
+        return ProcessFailed(f"{how}: {excerpt(cause, 160)}" if cause else how)
 
     def close(self) -> None:
         self._child.kill()
@@ -205,7 +205,7 @@ class Process:
             stream.close()
 
 
-def _cause(log: str) -> str:
+def _guess_exit_cause(log: str) -> str:
     """Pick the line of a log that most likely explains an exit; stack traces are indented."""
     lines = [line for line in log.splitlines() if line[:1].strip()]
     telling = [line for line in lines if any(w in line for w in ("Error", "panic:", "fatal"))]
@@ -234,7 +234,7 @@ class VirtualProcess(Process):
             self._started = True
             self._await_rest()
         self._write()
-        self._run_until(self._clock + DELIVERY)
+        self._run_until(self._clock + DELIVERY_MICROS)
         while self._unsent and self._write():
             self._run_until(self._clock)
 
@@ -244,13 +244,13 @@ class VirtualProcess(Process):
         limit = self._deadline
         if how is Wait.OUTPUT:
             limit += WAKE_LIMIT
-        elif self._deadline - self._clock < POLLING:
+        elif self._deadline - self._clock < POLLING_MICROS:
             limit = self._clock + POLLING_SLICE
-        watch = _Watch(self._child.pid)  # a program may compute a lot at every deadline
+        watch = _Watchdog(self._child.pid)  # a program may compute a lot at every deadline
         while (deadline := self._deadline_until(limit)) is not None:
             if self._unsent:
                 self._write()
-            self._run_until(max(deadline, self._clock + DELIVERY))
+            self._run_until(max(deadline, self._clock + DELIVERY_MICROS))
             if b"\n" in self._output or watch.is_spent():
                 return
 
@@ -265,14 +265,14 @@ class VirtualProcess(Process):
 
     def _await_rest(self) -> None:
         if not self._reports.poll(2):  # most reactions are short, and fit into the pipes
-            watch = _Watch(self._child.pid)
+            watch = _Watchdog(self._child.pid)
             while not self._reports.poll(0):
                 self._collect(100)
                 watch.check()
         try:
             deadline, unflushed = map(int, self._control.recv(64).split())
         except (OSError, ValueError):
-            raise self._exited() from None
+            raise self._exit_error() from None
         self._deadline, self._unflushed = None if deadline < 0 else deadline, bool(unflushed)
         self._collect()
 
@@ -281,7 +281,7 @@ class VirtualProcess(Process):
         self._control.close()
 
 
-class _Watch:
+class _Watchdog:
     """Stops a reaction that never ends.  It goes by processor time, so a busy machine is fine."""
 
     INTERVAL = 0.25
@@ -310,11 +310,11 @@ class _Watch:
     def check(self) -> None:
         if self.is_spent():
             seconds = f"{LIMITS.cpu_seconds:g} s"
-            raise Fatal(
+            raise ProcessFailed(
                 f"computed for {seconds} without waiting (an endless loop?) and was stopped"
             )
         if self._sampled - self._active > LIMITS.blocked_seconds:
-            raise Fatal(
+            raise ProcessFailed(
                 "blocked in a call that virtual time does not cover and was stopped; "
                 "try --set real_time=true"
             )

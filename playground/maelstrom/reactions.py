@@ -35,14 +35,14 @@ from playground.values import Record
 MAX_PROCESSES = 40
 """Processes that are kept.  Beyond that, the least recently used one is stopped."""
 
-EPOCH, LIFETIME = 1_700_000_000, 3_600
+EPOCH, LIFETIME_SECONDS = 1_700_000_000, 3_600
 """The Unix time at which a node first starts, and how much later each restart is."""
 
 SETUP_CLIENT = "c99"
 """The sender of `init` and `topology`."""
 
 _processes: dict[Past, Process] = {}
-_latest: dict[Path, Program] = {}
+_latest_programs: dict[Path, Program] = {}
 
 
 class Origin(Record):
@@ -71,13 +71,13 @@ class Program:
         self._roots: dict[Origin, Past] = {}
         self._commands: dict[bool, list[str]] = {}
         self._spares: dict[Origin, Process] | None = None
-        _latest[path] = self
+        _latest_programs[path] = self
 
     def __repr__(self) -> str:
         return self.path.name
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return _unpickled_program, (self.path,)
+        return _unpickle_program, (self.path,)
 
     def root(self, origin: Origin) -> Past:
         if origin not in self._roots:
@@ -85,7 +85,7 @@ class Program:
         return self._roots[origin]
 
     @contextmanager
-    def prefetching(self) -> Iterator[None]:
+    def prefetch_processes(self) -> Iterator[None]:
         """Keep the next process of each node starting up on another core, for repeated runs."""
         spares = self._spares = {}
         try:
@@ -108,7 +108,7 @@ class Program:
         if shimmed not in self._commands:
             self._commands[shimmed] = runtimes.command_for(self.path, self.language, shimmed)
         seed = crc32(f"{origin.pid} {origin.seed} {origin.life}".encode())
-        environment = runtimes.environment(seed, EPOCH + origin.life * LIFETIME)
+        environment = runtimes.make_environment(seed, EPOCH + origin.life * LIFETIME_SECONDS)
         kind = VirtualProcess if shimmed else RealTimeProcess
         return kind(self._commands[shimmed], environment)
 
@@ -118,8 +118,8 @@ class Program:
             _processes.pop(past).close()
 
 
-def _unpickled_program(path: Path) -> Program:
-    return _latest.get(path) or Program(path)
+def _unpickle_program(path: Path) -> Program:
+    return _latest_programs.get(path) or Program(path)
 
 
 class Past:
@@ -145,13 +145,13 @@ class Past:
 
     def __reduce__(self) -> tuple[Any, ...]:
         steps = [(past.stimulus, past.reaction) for past in self.path()]
-        return _unpickled_past, (self.program, self.origin, steps)
+        return _unpickle_past, (self.program, self.origin, steps)
 
     def path(self) -> list[Past]:
         """Return the history after each input, oldest first."""
-        return list(self.backwards())[::-1]
+        return list(self.walk_back())[::-1]
 
-    def backwards(self) -> Iterator[Past]:
+    def walk_back(self) -> Iterator[Past]:
         past = self
         while past.parent is not None:
             yield past
@@ -175,9 +175,9 @@ class Past:
         """Return the history with one more input.  Raises CannotRun."""
         if stimulus in self.children:
             return self.children[stimulus]
-        process = _processes.pop(self, None) or self._replayed()
-        with _closed_on_error(process):
-            child = self._child(stimulus, process.react(stimulus))
+        process = _processes.pop(self, None) or self._replay()
+        with _close_on_error(process):
+            child = self._add_child(stimulus, process.react(stimulus))
         self.program.counts["inputs"] += 1
         if not child.reaction.fatal:
             _processes[child] = process
@@ -188,14 +188,14 @@ class Past:
     def verify(self) -> None:
         """Raise CannotRun unless a new process reacts in the same way."""
         if not self.origin.real_time:
-            (self.parent if self.parent and self.reaction.fatal else self)._replayed().close()
+            (self.parent if self.parent and self.reaction.fatal else self)._replay().close()
 
-    def _child(self, stimulus: Stimulus, reaction: Reaction) -> Past:
+    def _add_child(self, stimulus: Stimulus, reaction: Reaction) -> Past:
         if stimulus not in self.children:
             self.children[stimulus] = Past(self.program, self.origin, self, stimulus, reaction)
         return self.children[stimulus]
 
-    def _replayed(self) -> Process:
+    def _replay(self) -> Process:
         path = self.path()
         if self.origin.real_time and not all(_is_setup(past.stimulus) for past in path):
             raise CannotRun(
@@ -203,7 +203,7 @@ class Past:
                 "an earlier state; redo to the end of the run, or start again"
             )
         process = self.program.start(self.origin)
-        with _closed_on_error(process):
+        with _close_on_error(process):
             if self.origin.real_time:
                 _repeat_setup(process, path)
                 return process
@@ -221,7 +221,7 @@ class Past:
             raise CannotRun(f"{program} has been edited since it was opened; reload it")
         raise CannotRun(
             f"{program} is not deterministic: when {pid} replayed its input {self.length} "
-            f"({_describe(self.stimulus)}), it {_difference(first, again)}; "
+            f"({_describe(self.stimulus)}), it {_describe_difference(first, again)}; "
             "--set real_time=true runs it without replays"
         )
 
@@ -232,7 +232,7 @@ def _describe(stimulus: Stimulus) -> str:
     return type(parse_line(stimulus, "")[1]).__name__
 
 
-def _difference(first: Reaction, again: Reaction) -> str:
+def _describe_difference(first: Reaction, again: Reaction) -> str:
     if again.fatal:
         return again.failure
     for old, new in zip_longest(first.lines, again.lines, fillvalue=""):
@@ -264,7 +264,7 @@ def _repeat_setup(process: Process, path: list[Past]) -> None:
 
 
 @contextmanager
-def _closed_on_error(process: Process) -> Iterator[None]:
+def _close_on_error(process: Process) -> Iterator[None]:
     """After an interrupt, nobody knows how much of its input a process has had."""
     try:
         yield
@@ -273,12 +273,12 @@ def _closed_on_error(process: Process) -> Iterator[None]:
         raise
 
 
-def _unpickled_past(
+def _unpickle_past(
     program: Program, origin: Origin, steps: list[tuple[Stimulus, Reaction]]
 ) -> Past:
     past = program.root(origin)
     for stimulus, reaction in steps:
-        past = past._child(stimulus, reaction)
+        past = past._add_child(stimulus, reaction)
     return past
 
 

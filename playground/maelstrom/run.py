@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from playground.core import Action, Deliver, Drop, Envelope, World, perform
-from playground.maelstrom.clients import Client, history, operations
+from playground.maelstrom.clients import Client, history, pair_operations
 from playground.maelstrom.node import Node
 from playground.maelstrom.workloads.base import History
 from playground.protocol import Pid, Property
@@ -48,7 +48,7 @@ class Run:
 
     @property
     def operations(self) -> History:
-        return operations(self.world.told(history))
+        return pair_operations(self.world.told(history))
 
     @property
     def nodes(self) -> list[Node]:

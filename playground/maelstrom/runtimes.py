@@ -26,7 +26,7 @@ _SUFFIXES: dict[str, Language] = {
 }
 _INTERPRETERS: dict[bytes, Language] = {b"python": "Python", b"node": "JavaScript", b"ruby": "Ruby"}
 
-_HIDDEN = ("PYTHONUNBUFFERED", "PYTHONINSPECT", "PYTHONSTARTUP", "FORCE_COLOR")
+_HIDDEN_VARIABLES = ("PYTHONUNBUFFERED", "PYTHONINSPECT", "PYTHONSTARTUP", "FORCE_COLOR")
 """Variables that would hide a missing flush, or change what a program prints."""
 
 
@@ -35,11 +35,11 @@ def language_of(path: Path) -> Language:
         return "Go"
     if path.suffix.lower() in _SUFFIXES:
         return _SUFFIXES[path.suffix.lower()]
-    shebang = re.match(rb"#!.*\b(python|node|ruby)", _first_line(path))
+    shebang = re.match(rb"#!.*\b(python|node|ruby)", _read_first_line(path))
     return _INTERPRETERS[shebang[1]] if shebang else "native"
 
 
-def _first_line(path: Path) -> bytes:
+def _read_first_line(path: Path) -> bytes:
     try:
         with path.open("rb") as file:
             return file.readline(200)
@@ -53,26 +53,33 @@ def command_for(path: Path, language: Language, shimmed: bool) -> list[str]:
         case "Python":
             python = os.environ.get("PLAYGROUND_PYTHON") or sys.executable
             # Maelstrom runs the #! line, so a program with -u there need not flush.
-            unbuffered = re.match(rb"#!.*(\s-[A-Za-z]*u\b|PYTHONUNBUFFERED=)", _first_line(path))
+            unbuffered = re.match(
+                rb"#!.*(\s-[A-Za-z]*u\b|PYTHONUNBUFFERED=)", _read_first_line(path)
+            )
             flags = ["-u"] if unbuffered else []
             return [python, *flags, *[str(SHIMS / "python_shim.py")] * shimmed, str(path)]
         case "JavaScript":
-            node = toolchain("node", "Node.js", path)
+            node = find_toolchain("node", "Node.js", path)
             return [node, *["--require", str(SHIMS / "node_shim.cjs")] * shimmed, str(path)]
         case "Ruby":
-            ruby = toolchain("ruby", "Ruby", path)
+            ruby = find_toolchain("ruby", "Ruby", path)
             return [ruby, *["-r", str(SHIMS / "ruby_shim.rb")] * shimmed, str(path)]
         case "Go" | "WebAssembly":
             from playground.maelstrom import go
 
-            compiler = toolchain("go", "Go", path) if language == "Go" else None
+            compiler = find_toolchain("go", "Go", path) if language == "Go" else None
             if compiler and not shimmed:
                 return [str(go.build(path, compiler, wasi=False))]
             if not shimmed:
                 raise CannotRun(f"{path.name} only runs in virtual time; leave out real_time")
             go.require_wasmtime(path)
             module = go.build(path, compiler) if compiler else path
-            return [sys.executable, "-P", str(SHIMS / "wasi_shim.py"), str(go.compiled(module))]
+            return [
+                sys.executable,
+                "-P",
+                str(SHIMS / "wasi_shim.py"),
+                str(go.compile_module(module)),
+            ]
         case "native":
             if not os.access(path, os.X_OK):
                 raise CannotRun(
@@ -82,16 +89,16 @@ def command_for(path: Path, language: Language, shimmed: bool) -> list[str]:
             return [str(path)]
 
 
-def toolchain(command: str, name: str, program: Path) -> str:
+def find_toolchain(command: str, name: str, program: Path) -> str:
     found = shutil.which(command)
     if found is None:
         raise CannotRun(f"{program.name} needs {name}, but `{command}` is not on the PATH")
     return found
 
 
-def environment(seed: int, epoch: int) -> dict[str, str]:
+def make_environment(seed: int, epoch: int) -> dict[str, str]:
     """Return the variables of a process whose clock starts at `epoch` seconds."""
-    inherited = {name: value for name, value in os.environ.items() if name not in _HIDDEN}
+    inherited = {name: value for name, value in os.environ.items() if name not in _HIDDEN_VARIABLES}
     return inherited | {
         "PLAYGROUND_SEED": str(seed),
         "PLAYGROUND_EPOCH": str(epoch),

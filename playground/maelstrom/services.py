@@ -8,7 +8,7 @@ from playground.maelstrom.messages import Body, JsonMessage, body_of, encode, fr
 from playground.protocol import Choice, Map, Message, Pid, Role, upon
 from playground.protocol.display import Pane, as_pairs, describe, label_as
 
-KEPT = 32
+MAX_OLD_VERSIONS = 32
 """Versions of a store that a stale answer may come from, as in Maelstrom."""
 
 Data = Map[str, Any]
@@ -24,7 +24,7 @@ class Answer(Choice):
 label_as(Answer, lambda answer: f"{answer.stale} behind" if answer.stale else "up to date")
 
 
-def _error(code: int, text: str) -> Body:
+def _error_body(code: int, text: str) -> Body:
     return {"type": "error", "code": code, "text": text}
 
 
@@ -32,16 +32,16 @@ def execute(data: Data, request: Body) -> tuple[Data, Body]:
     """Apply a read, write or cas.  As in Maelstrom, a missing field counts as null."""
     key, kind = encode(request.get("key")), request.get("type")
     if kind not in ("read", "write", "cas"):
-        return data, _error(10, "only read, write and cas are supported")
+        return data, _error_body(10, "only read, write and cas are supported")
     if kind == "write":
         return data | {key: request.get("value")}, {"type": "write_ok"}
     if key not in data and not (kind == "cas" and request.get("create_if_not_exists")):
-        return data, _error(20, "key does not exist")
+        return data, _error_body(20, "key does not exist")
     if kind == "read":
         return data, {"type": "read_ok", "value": data[key]}
     expected = encode(request.get("from"))
     if key in data and encode(data[key]) != expected:
-        return data, _error(22, f"current value {encode(data[key])} is not {expected}")
+        return data, _error_body(22, f"current value {encode(data[key])} is not {expected}")
     return data | {key: request.get("to")}, {"type": "cas_ok"}
 
 
@@ -66,7 +66,7 @@ class LinTso(Service):
 
     def serve(self, client: Pid, request: JsonMessage) -> None:
         if body_of(request).get("type") != "ts":
-            self.reply(client, request, _error(10, "only ts is supported"))
+            self.reply(client, request, _error_body(10, "only ts is supported"))
             return
         self.reply(client, request, {"type": "ts_ok", "ts": self.next_ts})
         self.next_ts += 1
@@ -116,7 +116,7 @@ class StaleKv(LinKv):
         client, request = self.pending
         data, answer = self.outcome((self.data, *self.earlier)[stale])
         if data is not None:
-            self.earlier = (self.data, *self.earlier)[: KEPT - 1]
+            self.earlier = (self.data, *self.earlier)[: MAX_OLD_VERSIONS - 1]
             self.data, self.version, stale = data, self.version + 1, 0
         self.observed(client, self.version - stale)
         self.reply(client, request, answer)
@@ -127,7 +127,7 @@ class StaleKv(LinKv):
         raise NotImplementedError
 
     def max_staleness(self, client: Pid) -> int:
-        return KEPT
+        return MAX_OLD_VERSIONS
 
     def observed(self, client: Pid, version: int) -> None:
         pass

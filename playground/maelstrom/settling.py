@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from playground.core import Ask, Deliver, Fire, undeliverable
-from playground.core.choices import options
+from playground.core import Ask, Deliver, Fire, why_undeliverable
+from playground.core.choices import pending_options
 from playground.maelstrom.clients import Client, GiveUp
 from playground.maelstrom.node import Alarm, Wake
 from playground.maelstrom.process import SECOND
@@ -31,19 +31,19 @@ MAX_STEPS = 20_000
 """Steps after which a very chatty cluster is left unchecked."""
 
 
-class _Stop(Exception):
+class _SettlingEnded(Exception):
     pass
 
 
 def settle(run: Run, workload: Workload, max_steps: int = MAX_STEPS) -> None:
     """Continue a run without partitions to its end.  Raises Violated, and CannotStep."""
     try:
-        _Settling(run, workload, max_steps).settle()
-    except _Stop:
+        _Settler(run, workload, max_steps).settle()
+    except _SettlingEnded:
         return
 
 
-class _Settling:
+class _Settler:
     def __init__(self, run: Run, workload: Workload, max_steps: int) -> None:
         self._run, self._workload = run, workload
         self._last_step = len(run.actions) + max_steps
@@ -110,7 +110,7 @@ class _Settling:
             self._wake_all()
         for client in run.world.up(Client)[:1]:
             run.apply(Ask(client.pid, GiveUp(storm=True)))
-        raise _Stop
+        raise _SettlingEnded
 
     def _wake_all(self) -> None:
         run = self._run
@@ -122,23 +122,25 @@ class _Settling:
         """Return whether the traffic ended."""
         run = self._run
         for _ in range(MAX_HOPS):
-            self._choose()
-            ready = [e for e in run.in_flight if undeliverable(run.world, e) is None]
+            self._resolve_choices()
+            ready = [e for e in run.in_flight if why_undeliverable(run.world, e) is None]
             if not ready:
                 return True
             if len(run.actions) > self._last_step:
-                raise _Stop
+                raise _SettlingEnded
             for envelope in ready:
                 run.apply(Deliver(envelope))
-                self._choose()
+                self._resolve_choices()
                 if len(run.in_flight) > self._max_in_flight:
                     return False
         return False
 
-    def _choose(self) -> None:
+    def _resolve_choices(self) -> None:
         while (world := self._run.world).choosing:
             service = min(world.choosing)
-            answers = sorted((tuple(each), each) for pid, each in options(world) if pid == service)
+            answers = sorted(
+                (tuple(each), each) for pid, each in pending_options(world) if pid == service
+            )
             stale = self._stale and isinstance(world.nodes[service], SeqKv)
             self._stale = False
             self._run.apply(Fire(service, answers[-1 if stale else 0][1]))

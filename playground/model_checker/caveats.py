@@ -6,41 +6,46 @@ from collections.abc import Iterator
 
 from playground.core import Ask, World
 from playground.core.assumptions import tolerated_traitors
-from playground.core.crash_bounds import total
-from playground.core.perfect_detector import beliefs
+from playground.core.crash_bounds import total_crashes
+from playground.core.perfect_detector import detector_inputs
 from playground.core.world import in_flight_indices
-from playground.model_checker.faults import EVERY_POINT, Faults
+from playground.model_checker.faults import ALL_CRASH_POINTS, Faults
 from playground.model_checker.result import Result
-from playground.model_checker.symmetry.detection import AUTO
+from playground.model_checker.symmetry.detection import AUTO_SYMMETRY
 from playground.protocol.detector import Oracle
 from playground.values import text
 
 
-def untried(
+def describe_untried(
     start: World, faults: Faults, copies: bool, result: Result, liveness: bool
 ) -> tuple[str, ...]:
     """Return phrases such as "no crashes" for the bounds that are tighter than the model."""
-    found = [*_nodes(start, faults), *_links(start, faults, copies, liveness)]
+    found = [
+        *_describe_node_bounds(start, faults),
+        *_describe_link_bounds(start, faults, copies, liveness),
+    ]
     if faults.timers is not None and sets_timers(result):
-        found.append(_count(faults.timers, "timeout"))
-    found += _time(start, faults)
+        found.append(_format_count(faults.timers, "timeout"))
+    found += _describe_time_bounds(start, faults)
     asks = [action for action in faults.extra if isinstance(action, Ask)]
-    if any(map(beliefs, start.nodes.values())):
+    if any(map(detector_inputs, start.nodes.values())):
         reports = sum(isinstance(ask.input, Oracle) for ask in asks)
-        found.append(_count(reports, "failure detector mistake" if liveness else "oracle event"))
+        found.append(
+            _format_count(reports, "failure detector mistake" if liveness else "oracle event")
+        )
     inputs = sum(1 + len(ask.then) for ask in asks if not isinstance(ask.input, Oracle))
-    found.append(_count(inputs, "input") + (" at the start" if liveness and inputs else ""))
+    found.append(_format_count(inputs, "input") + (" at the start" if liveness and inputs else ""))
     if liveness:
         found.append("only a short search for livelocks")
     return tuple(found)
 
 
-def assumptions(result: Result, symmetry: str) -> tuple[str, ...]:
+def unchecked_assumptions(result: Result, symmetry: str) -> tuple[str, ...]:
     """Return the unchecked assumptions under which the search merged states."""
     found = []
     if result.shifted:
         found.append("ranked numbers are only compared with each other")
-    if symmetry not in ("", AUTO) and result.symmetry.endswith("interchangeable"):
+    if symmetry not in ("", AUTO_SYMMETRY) and result.symmetry.endswith("interchangeable"):
         found.append(result.symmetry)
     if result.behaviour is not None and result.behaviour.collisions.merged:
         found.append(f"{min(result.behaviour.collisions.merged)} mean the same in an event")
@@ -55,45 +60,47 @@ def sets_timers(result: Result) -> bool:
     return any(len(body.timers) > len(body.options) for body in bodies)
 
 
-def _nodes(start: World, faults: Faults) -> Iterator[str]:
-    model, crashes = start.rules.model, total(faults.crashes)
+def _describe_node_bounds(start: World, faults: Faults) -> Iterator[str]:
+    model, crashes = start.rules.model, total_crashes(faults.crashes)
     allowed = model.crashes + max(0, tolerated_traitors(start) - len(start.corrupt))
     # The model bounds the nodes that are down at once: with recovery, crashes are unlimited.
     if allowed and not isinstance(faults.crashes, int):
         for role, most in faults.crashes.items():
-            yield f"{_count(most, 'crash', 'crashes')} of {role}"
+            yield f"{_format_count(most, 'crash', 'crashes')} of {role}"
     elif allowed and (model.recovery or crashes + len(start.down) < allowed):
-        yield _count(crashes, "crash", "crashes")
-    if crashes and faults.crash_points != EVERY_POINT:
-        yield _count(faults.crash_points or 0, "crash point") + " per step"
+        yield _format_count(crashes, "crash", "crashes")
+    if crashes and faults.crash_points != ALL_CRASH_POINTS:
+        yield _format_count(faults.crash_points or 0, "crash point") + " per step"
     if model.recovery and faults.recoveries < crashes + len(start.down):
-        yield _count(faults.recoveries, "recovery", "recoveries")
+        yield _format_count(faults.recoveries, "recovery", "recoveries")
     if len(start.corrupt) < tolerated_traitors(start):
-        yield _count(len(start.corrupt), "traitor")
+        yield _format_count(len(start.corrupt), "traitor")
     if faults.forgeries != 0:
-        some = "forgeries" if faults.forgeries is None else _forgeries(faults.forgeries)
+        some = "forgeries" if faults.forgeries is None else _format_forgeries(faults.forgeries)
         yield f"{some} from a fixed list"
     elif start.corrupt:
-        yield _forgeries(0)
+        yield _format_forgeries(0)
 
 
-def _links(start: World, faults: Faults, copies: bool, liveness: bool) -> Iterator[str]:
+def _describe_link_bounds(
+    start: World, faults: Faults, copies: bool, liveness: bool
+) -> Iterator[str]:
     model = start.rules.model
     # Where nothing waits for a message, its loss is covered by the runs in which it never arrives.
     waits = model.fifo or model.capacity or model.timing == "rounds" or model.delay is not None
     if "lossy" in model.links and (waits or liveness or in_flight_indices(start.rules.observed)):
-        yield _count(faults.drops, "loss", "losses")
+        yield _format_count(faults.drops, "loss", "losses")
     if "duplicating" in model.links and not copies:
-        yield _count(faults.duplicates, "duplicate")
+        yield _format_count(faults.duplicates, "duplicate")
     if start.cuts:
         yield "no healing of the partition"
 
 
-def _time(start: World, faults: Faults) -> Iterator[str]:
+def _describe_time_bounds(start: World, faults: Faults) -> Iterator[str]:
     if start.time is None:
         return
     if start.rules.model.drift:
-        yield _count(faults.drifts, "clock rate change")
+        yield _format_count(faults.drifts, "clock rate change")
     if faults.until is not None:
         yield f"time up to {text(faults.until)}"
     if faults.grain:
@@ -102,9 +109,9 @@ def _time(start: World, faults: Faults) -> Iterator[str]:
         yield "no events between deadlines (see --grain)"
 
 
-def _forgeries(number: int) -> str:
-    return _count(number, "forgery", "forgeries")
+def _format_forgeries(number: int) -> str:
+    return _format_count(number, "forgery", "forgeries")
 
 
-def _count(number: int, one: str, many: str = "") -> str:
+def _format_count(number: int, one: str, many: str = "") -> str:
     return f"1 {one}" if number == 1 else f"{number or 'no'} {many or one + 's'}"

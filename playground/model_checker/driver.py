@@ -10,12 +10,12 @@ from time import monotonic
 from typing import Any, NamedTuple
 
 from playground.core import Action, Forge, World
-from playground.model_checker.caveats import assumptions, sets_timers, untried
+from playground.model_checker.caveats import describe_untried, sets_timers, unchecked_assumptions
 from playground.model_checker.engine import run
 from playground.model_checker.errors import PropertyRaised, Raised
-from playground.model_checker.faults import EVERY_POINT, HORIZON, Faults
-from playground.model_checker.liveness.goals import liveness_violation
-from playground.model_checker.liveness.lost_goals import lost_goal
+from playground.model_checker.faults import ALL_CRASH_POINTS, TIME_HORIZON, Faults
+from playground.model_checker.liveness.goals import find_liveness_violation
+from playground.model_checker.liveness.lost_goals import find_lost_goal
 from playground.model_checker.result import Bounds, Progress, Result, Violation, merge_results
 from playground.model_checker.walks.walk import walk
 from playground.protocol import Instant, Property
@@ -27,7 +27,7 @@ UNIT_STEPS = 50_000
 advances time in steps of 1.
 """
 
-LOST_NAMED, LOST_UNNAMED = 20_000, 2_000
+NAMED_GOAL_STATES, UNNAMED_GOAL_STATES = 20_000, 2_000
 """The state limits when searching for a lasting goal that becomes false again. A protocol may run
 forever after reaching its goal, so this search is capped.
 """
@@ -75,7 +75,7 @@ class Driver:
     workers: int = 0
     began: float = field(default_factory=monotonic)
 
-    def past_failures(self, ask: Callable[[Driver], Finding]) -> Finding:
+    def retry_past_failures(self, ask: Callable[[Driver], Finding]) -> Finding:
         """Run the search `ask`, and retry it if a forged message makes a handler or property raise.
 
         Such exceptions are tolerated only in runs that are marked as tampered, and storing that
@@ -91,7 +91,7 @@ class Driver:
             if honest == starts or (trace and Forge not in map(type, trace)):
                 raise
         found = ask(
-            replace(self, starts=lambda: honest, bounds=_capped(self.bounds, HONEST_STATES))
+            replace(self, starts=lambda: honest, bounds=_cap_states(self.bounds, HONEST_STATES))
         )
         if found.result.stopped == "interrupt":
             return found
@@ -112,87 +112,87 @@ class Driver:
         goals = tuple(p for p in properties if p.kind == "eventually")
         liveness = liveness and bool(goals) and not self.walks
         safety = not (liveness and goals == properties)
-        found = self._required(properties, required) if safety else None
-        if found is None or (liveness and not _ends(found.result)):
-            found = self._liveness(goals, found.result if found else None)
+        found = self._check_required(properties, required) if safety else None
+        if found is None or (liveness and not _is_final(found.result)):
+            found = self._check_liveness(goals, found.result if found else None)
         if found.result.complete:
             lasting = [g for g in goals if g.lasting and g.name not in found.result.never_reached]
-            found = self._lasting([*filter(required, lasting)], found.result, liveness)
+            found = self._check_lasting([*filter(required, lasting)], found.result, liveness)
         result = found.result
         if result.violation is not None:
             return found
         world, faults, *_ = next(self._starts())
         faults = faults if safety else replace(faults, timers=None)
-        gaps = untried(world, faults, self.copies, result, liveness)
+        gaps = describe_untried(world, faults, self.copies, result, liveness)
         gaps += ("liveness not checked",) if goals and not liveness else ()
         gaps += () if safety else ("safety not checked",)
-        assumed = assumptions(result, self.symmetry)
+        assumed = unchecked_assumptions(result, self.symmetry)
         return Finding(replace(result, untried=(*result.untried, *gaps), assumed=assumed))
 
-    def safety(self, properties: tuple[Property, ...]) -> Finding:
+    def check_safety(self, properties: tuple[Property, ...]) -> Finding:
         """Search from every start until a safety property breaks."""
         began, busy, result = monotonic(), 0, None
         searches = ((start, self._launch(start, properties)) for start in self._starts())
         for start, search in list(searches) if self.distribute else searches:
-            with _located(start):
-                part = _noted(search(), start)
+            with _prefix_traces(start):
+                part = _note_coverage(search(), start)
             result, busy = merge_results(result, part), busy + part.workers
-            if _ends(part) or (part.stopped == "seconds" and not self.distribute):
+            if _is_final(part) or (part.stopped == "seconds" and not self.distribute):
                 break
         assert result is not None
         if self.distribute:  # the searches ran in parallel
             result = replace(result, seconds=monotonic() - began, workers=min(busy, self.workers))
         return Finding(result, start.prefix)
 
-    def _required(
+    def _check_required(
         self, properties: tuple[Property, ...], required: Callable[[Property], bool]
     ) -> Finding:
         given_up = list[Violation]()
         while True:
-            result, prefix = self._with_time(properties)
+            result, prefix = self._search_with_time(properties)
             broken = result.violation
             if broken is None or required(broken.property):
                 return Finding(replace(result, not_promised=tuple(given_up)), prefix)
             given_up.append(broken)
             properties = tuple(p for p in properties if p != broken.property)
 
-    def _with_time(self, properties: tuple[Property, ...]) -> Finding:
+    def _search_with_time(self, properties: tuple[Property, ...]) -> Finding:
         """Search for a safety violation. If the model is timed but no timer is ever set, time would
         never advance, so search again with time steps of 1.
         """
-        found = self.safety(properties)
+        found = self.check_safety(properties)
         world, faults, *_ = next(self._starts())
         if not world.time or faults.grain or not found.result.complete or sets_timers(found.result):
             return found
-        until = world.time.now + HORIZON if faults.until is None else faults.until
+        until = world.time.now + TIME_HORIZON if faults.until is None else faults.until
         starts = [
             start._replace(faults=replace(start.faults, grain=Instant(1), until=until))
             for start in self._starts()
         ]
-        finer = replace(self, starts=lambda: starts, bounds=_capped(self.bounds, UNIT_STEPS))
-        again = finer.safety(properties)
-        return again if _ends(again.result) else found
+        finer = replace(self, starts=lambda: starts, bounds=_cap_states(self.bounds, UNIT_STEPS))
+        again = finer.check_safety(properties)
+        return again if _is_final(again.result) else found
 
-    def _liveness(self, goals: tuple[Property, ...], result: Result | None) -> Finding:
+    def _check_liveness(self, goals: tuple[Property, ...], result: Result | None) -> Finding:
         missed = dict[str, None]()
         for start in self._starts():
             faults = replace(start.faults, timers=None)
             for goal in goals:
-                with _located(start):
-                    part = liveness_violation(
-                        start.world, goal, faults, self._left(), copies=self.copies,
+                with _prefix_traces(start):
+                    part = find_liveness_violation(
+                        start.world, goal, faults, self._remaining_bounds(), copies=self.copies,
                         progress=self.progress,
                     )  # fmt: skip
                 missed |= dict.fromkeys(part.never_reached)
                 result = replace(
-                    merge_results(result, _noted(part, start)), never_reached=(*missed,)
+                    merge_results(result, _note_coverage(part, start)), never_reached=(*missed,)
                 )
-                if _ends(part):
+                if _is_final(part):
                     return Finding(result, start.prefix)
         assert result is not None
         return Finding(result)
 
-    def _lasting(self, goals: list[Property], result: Result, named: bool) -> Finding:
+    def _check_lasting(self, goals: list[Property], result: Result, named: bool) -> Finding:
         """Search for a run in which a goal is reached and then becomes false again.
 
         Unless the user `named` the goals, runs that violate an assumption or have a Byzantine node
@@ -201,12 +201,14 @@ class Driver:
         notes = dict[str, None]()
         for start in self._starts() if goals else ():
             faults = replace(start.faults, timers=None) if named else start.faults
-            bounds = _capped(self._left(), LOST_NAMED if named else LOST_UNNAMED)
-            with _located(start):
-                part = lost_goal(start.world, goals, faults, bounds, self.copies)
+            bounds = _cap_states(
+                self._remaining_bounds(), NAMED_GOAL_STATES if named else UNNAMED_GOAL_STATES
+            )
+            with _prefix_traces(start):
+                part = find_lost_goal(start.world, goals, faults, bounds, self.copies)
             if part.violation and not named and (part.violation.outside or start.world.corrupt):
                 continue
-            if _ends(part):
+            if _is_final(part):
                 return Finding(merge_results(result, part), start.prefix)
             if named and not part.complete:
                 notes["only short runs checked for a goal that is lost again"] = None
@@ -214,7 +216,7 @@ class Driver:
 
     def _launch(self, start: Start, properties: tuple[Property, ...]) -> Callable[[], Result]:
         """Prepare a search. On a cluster it starts now, otherwise when its result is requested."""
-        what = start.world, properties, start.faults, self._left()
+        what = start.world, properties, start.faults, self._remaining_bounds()
         how: dict[str, Any] = {
             "exact": self.exact,
             "copies": self.copies,
@@ -229,10 +231,10 @@ class Driver:
     def _starts(self) -> Iterator[Start]:
         for start in self.starts():
             points = start.faults.crash_points
-            points = EVERY_POINT if points is None else points
+            points = ALL_CRASH_POINTS if points is None else points
             yield start._replace(faults=replace(start.faults, crash_points=points))
 
-    def _left(self) -> Bounds:
+    def _remaining_bounds(self) -> Bounds:
         seconds = self.bounds.seconds
         if seconds is None or seconds < 0:  # the engine refuses a negative bound
             return self.bounds
@@ -244,22 +246,22 @@ def _without_forgeries(start: Start) -> Start:
     return start._replace(faults=replace(start.faults, forgeries=0, extra=extra))
 
 
-def _capped(bounds: Bounds, states: int) -> Bounds:
+def _cap_states(bounds: Bounds, states: int) -> Bounds:
     return replace(bounds, states=min(states, bounds.states or states))
 
 
-def _ends(result: Result) -> bool:
+def _is_final(result: Result) -> bool:
     return result.violation is not None or result.stopped == "interrupt"
 
 
-def _noted(result: Result, start: Start) -> Result:
+def _note_coverage(result: Result, start: Start) -> Result:
     if result.behaviour is not None:
         result.behaviour.note(start.node_steps)
     return result
 
 
 @contextmanager
-def _located(start: Start) -> Iterator[None]:
+def _prefix_traces(start: Start) -> Iterator[None]:
     """If a handler raises in this block, prepend `start.prefix` to the exception's trace."""
     try:
         yield

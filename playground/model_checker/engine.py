@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 
 from playground.core import World
-from playground.model_checker.errors import Asymmetric, Unlike
+from playground.model_checker.errors import AsymmetricNodes, AsymmetricProperty
 from playground.model_checker.exhaustive.breadth_first import Search
 from playground.model_checker.faults import Faults
 from playground.model_checker.packed.behaviour import Behaviour
@@ -15,9 +15,13 @@ from playground.model_checker.packed.networks import Overflow, Widths
 from playground.model_checker.packed.space import Space
 from playground.model_checker.proof.prover import Prover
 from playground.model_checker.result import Bounds, Progress, Result
-from playground.model_checker.start import narrowed, validate_bounds
-from playground.model_checker.symmetry.canonical import Symmetry, members, obstacle
-from playground.model_checker.symmetry.detection import AUTO, Detected, detected
+from playground.model_checker.start import narrow_observations, validate_bounds
+from playground.model_checker.symmetry.canonical import Symmetry, symmetric_nodes, why_inapplicable
+from playground.model_checker.symmetry.detection import (
+    AUTO_SYMMETRY,
+    DetectedSymmetry,
+    detect_group,
+)
 from playground.protocol import Pid, Property
 
 
@@ -41,16 +45,16 @@ def run(
               one; "auto" detects such nodes
     prove     in a large state space, also try to prove that no property can be violated
 
-    `start` must record the observations that the properties read. Raises SearchError, or Mismatch
-    if the search disagrees with `core.step`.
+    `start` must record the observations that the properties read. Raises SearchError, or
+    CoreMismatch if the search disagrees with `core.step`.
     """
     properties = tuple(properties)
-    start = narrowed(start, properties)
+    start = narrow_observations(start, properties)
     validate_bounds(start, faults, bounds, copies)
     behaviour = Behaviour(start)
     pairs = tuple(p for p in properties if p.kind == "between")
     # An overflow restarts the search, and spare bits cost little.
-    widths = Widths().wider("body").wider("ghost")
+    widths = Widths().widen("body").widen("ghost")
     clock = time.monotonic()
     prover = Prover(properties)
     unlike, interchanged = set[tuple[Pid, Pid]](), ""
@@ -59,16 +63,16 @@ def run(
             space = Space(behaviour, faults, exact, copies, widths, pairs=pairs)
             names = None
             if symmetry:
-                names, interchanged = _symmetry(space, symmetry, unlike)
+                names, interchanged = _choose_symmetry(space, symmetry, unlike)
             search = Search(space, properties, bounds, progress, clock, names)
             search.prover = prover if prove and not exact and bounds.depth is None else None
-            return replace(prover.completed(search.run()), symmetry=interchanged)
+            return replace(prover.complete_result(search.run()), symmetry=interchanged)
         except Overflow as overflow:
-            widths = widths.wider(str(overflow))
-        except Asymmetric as name:
+            widths = widths.widen(str(overflow))
+        except AsymmetricProperty as name:
             symmetry, interchanged = "", f"none, as the property {name} distinguishes the nodes"
-        except Unlike as found:
-            if symmetry != AUTO:
+        except AsymmetricNodes as found:
+            if symmetry != AUTO_SYMMETRY:
                 raise
             unlike.add(found.pair)
             behaviour = Behaviour(start)  # drop states caused by the false symmetry
@@ -76,12 +80,16 @@ def run(
                 symmetry, interchanged = "", "none was found in half of the time"
 
 
-def _symmetry(space: Space, role: str, unlike: set[tuple[Pid, Pid]]) -> tuple[Symmetry | None, str]:
+def _choose_symmetry(
+    space: Space, role: str, unlike: set[tuple[Pid, Pid]]
+) -> tuple[Symmetry | None, str]:
     """Return the symmetry to use, if any, and its description for the report."""
-    if role == AUTO and obstacle(space):
-        return None, f"none, as {obstacle(space)}"
-    group = detected(space, unlike) if role == AUTO else members(space.start, role)
+    if role == AUTO_SYMMETRY and why_inapplicable(space):
+        return None, f"none, as {why_inapplicable(space)}"
+    group = (
+        detect_group(space, unlike) if role == AUTO_SYMMETRY else symmetric_nodes(space.start, role)
+    )
     if not group:
         return None, "none, as no two nodes behave alike"
-    kind = Detected if role == AUTO else Symmetry
+    kind = DetectedSymmetry if role == AUTO_SYMMETRY else Symmetry
     return kind(space, group), f"{', '.join(group)} are interchangeable"

@@ -27,7 +27,7 @@ class PropertyRaised(SearchError):
     """A property's check raised an exception."""
 
 
-class Unlike(SearchError):
+class AsymmetricNodes(SearchError):
     """Two nodes that were assumed to be interchangeable behave differently."""
 
     def __init__(self, said: str, pair: tuple[Pid, Pid]) -> None:
@@ -35,18 +35,18 @@ class Unlike(SearchError):
         self.pair = pair
 
 
-class Asymmetric(Exception):
+class AsymmetricProperty(Exception):
     """A property's verdict changes when supposedly interchangeable nodes are swapped.
 
     The exception's message is the name of the property.
     """
 
 
-class Unsupported(Exception):
+class UnsupportedModel(Exception):
     """The prover does not support this model. The message explains why."""
 
 
-class Mismatch(AssertionError):
+class CoreMismatch(AssertionError):
     """The search and `core.step` disagree, which is a bug in the search."""
 
 

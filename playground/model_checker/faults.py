@@ -8,10 +8,10 @@ from playground.core import Action, Envelope
 from playground.core.crash_bounds import Crashes
 from playground.protocol import Instant
 
-HORIZON = Instant(30)
+TIME_HORIZON = Instant(30)
 """The default limit on real time in a timed search."""
 
-EVERY_POINT = 99
+ALL_CRASH_POINTS = 99
 """The value of `Faults.crash_points` that allows a crash after any effect of a step."""
 
 
@@ -48,6 +48,6 @@ class Faults:
 
     def points(self, effects: int) -> range:
         """Return the crash points allowed in a step with this many effects."""
-        if self.crash_points == EVERY_POINT:
+        if self.crash_points == ALL_CRASH_POINTS:
             return range(effects + 1)
         return range(min(effects + 1, self.crash_points or 0))

@@ -23,25 +23,25 @@ from playground.core import (
     World,
     perform,
 )
-from playground.core.assumptions import breaches
-from playground.model_checker.errors import Mismatch, SearchError
+from playground.core.assumptions import find_breaches
+from playground.model_checker.errors import CoreMismatch, SearchError
 from playground.model_checker.packed.behaviour import Behaviour
-from playground.model_checker.traces.causality import reordered
+from playground.model_checker.traces.causality import reorder
 from playground.protocol import Clash, Property, Verdict
 
 DETERMINISM_CHECKS = 20
 """The number of times a property is evaluated on a counterexample to detect nondeterminism."""
 
-COVERED = 4
+MAX_COVERAGE_SEARCHES = 4
 """The number of earlier searches, one per choice of Byzantine nodes, kept to report coverage."""
 
-LOST = Clash("it was reached and then became false again")
+LOST_GOAL_VERDICT = Clash("it was reached and then became false again")
 
 Outcome = Literal["complete", "bounded", "violation"]
 Bound = Literal["states", "depth", "seconds", "memory", "walks", "interrupt", "proof"]
-Minimal = Literal["shortest", "1-minimal", "circle", "long"]
+Minimality = Literal["shortest", "1-minimal", "circle", "long"]
 
-HEADINGS: dict[Minimal, str] = {
+HEADINGS: dict[Minimality, str] = {
     "shortest": "Shortest {}",
     "1-minimal": "Minimal {} (no step can be removed)",
     "circle": "Cyclic {} (its last steps repeat)",
@@ -78,36 +78,36 @@ class Violation:
     verdict: Verdict
     trace: tuple[Action, ...]
     world: World
-    minimal: Minimal = "shortest"
+    minimal: Minimality = "shortest"
     outside: tuple[str, ...] = ()
 
     @classmethod
     def of(
-        cls, start: World, broken: Property, trace: tuple[Action, ...], minimal: Minimal
+        cls, start: World, broken: Property, trace: tuple[Action, ...], minimal: Minimality
     ) -> Violation:
         """Replay a trace with `core.step`, and reorder it for readability if it still violates the
         property, which may depend on the order.
 
-        Raises Mismatch if the trace does not violate the property, and SearchError if the property
-        is nondeterministic.
+        Raises CoreMismatch if the trace does not violate the property, and SearchError if the
+        property is nondeterministic.
         """
-        found = cls._replayed(start, broken, trace, minimal)
-        easier = trace if minimal == "circle" else reordered(start, trace)
+        found = cls._replay(start, broken, trace, minimal)
+        easier = trace if minimal == "circle" else reorder(start, trace)
         if easier != trace:
-            with suppress(Mismatch, NotEnabled):
-                same = cls._replayed(start, broken, easier, minimal)
+            with suppress(CoreMismatch, NotEnabled):
+                same = cls._replay(start, broken, easier, minimal)
                 if set(same.outside) <= set(found.outside):
                     return same
         return found
 
     @classmethod
-    def _replayed(
-        cls, start: World, broken: Property, trace: tuple[Action, ...], minimal: Minimal
+    def _replay(
+        cls, start: World, broken: Property, trace: tuple[Action, ...], minimal: Minimality
     ) -> Violation:
         worlds, left = [start], dict[str, None]()
         for action in trace:
             done = perform(worlds[-1], action)
-            left |= {breach.what: None for breach in breaches(worlds[-1], action, done)}
+            left |= {breach.what: None for breach in find_breaches(worlds[-1], action, done)}
             worlds.append(done.world)
         systems = worlds[-2:] if broken.kind == "between" else worlds[-1:]
         verdicts = [broken(*systems) for _ in range(DETERMINISM_CHECKS)]
@@ -117,12 +117,12 @@ class Violation:
         verdict = verdicts[0]
         if verdict:
             message = f"the search found {broken.name} violated, but core.step does not confirm it"
-            raise Mismatch(message)
+            raise CoreMismatch(message)
         return cls(broken, verdict, trace, worlds[-1], minimal, tuple(left))
 
     def phrase(self) -> str:
         """Return "agreement is violated", or "decided may never be reached"."""
-        missed = self.property.kind == "eventually" and self.verdict != LOST
+        missed = self.property.kind == "eventually" and self.verdict != LOST_GOAL_VERDICT
         return f"{self.property.name} {'may never be reached' if missed else 'is violated'}"
 
     def heading(self, noun: str = "counterexample") -> str:
@@ -242,7 +242,9 @@ def merge_results(before: Result | None, result: Result) -> Result:
         result.behaviour.effective |= before.behaviour.effective
         result.behaviour.forged |= before.behaviour.forged
         result.behaviour.collisions.merged |= before.behaviour.collisions.merged
-        result.behaviour.earlier = [*before.behaviour.earlier, before.behaviour][:COVERED]
+        result.behaviour.earlier = [*before.behaviour.earlier, before.behaviour][
+            :MAX_COVERAGE_SEARCHES
+        ]
     bounded = result.violation is None and "bounded" in (before.outcome, result.outcome)
     return replace(
         result,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from playground.core import World
-from playground.core.crash_bounds import budgets as crash_budgets
+from playground.core.crash_bounds import crash_budgets
 from playground.core.world import in_flight_indices
 from playground.model_checker.errors import SearchError
 from playground.model_checker.faults import Faults
@@ -13,7 +13,7 @@ from playground.protocol.observations import InFlight, Trace
 from playground.values import replace
 
 
-def narrowed(start: World, properties: tuple[Property, ...]) -> World:
+def narrow_observations(start: World, properties: tuple[Property, ...]) -> World:
     """Return the world with only the observations that these properties read."""
     needed = tuple(dict.fromkeys(o for p in properties for o in p.sees))
     observed = start.rules.observed

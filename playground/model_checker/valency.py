@@ -13,7 +13,7 @@ from playground.model_checker.walks.walk import walk
 from playground.protocol import Pid, Property, System
 from playground.protocol.observations import Observation, decisions
 
-WALKS = 300
+WALK_COUNT = 300
 """The number of random walks to try first if there are traitors."""
 
 
@@ -35,7 +35,7 @@ class Valence(NamedTuple):
         return f"{self.values[0]}-valent" if self.values else "no decision"
 
 
-def valency(
+def find_valence(
     world: World,
     faults: Faults = Faults(),
     bounds: Bounds = Bounds(states=20_000),
@@ -47,32 +47,32 @@ def valency(
     seen = decisions(world.rules.observed)
     values: list[Any] = []
     while len(values) < 2:
-        wanted = _no_other(seen, tuple(values), world.corrupt)
+        wanted = _no_other_decision(seen, tuple(values), world.corrupt)
         result = None
         if world.corrupt:  # forgeries have too many orders for an exhaustive search
-            result = walk(world, [wanted], faults, bounds, walks=WALKS, progress=progress)
+            result = walk(world, [wanted], faults, bounds, walks=WALK_COUNT, progress=progress)
         if result is None or result.violation is None:
             result = run(world, [wanted], faults, bounds, progress=progress)
         if result.violation is None:
             return Valence(tuple(values), result.complete)
         values += sorted(
-            _decided(result.violation.world, seen, world.corrupt) - set(values), key=repr
+            _decided_values(result.violation.world, seen, world.corrupt) - set(values), key=repr
         )
     return Valence(tuple(sorted(values[:2], key=repr)), True)
 
 
-def _no_other(
+def _no_other_decision(
     decisions: list[Observation[Any]], values: tuple[Any, ...], traitors: frozenset[Pid]
 ) -> Property:
     return Property(
         name="no other decision",
         kind="always",
-        check=lambda system: _decided(system, decisions, traitors).issubset(values),
+        check=lambda system: _decided_values(system, decisions, traitors).issubset(values),
         sees=tuple(decisions),
     )
 
 
-def _decided(
+def _decided_values(
     system: System, decisions: list[Observation[Any]], traitors: frozenset[Pid]
 ) -> set[Any]:
     """Return the values that correct nodes have decided: the first field of each Decision."""

@@ -119,9 +119,12 @@ def knowledge(system: System) -> Table:
     """The vector of proposals that each general has learned."""
     facts = dict(sorted(system.seen(vectors), key=repr))
     about = sorted({of for vector in facts.values() for of in vector.values})
-    rows = [[pid, *_marked(vector.values.get(of) for of in about)] for pid, vector in facts.items()]
+    rows = [
+        [pid, *_mark_attacks(vector.values.get(of) for of in about)]
+        for pid, vector in facts.items()
+    ]
     return Table(["learned of", *about], rows)
 
 
-def _marked(values: Iterable[Any]) -> list[Any]:
+def _mark_attacks(values: Iterable[Any]) -> list[Any]:
     return [Cell(value, "strong") if value == ATTACK else value for value in values]

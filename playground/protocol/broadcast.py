@@ -97,7 +97,7 @@ class Log(NamedTuple):
 
 
 @lru_cache(maxsize=10_000)
-def _log(pid: Pid, events: tuple[Event, ...]) -> Log:
+def _build_log(pid: Pid, events: tuple[Event, ...]) -> Log:
     broadcasts, receipts = Counter[tuple[Pid, Payload]](), Counter[tuple[Pid, Payload]]()
     delivered, known = list[Copy](), dict[Copy, None]()
     knew: dict[Copy, tuple[Copy, ...]] = {}
@@ -119,7 +119,7 @@ def read(system: System) -> dict[Pid, Log]:
     events: dict[Pid, list[Event]] = {}
     for pid, event in system.told(history):
         events.setdefault(pid, []).append(event)
-    return {pid: _log(pid, tuple(items)) for pid, items in events.items()}
+    return {pid: _build_log(pid, tuple(items)) for pid, items in events.items()}
 
 
 @picture(sees=[history])
@@ -157,7 +157,7 @@ def integrity(system: System) -> Verdict:
 @always(sees=[history], needs=CRASH_STOP, label="FIFO Order")
 def fifo(system: System) -> Verdict:
     """No process delivers a message before an earlier message from the same sender."""
-    return _in_order(system, lambda before, m: before.sender == m.sender)
+    return _check_order(system, lambda before, m: before.sender == m.sender)
 
 
 @always(sees=[history], needs=CRASH_STOP, label="Causal Order")
@@ -165,10 +165,10 @@ def causal(system: System) -> Verdict:
     """No process delivers a message before its causal predecessors.
     These are the messages that its sender had broadcast or delivered before broadcasting it.
     """
-    return _in_order(system, lambda before, m: True)
+    return _check_order(system, lambda before, m: True)
 
 
-def _in_order(system: System, counts: Callable[[Copy, Copy], bool]) -> Verdict:
+def _check_order(system: System, counts: Callable[[Copy, Copy], bool]) -> Verdict:
     """Check that every message is delivered after those predecessors that `counts` selects."""
     every = read(system)
     causes = {m: known for log in every.values() for m, known in log.knew.items()}
@@ -219,16 +219,16 @@ def validity(system: System) -> Verdict:
 @eventually(sees=[history], lasting=False, label="Agreement")
 def agreement(system: System) -> Verdict:
     """If a process that is up has delivered a message, so has every process that is up."""
-    return _all_have(system, {p.pid for p in system.up(Role)})
+    return _have_all_delivered(system, {p.pid for p in system.up(Role)})
 
 
 @eventually(sees=[history], lasting=False, label="Uniform Agreement")
 def uniform_agreement(system: System) -> Verdict:
     """If any process, even a crashed one, has delivered a message, so has every running one."""
-    return _all_have(system, {p.pid for p in system.all(Role)})
+    return _have_all_delivered(system, {p.pid for p in system.all(Role)})
 
 
-def _all_have(system: System, counted: set[Pid]) -> bool:
+def _have_all_delivered(system: System, counted: set[Pid]) -> bool:
     """Return whether all running processes have delivered what any process in `counted` has."""
     every = read(system)
     required = {copy for pid, log in every.items() if pid in counted for copy in log.delivered}

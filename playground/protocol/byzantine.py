@@ -63,13 +63,13 @@ decisions = outputs(Decided, inner=False)
 @always("IC1", sees=[decisions], needs=LOCK_STEP, label="Agreement")
 def agreement(system: System) -> Verdict:
     """No two loyal lieutenants decide differently."""
-    return _agree(system, Lieutenant)
+    return _check_agreement(system, Lieutenant)
 
 
 @always("IC2", sees=[decisions], needs=LOCK_STEP, label="Validity")
 def validity(system: System) -> Verdict:
     """If the commander is loyal, every loyal lieutenant obeys its order."""
-    return _obey(system, Commander, Lieutenant)
+    return _check_obedience(system, Commander, Lieutenant)
 
 
 def among(commander: type[Role], lieutenant: type[Role]) -> tuple[Property, Property]:
@@ -77,18 +77,18 @@ def among(commander: type[Role], lieutenant: type[Role]) -> tuple[Property, Prop
     roles. Use this if a general contains other generals as layers, whose decisions must not count.
     """
     return (
-        replace(agreement, check=lambda system: _agree(system, lieutenant)),
-        replace(validity, check=lambda system: _obey(system, commander, lieutenant)),
+        replace(agreement, check=lambda system: _check_agreement(system, lieutenant)),
+        replace(validity, check=lambda system: _check_obedience(system, commander, lieutenant)),
     )
 
 
-def _agree(system: System, lieutenant: type[Role]) -> Verdict:
-    return at_most_one("decided", _decided(system, lieutenant))
+def _check_agreement(system: System, lieutenant: type[Role]) -> Verdict:
+    return at_most_one("decided", _loyal_decisions(system, lieutenant))
 
 
-def _obey(system: System, commander: type[Role], lieutenant: type[Role]) -> Verdict:
-    for _, order in _decided(system, commander):
-        for pid, value in _decided(system, lieutenant):
+def _check_obedience(system: System, commander: type[Role], lieutenant: type[Role]) -> Verdict:
+    for _, order in _loyal_decisions(system, commander):
+        for pid, value in _loyal_decisions(system, lieutenant):
             if value != order:
                 return Clash(f"the loyal commander ordered {order}, but {pid} decided {value}")
     return True
@@ -97,8 +97,8 @@ def _obey(system: System, commander: type[Role], lieutenant: type[Role]) -> Verd
 @between(sees=[decisions], needs=LOCK_STEP, label="Irrevocability")
 def irrevocable(before: System, after: System) -> Verdict:
     """No loyal general changes its decision."""
-    decided = dict(_decided(before, Role))
-    for pid, value in _decided(after, Role):
+    decided = dict(_loyal_decisions(before, Role))
+    for pid, value in _loyal_decisions(after, Role):
         if decided.get(pid, value) != value:
             return Clash(f"{pid} decided {decided[pid]} and {value}")
     return True
@@ -108,15 +108,15 @@ def irrevocable(before: System, after: System) -> Verdict:
 def decided(system: System) -> Verdict:
     """Every loyal general has decided."""
     done = {pid for pid, _ in system.seen(decisions)}
-    return _loyal(system, Role) <= done
+    return _loyal_nodes(system, Role) <= done
 
 
-def _decided(system: System, role: type[Role]) -> list[tuple[Pid, Value]]:
-    loyal = _loyal(system, role)
+def _loyal_decisions(system: System, role: type[Role]) -> list[tuple[Pid, Value]]:
+    loyal = _loyal_nodes(system, role)
     return sorted((pid, d.value) for pid, d in system.seen(decisions) if pid in loyal)
 
 
-def _loyal(system: System, role: type[Role]) -> set[Pid]:
+def _loyal_nodes(system: System, role: type[Role]) -> set[Pid]:
     return {g.pid for g in system.correct(role)} & {g.pid for g in system.up(role)}
 
 

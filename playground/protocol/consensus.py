@@ -111,7 +111,9 @@ def ballot_table(
     If a bug or a forgery gives a ballot several values, each vote shows its own value.
     """
     cast = sorted(votes, key=repr)
-    quorums = _tallies([b for b, _ in {*promises}], [vote for _, vote in cast], len(acceptors))
+    quorums = _tally_ballots(
+        [b for b, _ in {*promises}], [vote for _, vote in cast], len(acceptors)
+    )
     values: dict[Any, list[str]] = {}
     for ballot, value in sorted({*commands, *(vote for _, vote in cast)}, key=repr):
         values.setdefault(ballot, []).append(str(value))
@@ -131,7 +133,9 @@ def ballot_table(
 CHOSEN = Cell("chosen", "good")
 
 
-def _tallies(promised: list[Any], accepted: list[tuple[Any, Value]], n: int) -> dict[Any, Cell]:
+def _tally_ballots(
+    promised: list[Any], accepted: list[tuple[Any, Value]], n: int
+) -> dict[Any, Cell]:
     """Return the quorum status of each ballot, given the promises and votes of n acceptors."""
     found = {ballot: Cell(f"{count}/{n}", "dim") for ballot, count in Counter(promised).items()}
     won = sorted(ballot for ballot, count in Counter(promised).items() if 2 * count > n)

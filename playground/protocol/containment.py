@@ -37,10 +37,10 @@ def bounded(run: Callable[[], T], inputs: object = None) -> T:
     """
     outer = sys.gettrace()
     if outer is None:
-        return _counted(run, inputs)
+        return _run_with_limit(run, inputs)
     # Python has one tracer per thread, so the code trace or a debugger sees a second call.
     try:
-        _counted(run, inputs)
+        _run_with_limit(run, inputs)
     except Overrun:
         raise
     except Exception:  # noqa: BLE001 - the second call raises it again
@@ -50,7 +50,7 @@ def bounded(run: Callable[[], T], inputs: object = None) -> T:
     return run()
 
 
-def _counted(run: Callable[[], T], inputs: object) -> T:
+def _run_with_limit(run: Callable[[], T], inputs: object) -> T:
     total, frame_limit = 0, 0
 
     def enter(frame: FrameType, _event: str, _arg: Any) -> Any:
@@ -100,10 +100,10 @@ def location(error: BaseException) -> str:
 def in_plain_words(error: BaseException) -> str:
     """Describe an exception for users who do not read Python, with its line for authors."""
     where = re.split(r"[/\\]", location(error))[-1]
-    return f"{_reason(error)} ({where})" if where else _reason(error)
+    return f"{_describe_error(error)} ({where})" if where else _describe_error(error)
 
 
-def _reason(error: BaseException) -> str:
+def _describe_error(error: BaseException) -> str:
     problem = " ".join(str(error).split())
     match error:
         case KeyError(args=[key]):

@@ -73,11 +73,11 @@ def served(system: System) -> Verdict:
 def visits_over_time(system: System) -> Timeline:
     """When each process waited and when it was in the critical section."""
     events = system.told(visits)
-    shared = _shared(events)
-    return Timeline([(p.pid, _bars(p.pid, events, shared)) for p in system.all(Competitor)])
+    shared = _overlapping_sections(events)
+    return Timeline([(p.pid, _build_bars(p.pid, events, shared)) for p in system.all(Competitor)])
 
 
-def _shared(events: Told) -> set[int]:
+def _overlapping_sections(events: Told) -> set[int]:
     """Return the start positions of critical sections that overlap another one."""
     inside: dict[Pid, int] = {}
     shared: set[int] = set()
@@ -91,7 +91,7 @@ def _shared(events: Told) -> set[int]:
     return shared
 
 
-def _bars(pid: Pid, events: Told, shared: set[int]) -> list[Bar]:
+def _build_bars(pid: Pid, events: Told, shared: set[int]) -> list[Bar]:
     """Return a bar for each period of waiting or critical section; the last may be open."""
     bars: list[Bar] = []
     for start, end, event in periods(events, pid):

@@ -14,7 +14,7 @@ T = TypeVar("T")
 First = Callable[[Any], Any]
 """A function from a node to the initial value of one of its variables."""
 
-_STORE = opmap["STORE_ATTR"]
+_STORE_OPCODE = opmap["STORE_ATTR"]
 
 GIVEN = "_given"
 """The attribute in which a node keeps the initial values that setup() passed."""
@@ -34,7 +34,9 @@ def initially(first: Callable[[Any], T], kept: Callable[[Any], Any] | None = Non
     """
     if not callable(first):
         raise TypeError("initially() takes a function, as in initially(lambda self: self.peers)")
-    computed: T = field(init=False, metadata={"first": first, **_kept("initially", kept)})
+    computed: T = field(
+        init=False, metadata={"first": first, **_storage_metadata("initially", kept)}
+    )
     return computed
 
 
@@ -43,7 +45,7 @@ def from_setup(kept: Callable[[Any], Any] | None = None) -> Any:
 
     A crash restores that value, unless the field is stable: `balance: int = from_setup(stable)`.
     """
-    return field(metadata={"given": True, **_kept("from_setup", kept)})
+    return field(metadata={"given": True, **_storage_metadata("from_setup", kept)})
 
 
 def layer(over: str = "") -> Any:
@@ -72,7 +74,7 @@ def layers(make: Callable[[Any, Any], Any], over: str = "") -> Any:
     return field(init=False, metadata={"layer": make, "over": over})
 
 
-def _kept(name: str, kept: object) -> dict[str, bool]:
+def _storage_metadata(name: str, kept: object) -> dict[str, bool]:
     if kept not in (None, stable):
         raise TypeError(f"{name}() takes `stable` for a field on disk, not {kept!r}")
     return {"stable": True} if kept else {}
@@ -84,7 +86,7 @@ def assigned_in(body: Mapping[str, object]) -> set[str]:
     found: set[str] = set()
     for code in [method.__code__ for method in methods if isinstance(method, FunctionType)]:
         steps = zip(code.co_code[::2], code.co_code[1::2], strict=True)
-        found |= {code.co_names[at] for step, at in steps if step == _STORE}
+        found |= {code.co_names[at] for step, at in steps if step == _STORE_OPCODE}
     return found
 
 

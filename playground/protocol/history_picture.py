@@ -23,27 +23,27 @@ def over_time(history: History, judge: Judge, excused: Container[int] = ()) -> T
     """
     verdict = judge([op for op in history if op.invoked not in excused])
     if not verdict.prefix:
-        return Timeline(_lanes(history, {}), _order(verdict.order))
+        return Timeline(_build_lanes(history, {}), _describe_order(verdict.order))
     *others, culprit = verdict.prefix
     marks: dict[int, Mark] = {culprit.invoked: "bad"}
-    note = f"no linearization explains {_with_process(culprit)}"
-    if missed := _missed(culprit, others, judge):
+    note = f"no linearization explains {_format_with_process(culprit)}"
+    if missed := _find_missed_op(culprit, others, judge):
         marks[missed.invoked] = "warn"
-        note = f"{_with_process(culprit)} is stale after {_with_process(missed)}"
-    return Timeline(_lanes(history, marks), Cell(note, "bad"))
+        note = f"{_format_with_process(culprit)} is stale after {_format_with_process(missed)}"
+    return Timeline(_build_lanes(history, marks), Cell(note, "bad"))
 
 
-def _lanes(history: History, marks: dict[int, Mark]) -> list[tuple[str, list[Bar]]]:
+def _build_lanes(history: History, marks: dict[int, Mark]) -> list[tuple[str, list[Bar]]]:
     lanes: dict[str, list[Bar]] = {}
     for op in sorted(history, key=lambda op: op.invoked):
         bars = lanes.setdefault(str(op.process), [])
         if bars and bars[-1].end is None:
             bars[-1] = Bar(bars[-1].start, op.invoked, f"{bars[-1].text}, no answer", "dim")
-        bars.append(Bar(op.invoked, op.responded, _brief(op), marks.get(op.invoked, "")))
+        bars.append(Bar(op.invoked, op.responded, _format_briefly(op), marks.get(op.invoked, "")))
     return [*lanes.items()]
 
 
-def _missed(culprit: Operation, others: list[Operation], judge: Judge) -> Operation | None:
+def _find_missed_op(culprit: Operation, others: list[Operation], judge: Judge) -> Operation | None:
     """Return the earlier operation whose effect `culprit` failed to observe, or None.
 
     This is the latest one such that the history would be linearizable if `culprit` had been invoked
@@ -51,41 +51,45 @@ def _missed(culprit: Operation, others: list[Operation], judge: Judge) -> Operat
     """
     earlier = [op for op in others if op.before(culprit)]
     earlier.sort(key=lambda op: -(op.responded or 0))
-    spaced = [*map(_spaced, others)]
+    spaced = [*map(_double_positions, others)]
 
     def excuses(op: Operation) -> bool:
-        moved = replace(_spaced(culprit), process=None, invoked=2 * (op.responded or 0) - 1)
+        moved = replace(
+            _double_positions(culprit), process=None, invoked=2 * (op.responded or 0) - 1
+        )
         return bool(judge(sorted([*spaced, moved], key=lambda each: each.invoked)))
 
     at = bisect_left(earlier, True, key=excuses)
     return earlier[at] if at < len(earlier) else None
 
 
-def _spaced(op: Operation) -> Operation:
+def _double_positions(op: Operation) -> Operation:
     """Double an operation's positions, leaving a free position between any two events."""
     return replace(op, invoked=2 * op.invoked, responded=op.responded and 2 * op.responded)
 
 
-def _order(order: Sequence[Operation]) -> str:
+def _describe_order(order: Sequence[Operation]) -> str:
     """Describe a linearization of the latest operations on the last key used, if any overlap."""
     key = max(order, key=lambda op: op.invoked).key if order else None
     same = [op for op in order if op.key == key]
     if not any(a.concurrent(b) for a, b in pairwise(same[-RECENT:])):
         return ""
-    parts = ["…"] * (len(same) > RECENT) + [f"{op.process} {_brief(op)}" for op in same[-RECENT:]]
+    parts = ["…"] * (len(same) > RECENT) + [
+        f"{op.process} {_format_briefly(op)}" for op in same[-RECENT:]
+    ]
     return f"possible order: {', '.join(parts)}"
 
 
-def _with_process(op: Operation) -> str:
-    return f"{op.process}'s {_brief(op)}"
+def _format_with_process(op: Operation) -> str:
+    return f"{op.process}'s {_format_briefly(op)}"
 
 
-def _brief(op: Operation) -> str:
+def _format_briefly(op: Operation) -> str:
     """Format an operation, as in "write A", "read → A" or "transfer (a, b, 5) → true"."""
-    given = "=".join(_plain(value) for value in (op.key, op.value) if value is not None)
-    answer = "" if op.result is UNKNOWN else f" → {_plain(op.result)}"
+    given = "=".join(_format_plain(value) for value in (op.key, op.value) if value is not None)
+    answer = "" if op.result is UNKNOWN else f" → {_format_plain(op.result)}"
     return f"{op.f} {given}".rstrip() + answer
 
 
-def _plain(value: object) -> str:
+def _format_plain(value: object) -> str:
     return value if isinstance(value, str) else format_value(value)

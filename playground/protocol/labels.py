@@ -45,7 +45,7 @@ class Listing(Record):
         """Format at most `count` entries and the number omitted: "+6 A B C" or "{p1,p2,+3}"."""
         count = min(count, len(self.items))
         if self.total and not count:
-            return _entries(self.total)
+            return _format_entry_count(self.total)
         kept = self.items[len(self.items) - count :] if self.keep_end else self.items[:count]
         omitted = [f"+{self.total - count}"] * (count < self.total)
         inner = self.separator.join([*omitted, *kept] if self.keep_end else [*kept, *omitted])
@@ -101,27 +101,34 @@ def describe(value: Any) -> str:
 def as_log(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Listing:
     """List entries so that the last stay visible: "+6 A B C". `show` formats one entry."""
     every = tuple(entries)
-    return _listing(map(show or _entry, every[-MAX_ITEMS:]), len(every), keep_end=True)
+    return _make_listing(
+        map(show or _describe_entry, every[-MAX_ITEMS:]), len(every), keep_end=True
+    )
 
 
 def as_list(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Listing:
     """List entries so that the first stay visible: "A B C +6". `show` formats one entry."""
     every = tuple(naturally(entries) if isinstance(entries, frozenset | set) else entries)
-    return _listing(map(show or _entry, every[:MAX_ITEMS]), len(every), keep_end=False)
+    return _make_listing(
+        map(show or _describe_entry, every[:MAX_ITEMS]), len(every), keep_end=False
+    )
 
 
 def as_pairs(
     entries: Mapping[Any, T], show: Callable[[T], str] | None = None, sign: str = ":"
 ) -> Listing:
     """List a map so that its first entries stay visible: "x:A y:B +2". `show` formats a value."""
-    return as_list(entries, lambda key: f"{_entry(key)}{sign}{(show or _entry)(entries[key])}")
+    return as_list(
+        entries,
+        lambda key: f"{_describe_entry(key)}{sign}{(show or _describe_entry)(entries[key])}",
+    )
 
 
-def _entry(value: Any) -> str:
+def _describe_entry(value: Any) -> str:
     return value if isinstance(value, str) and value else _describe(value, 1)
 
 
-def _listing(texts: Iterable[str], total: int, keep_end: bool) -> Listing:
+def _make_listing(texts: Iterable[str], total: int, keep_end: bool) -> Listing:
     items = tuple(texts)
     return Listing(items, total, keep_end, ", " if any(" " in item for item in items) else " ")
 
@@ -145,29 +152,29 @@ def listing_of(value: Any, depth: int = 0) -> Listing | None:
     if flat:
         brackets = "()" if isinstance(value, tuple | list) else "{}"
         return Listing(tuple(items), len(value), keep_end, ",", brackets)
-    return _listing(items, len(value), keep_end)
+    return _make_listing(items, len(value), keep_end)
 
 
 def _describe(value: Any, depth: int) -> str:
     if isinstance(value, Listing):
         return str(value)
     if isinstance(value, Signed):
-        return _signed(value, depth)
+        return _describe_signed(value, depth)
     if (fields := parts_of(value)) is not None:
-        return _record(value, fields, depth)
+        return _describe_record(value, fields, depth)
     if not _is_collection(value):
         return text(round(value, 2) if isinstance(value, Fraction) else value)
     if value and depth > MAX_DEPTH:
-        return _entries(len(value))
+        return _format_entry_count(len(value))
     listing = listing_of(value, depth)
     if listing is None:
-        return _certificate(value, depth)
+        return _describe_certificate(value, depth)
     # A list of phrases inside another value would have no visible beginning or end.
     ambiguous = depth > 0 and listing.separator == ", " and len(value) > 2
-    return _entries(len(value)) if ambiguous else str(listing)
+    return _format_entry_count(len(value)) if ambiguous else str(listing)
 
 
-def _record(value: Any, fields: dict[str, Any], depth: int) -> str:
+def _describe_record(value: Any, fields: dict[str, Any], depth: int) -> str:
     name = type(value).__name__
     with suppress(Exception):  # a forged value may be one that its label cannot format
         if (label := declared_label(value)) is not None:
@@ -176,7 +183,7 @@ def _record(value: Any, fields: dict[str, Any], depth: int) -> str:
         return name
     if depth or _is_self_explanatory(value, fields):
         return " ".join([name, *(_describe(held, depth + 1) for held in fields.values())])
-    return f"{name} {SEPARATOR.join(_named(*field) for field in fields.items())}"
+    return f"{name} {SEPARATOR.join(_describe_field(*field) for field in fields.items())}"
 
 
 def _is_self_explanatory(value: Any, fields: dict[str, Any]) -> bool:
@@ -187,13 +194,13 @@ def _is_self_explanatory(value: Any, fields: dict[str, Any]) -> bool:
     return len(fields) < 2 and not (numeric and isinstance(value, Message))
 
 
-def _named(name: str, value: Any) -> str:
+def _describe_field(name: str, value: Any) -> str:
     if isinstance(value, bool):
         return name if value else f"not {name}"
     return f"{name} {_describe(value, 1)}"
 
 
-def _signed(value: Any, depth: int) -> str:
+def _describe_signed(value: Any, depth: int) -> str:
     """Format the body and its chain of signers, innermost first: "ATTACK by c,l1"."""
     signers: list[str] = []
     while isinstance(value, Signed):
@@ -202,7 +209,7 @@ def _signed(value: Any, depth: int) -> str:
     return f"{_describe(value, depth + 1)} by {','.join(signers)}"
 
 
-def _certificate(proofs: Collection[Signed], depth: int) -> str:
+def _describe_certificate(proofs: Collection[Signed], depth: int) -> str:
     bodies = {proof.body for proof in proofs}
     if len(bodies) > 1:
         return f"{len(proofs)} signatures"
@@ -223,5 +230,5 @@ def _is_scalar(value: Any) -> bool:
     return not _is_collection(value) and names_of(type(value)) is None
 
 
-def _entries(count: int) -> str:
+def _format_entry_count(count: int) -> str:
     return "1 entry" if count == 1 else f"{count} entries"

@@ -15,12 +15,12 @@ def check_defaults(role: type[Any]) -> None:
     """Raise TypeError for a field of this class body whose default is mutable."""
     for name, annotation in role.__annotations__.items():
         declared = vars(role).get(name)
-        value = _default(declared)
+        value = _default_value(declared)
         if not isinstance(value, Hashable) and "ClassVar" not in str(annotation):
             on_disk = isinstance(declared, Field) and "stable" in declared.metadata
             problem = f"{role.__name__}.{name} can't hold a mutable {type(value).__name__}"
             refuse = partial(
-                _refuse, f"{problem}; {_replacement(name, annotation, value, on_disk)}"
+                _refuse, f"{problem}; {_suggest_replacement(name, annotation, value, on_disk)}"
             )
             if isinstance(declared, Field) and declared.default_factory is not MISSING:
                 declared.default_factory = refuse  # harmless as long as setup() passes a value
@@ -32,14 +32,14 @@ def _refuse(message: str) -> NoReturn:
     raise TypeError(message)
 
 
-def _default(declared: object) -> Any:
+def _default_value(declared: object) -> Any:
     if not isinstance(declared, Field):
         return declared
     factory = declared.default_factory
-    return _default(declared.default) if factory is MISSING else factory()
+    return _default_value(declared.default) if factory is MISSING else factory()
 
 
-def _replacement(name: str, annotation: Any, value: object, on_disk: bool) -> str:
+def _suggest_replacement(name: str, annotation: Any, value: object, on_disk: bool) -> str:
     """Explain how to declare and update an immutable field that starts with this value."""
     inner = get_args(annotation)
     known = inner and all(isinstance(k, type) and issubclass(k, Hashable) for k in inner)
@@ -54,20 +54,20 @@ def _replacement(name: str, annotation: Any, value: object, on_disk: bool) -> st
         kind, update = f"tuple[{items}, ...]" if items else "tuple", "+= (item,)"
     else:
         return f"make {type(value).__name__} a Record, and assign a new one to change it"
-    default = f"stable({_literal(value)})" if on_disk else _literal(value)
+    default = f"stable({_format_literal(value)})" if on_disk else _format_literal(value)
     source = " (import Map from playground.protocol)" if "Map(" in default else ""
     return f"declare `{name}: {kind} = {default}` and update it with `self.{name} {update}`{source}"
 
 
-def _literal(value: object) -> str:
+def _format_literal(value: object) -> str:
     """Return Python source for the immutable equivalent of a value."""
     if isinstance(value, bytearray | bytes):
         return repr(bytes(value))
     if isinstance(value, Mapping):
-        pairs = ", ".join(f"{key!r}: {_literal(each)}" for key, each in value.items())
+        pairs = ", ".join(f"{key!r}: {_format_literal(each)}" for key, each in value.items())
         return f"Map({{{pairs}}})" if pairs else "Map()"
     if isinstance(value, Set):
         return f"frozenset({{{', '.join(sorted(map(repr, value)))}}})" if value else "frozenset()"
     if isinstance(value, Sequence) and not isinstance(value, str):
-        return f"({', '.join(map(_literal, value))}{',' * (len(value) == 1)})"
+        return f"({', '.join(map(_format_literal, value))}{',' * (len(value) == 1)})"
     return repr(value)

@@ -90,9 +90,9 @@ class _Between(Observation[F]):
         if not self.of:
             return [event]
         path = taker(node_step.before, type(event)) if isinstance(event, Input) else None
-        found = [_keyed(path[1:], event)] if path and path[0] == self.of else []  # by the user
+        found = [_add_key(path[1:], event)] if path and path[0] == self.of else []  # by the user
         requests = [e for e in node_step.effects if type(e) is Request]
-        return found + [_keyed(e.key, e.input) for e in requests if e.layer == self.of]
+        return found + [_add_key(e.key, e.input) for e in requests if e.layer == self.of]
 
     def told(self, node_step: NodeStep) -> list[Any]:
         if not self.of:
@@ -100,16 +100,16 @@ class _Between(Observation[F]):
         found = []
         for effect in node_step.effects:
             if type(effect) is Indicate and effect.layer == self.of:
-                found.append(_keyed(effect.key, effect.output))
+                found.append(_add_key(effect.key, effect.output))
             elif type(effect) is Emit and effect.of[:1] == (self.of,):
-                found.append(_keyed(effect.of[1:], effect.output))
+                found.append(_add_key(effect.of[1:], effect.output))
         return found
 
     def fits(self, fact: Any) -> bool:
         return isinstance(fact[-1] if type(fact) is tuple else fact, self.kind)
 
 
-def _keyed(key: Path, event: Event | None) -> Any:
+def _add_key(key: Path, event: Event | None) -> Any:
     return (*key, event) if key else event
 
 
@@ -269,8 +269,8 @@ def granted(observation: Observation[Any], sees: Iterable[Observation[Any]]) -> 
 
 def decisions(observed: Iterable[Observation[Any]]) -> list[Observation[Any]]:
     """Return the observations that record decisions."""
-    return [o for o in observed if _decides(o.kind)]
+    return [o for o in observed if _is_decision(o.kind)]
 
 
-def _decides(kind: Any) -> bool:
+def _is_decision(kind: Any) -> bool:
     return isinstance(kind, type) and issubclass(kind, Decision)

@@ -129,7 +129,7 @@ class Property:
     def _evaluate(self, systems: Sequence[System]) -> Verdict:
         if self.each is None:
             return _require_verdict(self.check(*systems))
-        for nodes in _each(self.each, systems):
+        for nodes in _zip_nodes(self.each, systems):
             if not (verdict := _require_verdict(self.check(*nodes))):
                 return verdict
         return True
@@ -151,7 +151,7 @@ class _MakesLayers(ABC):  # noqa: B024 - a virtual base class
         return bool(getattr(role, "_makers", None))
 
 
-def _each(role: type[Role], systems: Sequence[System]) -> Iterable[tuple[Role, ...]]:
+def _zip_nodes(role: type[Role], systems: Sequence[System]) -> Iterable[tuple[Role, ...]]:
     """Return one tuple per node or layer of `role`, holding its state in each of `systems`."""
     makers: Any = _MakesLayers
     if len(systems) == 1 or not systems[0].all(makers):

@@ -165,11 +165,11 @@ def answered(system: System) -> Verdict:
 @picture(sees=[operations])
 def operations_over_time(system: System) -> Timeline:
     """Each client's operations over time."""
-    return _over_time(system.told(operations))
+    return _draw_timeline(system.told(operations))
 
 
 @lru_cache(maxsize=8)  # redrawn on every key press, and most steps leave the history unchanged
-def _over_time(told: Told) -> Timeline:
+def _draw_timeline(told: Told) -> Timeline:
     return timeline(history_of(told))
 
 
@@ -193,14 +193,14 @@ def history_of(told: Iterable[tuple[Pid, Event]]) -> History:
             if pid in busy:
                 recorder.info(pid)
             busy.add(pid)
-            _call(recorder, pid, event)
+            _record_call(recorder, pid, event)
         elif pid in busy and type(event) is not Crashed:  # otherwise no operation is pending
             busy.remove(pid)
             recorder.ok(pid, event.value if isinstance(event, Returned) else history.UNKNOWN)
     return recorder.history()
 
 
-def _call(recorder: history.Recorder, pid: Pid, asked: Event) -> None:
+def _record_call(recorder: history.Recorder, pid: Pid, asked: Event) -> None:
     key = asked.key if isinstance(asked, Put | Get) else None
     if isinstance(asked, Write):
         recorder.invoke(pid, "write", asked.value, key)

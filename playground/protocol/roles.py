@@ -59,7 +59,7 @@ else:
 R = TypeVar("R", bound="Role")
 B = TypeVar("B")
 
-_MUTABLE: dict[type[Any], str] = {
+_MUTABLE_TYPES: dict[type[Any], str] = {
     list: "a tuple",
     dict: "a Map",
     set: "a frozenset",
@@ -67,7 +67,7 @@ _MUTABLE: dict[type[Any], str] = {
 }
 
 
-_YIELDING = frozenset({"blank", "choose", "original", "restart_timer", "volatile_fields"})
+_OVERRIDABLE_NAMES = frozenset({"blank", "choose", "original", "restart_timer", "volatile_fields"})
 """Names that a subclass may redefine, because some earlier versions of Role did not have them."""
 
 
@@ -81,7 +81,7 @@ class _Record:
     _hash: int
 
     def __init_subclass__(cls) -> None:
-        for name in _YIELDING.intersection(cls.__annotations__).difference(vars(cls)):
+        for name in _OVERRIDABLE_NAMES.intersection(cls.__annotations__).difference(vars(cls)):
             setattr(cls, name, field())  # else the method would be its default
         check_defaults(cls)
         dataclass(eq=True, unsafe_hash=True)(cls)
@@ -143,7 +143,7 @@ class Role(_Record):
     def _check_names(cls) -> None:
         """Raise TypeError for a name that shadows a Role method or refers to an unknown layer."""
         for name in (*cls.names(), *own_handlers(cls, cls._makers).values()):
-            if name not in _YIELDING and callable(getattr(Role, name, None)):
+            if name not in _OVERRIDABLE_NAMES and callable(getattr(Role, name, None)):
                 problem = (
                     f"needs another name: every Role has a {name}()"  # `start` would run unasked
                 )
@@ -177,7 +177,7 @@ class Role(_Record):
         """Send a message to one node, or to several in the order of their names. A node handles a
         message to itself immediately after the current handler.
         """
-        effects = self._running(Message, message)
+        effects = self._require_handler(Message, message)
         if isinstance(to, str):
             effects.append(Send(to, message))
         else:
@@ -197,7 +197,11 @@ class Role(_Record):
         ends its round.
         """
         *key, event = given if asked is None else (*given, asked)
-        effects = self._running() if isinstance(event, Tick) else self._running(Input, event)
+        effects = (
+            self._require_handler()
+            if isinstance(event, Tick)
+            else self._require_handler(Input, event)
+        )
         if layer not in self.layers or len(key) != (layer in self._makers):
             like = f"({layer!r}, {'key, ' * (layer in self._makers)}{type(event).__name__}(...))"
             known = ", ".join(self.layers) or "none"
@@ -208,7 +212,7 @@ class Role(_Record):
         """Set a timer. In a timed model it fires `after` this long on the local clock; otherwise it
         may fire at any time.
         """
-        effects = self._running(Timer, timer)
+        effects = self._require_handler(Timer, timer)
         effects.append(SetTimer(timer, Instant(after)) if after else SetTimer(timer))
 
     def restart_timer(self, timer: Timer) -> None:
@@ -216,7 +220,7 @@ class Role(_Record):
 
         This never moves a deadline on the node's local clock; for that, call `set_timer` again.
         """
-        self._running(Timer, timer).append(RestartTimer(timer))
+        self._require_handler(Timer, timer).append(RestartTimer(timer))
 
     def choose(self, *options: Choice) -> None:
         """Make a nondeterministic choice, such as a coin toss or a gossip partner.
@@ -227,12 +231,12 @@ class Role(_Record):
         if not options:
             raise ValueError("choose() needs at least one option")
         for option in options:
-            self._running(Choice, option)
-        self._running().append(Choose(options))
+            self._require_handler(Choice, option)
+        self._require_handler().append(Choose(options))
 
     def local_time(self) -> Instant:
         """Return the time on the local clock. Requires the timing model "timed"."""
-        self._running()
+        self._require_handler()
         clock: Instant | None = getattr(self, "_clock", None)
         if clock is None:
             raise AttributeError(f"{self.pid} has no clock: timing is not timed")
@@ -240,17 +244,17 @@ class Role(_Record):
 
     def cancel_timer(self, timer: Timer) -> None:
         """Cancel a timer, if it is set."""
-        self._running(Timer, timer).append(CancelTimer(timer))
+        self._require_handler(Timer, timer).append(CancelTimer(timer))
 
     def output(self, output: Output) -> None:
         """Report an output to the layer above."""
-        self._running(Output, output).append(Emit(output))
+        self._require_handler(Output, output).append(Emit(output))
 
     def original(self) -> Signed[Any]:
         """Return the message being handled with its sender's signature, to store or forward. The
         message class must be declared with `signed=True`.
         """
-        self._running()
+        self._require_handler()
         original: Signed[Any] | None = getattr(self, "_original", None)
         if original is None:
             raise AttributeError(f"{self.pid} has not just received a signed message")
@@ -264,7 +268,7 @@ class Role(_Record):
         """Authenticate a value with one MAC per node in `to`; only that node can verify it."""
         return Tagged(body, self.pid, frozenset(to))
 
-    def _running(self, kind: type[Any] = object, given: object = None) -> list[Effect]:
+    def _require_handler(self, kind: type[Any] = object, given: object = None) -> list[Effect]:
         if self._effects is None:
             raise AttributeError(f"{self.pid} can only act inside its own handlers")
         if not isinstance(given, kind):
@@ -272,7 +276,7 @@ class Role(_Record):
         return self._effects
 
     def __post_init__(self) -> None:
-        _effects.__set__(self, None)
+        _effects_slot.__set__(self, None)
         state = self.__dict__
         if given := Map((name, state[name]) for name in self._given):
             state[GIVEN] = given
@@ -285,7 +289,7 @@ class Role(_Record):
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         self.__dict__.update(state)
-        _effects.__set__(self, None)
+        _effects_slot.__set__(self, None)
 
     def __setattr__(self, name: str, value: Any) -> None:
         state = self.__dict__
@@ -303,20 +307,20 @@ class Role(_Record):
                     effects[-1].values[name] = value
                 else:
                     effects.append(Write({name: value}))
-        if type(value) in _MUTABLE:
-            raise _mutable(self, name, value)
+        if type(value) in _MUTABLE_TYPES:
+            raise _mutable_field_error(self, name, value)
         state[name] = value
 
 
-_effects: Any = vars(_Record)["_effects"]
-_cached: Any = vars(_Record)["_hash"]
-_local_time: Any = vars(_Record)["_clock"]
-_original: Any = vars(_Record)["_original"]
+_effects_slot: Any = vars(_Record)["_effects"]
+_hash_slot: Any = vars(_Record)["_hash"]
+_clock_slot: Any = vars(_Record)["_clock"]
+_original_slot: Any = vars(_Record)["_original"]
 
 
-def _mutable(node: Role, name: str, value: object) -> TypeError:
+def _mutable_field_error(node: Role, name: str, value: object) -> TypeError:
     kind = type(value)
-    problem = f"a {kind.__name__} is mutable; use {_MUTABLE[kind]}"
+    problem = f"a {kind.__name__} is mutable; use {_MUTABLE_TYPES[kind]}"
     return TypeError(f"{type(node).__name__}.{name}: {problem}")
 
 
@@ -325,7 +329,7 @@ def _hash(self: Role) -> int:
         return self._hash
     except AttributeError:
         value = hash((type(self).__name__, *self.__dict__.values()))
-        _cached.__set__(self, value)
+        _hash_slot.__set__(self, value)
         return value
 
 
@@ -334,7 +338,7 @@ def awake(node: R) -> tuple[R, list[Effect]]:
     copy = object.__new__(type(node))
     copy.__dict__.update(node.__dict__)
     effects: list[Effect] = []
-    _effects.__set__(copy, effects)
+    _effects_slot.__set__(copy, effects)
     return copy, effects
 
 
@@ -343,7 +347,7 @@ def twin(node: R) -> R:
     copy are discarded.
     """
     copy, _ = awake(node)
-    for slot in (_local_time, _original):
+    for slot in (_clock_slot, _original_slot):
         with suppress(AttributeError):  # no clock, or no signed message
             slot.__set__(copy, slot.__get__(node))
     return copy
@@ -359,11 +363,11 @@ def acted(
     """Run a handler and return the new node and its effects. Exceptions propagate."""
     copy, effects = awake(node)
     if clock is not None:
-        _local_time.__set__(copy, clock)
+        _clock_slot.__set__(copy, clock)
     if original is not None:
-        _original.__set__(copy, original)
+        _original_slot.__set__(copy, original)
     getattr(copy, handler)(*map(fixed, args))
-    _effects.__set__(copy, None)  # freezes the copy
+    _effects_slot.__set__(copy, None)  # freezes the copy
     return copy, effects
 
 
@@ -372,7 +376,7 @@ def with_fields(node: R, values: dict[str, Any]) -> R:
     copy = object.__new__(type(node))
     copy.__dict__.update(node.__dict__)
     copy.__dict__.update(values)
-    _effects.__set__(copy, None)
+    _effects_slot.__set__(copy, None)
     return copy
 
 
@@ -380,19 +384,21 @@ def renamed(node: R, names: Mapping[Pid, Pid]) -> R:
     """Return a copy of the node with node names substituted. This lets one node take part in
     several instances of a protocol, each led by a different node.
     """
-    return with_fields(node, {name: _renamed(held, names) for name, held in vars(node).items()})
+    return with_fields(
+        node, {name: _rename_value(held, names) for name, held in vars(node).items()}
+    )
 
 
-def _renamed(value: Any, names: Mapping[Pid, Pid]) -> Any:
+def _rename_value(value: Any, names: Mapping[Pid, Pid]) -> Any:
     match value:
         case str():
             return names.get(value, value)
         case tuple() if type(value) is tuple:
-            return tuple(_renamed(part, names) for part in value)
+            return tuple(_rename_value(part, names) for part in value)
         case frozenset():
-            return frozenset(_renamed(part, names) for part in value)
+            return frozenset(_rename_value(part, names) for part in value)
         case Map():
-            return Map((_renamed(k, names), _renamed(v, names)) for k, v in value.items())
+            return Map((_rename_value(k, names), _rename_value(v, names)) for k, v in value.items())
         case Role():
             return renamed(value, names)
         case _:
@@ -553,7 +559,7 @@ def turned(node: Role, strategy: type[R]) -> R:
     """
     other = object.__new__(strategy)
     other.__dict__.update(node.__dict__)
-    _effects.__set__(other, None)
+    _effects_slot.__set__(other, None)
     _reset(other, [name for name in strategy._first_values if name not in other.__dict__])
     return other
 
@@ -570,8 +576,8 @@ def _reset(node: Role, names: Iterable[str]) -> None:
     """Reset variables to their initial values. The node must not be shared yet."""
     for name in names:
         value = node._first_values[name](node)
-        if type(value) in _MUTABLE:
-            raise _mutable(node, name, value)
+        if type(value) in _MUTABLE_TYPES:
+            raise _mutable_field_error(node, name, value)
         node.__dict__[name] = value
 
 

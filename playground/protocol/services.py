@@ -271,11 +271,11 @@ def answered(system: System) -> Verdict:
 def operations_over_time(system: System) -> Timeline:
     """Each client's operations over time."""
     [kind] = {client.object for client in system.all(Client)} or {"register"}
-    return _over_time(system.told(operations), kind)
+    return _draw_timeline(system.told(operations), kind)
 
 
 @lru_cache(maxsize=8)  # redrawn on every key press, and most steps leave the history unchanged
-def _over_time(told: Told, kind: Kind) -> Timeline:
+def _draw_timeline(told: Told, kind: Kind) -> Timeline:
     return over_time(history_of(told, kind), lambda part: check_linearizable(part, OBJECTS[kind]))
 
 

@@ -46,17 +46,19 @@ def with_layers(
 def assumed(module: ModuleType, nodes: Nodes) -> Model:
     """Return the combined model of a protocol and the protocols that it uses as layers."""
     model: Model = module.model(nodes)
-    carriers = {name: carrier for node in nodes for name, carrier in _carriers(node)}
-    layers = _layers(nodes)
-    below = {name: _assumed_by(module, _beside(parts, layers)) for name, parts in layers.items()}
+    carriers = {name: carrier for node in nodes for name, carrier in _transport_pairs(node)}
+    layers = _layers_by_field(nodes)
+    below = {
+        name: _layer_model(module, _sibling_layers(parts, layers)) for name, parts in layers.items()
+    }
     for name, theirs in below.items():
         if theirs is None:
             continue
         if name in carriers:
             theirs = theirs.carried(below.get(carriers[name]) or model)
-        if theirs.among is None and _only_in(nodes, name, model.among):
+        if theirs.among is None and _is_only_in(nodes, name, model.among):
             theirs = replace(theirs, among=model.among)
-        if theirs.crashes >= len(_beside(layers[name], layers)):  # all may crash: no bound
+        if theirs.crashes >= len(_sibling_layers(layers[name], layers)):  # all may crash: no bound
             theirs = replace(theirs, crashes=model.crashes, among=model.among)
         elif model.crashes >= len(nodes):
             model = replace(model, crashes=theirs.crashes, among=theirs.among)
@@ -64,12 +66,12 @@ def assumed(module: ModuleType, nodes: Nodes) -> Model:
     return model
 
 
-def _only_in(nodes: Nodes, layer: str, role: type[Any] | None) -> bool:
+def _is_only_in(nodes: Nodes, layer: str, role: type[Any] | None) -> bool:
     """Return whether exactly the nodes of this role have the layer."""
     return role is not None and all((layer in n.names()) == isinstance(n, role) for n in nodes)
 
 
-def _carriers(node: Role) -> Iterator[tuple[str, str]]:
+def _transport_pairs(node: Role) -> Iterator[tuple[str, str]]:
     """Yield a pair of field names for each layer declared with `over=`: the layer and its
     transport. A `layers()` field is represented by the fields that may hold its template.
     """
@@ -78,7 +80,7 @@ def _carriers(node: Role) -> Iterator[tuple[str, str]]:
         yield from ((each, carrier) for each in made_of or [name])
 
 
-def _layers(nodes: Nodes) -> dict[str, list[Role]]:
+def _layers_by_field(nodes: Nodes) -> dict[str, list[Role]]:
     """Return the roles that the nodes hold in their fields (layers and layer templates), grouped by
     field name. A map of layer instances contributes only its first.
     """
@@ -93,21 +95,23 @@ def _layers(nodes: Nodes) -> dict[str, list[Role]]:
     return found
 
 
-def _beside(parts: list[Role], layers: Mapping[str, list[Role]]) -> list[Role]:
+def _sibling_layers(parts: list[Role], layers: Mapping[str, list[Role]]) -> list[Role]:
     """Return all layers that come from the same protocol as `parts`, under any field name."""
-    home = _home(parts[0])
-    return [part for others in layers.values() if _home(others[0]) is home for part in others]
+    home = _defining_module(parts[0])
+    return [
+        part for others in layers.values() if _defining_module(others[0]) is home for part in others
+    ]
 
 
-def _home(layer: Role) -> ModuleType | None:
+def _defining_module(layer: Role) -> ModuleType | None:
     """Return the module that defines the layer's model."""
     homes = (sys.modules[base.__module__] for base in type(layer).__mro__)
     return next((h for h in homes if callable(getattr(h, "model", None))), None)
 
 
-def _assumed_by(module: ModuleType, layers: Nodes) -> Model | None:
+def _layer_model(module: ModuleType, layers: Nodes) -> Model | None:
     """Return the model of the protocol that defines `layers`, or None if that protocol is `module`
     itself or has no model.
     """
-    home = _home(layers[0])
+    home = _defining_module(layers[0])
     return None if home in (module, None) else assumed(home, layers)

@@ -22,11 +22,11 @@ from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
     from playground.model_checker.cluster.connection import Cluster
-    from playground.model_checker.cluster.distribute import Distributed
+    from playground.model_checker.cluster.distribute import DistributedSearch
 
 
 @contextmanager
-def reached(address: str, symmetry: str) -> Iterator[Cluster | None]:
+def connect_cluster(address: str, symmetry: str) -> Iterator[Cluster | None]:
     """Connect to the cluster at `address`, or yield None if that is "". Raises BadInput if it is
     unreachable or does not support `symmetry`.
     """
@@ -45,16 +45,16 @@ def reached(address: str, symmetry: str) -> Iterator[Cluster | None]:
 def search_on(
     cluster: Cluster, protocol: ProtocolFile, start: World, properties: Iterable[Property],
     faults: Faults, bounds: Bounds, **how: Any,
-) -> Distributed:  # fmt: skip
+) -> DistributedSearch:  # fmt: skip
     """Run `distribute.search` on a protocol that the workers load by name."""
     from playground.model_checker.cluster.distribute import search
 
-    load_it = loader(protocol)
+    load_it = make_loader(protocol)
     homes = [protocol.module]
     return search(cluster, start, properties, faults, bounds, load=load_it, homes=homes, **how)
 
 
-def loader(protocol: ProtocolFile) -> partial[dict[str, ModuleType]]:
+def make_loader(protocol: ProtocolFile) -> partial[dict[str, ModuleType]]:
     """Return a picklable function that loads this version of a protocol on a worker."""
     return partial(load, protocol.place, _digest(protocol.module))
 

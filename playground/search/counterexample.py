@@ -26,7 +26,7 @@ from playground.core import (
 from playground.core import step as core_step
 from playground.protocol import Pid
 from playground.session.events import spell
-from playground.session.playback.save import as_scenario, script
+from playground.session.playback.save import as_scenario, script_lines
 from playground.session.session import Session
 from playground.session.state import InFlightMessage
 from playground.text.errors import BadInput
@@ -34,39 +34,39 @@ from playground.values import text
 from playground.views.narration import narrate
 
 
-def follow(session: Session, actions: Iterable[Action]) -> range:
+def replay_actions(session: Session, actions: Iterable[Action]) -> range:
     """Execute these actions from the current state, forking a branch if necessary.
 
     Return the numbers of the steps taken.
     """
     first = session.state.step + 1
-    for line in _lines(session, actions):
+    for line in _spell_actions(session, actions):
         session.say(line)
     return range(first, session.state.step + 1)
 
 
-def lines(session: Session, steps: range) -> list[str]:
+def trace_lines(session: Session, steps: range) -> list[str]:
     """Return these steps as lines of the notation."""
-    return script(session)[steps.start - 1 : steps.stop - 1]
+    return script_lines(session)[steps.start - 1 : steps.stop - 1]
 
 
-def narration(session: Session, steps: range) -> list[str]:
+def narrate_steps(session: Session, steps: range) -> list[str]:
     """Return one sentence of narration for each of these steps."""
     return [narrate(event) for event in session.past(steps)]
 
 
-def scenario(session: Session, steps: range, title: str, lesson: str) -> Scenario:
+def build_scenario(session: Session, steps: range, title: str, lesson: str) -> Scenario:
     """Return the run as a scenario that narrates these steps and expects the final state."""
     whole = as_scenario(session, title, lesson)
-    done = script(session)
+    done = script_lines(session)
     before = done[: steps.start - 1]
     whole.step = [ScenarioStep(do=before)] if before else []
-    for line, say in zip(done[steps.start - 1 :], narration(session, steps), strict=True):
+    for line, say in zip(done[steps.start - 1 :], narrate_steps(session, steps), strict=True):
         whole.step.append(ScenarioStep(say=say, do=[line]))
     return whole
 
 
-def _lines(session: Session, actions: Iterable[Action]) -> Iterator[str]:
+def _spell_actions(session: Session, actions: Iterable[Action]) -> Iterator[str]:
     """Yield the commands for these actions; each must be executed before the next is requested. A
     crash in the middle of an event is written after that event.
     """
@@ -79,7 +79,7 @@ def _lines(session: Session, actions: Iterable[Action]) -> Iterator[str]:
             cut[action.pid] = action.after
             continue
         if isinstance(action, Deliver | Drop | Duplicate):
-            flight = _flight(session, action.envelope)
+            flight = _find_flight(session, action.envelope)
             if flight.held:
                 yield f"release {flight.name}"
         crashing = [pid for pid in cut if pid in armed and pid not in world.crash_points]
@@ -87,14 +87,14 @@ def _lines(session: Session, actions: Iterable[Action]) -> Iterator[str]:
         crashing.sort(key=session.just_ran)
         for pid in crashing[:-1]:
             if session.just_ran(pid):
-                yield _pause(session)
+                yield _no_op_command(session)
             yield f"crash {pid} after={cut.pop(pid)}"
-        yield spelled(session, action)
+        yield spell_action(session, action)
         for pid in crashing[-1:]:
             yield f"crash {pid} after={cut.pop(pid)}"
 
 
-def _pause(session: Session) -> str:
+def _no_op_command(session: Session) -> str:
     """Return a command that changes nothing, to separate a crash from the preceding step.
 
     Without it, a mid-step crash would interrupt that step instead of the node's next one.
@@ -103,11 +103,11 @@ def _pause(session: Session) -> str:
     return spell(session.state, Cut(cuts)) if cuts else "heal"
 
 
-def spelled(session: Session, action: Action) -> str:
+def spell_action(session: Session, action: Action) -> str:
     """Format an action that is enabled now as a line of the notation."""
     match action:
         case Deliver(e) | Drop(e) | Duplicate(e):
-            return f"{type(action).__name__.lower()} {_flight(session, e).name}"
+            return f"{type(action).__name__.lower()} {_find_flight(session, e).name}"
         case Ask() | Fire() | Crash() | Recover() | Forge() | Tick():
             return spell(session.state, action)
         case Corrupt() | Cut() | Heal() | Elapse() | SetClock():
@@ -115,7 +115,7 @@ def spelled(session: Session, action: Action) -> str:
     raise BadInput(f"a session can't replay {text(action)}")
 
 
-def _flight(session: Session, envelope: Envelope) -> InFlightMessage:
+def _find_flight(session: Session, envelope: Envelope) -> InFlightMessage:
     """Return the oldest copy of a message in flight, preferring one that is not held."""
     copies = [flight for flight in session.state.in_flight() if flight.envelope == envelope]
     if not copies:

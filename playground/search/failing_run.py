@@ -7,7 +7,13 @@ from collections.abc import Iterable
 from playground.catalog.scenario import Scenario
 from playground.core import Action
 from playground.model_checker.errors import Raised
-from playground.search.counterexample import follow, lines, narration, scenario, spelled
+from playground.search.counterexample import (
+    build_scenario,
+    narrate_steps,
+    replay_actions,
+    spell_action,
+    trace_lines,
+)
 from playground.session.session import Session
 from playground.text.errors import BadInput
 
@@ -24,11 +30,11 @@ class FailingRun(BadInput):
         super().__init__(f"{session.protocol.name}: {raised}")
         here = session.state.step
         actions = (*first, *raised.actions)
-        steps = follow(session, actions[:-1])
-        last = spelled(session, actions[-1])
-        self.trace = (*lines(session, steps), last)
-        self.sentences = tuple(narration(session, steps))
-        self.lesson: Scenario = scenario(
+        steps = replay_actions(session, actions[:-1])
+        last = spell_action(session, actions[-1])
+        self.trace = (*trace_lines(session, steps), last)
+        self.sentences = tuple(narrate_steps(session, steps))
+        self.lesson: Scenario = build_scenario(
             session, steps, f"How {session.protocol.name} fails", f"Then {last}: {raised}."
         )
         session.history.go(here)

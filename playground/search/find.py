@@ -20,23 +20,33 @@ from playground.core import (
     World,
     perform,
 )
-from playground.core.crash_bounds import total
+from playground.core.crash_bounds import total_crashes
 from playground.model_checker.driver import Driver, Finding, Start
 from playground.model_checker.errors import Raised, SearchError
-from playground.model_checker.exhaustive.coverage import Line, never_forged, never_run, never_taken
+from playground.model_checker.exhaustive.coverage import (
+    Line,
+    find_idle_handlers,
+    find_unforged_kinds,
+    find_unrun_lines,
+)
 from playground.model_checker.faults import Faults
 from playground.model_checker.result import Bounds, Progress, Result, Violation
-from playground.model_checker.valency import Valence, valency
+from playground.model_checker.valency import Valence, find_valence
 from playground.protocol import Property
 from playground.protocol.observations import NodeStep
-from playground.search.cluster import reached, search_on
-from playground.search.counterexample import follow, lines, narration, scenario
+from playground.search.cluster import connect_cluster, search_on
+from playground.search.counterexample import (
+    build_scenario,
+    narrate_steps,
+    replay_actions,
+    trace_lines,
+)
 from playground.search.failing_run import FailingRun
 from playground.search.options import SearchOptions
-from playground.search.second_pass import in_two_passes
-from playground.search.traitors import choices, forgeable, offers
+from playground.search.second_pass import search_in_two_passes
+from playground.search.traitors import has_listed_forgeries, select_forgeries, traitor_sets
 from playground.session.session import Session
-from playground.session.verdicts import Blame, blame, promised
+from playground.session.verdicts import Blame, blame, is_guaranteed
 from playground.text.errors import BadInput
 from playground.values import replace as replace_record
 
@@ -87,12 +97,12 @@ class SearchOutcome:
 
     def never_taken(self) -> tuple[str, ...]:
         """Return the handlers that had no effect in any state."""
-        return never_taken(self.result.behaviour) if self.result.behaviour else ()
+        return find_idle_handlers(self.result.behaviour) if self.result.behaviour else ()
 
     def never_run(self) -> tuple[Line, ...]:
         """Return the lines of the protocol that no handler executed."""
         hurried = self.result.stopped in ("seconds", "interrupt")
-        return never_run(self.result.behaviour, hurried) if self.result.behaviour else ()
+        return find_unrun_lines(self.result.behaviour, hurried) if self.result.behaviour else ()
 
     def scenario(self) -> Scenario:
         """Return the counterexample as a scenario. Raises BadInput if there is none."""
@@ -101,11 +111,11 @@ class SearchOutcome:
             raise BadInput("the search found no run to save")
         session = self.session
         here = session.state.step
-        steps = follow(session, self.actions)
+        steps = replay_actions(session, self.actions)
         name = session.protocol.name
         title = f"How {broken.property.name} of {name} is violated"
         found = f"Found by a search: {broken.why()}."
-        saved = scenario(session, steps, title, found)
+        saved = build_scenario(session, steps, title, found)
         session.history.go(here)
         return saved
 
@@ -139,11 +149,15 @@ class SearchOutcome:
             "assumed": list(result.assumed),
             **({"cycle": result.cycle} if result.cycle else {}),
             **({"never_forged": list(self.unforged)} if self.forging else {}),
-            **({"not_promised": [_given_up(v) for v in self.given_up]} if self.given_up else {}),
+            **(
+                {"not_promised": [_violation_json(v) for v in self.given_up]}
+                if self.given_up
+                else {}
+            ),
         }
 
 
-def _given_up(broken: Violation) -> dict[str, Any]:
+def _violation_json(broken: Violation) -> dict[str, Any]:
     p = broken.property
     return {"property": p.name, "label": p.label, "why": broken.why(), "steps": len(broken.trace)}
 
@@ -163,22 +177,25 @@ def find_violation(
     exception in a property, and FailingRun for an exception in a handler.
     """
     _refuse_programs(session)
-    properties = _properties(session, options)
+    properties = _select_properties(session, options)
     if options.properties and all(p.kind == "eventually" for p in properties):
         _refuse_for_goals(options)
     named, model = bool(options.properties), session.world.rules.model
-    with _driver(session, properties, options, progress) as driver:
-        found = in_two_passes(
+    with _open_driver(session, properties, options, progress) as driver:
+        found = search_in_two_passes(
             session,
             driver,
-            lambda d: d.verify(properties, named, lambda p: named or promised(model, p)),
+            lambda d: d.verify(properties, named, lambda p: named or is_guaranteed(model, p)),
         )
-    outcome, behaviour = replace(_outcome(session, found), options=options), found.result.behaviour
-    unforged = never_forged(behaviour) if outcome.forging and behaviour else ()
+    outcome, behaviour = (
+        replace(_build_outcome(session, found), options=options),
+        found.result.behaviour,
+    )
+    unforged = find_unforged_kinds(behaviour) if outcome.forging and behaviour else ()
     return replace(outcome, unforged=unforged)
 
 
-def path_to(
+def find_path(
     session: Session,
     goal: Property,
     options: SearchOptions = SearchOptions(),
@@ -195,12 +212,12 @@ def path_to(
         sees=goal.sees,
         doc=f"{goal.name} is reached",
     )
-    with _driver(session, (never,), options, progress) as driver:
-        found = in_two_passes(session, driver, lambda d: d.safety((never,)))
-    return replace(_outcome(session, found), options=options)
+    with _open_driver(session, (never,), options, progress) as driver:
+        found = search_in_two_passes(session, driver, lambda d: d.check_safety((never,)))
+    return replace(_build_outcome(session, found), options=options)
 
 
-def valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
+def compute_valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
     """Return the decisions that are still reachable. The result is incomplete if a bound is hit.
 
     The search allows one timeout, because a retry can change the outcome, as well as each of `asks`
@@ -208,9 +225,9 @@ def valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
     """
     _refuse_programs(session)
     extra: list[Action] = [ask for ask in asks if ask.pid not in session.world.corrupt]
-    known = not session.world.corrupt or offers(session)
+    known = not session.world.corrupt or has_listed_forgeries(session)
     if session.world.corrupt and known:
-        extra += map(Forge, forgeable(session))
+        extra += map(Forge, select_forgeries(session))
     try:
         bounds = BYZANTINE_BOUNDS if session.world.corrupt else VALENCE_BOUNDS
         world = (
@@ -218,7 +235,7 @@ def valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
             if Forge in map(type, extra)
             else session.world
         )
-        found = valency(world, Faults(timers=1, extra=tuple(extra)), bounds)
+        found = find_valence(world, Faults(timers=1, extra=tuple(extra)), bounds)
         return found._replace(complete=found.complete and known)
     except (SearchError, HandlerFailed) as error:
         raise BadInput(f"{session.protocol.name}: {error}") from error
@@ -229,14 +246,14 @@ def _refuse_programs(session: Session) -> None:
         raise BadInput("a program is too slow for an exhaustive search; use fuzz")
 
 
-def _properties(session: Session, options: SearchOptions) -> tuple[Property, ...]:
+def _select_properties(session: Session, options: SearchOptions) -> tuple[Property, ...]:
     if not options.properties:
         return session.properties
     return tuple(session.protocol.property(name) for name in options.properties)
 
 
 @contextmanager
-def _driver(
+def _open_driver(
     session: Session,
     properties: tuple[Property, ...],
     options: SearchOptions,
@@ -248,15 +265,15 @@ def _driver(
     @cache
     def start(traitors: tuple[Corrupt, ...]) -> Start:
         first = (*options.first, *traitors)
-        world, node_steps = _begun(session, properties, first)
-        return Start(world, _faults(session, options, traitors), first, node_steps)
+        world, node_steps = _starting_world(session, properties, first)
+        return Start(world, _build_faults(session, options, traitors), first, node_steps)
 
     with (
-        reached(options.cluster, options.symmetry) as cluster,
-        as_bad_input(session, ()),
+        connect_cluster(options.cluster, options.symmetry) as cluster,
+        convert_errors(session, ()),
     ):
         driver = options.make_driver(
-            lambda: map(start, choices(session, options.corrupt)), progress
+            lambda: map(start, traitor_sets(session, options.corrupt)), progress
         )
         if cluster is not None:
             distribute = partial(search_on, cluster, session.protocol)
@@ -264,14 +281,14 @@ def _driver(
         yield driver
 
 
-def _outcome(session: Session, found: Finding) -> SearchOutcome:
+def _build_outcome(session: Session, found: Finding) -> SearchOutcome:
     result, prefix = found
     if result.violation is None:
         return SearchOutcome(session, result)
-    return _followed(session, result, result.violation, (*prefix, *result.violation.trace))
+    return _replay_outcome(session, result, result.violation, (*prefix, *result.violation.trace))
 
 
-def shorter(options: SearchOptions, spent: float) -> SearchOptions:
+def deduct_time(options: SearchOptions, spent: float) -> SearchOptions:
     """Return the options with `spent` seconds deducted from the time limit."""
     seconds = options.bounds.seconds
     if seconds is None:
@@ -280,7 +297,7 @@ def shorter(options: SearchOptions, spent: float) -> SearchOptions:
 
 
 @contextmanager
-def as_bad_input(session: Session, first: tuple[Action, ...]) -> Iterator[None]:
+def convert_errors(session: Session, first: tuple[Action, ...]) -> Iterator[None]:
     """Convert the errors of a search to BadInput or FailingRun."""
     try:
         yield
@@ -290,7 +307,7 @@ def as_bad_input(session: Session, first: tuple[Action, ...]) -> Iterator[None]:
         raise BadInput(f"{session.protocol.name}: {error}") from error
 
 
-def _begun(
+def _starting_world(
     session: Session, properties: Iterable[Property], first: Iterable[Action]
 ) -> tuple[World, tuple[NodeStep, ...]]:
     """Return the world in which a search starts, and the node steps that led to it.
@@ -298,7 +315,7 @@ def _begun(
     It is the current world, with the observations that the properties need, after the actions
     `first`.
     """
-    world = _observing(session.world, properties)
+    world = _add_observations(session.world, properties)
     node_steps: tuple[NodeStep, ...] = ()
     for action in first:
         done = perform(world, action)
@@ -306,7 +323,7 @@ def _begun(
     return world, node_steps
 
 
-def _observing(world: World, properties: Iterable[Property]) -> World:
+def _add_observations(world: World, properties: Iterable[Property]) -> World:
     """Return the world, set up to record the events that these properties examine.
 
     Records that the world did not keep before start empty.
@@ -327,12 +344,12 @@ def _refuse_for_goals(options: SearchOptions) -> None:
             raise BadInput(f"{name} can't show that a goal is unreachable; leave it out for goals")
 
 
-def _followed(
+def _replay_outcome(
     session: Session, result: Result, broken: Violation, actions: tuple[Action, ...]
 ) -> SearchOutcome:
     """Replay a counterexample in the session to describe it, then return to the current step."""
     here = session.state.step
-    steps = follow(session, actions)
+    steps = replay_actions(session, actions)
     outside = tuple(session.outside())
     state, p = session.state, broken.property
     blamed = [blame(state, p, b) for b in state.broken if b.property == p.name]
@@ -340,8 +357,8 @@ def _followed(
         session,
         result,
         actions,
-        tuple(lines(session, steps)),
-        tuple(narration(session, steps)),
+        tuple(trace_lines(session, steps)),
+        tuple(narrate_steps(session, steps)),
         outside,
         blamed[0] if blamed else Blame(False, outside),
     )
@@ -349,14 +366,16 @@ def _followed(
     return found
 
 
-def _faults(session: Session, options: SearchOptions, traitors: tuple[Corrupt, ...]) -> Faults:
+def _build_faults(
+    session: Session, options: SearchOptions, traitors: tuple[Corrupt, ...]
+) -> Faults:
     corrupt = {traitor.pid for traitor in traitors}
     # "At most n Byzantine nodes" includes the run with none, in which nothing is forged.
     loyal = options.corrupt and not (corrupt or session.world.corrupt)
     forgeries = 0 if loyal else options.forgeries
     recoveries, time = options.recoveries, session.world.time
     if recoveries is None:
-        recoveries = total(options.crashes) if session.world.rules.model.recovery else 0
+        recoveries = total_crashes(options.crashes) if session.world.rules.model.recovery else 0
     until = None if time is None or options.horizon is None else time.now + options.horizon
     return Faults(
         drops=options.drops,
@@ -366,7 +385,7 @@ def _faults(session: Session, options: SearchOptions, traitors: tuple[Corrupt, .
         timers=options.timers if time is None else None,  # with clocks, the horizon bounds timers
         extra=tuple(ask for ask in options.asks if ask.pid not in corrupt),
         forgeries=forgeries,
-        forgeable=forgeable(session, traitors) if forgeries != 0 else (),
+        forgeable=select_forgeries(session, traitors) if forgeries != 0 else (),
         drifts=options.drifts,
         until=until,
         grain=options.grain,

@@ -27,42 +27,46 @@ from playground.text.grammar import parse
 from playground.text.notation import fields_of, has_fields, types_in
 from playground.values import naturally, replace
 
-FEW = 4
+MAX_VALUES = 4
 """The number of observed values to try for each part of a message."""
 
-LONG = 100
+MAX_HONEST_STEPS = 100
 """The length of the random run in which every node receives the workload's inputs."""
 
-MOST = 60
+MAX_CANDIDATES = 60
 """The maximum number of forgeries per message kind."""
 
-DEEPEST = 4
+MAX_DEPTH = 4
 """The maximum depth at which a part of a message is changed."""
 
 UNUSED_TEXT = "Z"
 """A string that honest nodes are not expected to send."""
 
 
-def forged(session: Session, corrupt: Collection[Pid]) -> Iterator[Envelope]:
+def derive_forgeries(session: Session, corrupt: Collection[Pid]) -> Iterator[Envelope]:
     """Yield forgeries from these Byzantine nodes or, without any, from an external attacker."""
     nodes, seen = session.world.nodes, list(_honest_messages(session))
-    candidates = Candidates([e.message for e in seen], nodes, sorted(corrupt), _words(session))
+    candidates = Candidates(
+        [e.message for e in seen], nodes, sorted(corrupt), _literal_types(session)
+    )
     keyed = dict.fromkeys(e for e in seen if one_of_many(nodes[e.dst], e.path))
     covered = {type(e.message) for e in keyed} - {type(e.message) for e in seen if e not in keyed}
-    kinds = dict.fromkeys(k for node in nodes.values() for k in _taken(node) if k not in covered)
+    kinds = dict.fromkeys(
+        k for node in nodes.values() for k in _handled_kinds(node) if k not in covered
+    )
     for kind in kinds:
         usual = {e.src for e in seen if type(e.message) is kind}
         messages = list(candidates.messages(kind))
         for src in naturally(corrupt or usual or nodes):
             for dst, node in nodes.items():
-                if dst != src and dst not in corrupt and kind in _taken(node):
+                if dst != src and dst not in corrupt and kind in _handled_kinds(node):
                     made = (Envelope(src, dst, message) for message in messages)
                     yield from (e for e in made if not session.world.rules.accesses(e))
-    inner = dict.fromkeys(_in_instances(keyed, corrupt, candidates))
+    inner = dict.fromkeys(_forge_in_instances(keyed, corrupt, candidates))
     yield from (e for e in inner if not session.world.rules.accesses(e))
 
 
-def _in_instances(
+def _forge_in_instances(
     seen: Collection[Envelope], corrupt: Collection[Pid], candidates: Candidates
 ) -> Iterator[Envelope]:
     """Yield forgeries for layers with many instances, such as one per log slot.
@@ -79,13 +83,13 @@ def _in_instances(
                 )
 
 
-def _words(session: Session) -> list[tuple[Any, ...]]:
+def _literal_types(session: Session) -> list[tuple[Any, ...]]:
     """Return the protocol's Literal types, such as ("ATTACK", "RETREAT")."""
     kinds = types_in(*session.protocol.classes.values())
     return [get_args(kind) for kind in kinds if get_origin(kind) is Literal]
 
 
-def _taken(node: Role) -> list[type[Message]]:
+def _handled_kinds(node: Role) -> list[type[Message]]:
     return [e for _, part in stack(node) for e in part.handlers if issubclass(e, Message)]
 
 
@@ -96,13 +100,15 @@ def _honest_messages(session: Session) -> Iterator[Envelope]:
         for line in workload(run):
             ask = parse(line)
             assert isinstance(ask, AskCommand)
-            _try(run, *(replace(ask, pid=pid) for pid in crowd or [ask.pid]))
-        _try(run, RunCommand("random", LONG, seed=1) if crowd else FinishCommand())
+            _try_commands(run, *(replace(ask, pid=pid) for pid in crowd or [ask.pid]))
+        _try_commands(
+            run, RunCommand("random", MAX_HONEST_STEPS, seed=1) if crowd else FinishCommand()
+        )
         for step in run.past():
             yield from (flight.envelope for flight in step.sent)
 
 
-def _try(run: Session, *commands: Command) -> None:
+def _try_commands(run: Session, *commands: Command) -> None:
     """Execute commands, skipping those that are refused."""
     for command in commands:
         with suppress(BadInput):
@@ -142,26 +148,26 @@ class Candidates:
         self._seen: dict[Any, dict[Any, None]] = {}
         self._values: dict[tuple[Any, int], list[Any]] = {}
         for message in observed:
-            self._note(type(message), message)
+            self._record_value(type(message), message)
 
     def messages(self, kind: type[Message]) -> list[Message]:
-        return self.values(kind, DEEPEST)
+        return self.values(kind, MAX_DEPTH)
 
     def variants(self, message: Message) -> list[Message]:
         """Return the message itself and versions of it with one part changed."""
-        changed = self._changed(type(message), [message], DEEPEST)
-        return list(islice(dict.fromkeys([message, *changed]), MOST))
+        changed = self._mutate(type(message), [message], MAX_DEPTH)
+        return list(islice(dict.fromkeys([message, *changed]), MAX_CANDIDATES))
 
     def values(self, kind: Any, depth: int) -> list[Any]:
         """Return candidate values of a type, observed ones first."""
         if (kind, depth) not in self._values:
-            seen = list(islice(self._known(kind), FEW))
-            others = self._others(kind, depth) if depth else ()
-            found = dict.fromkeys([*seen, *others, *self._changed(kind, seen, depth)])
-            self._values[kind, depth] = list(islice(found, MOST))
+            seen = list(islice(self._observed_values(kind), MAX_VALUES))
+            others = self._fresh_values(kind, depth) if depth else ()
+            found = dict.fromkeys([*seen, *others, *self._mutate(kind, seen, depth)])
+            self._values[kind, depth] = list(islice(found, MAX_CANDIDATES))
         return self._values[kind, depth]
 
-    def _known(self, kind: Any) -> Iterable[Any]:
+    def _observed_values(self, kind: Any) -> Iterable[Any]:
         """Return the values of a type that were observed in honest runs.
 
         For an untyped field with no observed value, return those of all untyped fields.
@@ -170,26 +176,26 @@ class Candidates:
             self._seen.get(kind) or (isinstance(kind, UntypedField) and self._seen.get(Any)) or ()
         )
 
-    def _note(self, kind: Any, value: Any) -> None:
+    def _record_value(self, kind: Any, value: Any) -> None:
         if isinstance(kind, UntypedField):
             self._seen.setdefault(Any, {})[value] = None
         known = self._seen.setdefault(kind, {})
         if value not in known:
             known[value] = None
-            for part in parts(kind, value):
-                self._note(part.kind, part.value)
+            for part in value_parts(kind, value):
+                self._record_value(part.kind, part.value)
 
-    def _changed(self, kind: Any, seen: Iterable[Any], depth: int) -> Iterator[Any]:
+    def _mutate(self, kind: Any, seen: Iterable[Any], depth: int) -> Iterator[Any]:
         """Yield values with one part changed, taking the parts in round-robin order."""
         changed = [
             [part.put(value) for value in self.values(part.kind, depth - 1)]
             for whole in (seen if depth else ())
-            for part in parts(kind, whole)
+            for part in value_parts(kind, whole)
         ]
         for i in range(max(map(len, changed), default=0)):
             yield from (values[i] for values in changed if i < len(values))
 
-    def _others(self, kind: Any, depth: int) -> Iterable[Any]:
+    def _fresh_values(self, kind: Any, depth: int) -> Iterable[Any]:
         """Return candidate values derived from the type itself, such as an integer not yet seen."""
         origin, args = get_origin(kind), get_args(kind)
         if origin is Annotated:
@@ -199,7 +205,7 @@ class Candidates:
         if origin is Literal:
             return args
         if kind is Any or isinstance(kind, UntypedField):
-            seen = set(self._known(kind))
+            seen = set(self._observed_values(kind))
             return [w for words in self._words if seen.intersection(words) for w in words]
         if kind in (int, Fraction):
             return [kind(1 + max((v for v in self._seen.get(kind, ())), default=0))]
@@ -209,82 +215,86 @@ class Candidates:
         if isinstance(kind, type) and issubclass(kind, Enum):
             return list(kind)
         if has_fields(kind) and kind not in self._seen:
-            return self._made(kind, depth)
+            return self._build_records(kind, depth)
         simple: dict[Any, tuple[Any, ...]] = {
             bool: (False, True), str: (UNUSED_TEXT,), NoneType: (None,), None: (None,),
             Map: (Map(),), frozenset: (frozenset(),), tuple: ((),) if Ellipsis in args else (),
         }  # fmt: skip
         return simple.get(origin or kind, ())
 
-    def _made(self, kind: type[Any], depth: int) -> Iterator[Any]:
+    def _build_records(self, kind: type[Any], depth: int) -> Iterator[Any]:
         """Build a record of a kind that was never observed, from candidate field values."""
-        fields = {name: self.values(part, depth - 1) for name, part in _places(kind).items()}
+        fields = {name: self.values(part, depth - 1) for name, part in _field_types(kind).items()}
         if all(fields.values()):
             yield kind(**{name: values[0] for name, values in fields.items()})
 
 
-def parts(kind: Any, value: Any) -> list[ValuePart]:
+def value_parts(kind: Any, value: Any) -> list[ValuePart]:
     """Return the direct parts of a value of this type."""
     origin, args = get_origin(kind), get_args(kind)
     if origin is Annotated:
-        return parts(args[0], value)
+        return value_parts(args[0], value)
     if origin in (Union, UnionType):
-        return next((parts(arm, value) for arm in args if fits(value, arm)), [])
+        return next((value_parts(arm, value) for arm in args if has_type(value, arm)), [])
     match value:
         case tuple() if args:
             kinds = args if Ellipsis not in args else (args[0],) * len(value)
             return [
-                ValuePart(k, value[i], partial(_in_tuple, value, i)) for i, k in enumerate(kinds)
+                ValuePart(k, value[i], partial(_replace_in_tuple, value, i))
+                for i, k in enumerate(kinds)
             ]
         case frozenset() if args:
             return [
-                ValuePart(args[0], member, partial(_in_set, value, member))
+                ValuePart(args[0], member, partial(_replace_in_set, value, member))
                 for member in naturally(value)
             ]
         case Map() if args:
-            return [ValuePart(args[1], v, partial(_in_map, value, k)) for k, v in value.items()]
+            return [
+                ValuePart(args[1], v, partial(_replace_in_map, value, k)) for k, v in value.items()
+            ]
     if origin is Signed and args:
-        return [ValuePart(args[0], value.body, partial(_in_record, value, "body"))]
+        return [ValuePart(args[0], value.body, partial(_replace_in_record, value, "body"))]
     if not has_fields(type(value)):
         return []
-    fields = _places(type(value)).items()
+    fields = _field_types(type(value)).items()
     return [
-        ValuePart(k, getattr(value, name), partial(_in_record, value, name)) for name, k in fields
+        ValuePart(k, getattr(value, name), partial(_replace_in_record, value, name))
+        for name, k in fields
     ]
 
 
-def _places(record: type[Any]) -> dict[str, Any]:
+def _field_types(record: type[Any]) -> dict[str, Any]:
     """Return the types of a record's fields."""
     kinds = fields_of(record).items()
     return {name: UntypedField(record, name) if kind is Any else kind for name, kind in kinds}
 
 
-def _in_tuple(value: tuple[Any, ...], i: int, new: Any) -> tuple[Any, ...]:
+def _replace_in_tuple(value: tuple[Any, ...], i: int, new: Any) -> tuple[Any, ...]:
     return (*value[:i], new, *value[i + 1 :])
 
 
-def _in_set(value: frozenset[Any], old: Any, new: Any) -> frozenset[Any]:
+def _replace_in_set(value: frozenset[Any], old: Any, new: Any) -> frozenset[Any]:
     return value - {old} | {new}
 
 
-def _in_map(value: Map[Any, Any], key: Any, new: Any) -> Map[Any, Any]:
+def _replace_in_map(value: Map[Any, Any], key: Any, new: Any) -> Map[Any, Any]:
     return value | {key: new}
 
 
-def _in_record(value: Any, name: str, new: Any) -> Any:
+def _replace_in_record(value: Any, name: str, new: Any) -> Any:
     fields = {other: getattr(value, other) for other in fields_of(type(value))}
     return type(value)(**{**fields, name: new})
 
 
-def fits(value: Any, kind: Any) -> bool:
+def has_type(value: Any, kind: Any) -> bool:
     """Check shallowly whether a value has this type."""
     origin, args = get_origin(kind), get_args(kind)
     if origin is Annotated:
-        return fits(value, args[0])
+        return has_type(value, args[0])
     if origin is Literal:
         return value in args
     if origin in (Union, UnionType):
-        return any(fits(value, arm) for arm in args)
+        return any(has_type(value, arm) for arm in args)
     if kind in (None, NoneType):
         return value is None
     if origin is tuple and Ellipsis not in args and isinstance(value, tuple):

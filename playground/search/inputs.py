@@ -12,7 +12,7 @@ from playground.text import commands as c
 from playground.text.grammar import parse
 
 
-def asks(session: Session, given: Iterable[str] = ()) -> tuple[Ask, ...]:
+def parse_inputs(session: Session, given: Iterable[str] = ()) -> tuple[Ask, ...]:
     """Parse inputs such as "p1 Propose value=A". Without any, return the protocol's workload."""
     found = []
     for line in [f"ask {line}" for line in given] or workload(session):
@@ -22,7 +22,7 @@ def asks(session: Session, given: Iterable[str] = ()) -> tuple[Ask, ...]:
     return tuple(found)
 
 
-def asks_left(playback: Playback) -> tuple[Ask, ...]:
+def remaining_inputs(playback: Playback) -> tuple[Ask, ...]:
     """Return the inputs in the remaining steps of a script."""
     script = [parse(line) for step in playback.scenario.step[playback.done :] for line in step.do]
     wanted = [command for command in script if isinstance(command, c.AskCommand)]

@@ -13,7 +13,7 @@ from typing import Any
 
 from playground.catalog.catalog import ProtocolFile
 from playground.core import World, begin
-from playground.core.client_programs import client
+from playground.core.client_programs import start_client
 from playground.model_checker.driver import Driver, Finding, Start
 from playground.model_checker.errors import SearchError
 from playground.model_checker.faults import Faults
@@ -21,10 +21,10 @@ from playground.model_checker.result import Bounds, Progress, Result
 from playground.protocol import Ask, Layers, Map, Property
 from playground.protocol.setups import Below
 from playground.search.options import SearchOptions
-from playground.search.second_pass import in_two_passes
-from playground.search.traitors import forgeable
+from playground.search.second_pass import search_in_two_passes
+from playground.search.traitors import select_forgeries
 from playground.session.session import Session
-from playground.session.verdicts import promised
+from playground.session.verdicts import is_guaranteed
 from playground.text.errors import BadInput
 
 __all__ = ["Bounds", "Faults", "Progress", "Result", "SearchError", "search"]
@@ -78,7 +78,7 @@ def search(
     checked = tuple(properties or ())
     forging: Session | None = None
     if isinstance(start, ModuleType):
-        protocol = _Imported(start.__name__, start)
+        protocol = _ImportedProtocol(start.__name__, start)
         checked = checked if named else protocol.properties
         goals_only = all(p.kind == "eventually" for p in checked)
         liveness = named and (goals_only or any(p not in checked for p in protocol.properties))
@@ -88,31 +88,33 @@ def search(
             world = begin(nodes, protocol.model(nodes), (o for p in checked for o in p.sees))
             if faults.forgeries != 0 and not faults.forgeable:
                 forging = Session(protocol, setup)
-                faults = replace(faults, forgeable=forgeable(forging))
+                faults = replace(faults, forgeable=select_forgeries(forging))
         except BadInput as error:
             raise SearchError(str(error)) from error
     else:
         world = start
-    extra = tuple(client(*ask) for ask in asks or ())
+    extra = tuple(start_client(*ask) for ask in asks or ())
     first = Start(world, replace(faults, extra=(*faults.extra, *extra)))
     options = SearchOptions(
         duplicates=None if copies else 0, bounds=bounds, exact=exact, symmetry=symmetry,
         walks=walks, seed=seed,
     )  # fmt: skip
     local = options.make_driver(lambda: [first], progress)
-    with _on(cluster, local, [start] if isinstance(start, ModuleType) else []) as driver:
+    with _use_cluster(cluster, local, [start] if isinstance(start, ModuleType) else []) as driver:
         model = world.rules.model
 
         def ask(asked: Driver) -> Finding:
-            return asked.verify(checked, liveness, lambda p: named or promised(model, p))
+            return asked.verify(checked, liveness, lambda p: named or is_guaranteed(model, p))
 
         return (
-            driver.past_failures(ask) if forging is None else in_two_passes(forging, driver, ask)
+            driver.retry_past_failures(ask)
+            if forging is None
+            else search_in_two_passes(forging, driver, ask)
         ).result
 
 
 @contextmanager
-def _on(address: str, driver: Driver, homes: list[ModuleType]) -> Iterator[Driver]:
+def _use_cluster(address: str, driver: Driver, homes: list[ModuleType]) -> Iterator[Driver]:
     """Connect the driver to the cluster at this address, if one is given."""
     if not address:
         yield driver
@@ -125,17 +127,17 @@ def _on(address: str, driver: Driver, homes: list[ModuleType]) -> Iterator[Drive
         yield replace(driver, distribute=there, workers=len(cluster.workers), began=monotonic())
 
 
-class _Imported(ProtocolFile):
+class _ImportedProtocol(ProtocolFile):
     """A protocol module passed to `search`, whose set-up arguments may be any Python values."""
 
-    def _argument(self, name: str, given: Any, kind: Any) -> Any:
+    def _convert_argument(self, name: str, given: Any, kind: Any) -> Any:
         if isinstance(given, str | list | dict) and kind not in (None, Any):
             with suppress(BadInput):
-                read = super()._argument(name, given, kind)
+                read = super()._convert_argument(name, given, kind)
                 return given if type(read) is type(given) else read
         return given
 
-    def _below(self, layers: ModuleType | Layers | str) -> Below:
+    def _load_layers(self, layers: ModuleType | Layers | str) -> Below:
         if isinstance(layers, ModuleType):
             module, name = layers, layers.__name__
         else:
@@ -144,6 +146,6 @@ class _Imported(ProtocolFile):
             try:  # a package of protocols need not be registered with the catalog
                 module = import_module(f"{root}.{name.replace('/', '.')}")
             except ModuleNotFoundError:
-                return super()._below(layers)
-        below = _Imported(name, module)
+                return super()._load_layers(layers)
+        below = _ImportedProtocol(name, module)
         return Below(name, below.parameters, below.setup)

@@ -12,7 +12,7 @@ from fractions import Fraction
 from typing import Any, NamedTuple
 
 from playground.text.errors import BadInput
-from playground.text.numbers import fraction, is_count, parse_by_role
+from playground.text.numbers import is_count, parse_by_role, parse_fraction
 
 
 class Option(NamedTuple):
@@ -67,7 +67,7 @@ def _parse_duration(flag: str, given: str) -> Fraction | None:
     if not given:
         return None
     try:
-        span = fraction(given)
+        span = parse_fraction(given)
     except BadInput as error:
         raise BadInput(f"{flag} should be a duration: {error}") from None
     if span <= 0:

@@ -9,7 +9,7 @@ from typing import Any
 from playground.core import Action, Ask
 from playground.core.crash_bounds import Crashes
 from playground.model_checker.driver import Driver, Start
-from playground.model_checker.faults import HORIZON
+from playground.model_checker.faults import TIME_HORIZON
 from playground.model_checker.result import Bounds, Progress
 from playground.protocol import Instant, Map, Pid
 
@@ -35,7 +35,7 @@ class SearchOptions:
     timers: int | None = 1
     forgeries: int | None = 0
     corrupt: int | Map[str, int] | tuple[Pid, ...] = 0
-    horizon: Instant | None = HORIZON
+    horizon: Instant | None = TIME_HORIZON
     grain: Instant | None = None
     drifts: int = 0
     bounds: Bounds = Bounds()

@@ -17,9 +17,9 @@ from playground.search.request import SearchRequest, goal
 from playground.search.sentences import Sentence
 from playground.session.branch import Branch
 from playground.session.session import Session
-from playground.text.english import listed, quantity
+from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput
-from playground.text.styled_text import short
+from playground.text.styled_text import format_short
 
 SPELLING = "{}={}"
 """An option and its value, as typed on the screen."""
@@ -59,7 +59,7 @@ def answer(session: Session, request: SearchRequest, found: SearchOutcome) -> Se
             piece = session.protocol.showpieces[request.what] if request.verb == "show" else None
             guided = piece is not None and bool(found.trace) and _was_guided(session, piece, found)
             heading = HEADINGS["long" if guided else broken.minimal].format("path")
-        grounds.append(Sentence(f"{heading}: {quantity(len(found.trace), 'step')}."))
+        grounds.append(Sentence(f"{heading}: {format_count(len(found.trace), 'step')}."))
     else:
         grounds.insert(0, Sentence(f"Bounds: {sentences.describe_scope(found)}."))
     grounds += sentences.describe_effort(found)
@@ -72,11 +72,11 @@ def _describe_path(wanted: Property, found: SearchOutcome) -> Iterator[Sentence]
     if result.violation is not None:
         about = " ".join(wanted.doc.split("\n\n")[0].split()).removesuffix(".")
         if found.trace:
-            yield Sentence(f"Reachable in {quantity(len(found.trace), 'step')}: {about}.")
+            yield Sentence(f"Reachable in {format_count(len(found.trace), 'step')}: {about}.")
         else:
             yield Sentence(f"This already holds: {wanted.name}.")
         if found.blame.left:
-            yield Sentence(f"The run is outside the model: {listed(found.blame.left)}.")
+            yield Sentence(f"The run is outside the model: {join_words(found.blame.left)}.")
         return
     if result.complete:
         yield Sentence(f"Unreachable from here within these bounds: {wanted.name}.")
@@ -112,7 +112,7 @@ def exception_report(failing: FailingRun) -> SearchReport:
 
 def valence(found: Valence) -> str:
     """Format a valence: "bivalent A|B", "A-valent", "no decision", or "valence ?" if unknown."""
-    values = [short(value) for value in found.values]
+    values = [format_short(value) for value in found.values]
     if len(values) > 1:
         return f"bivalent {'|'.join(values)}"
     if not found.complete:

@@ -20,24 +20,24 @@ from time import monotonic
 from typing import Any, Literal, get_args
 
 from playground.core import Action, Ask, step
-from playground.core.assumptions import counted
-from playground.core.client_programs import client
+from playground.core.assumptions import counted_nodes
+from playground.core.client_programs import start_client
 from playground.model_checker.result import Progress
 from playground.protocol import Input, Instant, Map, Pid, Property
 from playground.protocol.roles import stack
 from playground.protocol.showpieces import Showpiece
 from playground.search.find import (
     SearchOutcome,
-    as_bad_input,
+    convert_errors,
+    deduct_time,
+    find_path,
     find_violation,
-    path_to,
-    shorter,
 )
 from playground.search.option_table import SCREEN_OPTIONS, screen_defaults
 from playground.search.options import SearchOptions
 from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session
-from playground.text.errors import BadInput, unknown
+from playground.text.errors import BadInput, describe_unknown
 
 Verb = Literal["search", "reach", "way", "show", "fuzz"]
 VERBS: tuple[Verb, ...] = get_args(Verb)
@@ -74,7 +74,7 @@ def read(session: Session, line: str) -> SearchRequest:
     """Parse a search command. Raises BadInput if it is invalid for this session."""
     verb, _, rest = line.strip().partition(" ")
     if verb not in VERBS:
-        raise BadInput(unknown("search", verb, VERBS))
+        raise BadInput(describe_unknown("search", verb, VERBS))
     what, given = _split_limits(rest.strip())
     request = SearchRequest(next(v for v in VERBS if v == verb), what, given)
     _check(session, request)
@@ -91,7 +91,7 @@ def default_limits(session: Session, request: SearchRequest) -> Limits:
         return Map({"time": found["time"], "seed": seed})
     world = session.world
     model = world.rules.model
-    others = len(world.rules.pids) - len(counted(world))
+    others = len(world.rules.pids) - len(counted_nodes(world))
     left = max(0, model.crashes + others - len(world.down))
     found["crashes"] = crashes = min(found["crashes"] or 0, left)
     found["recoveries"] = crashes + len(world.down) if model.recovery else 0
@@ -122,7 +122,7 @@ def run_request(
             return _search_with_inputs_first(session, request, options, progress)
         case "show":
             options = _via_waypoint(session, request, options, progress)
-    return path_to(session, goal(session, request), options, progress)
+    return find_path(session, goal(session, request), options, progress)
 
 
 def _search_with_inputs_first(
@@ -137,21 +137,21 @@ def _search_with_inputs_first(
     instructive. If this search fails, search again with inputs allowed at any time.
     """
     wanted, began = goal(session, request), monotonic()
-    here = path_to(session, wanted, replace(options, bounds=replace(options.bounds, depth=0)))
+    here = find_path(session, wanted, replace(options, bounds=replace(options.bounds, depth=0)))
     if here.result.violation is not None:
         return here
     asked = replace(options, first=(*options.first, *_effective_inputs(session, options)), asks=())
-    found = path_to(session, wanted, _via_waypoint(session, request, asked, progress), progress)
+    found = find_path(session, wanted, _via_waypoint(session, request, asked, progress), progress)
     if found.result.violation is not None or not found.result.complete:
         return found
-    left = shorter(options, monotonic() - began)
-    return path_to(session, wanted, _via_waypoint(session, request, left, progress), progress)
+    left = deduct_time(options, monotonic() - began)
+    return find_path(session, wanted, _via_waypoint(session, request, left, progress), progress)
 
 
 def _effective_inputs(session: Session, options: SearchOptions) -> list[Ask]:
     """Return the inputs that have an effect now, except those for Byzantine or crashed nodes."""
     world, effective = session.world, []
-    with as_bad_input(session, ()):
+    with convert_errors(session, ()):
         for action in options.first:
             world = step(world, action)
         for ask in options.asks:
@@ -177,14 +177,14 @@ def _via_waypoint(
     if piece.via is None:
         return options
     here = replace(options, bounds=replace(bounds, depth=0))
-    if path_to(session, goal(session, request), here).result.violation is not None:
+    if find_path(session, goal(session, request), here).result.violation is not None:
         return options
     soon = replace(
         options,
         bounds=replace(bounds, states=min(WAYPOINT_STATES, bounds.states or WAYPOINT_STATES)),
     )
     before = Property(piece.via.__name__, "always", piece.via, sees=piece.sees)
-    found = path_to(session, before, soon, progress)
+    found = find_path(session, before, soon, progress)
     if found.result.violation is None:
         return options
     left = [ask for ask in options.asks if ask not in found.actions]
@@ -212,7 +212,10 @@ def _make_options(session: Session, request: SearchRequest, asks: Sequence[Ask])
         piece = session.protocol.showpieces[request.what]
         first += _opening_actions(session, piece)
         usual_asks = piece.asks or session.protocol.workload(session.nodes)
-        asks = [*asks, *(client(*each) for each in usual_asks if _accepts(session, *each[:2]))]
+        asks = [
+            *asks,
+            *(start_client(*each) for each in usual_asks if _accepts(session, *each[:2])),
+        ]
     values: dict[str, Any] = {SCREEN_OPTIONS[name].name: value for name, value in limits.items()}
     if values.get("horizon") is not None:
         values["horizon"] = Instant(values["horizon"])
@@ -268,7 +271,9 @@ def _check(session: Session, request: SearchRequest) -> None:
     known = default_limits(session, request)
     for name in request.given:
         if name not in known:
-            raise BadInput(unknown("bound", name, [n for n in SCREEN_OPTIONS if n in known]))
+            raise BadInput(
+                describe_unknown("bound", name, [n for n in SCREEN_OPTIONS if n in known])
+            )
 
 
 def _check_what(session: Session, request: SearchRequest) -> None:
@@ -278,9 +283,11 @@ def _check_what(session: Session, request: SearchRequest) -> None:
                 session.protocol.property(name)
         case "reach":
             if request.what not in goals(session):
-                raise BadInput(unknown("goal", request.what, goals(session)))
+                raise BadInput(describe_unknown("goal", request.what, goals(session)))
         case "show":
             if request.what not in session.protocol.showpieces:
-                raise BadInput(unknown("showpiece", request.what, session.protocol.showpieces))
+                raise BadInput(
+                    describe_unknown("showpiece", request.what, session.protocol.showpieces)
+                )
         case "way":
             goal(session, request)

@@ -8,12 +8,12 @@ from pathlib import Path
 
 from playground.search.failing_run import FailingRun
 from playground.search.find import SearchOutcome
-from playground.session.playback.save import script, seen_from, write
+from playground.session.playback.save import relative_to, script_lines, write
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.text.writing import write_text
 
-_TEST = '''"""Found by `playground {command}`: {why}."""
+_TEST_TEMPLATE = '''"""Found by `playground {command}`: {why}."""
 
 from playground.testing import load, replay
 
@@ -25,14 +25,14 @@ def test_{name}_survives_this_run() -> None:
     assert run.refused or {claim}  # refused: the run is no longer possible
 '''
 
-NO_BUG = "{name!r} not in run.bugs"
+NO_BUG_ASSERTION = "{name!r} not in run.bugs"
 """The assertion for a bug. A fixed protocol may send more messages, which arrive too late in this
 run, so a violation outside the model is allowed.
 """
 
-HOLDS = 'run.verdicts[{name!r}] != "violated"'
+HOLDS_ASSERTION = 'run.verdicts[{name!r}] != "violated"'
 
-_HOPEFUL = 'run.verdicts[{name!r}] not in ("blocked", "livelock")'
+_REACHABLE_ASSERTION = 'run.verdicts[{name!r}] not in ("blocked", "livelock")'
 """The assertion for a run after which a goal is unreachable."""
 
 
@@ -44,9 +44,9 @@ def as_test(found: SearchOutcome, path: Path) -> str:
     if broken is None:
         raise BadInput("the search found no run to save")
     name = broken.property.name
-    claim = NO_BUG if found.bug else HOLDS
+    claim = NO_BUG_ASSERTION if found.bug else HOLDS_ASSERTION
     if broken.property.kind == "eventually":
-        claim = _HOPEFUL
+        claim = _REACHABLE_ASSERTION
     return regression_test(found.session, found.trace, name, broken.why(), claim, path, "search")
 
 
@@ -62,22 +62,22 @@ def regression_test(
     """Return a test that replays a trace from this session and asserts a claim about a property."""
     if session.world.rules.model != session.protocol.model(session.nodes):
         raise BadInput("the scenario changes the model of the protocol; save it as a .toml file")
-    lines = [*script(session), *trace]
+    lines = [*script_lines(session), *trace]
     run = "[\n" + "".join(f"    {line!r},\n" for line in lines) + "]"
-    return _TEST.format(
+    return _TEST_TEMPLATE.format(
         command=command,
         why=re.sub(r'["\\]', "'", why),
         run=run,
         name=name,
         claim=claim.format(name=name),
-        protocol=seen_from(path, session.protocol.place),
+        protocol=relative_to(path, session.protocol.place),
         setup=session.setup,
     )
 
 
 def is_saved_run(source: str) -> bool:
     """Check whether a file is a saved counterexample that the user has not extended."""
-    if source.startswith(_TEST.partition("{")[0]):
+    if source.startswith(_TEST_TEMPLATE.partition("{")[0]):
         return len(re.findall(r"^(?:def|class) ", source, re.MULTILINE)) == 1
     head = r'title = "How .*"\nprotocol = .*\nlesson = "+\n?(Found by (a search|fuzzing):|Then) '
     return bool(re.match(head, source)) and "[challenge]" not in source

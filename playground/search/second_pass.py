@@ -12,10 +12,10 @@ from dataclasses import replace
 from playground.core.assumptions import tolerated_traitors
 from playground.model_checker.driver import Driver, Finding, Start
 from playground.model_checker.result import merge_results
-from playground.search.traitors import offers, unlisted
+from playground.search.traitors import has_listed_forgeries, unlisted_forgeries
 from playground.session.session import Session
 
-STATES = 200_000
+DEFAULT_MAX_STATES = 200_000
 """The default bound of the second pass.  Derived forgeries are often too many to exhaust."""
 
 TOLERATED_WORK = 100_000
@@ -29,22 +29,26 @@ FIRST_SHARE = 0.8
 """The part of a time limit that the first pass may use."""
 
 
-def in_two_passes(session: Session, driver: Driver, ask: Callable[[Driver], Finding]) -> Finding:
+def search_in_two_passes(
+    session: Session, driver: Driver, ask: Callable[[Driver], Finding]
+) -> Finding:
     """Run a search, and repeat it with the derived forgeries if it finds no violation."""
-    if not offers(session) or next(iter(driver.starts())).faults.forgeries == 0:
-        return driver.past_failures(ask)
+    if not has_listed_forgeries(session) or next(iter(driver.starts())).faults.forgeries == 0:
+        return driver.retry_past_failures(ask)
     bounds = driver.bounds
     seconds = bounds.seconds and min(bounds.seconds, bounds.seconds * FIRST_SHARE)
-    found = replace(driver, bounds=replace(bounds, seconds=seconds)).past_failures(ask)
+    found = replace(driver, bounds=replace(bounds, seconds=seconds)).retry_past_failures(ask)
     first = found.result
     if first.violation or first.stopped == "interrupt":
         return found
-    starts = [wider for start in driver.starts() if (wider := _widened(session, start))]
+    starts = [
+        wider for start in driver.starts() if (wider := _add_derived_forgeries(session, start))
+    ]
     if not starts:
         return found
     if not driver.walks:
         bounds = replace(bounds, states=_states_per_start(starts, bounds.states))
-    second, prefix = replace(driver, starts=lambda: starts, bounds=bounds).past_failures(ask)
+    second, prefix = replace(driver, starts=lambda: starts, bounds=bounds).retry_past_failures(ask)
     if second.violation or second.stopped == "interrupt":
         return Finding(merge_results(first, second), prefix)
     both = merge_results(second, first)
@@ -60,15 +64,19 @@ def in_two_passes(session: Session, driver: Driver, ask: Callable[[Driver], Find
 
 
 def _states_per_start(starts: list[Start], given: int | None) -> int:
-    states = 1 + STATES // len(starts) if given is None else given
+    states = 1 + DEFAULT_MAX_STATES // len(starts) if given is None else given
     if not all(0 < len(start.world.corrupt) <= tolerated_traitors(start.world) for start in starts):
         return states
     forgeries = sum(len(start.faults.forgeable) for start in starts)
     return min(states, 1 + max(TOLERATED_WORK, given or 0) // forgeries)
 
 
-def _widened(session: Session, start: Start) -> Start | None:
+def _add_derived_forgeries(session: Session, start: Start) -> Start | None:
     faults = start.faults
-    more = unlisted(session, start.world.corrupt, faults.forgeable) if faults.forgeries != 0 else ()
+    more = (
+        unlisted_forgeries(session, start.world.corrupt, faults.forgeable)
+        if faults.forgeries != 0
+        else ()
+    )
     wider = replace(faults, forgeable=faults.forgeable + more)
     return start._replace(faults=wider) if more else None

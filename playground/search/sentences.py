@@ -8,7 +8,7 @@ from typing import Literal, NamedTuple
 from playground.core import crash_bounds
 from playground.model_checker.result import Violation
 from playground.search.find import SearchOutcome
-from playground.text.english import listed, quantity
+from playground.text.english import format_count, join_words
 from playground.text.property_names import full_title, verdict_phrase
 
 MAX_UNEXECUTED_LINES = 12
@@ -34,19 +34,19 @@ def describe_scope(found: SearchOutcome) -> str:
         "timer": 0 if timing != "async" else None if kinds == {"eventually"} else options.timers,
         "loss": options.drops,
         "duplicate": options.duplicates,
-        "traitor": 0 if isinstance(corrupt, tuple) else crash_bounds.total(corrupt),
+        "traitor": 0 if isinstance(corrupt, tuple) else crash_bounds.total_crashes(corrupt),
         "forgery": options.forgeries,
         "drift": options.drifts,
     }
     parts = [_describe_budget(name, most) for name, most in budgets.items() if most != 0]
     parts += [f"traitor {pid}" for pid in corrupt] if isinstance(corrupt, tuple) else []
-    for name, most in crash_bounds.budgets(options.crashes).items():
+    for name, most in crash_bounds.crash_budgets(options.crashes).items():
         parts += [_describe_budget("crash", most) + name.removeprefix("crashes")] if most else []
     if timing == "timed":
         horizon = options.horizon
         parts.append("unbounded time" if horizon is None else f"at most {horizon} time units")
     runs = f"{options.walks:,} random walks" if options.walks else "all runs"
-    return f"{runs} with {listed(parts)}" if parts else runs
+    return f"{runs} with {join_words(parts)}" if parts else runs
 
 
 def _describe_budget(name: str, most: int | None) -> str:
@@ -59,7 +59,7 @@ def _describe_budget(name: str, most: int | None) -> str:
 def describe_effort(found: SearchOutcome) -> Iterator[Sentence]:
     result = found.result
     unit = "steps" if found.options.walks else "states"
-    workers = f", {quantity(result.workers, 'worker')}" if result.workers else ""
+    workers = f", {format_count(result.workers, 'worker')}" if result.workers else ""
     yield Sentence(
         f"{result.states:,} {unit}, {result.transitions:,} transitions, depth {result.depth}, "
         f"{result.seconds:.2f} s ({result.rate:,.0f} {unit} a second{workers})."
@@ -121,7 +121,7 @@ def _describe_violation(found: SearchOutcome, broken: Violation) -> Iterator[Sen
 
 def _describe_unpromised(broken: Violation) -> Sentence:
     name = full_title(broken.property.name, broken.property.label)
-    steps = quantity(len(broken.trace), "step")
+    steps = format_count(len(broken.trace), "step")
     return Sentence(
         f"{name} is not guaranteed here, and is violated after {steps}: {broken.why()}."
     )
@@ -161,7 +161,7 @@ def _describe_coverage(found: SearchOutcome) -> Iterator[Sentence]:
         "Never forged, so not tested": found.unforged,
         "Never had an effect": found.never_taken(),
     }
-    yield from (Sentence(f"{gap}: {listed(names)}.") for gap, names in gaps.items() if names)
+    yield from (Sentence(f"{gap}: {join_words(names)}.") for gap, names in gaps.items() if names)
     if lines := found.never_run():
         yield Sentence("Lines that never ran:")
         yield from (Sentence(str(line), indent=2) for line in lines[:MAX_UNEXECUTED_LINES])

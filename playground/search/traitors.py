@@ -9,15 +9,15 @@ from typing import Any
 from playground.core import Corrupt, Envelope
 from playground.core.crash_bounds import require_members as nodes_of
 from playground.protocol import Map, Message, Pid
-from playground.search.forging import forged
+from playground.search.forging import derive_forgeries
 from playground.session.session import Session
-from playground.text.errors import BadInput, unknown
+from playground.text.errors import BadInput, describe_unknown
 
-MANY = 100_000
+MAX_FORGERIES = 100_000
 """The number of forgeries above which a protocol's list is treated as infinite."""
 
 
-def choices(
+def traitor_sets(
     session: Session, corrupt: int | Map[str, int] | tuple[Pid, ...]
 ) -> Iterator[tuple[Corrupt, ...]]:
     """Yield each possible set of Byzantine nodes. They are silent, so all their messages are
@@ -27,17 +27,21 @@ def choices(
     sets: Iterable[tuple[Pid, ...]] = ()
     if isinstance(corrupt, int):
         processes = [pid for pid in world.rules.pids if pid not in world.rules.memory]
-        sets = _some(session, processes, corrupt)
+        sets = _corruption_sets(session, processes, corrupt)
     elif isinstance(corrupt, Map):
-        each = [_some(session, nodes_of(world, role), most) for role, most in corrupt.items()]
+        each = [
+            _corruption_sets(session, nodes_of(world, role), most) for role, most in corrupt.items()
+        ]
         sets = (tuple(chain(*parts)) for parts in product(*each))
     else:
         sets = [corrupt]
     for traitors in sets:
-        yield tuple(Corrupt(pid, _silent(session, pid)) for pid in traitors)
+        yield tuple(Corrupt(pid, _silent_strategy(session, pid)) for pid in traitors)
 
 
-def _some(session: Session, pids: Sequence[Pid], number: int) -> Iterator[tuple[Pid, ...]]:
+def _corruption_sets(
+    session: Session, pids: Sequence[Pid], number: int
+) -> Iterator[tuple[Pid, ...]]:
     """Yield every set of at most `number` nodes to corrupt, largest first.
 
     Smaller sets are searched too, because forgeries can't imitate everything an honest node does.
@@ -48,51 +52,59 @@ def _some(session: Session, pids: Sequence[Pid], number: int) -> Iterator[tuple[
     return chain.from_iterable(combinations(loyal, size) for size in range(number, -1, -1))
 
 
-def _silent(session: Session, pid: Pid) -> type:
+def _silent_strategy(session: Session, pid: Pid) -> type:
     node = session.world.nodes[session.resolver.node(pid)]
     return session.protocol.strategies(type(node))["silent"]
 
 
-def offers(session: Session) -> bool:
+def has_listed_forgeries(session: Session) -> bool:
     """Check whether the protocol lists its own forgeries."""
     return hasattr(session.protocol.module, "forgeries")
 
 
-def forgeable(session: Session, traitors: tuple[Corrupt, ...] = ()) -> tuple[Envelope, ...]:
+def select_forgeries(session: Session, traitors: tuple[Corrupt, ...] = ()) -> tuple[Envelope, ...]:
     """Return the protocol's listed forgeries, restricted to the Byzantine senders if there are any.
     If that leaves none, derive them from honest runs.
     """
     offer = getattr(session.protocol.module, "forgeries", None)
     names = {traitor.pid for traitor in traitors} | session.world.corrupt
     if offer is None:
-        return tuple(forged(session, names))
-    offered = _offered(session, offer)
-    return tuple(e for e in offered if not names or e.src in names) or tuple(forged(session, names))
+        return tuple(derive_forgeries(session, names))
+    offered = _listed_forgeries(session, offer)
+    return tuple(e for e in offered if not names or e.src in names) or tuple(
+        derive_forgeries(session, names)
+    )
 
 
-def unlisted(
+def unlisted_forgeries(
     session: Session, corrupt: Collection[Pid], listed: Iterable[Envelope]
 ) -> tuple[Envelope, ...]:
     """Return the forgeries derived from honest runs that the protocol does not list itself."""
     known = set(listed)
-    return tuple(e for e in forged(session, corrupt) if e not in known) if offers(session) else ()
+    return (
+        tuple(e for e in derive_forgeries(session, corrupt) if e not in known)
+        if has_listed_forgeries(session)
+        else ()
+    )
 
 
-def _offered(session: Session, offer: Callable[..., Any]) -> list[Envelope]:
+def _listed_forgeries(session: Session, offer: Callable[..., Any]) -> list[Envelope]:
     """Return the protocol's listed forgeries. Raises BadInput for an invalid or endless list."""
     name, found = session.protocol.name, list[Envelope]()
     try:
-        made = list(islice(offer(session.nodes), MANY + 1))
+        made = list(islice(offer(session.nodes), MAX_FORGERIES + 1))
     except Exception as error:  # a user's protocol may raise anything
         problem = f"{type(error).__name__}: {error}"
         raise BadInput(f"forgeries(nodes) of {name} raised {problem}") from error
-    if len(made) > MANY:
-        raise BadInput(f"{name} offers more than {MANY:,} forgeries; offer a finite set of them")
+    if len(made) > MAX_FORGERIES:
+        raise BadInput(
+            f"{name} offers more than {MAX_FORGERIES:,} forgeries; offer a finite set of them"
+        )
     for each in made:
         match each:
             case (str(src), str(dst), Message() as message):
                 if unknown_nodes := {src, dst} - set(session.world.rules.pids):
-                    problem = unknown("node", min(unknown_nodes), session.world.rules.pids)
+                    problem = describe_unknown("node", min(unknown_nodes), session.world.rules.pids)
                     raise BadInput(f"{name} offers {each!r} as a forgery: {problem}")
                 found.append(Envelope(src, dst, message))
             case _:

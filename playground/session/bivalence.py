@@ -13,22 +13,27 @@ from collections.abc import Iterator
 from random import Random
 from typing import Any
 
-from playground.core import Deliver, Drop, Fire, World, enabled, step
+from playground.core import Deliver, Drop, Fire, World, enabled_actions, step
 from playground.protocol import Pid
 from playground.protocol.observations import decisions
-from playground.session.schedule import FairSchedule, drawn, enabled_timers, why_not
+from playground.session.schedule import (
+    FairSchedule,
+    enabled_timers,
+    pick_option,
+    why_not_deliverable,
+)
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
 
 Move = Deliver | Fire
 
-FUTURES = 16
+SAMPLED_FUTURES = 16
 """The number of random continuations to sample when looking for two different decisions."""
 
-FAR = 200
+MAX_SAMPLE_STEPS = 200
 """The maximum length of each continuation, in steps."""
 
-DETOURS = 400
+MAX_DETOURS = 400
 """The maximum number of worlds to explore for a path that stays bivalent."""
 
 
@@ -54,7 +59,7 @@ class BivalentSchedule:
         if not self._path:
             return self._fair.next(state)
         move = self._path.popleft()
-        return _of_session(state, move) if isinstance(move, Deliver) else move
+        return _to_session_action(state, move) if isinstance(move, Deliver) else move
 
     def _next_turn(self, state: State) -> tuple[Move, ...]:
         """Return the next node's step in round-robin order, after any steps that keep it bivalent.
@@ -63,44 +68,44 @@ class BivalentSchedule:
         """
         self._turns = self._turns or deque(state.world.rules.pids)
         world = _without_held(state)
-        self._settled = not (self._open(world) or bivalent(world))
+        self._settled = not (self._is_bivalent(world) or is_bivalent(world))
         for _ in range(0 if self._settled else len(self._turns)):
             self._turns.rotate(-1)
-            if due := _due(state, self._turns[-1]):
+            if due := _due_move(state, self._turns[-1]):
                 paths = _detours(world, due)
-                return next((path for path, after in paths if self._open(after)), ())
+                return next((path for path, after in paths if self._is_bivalent(after)), ())
         return ()
 
-    def _open(self, world: World) -> bool:
+    def _is_bivalent(self, world: World) -> bool:
         if world not in self._bivalent:
-            self._bivalent[world] = bivalent(world, FUTURES)
+            self._bivalent[world] = is_bivalent(world, SAMPLED_FUTURES)
         return self._bivalent[world]
 
 
-def bivalent(world: World, futures: int = 100) -> bool:
+def is_bivalent(world: World, futures: int = 100) -> bool:
     """Check whether two different values can still be decided, by sampling random continuations.
 
     A result of False may be wrong, because the samples can miss an outcome.
     """
     first = None
     for seed in range(futures if decisions(world.rules.observed) else 0):
-        outcome = _outcome(world, Random(seed))
+        outcome = _sample_decision(world, Random(seed))
         if outcome is not None and first is not None and outcome != first:
             return True
         first = first or outcome
     return False
 
 
-def _outcome(world: World, random: Random) -> tuple[Any] | None:
+def _sample_decision(world: World, random: Random) -> tuple[Any] | None:
     """Return the first decision of a random run that fires timers only if no message can arrive."""
     seen = decisions(world.rules.observed)
-    for _ in range(FAR):
+    for _ in range(MAX_SAMPLE_STEPS):
         if decided := sorted((next(iter(d)) for o in seen for _, d in world.seen(o)), key=repr):
             return (decided[0],)
         if world.choosing:
-            world = step(world, drawn(world, random.random()))
+            world = step(world, pick_option(world, random.random()))
             continue
-        actions = list(enabled(world))
+        actions = list(enabled_actions(world))
         actions = [a for a in actions if isinstance(a, Deliver)] or actions
         if not actions:
             return None
@@ -112,21 +117,21 @@ def _detours(world: World, due: Move) -> Iterator[tuple[tuple[Move, ...], World]
     """Yield the paths that end with the step `due`, shortest first, each with its final world."""
     paths: deque[tuple[tuple[Move, ...], World]] = deque([((), world)])
     known = {world}
-    while paths and len(known) < DETOURS:
+    while paths and len(known) < MAX_DETOURS:
         path, world = paths.popleft()
         if world.choosing:
             continue
         yield (*path, due), step(world, due)
-        for move in enabled(world):
+        for move in enabled_actions(world):
             if isinstance(move, Move) and move != due and (after := step(world, move)) not in known:
                 known.add(after)
                 paths.append(((*path, move), after))
 
 
-def _due(state: State, pid: Pid) -> Move | None:
+def _due_move(state: State, pid: Pid) -> Move | None:
     """Return the delivery of this node's oldest deliverable message, or else one of its timers."""
     for flight in state.in_flight():
-        if flight.envelope.dst == pid and why_not(state, flight) is None:
+        if flight.envelope.dst == pid and why_not_deliverable(state, flight) is None:
             return Deliver(flight.envelope)
     return next((Fire(*timer) for timer in enabled_timers(state) if timer[0] == pid), None)
 
@@ -140,7 +145,7 @@ def _without_held(state: State) -> World:
     return world
 
 
-def _of_session(state: State, deliver: Deliver) -> MessageAction:
+def _to_session_action(state: State, deliver: Deliver) -> MessageAction:
     """Return the session action that delivers the oldest copy of this message."""
     flights = (f for f in state.in_flight() if f.envelope == deliver.envelope and not f.held)
     return MessageAction("deliver", next(flights).key)

@@ -14,18 +14,18 @@ from playground.session.events import StepRecord
 
 Order = Literal["self", "past", "future", "concurrent", "none"]
 
-EVERYBODY = ("tick", "advance")
+GLOBAL_ACTIONS = ("tick", "advance")
 """Actions that all nodes take at once. They carry no information between nodes."""
 
 
-def places(event: StepRecord, pids: tuple[Pid, ...]) -> tuple[Pid, ...]:
+def involved_nodes(event: StepRecord, pids: tuple[Pid, ...]) -> tuple[Pid, ...]:
     """Return the nodes that took part in a step; () for a step of the network or an adversary."""
-    if event.action in EVERYBODY:
+    if event.action in GLOBAL_ACTIONS:
         return pids
     return (event.pid,) if event.pid else ()
 
 
-def orders(
+def causal_orders(
     events: Mapping[int, tuple[StepRecord, int | None]], here: int, pids: tuple[Pid, ...]
 ) -> dict[int, Order]:
     """Classify each of these consecutive steps relative to step `here`, which is one of them.
@@ -36,15 +36,15 @@ def orders(
     """
     found: dict[int, Order] = {}
     for n, (event, cause) in events.items():
-        ordered = bool(places(event, pids)) or cause is not None
+        ordered = bool(involved_nodes(event, pids)) or cause is not None
         found[n] = "concurrent" if ordered else "none"
-    _spread(events, range(here, min(events) - 1, -1), found, pids)
-    _reach(events, range(here, max(events) + 1), found, pids)
+    _mark_past(events, range(here, min(events) - 1, -1), found, pids)
+    _mark_future(events, range(here, max(events) + 1), found, pids)
     found[here] = "self"
     return found
 
 
-def _spread(
+def _mark_past(
     events: Mapping[int, tuple[StepRecord, int | None]],
     steps: range,
     found: dict[int, Order],
@@ -53,20 +53,20 @@ def _spread(
     """Mark the causal past, walking backwards. `lanes` holds the nodes whose earlier steps are in
     it.
     """
-    lanes: set[Pid] = set(places(events[steps[0]][0], pids))
+    lanes: set[Pid] = set(involved_nodes(events[steps[0]][0], pids))
     senders: dict[int, set[Pid]] = {steps[0]: set()}
     for n in steps:
         event, cause = events[n]
-        own = places(event, pids)
+        own = involved_nodes(event, pids)
         if n not in senders and lanes.isdisjoint(own):
             continue
         found[n] = "past"
-        lanes.update(senders.get(n, ()) if event.action in EVERYBODY else own)
+        lanes.update(senders.get(n, ()) if event.action in GLOBAL_ACTIONS else own)
         if cause is not None:
             senders.setdefault(cause, set()).update([event.src] if event.src else [])
 
 
-def _reach(
+def _mark_future(
     events: Mapping[int, tuple[StepRecord, int | None]],
     steps: range,
     found: dict[int, Order],
@@ -75,16 +75,16 @@ def _reach(
     """Mark the causal future, walking forwards. `lanes` holds the nodes whose later steps are in
     it.
     """
-    lanes: set[Pid] = set(places(events[steps[0]][0], pids))
+    lanes: set[Pid] = set(involved_nodes(events[steps[0]][0], pids))
     later: dict[int, set[Pid]] = {}  # by step, the senders in the causal future
     for n in steps:
         event, cause = events[n]
-        own = places(event, pids)
+        own = involved_nodes(event, pids)
         received = cause in later and (event.src in later[cause] or not later[cause])
         if n != steps[0] and not received and lanes.isdisjoint(own):
             continue
         found[n] = "future"
-        lanes.update(() if event.action in EVERYBODY else own)
+        lanes.update(() if event.action in GLOBAL_ACTIONS else own)
         later[n] = lanes.intersection(own)
 
 
@@ -92,7 +92,7 @@ Vector = tuple[int, ...]
 """A vector timestamp: for each node, the number of its steps up to and including this one."""
 
 
-class Vectors:
+class VectorClocks:
     """The vector clocks (Fidge, Mattern 1988) of a run's steps, computed incrementally."""
 
     def __init__(self, pids: tuple[Pid, ...]) -> None:
@@ -115,17 +115,17 @@ class Vectors:
     def add(self, event: StepRecord, cause: int | None) -> None:
         """Add the next step. A step of the network gets the timestamp of its message."""
         carried = self.of(cause, event.src) if cause is not None else self._of[0]
-        own = places(event, self._pids)
-        if event.action in EVERYBODY:
-            self._now = {pid: self._counted(pid, self._now[pid]) for pid in own}
+        own = involved_nodes(event, self._pids)
+        if event.action in GLOBAL_ACTIONS:
+            self._now = {pid: self._increment(pid, self._now[pid]) for pid in own}
             self._each[len(self._of)] = dict(self._now)
             self._of.append(tuple(map(max, *self._now.values(), self._of[0])))
             return
         for pid in own:
-            carried = self._counted(pid, tuple(map(max, carried, self._now[pid])))
+            carried = self._increment(pid, tuple(map(max, carried, self._now[pid])))
         self._now |= dict.fromkeys(own, carried)
         self._of.append(carried)
 
-    def _counted(self, pid: Pid, known: Vector) -> Vector:
+    def _increment(self, pid: Pid, known: Vector) -> Vector:
         i = self._pids.index(pid)
         return (*known[:i], known[i] + 1, *known[i + 1 :])

@@ -15,7 +15,7 @@ from playground.core.persistent import PersistentMap
 from playground.session.state import InFlightMessage, State
 from playground.values import Record, replace
 
-_ROW = 6
+_ROW_LENGTH = 6
 """The number of packed fields per message in flight."""
 
 
@@ -34,7 +34,7 @@ class Checkpoint(Record):
     marks: dict[int, tuple[str, bool]]
 
     def state(self) -> State:
-        rows = zip(*[iter(self.numbers)] * _ROW, strict=True)
+        rows = zip(*[iter(self.numbers)] * _ROW_LENGTH, strict=True)
         flights = {}
         for row, envelope in zip(rows, self.envelopes, strict=True):
             key, number, primes, step, depth, writes = row

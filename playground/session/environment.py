@@ -6,13 +6,13 @@ from collections.abc import Generator, Sequence
 
 from playground import protocol
 from playground.core import Ask, Elapse, Fire, Tick, World
-from playground.core.perfect_detector import corrections
+from playground.core.perfect_detector import oracle_corrections
 from playground.protocol.detector import Oracle
 from playground.session.history import History
 from playground.session.transitions import MessageAction, SessionAction
 
 
-def owed(world: World) -> list[Ask]:
+def required_inputs(world: World) -> list[Ask]:
     """Return the inputs that the users of running nodes must eventually give, such as leaving a
     critical section. A role declares them with `__owes__`.
     """
@@ -24,7 +24,7 @@ def owed(world: World) -> list[Ask]:
     ]
 
 
-def unsubmitted(
+def unsubmitted_requests(
     history: History, workload: Sequence[protocol.Ask]
 ) -> Generator[None, None, list[Ask]]:
     """Return the requests of the default workload whose kind has not been submitted in this run.
@@ -39,7 +39,7 @@ def unsubmitted(
             asks = [ask for ask in asks if type(ask.input) is not type(action.input)]
         if not asks or _is_fault(action):
             return []
-    return [*corrections(history.state.world), *asks]  # a request may need a leader
+    return [*oracle_corrections(history.state.world), *asks]  # a request may need a leader
 
 
 def _is_fault(action: SessionAction) -> bool:

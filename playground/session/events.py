@@ -42,13 +42,13 @@ from playground.session.transitions import (
     is_choice,
 )
 from playground.text import commands as c
-from playground.text.delta import changes as changed
-from playground.text.notation import groups_text, link_text, name_text, snake
+from playground.text.delta import format_changes as changed
+from playground.text.notation import groups_text, link_text, name_text, to_snake_case
 from playground.values import Record, naturally, text
 
 Noted = TypeVar("Noted", Outside, BrokenProperty)
 
-FEW = 5
+MAX_LISTED = 5
 """The longest run of consecutive sent messages that is listed in full."""
 
 
@@ -148,7 +148,9 @@ class StepRecord(Record):
             else:
                 rows.append([flight])
         names = [
-            f"{row[0].name}…{row[-1].name}" if len(row) > FEW else " ".join(f.name for f in row)
+            f"{row[0].name}…{row[-1].name}"
+            if len(row) > MAX_LISTED
+            else " ".join(f.name for f in row)
             for row in rows
         ]
         return f"sends {' '.join(names)}"
@@ -172,19 +174,19 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
         n=after.step,
         command=spell(before, action),
         done=action,
-        changes=tuple(_changes(before, after)),
+        changes=tuple(_variable_changes(before, after)),
         sent=tuple(new),
         told=tuple(outputs),
-        outside=tuple(o.breach.what for o in _last(after.outside, after.step)),
-        broken=tuple((b.property, b.why) for b in _last(after.broken, after.step)),
-        note=_cut_short(before, after)
+        outside=tuple(o.breach.what for o in _last_entries(after.outside, after.step)),
+        broken=tuple((b.property, b.why) for b in _last_entries(after.broken, after.step)),
+        note=_describe_interruption(before, after)
         if isinstance(action, CrashInStep)
-        else _note(before, result),
-        **_about(before, action, result),
+        else _step_note(before, result),
+        **_action_fields(before, action, result),
     )
 
 
-def _last(noted: Sequence[Noted], step: int) -> Sequence[Noted]:
+def _last_entries(noted: Sequence[Noted], step: int) -> Sequence[Noted]:
     """Return the entries of the latest step, without scanning the earlier ones."""
     first = len(noted)
     while first and noted[first - 1].step == step:
@@ -199,34 +201,34 @@ def spell(before: State, action: SessionAction) -> str:
             return f"{verb} {before.flights[key].name}" if key in before.flights else verb
         case EditInFlight(key, message):
             flight = before.flights[key]
-            return f"edit {flight.name}{_fields(message, flight.envelope.message)}"
+            return f"edit {flight.name}{_spell_fields(message, flight.envelope.message)}"
         case ReplayMessage(number, _, other):
             return str(c.ReplayCommand(f"m{number}", other or ""))
         case Forge(envelope):
             kind = ".".join([*map(text, envelope.path), type(envelope.message).__name__])
             link = link_text(envelope.src, envelope.dst)
-            return f"forge {kind} {link}{_fields(envelope.message)}"
+            return f"forge {kind} {link}{_spell_fields(envelope.message)}"
         case Fire(pid, timer):
             fire = "choose" if is_choice(action) else "fire"
             name = dotted((*timer.path, type(timer.bare).__name__))
-            return f"{fire} {name_text(pid)} {name}{_fields(timer.bare)}"
+            return f"{fire} {name_text(pid)} {name}{_spell_fields(timer.bare)}"
         case Ask(pid, Oracle(who) as report):
             return f"{report.label} {name_text(pid)} {name_text(who)}"
         case Ask(pid, first, then):
-            inputs = " then ".join(map(typed, (first, *then)))
+            inputs = " then ".join(map(spell_event, (first, *then)))
             return f"ask {name_text(pid)} {inputs}"
         case CrashInStep(pid, after) | Crash(pid, after):
             return str(c.CrashCommand(pid, after))
         case Recover(pid, amnesia):
             return str(c.RecoverCommand(pid, amnesia))
         case Cut(links):
-            return "cut " + spell_cut(links)
+            return "cut " + spell_partition(links)
         case Corrupt(pid, strategy):
             role = type(before.world.nodes[pid])
             if strategy and strategy._ignores and outspoken(strategy) is outspoken(role):
                 to = naturally(strategy._ignores - role._ignores) or naturally(strategy._ignores)
                 return str(c.CorruptCommand(pid, "silent", to=tuple(to)))
-            return str(c.CorruptCommand(pid, snake(strategy.__name__) if strategy else ""))
+            return str(c.CorruptCommand(pid, to_snake_case(strategy.__name__) if strategy else ""))
         case Tick():
             return "tick"
         case Elapse(by):
@@ -241,15 +243,15 @@ def spell(before: State, action: SessionAction) -> str:
     raise TypeError(action)
 
 
-def spell_cut(links: frozenset[Link]) -> str:
+def spell_partition(links: frozenset[Link]) -> str:
     """Format cut links as one link, or as the sides of a partition."""
     if len(links) == 1:
         [(src, dst)] = links
         return link_text(src, dst)
-    return groups_text(*cut_groups(links))
+    return groups_text(*partition_sides(links))
 
 
-def cut_groups(links: frozenset[Link]) -> list[list[Pid]]:
+def partition_sides(links: frozenset[Link]) -> list[list[Pid]]:
     """Group nodes into the sides of a partition."""
     pids = naturally({pid for link in links for pid in link})
     groups: list[list[Pid]] = []
@@ -263,12 +265,12 @@ def cut_groups(links: frozenset[Link]) -> list[list[Pid]]:
     return groups
 
 
-def typed(asked: ProtocolEvent) -> str:
+def spell_event(asked: ProtocolEvent) -> str:
     """Format an event's name and fields in the notation."""
-    return f"{type(asked).__name__}{_fields(asked)}"
+    return f"{type(asked).__name__}{_spell_fields(asked)}"
 
 
-def _fields(event: ProtocolEvent, old: ProtocolEvent | None = None) -> str:
+def _spell_fields(event: ProtocolEvent, old: ProtocolEvent | None = None) -> str:
     return "".join(
         f" {name}={text(getattr(event, name))}"
         for name in event.names()
@@ -276,7 +278,7 @@ def _fields(event: ProtocolEvent, old: ProtocolEvent | None = None) -> str:
     )
 
 
-def _about(before: State, action: SessionAction, result: Transition) -> dict[str, Any]:
+def _action_fields(before: State, action: SessionAction, result: Transition) -> dict[str, Any]:
     if isinstance(action, CrashInStep):
         return {"action": "crash", "pid": action.pid}
     verb = spell(before, action).split()[0]
@@ -313,7 +315,7 @@ def _about(before: State, action: SessionAction, result: Transition) -> dict[str
     return about
 
 
-def _changes(before: State, after: State) -> list[VariableChange]:
+def _variable_changes(before: State, after: State) -> list[VariableChange]:
     changes = []
     for pid in after.world.rules.pids:
         old, new = before.world.nodes[pid], after.world.nodes[pid]
@@ -326,7 +328,7 @@ def _changes(before: State, after: State) -> list[VariableChange]:
     return changes
 
 
-def _cut_short(before: State, after: State) -> str:
+def _describe_interruption(before: State, after: State) -> str:
     """Describe what a crash in the middle of the previous step removed from that step."""
     unsent = len(before.flights) - len(after.flights)
     were = "was" if unsent == 1 else "were"
@@ -334,7 +336,7 @@ def _cut_short(before: State, after: State) -> str:
     return f"step {before.step} was cut short{detail}"
 
 
-def _note(before: State, result: Transition) -> str:
+def _step_note(before: State, result: Transition) -> str:
     step = result.step
     if step.rejected:
         auth = before.world.rules.model.auth

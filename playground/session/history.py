@@ -15,7 +15,7 @@ from typing import NamedTuple, TypeVar
 
 from playground.core import Crash, NotEnabled
 from playground.core.monitor import Monitor
-from playground.session.branch import EVERYBODY, NOBODY, Branch
+from playground.session.branch import ALL_NODES, NO_NODE, Branch
 from playground.session.checkpoint import Checkpoint, pack
 from playground.session.schedule import Schedule
 from playground.session.state import State
@@ -28,17 +28,18 @@ from playground.session.transitions import (
     advance,
 )
 
-RECENT = 4096
+MAX_CACHED_STATES = 4096
 """The maximum number of cached states."""
 
-LAST = 128
+RESTORED_STATES = 128
 """The minimum number of states cached after a seek, so that undo is immediate."""
 
-SPACING = 1024
+CHECKPOINT_SPACING = 1024
 """The minimum number of steps between two checkpoints."""
 
-PER_FLIGHT = 2
-"""The number of steps between checkpoints per message in flight, if that exceeds SPACING.
+SPACING_PER_MESSAGE = 2
+"""The number of steps between checkpoints per message in flight, if that exceeds
+CHECKPOINT_SPACING.
 
 Checkpoints share little memory, so a higher value saves memory but slows down seeks. If messages
 keep accumulating, a seek replays at most a third of the run.
@@ -62,8 +63,8 @@ class History:
         self,
         start: State,
         monitor: Monitor,
-        recent: int = RECENT,
-        spacing: int = SPACING,
+        recent: int = MAX_CACHED_STATES,
+        spacing: int = CHECKPOINT_SPACING,
     ) -> None:
         self._monitor = monitor
         self._interned: list[SessionAction] = []  # interned actions, except MessageActions
@@ -86,12 +87,12 @@ class History:
         """Take a step. If the same step was already taken from here, follow its branch."""
         step = self.step + 1
         result = self._apply(step, self.state, action)
-        if self._extend(action, result) and self._is_due(step, result.state.flights):
-            self._keep(step, pack(result.state))
-        self._arrive(step, result.state)
+        if self._extend(action, result) and self._is_checkpoint_due(step, result.state.flights):
+            self._store_checkpoint(step, pack(result.state))
+        self._set_current(step, result.state)
         return result
 
-    def would(self, action: SessionAction) -> Transition:
+    def preview(self, action: SessionAction) -> Transition:
         """Return the result of an action without recording it. Raises CannotStep."""
         return self._apply(self.step + 1, self.state, action)
 
@@ -124,7 +125,7 @@ class History:
             self._cache.clear()
             self._switch_to(branch)
         if step not in self._cache:
-            with gc_paused():
+            with pause_gc():
                 self._restore(step)
         self.step, self.state = step, self._cache[step]
         return self.state
@@ -157,7 +158,7 @@ class History:
                 for step in [s for s in kept if s > tip]:
                     del kept[step]
         if self.branch is mark.branch:
-            self._cache = _until(mark.step, self._cache)
+            self._cache = _entries_until(mark.step, self._cache)
             self._spaced = max(self.branch.checkpoints, default=self.branch.fork)
         self.go(mark.step, mark.branch)
 
@@ -169,11 +170,11 @@ class History:
         trunk.codes, trunk.ran = self.codes(0, self.step), self.ran(0, self.step)
         trunk.ends = array("q", self.branch.ends_until(self.step))
         for branch, last in reversed([*self.branch.chain(self.step)]):
-            trunk.checkpoints |= _until(last, branch.checkpoints)
-            trunk.downs |= _until(last, branch.downs)
-            trunk.cuts |= _until(last, branch.cuts)
+            trunk.checkpoints |= _entries_until(last, branch.checkpoints)
+            trunk.downs |= _entries_until(last, branch.downs)
+            trunk.cuts |= _entries_until(last, branch.cuts)
         history._switch_to(trunk)
-        history._cache = _until(self.step, self._cache)
+        history._cache = _entries_until(self.step, self._cache)
         history.step, history.state = self.step, self.state
         return history
 
@@ -188,15 +189,16 @@ class History:
         """Yield the actions up to the current step, in order."""
         return (self.action(i) for i in range(1, self.step + 1))
 
-    deed, deeds = action, actions  # earlier names, reachable from `playground.testing`
+    # Earlier names, reachable from `playground.testing`.
+    deed, deeds, would = action, actions, preview
 
     def at(self, step: int) -> State:
         """Return the state after `step` of the current branch, without moving there."""
         if (state := self._cache.get(step)) is not None:
             return state
-        with gc_paused():
-            near, state = self._nearest(step)
-            return self._forward(near, state, step)
+        with pause_gc():
+            near, state = self._nearest_state(step)
+            return self._replay_to(near, state, step)
 
     def at_hand(self, step: int) -> State | None:
         """Return the state after `step` of the current branch if it is cached, or else None."""
@@ -206,7 +208,7 @@ class History:
         """Replay steps `first` to `last` of the current branch, yielding each number and
         transition.
         """
-        return self._follow(first - 1, self.at(first - 1), last)
+        return self._replay_steps(first - 1, self.at(first - 1), last)
 
     def skim(self, first: int, last: int) -> Iterator[tuple[int, Transition]]:
         """Replay like `walk`, for callers that ignore goals.
@@ -218,7 +220,7 @@ class History:
         # A crash within a step may undo a violation, which then does not show at the end.
         cut_short = any(isinstance(self.action(i), CrashInStep) for i in range(first, last + 1))
         if end is None or end.broken != start.broken or cut_short:
-            yield from self._follow(first - 1, start, last)
+            yield from self._replay_steps(first - 1, start, last)
             return
         state, unwatched = start, Monitor((), ())
         for step in range(first, last + 1):
@@ -226,7 +228,7 @@ class History:
             yield step, result
             state = result.state
 
-    def _follow(self, step: int, state: State, last: int) -> Iterator[tuple[int, Transition]]:
+    def _replay_steps(self, step: int, state: State, last: int) -> Iterator[tuple[int, Transition]]:
         """Replay the steps after `step` up to `last`, starting from `state`."""
         before: State | None = None
         for i in range(step + 1, last + 1):
@@ -245,9 +247,9 @@ class History:
         armed = advance(before or self.at(step - 2), Crash(action.pid, action.after), self._monitor)
         return advance(armed.state, self.action(step - 1), self._monitor)
 
-    def _forward(self, step: int, state: State, last: int) -> State:
+    def _replay_to(self, step: int, state: State, last: int) -> State:
         """Return the state after `last`, replayed from `state`, which is that after `step`."""
-        for _, result in self._follow(step, state, last):
+        for _, result in self._replay_steps(step, state, last):
             state = result.state
         return state
 
@@ -259,7 +261,7 @@ class History:
         return codes
 
     def ran(self, first: int, last: int) -> array[int]:
-        """Return the node number of each of these steps, or NOBODY or EVERYBODY."""
+        """Return the node number of each of these steps, or NO_NODE or ALL_NODES."""
         ran = array("H")
         for branch, part in self.branch.parts(first, last):
             ran = branch.ran[part] + ran
@@ -293,7 +295,7 @@ class History:
         pids = {node_step.pid for node_step in result.step.node_steps}
         if isinstance(action, MessageAction) and action.verb == "deliver":
             pids.add(self.state.flights[action.key].envelope.dst)
-        who = EVERYBODY if len(pids) > 1 else NOBODY
+        who = ALL_NODES if len(pids) > 1 else NO_NODE
         self.branch.ran.append(self._numbers[pids.pop()] if len(pids) == 1 else who)
         before, after, step = self.state.world, result.state.world, result.state.step
         if after.down != before.down:
@@ -326,29 +328,29 @@ class History:
 
     def _switch_to(self, branch: Branch) -> None:
         """Switch to a branch that shares all steps up to the current one."""
-        self._cache = _until(self.step, self._cache)
+        self._cache = _entries_until(self.step, self._cache)
         self.branch = branch
         self._spaced = max(branch.checkpoints, default=branch.fork)
         self._due = self._spaced + self._spacing
 
-    def _arrive(self, step: int, state: State) -> None:
+    def _set_current(self, step: int, state: State) -> None:
         """Make `step` the current step, and evict the oldest cached state if the cache is full."""
         self.step, self.state = step, state
         self._cache[step] = state
         self._cache.pop(step - self._recent, None)
 
-    def _is_due(self, step: int, flights: Sized) -> bool:
+    def _is_checkpoint_due(self, step: int, flights: Sized) -> bool:
         """Check whether a checkpoint is due."""
         if step >= self._due:
-            far = min(PER_FLIGHT * len(flights), self._spaced // 2)
+            far = min(SPACING_PER_MESSAGE * len(flights), self._spaced // 2)
             self._due = self._spaced + max(self._spacing, far)
         return step >= self._due
 
-    def _keep(self, step: int, checkpoint: Checkpoint) -> None:
+    def _store_checkpoint(self, step: int, checkpoint: Checkpoint) -> None:
         self.branch.checkpoints[step] = checkpoint
         self._spaced, self._due = step, step + self._spacing
 
-    def _nearest(self, step: int) -> tuple[int, State]:
+    def _nearest_state(self, step: int) -> tuple[int, State]:
         """Return the latest known step and state up to `step`: a checkpoint or the current one."""
         branch, limit = self.branch, step
         while not (spaced := list(branch.checkpoints)) or spaced[0] > limit:
@@ -361,22 +363,25 @@ class History:
 
     def _restore(self, step: int) -> None:
         """Cache the state of `step` and those just before it, because an undo often follows."""
-        near, state = self._nearest(step)
-        if step - near > LAST:
-            near, state = step - LAST, self._forward(near, state, step - LAST)
+        near, state = self._nearest_state(step)
+        if step - near > RESTORED_STATES:
+            near, state = (
+                step - RESTORED_STATES,
+                self._replay_to(near, state, step - RESTORED_STATES),
+            )
         if near not in self._cache:
             self._cache = {near: state}
-        for i, result in self._follow(near, state, step):
-            self._arrive(i, result.state)
+        for i, result in self._replay_steps(near, state, step):
+            self._set_current(i, result.state)
 
 
-def _until(step: int, kept: Mapping[int, T]) -> dict[int, T]:
+def _entries_until(step: int, kept: Mapping[int, T]) -> dict[int, T]:
     """Return the entries for the steps up to `step`."""
     return {s: what for s, what in kept.items() if s <= step}
 
 
 @contextmanager
-def gc_paused() -> Iterator[None]:
+def pause_gc() -> Iterator[None]:
     """Pause the garbage collector. It takes most of a run's time and finds nothing, because
     immutable values form no cycles.
     """

@@ -15,9 +15,10 @@ The next action is the first of these that exists:
 Three exceptions keep one kind of action from shutting out the others:
 
 - *Backlog.* If the oldest message was already old when the last timer fired, then newer messages
-  and reports go first, and a timer fires after every BACKLOG old messages per node. This applies
-  only to asynchronous models without FIFO links, and only while a timer is set.
-- *Endless traffic.* Whenever the causal depth of the next message is a multiple of BUSY times the
+  and reports go first, and a timer fires after every BACKLOG_PER_TIMEOUT old messages per node.
+  This applies only to asynchronous models without FIFO links, and only while a timer is set.
+- *Endless traffic.* Whenever the causal depth of the next message is a multiple of MAX_BUSY_DELAYS
+times the
   number of nodes, reports go first, and so do timers that were started that many delays earlier.
 - *Stopped time.* With clocks, a timer that is due again and again at one instant gives way to the
   next deadline.
@@ -45,7 +46,7 @@ This is one friendly run. That it reaches a goal says nothing about other schedu
 misses one does not prove a dead end. It injects no faults and repairs none: it neither heals
 partitions nor recovers nodes, and it repeats no lost request. In a model with rounds or a delay
 bound, time passes even if a message is stuck behind a partition, which takes the run outside the
-model. `Steady` is a heuristic, and never holds in a model with clocks.
+model. `SteadyStateDetector` is a heuristic, and never holds in a model with clocks.
 """
 
 from __future__ import annotations
@@ -54,20 +55,25 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from playground.core import Ask, Elapse, Fire, Tick, World, step
-from playground.core.enabled import until_due
+from playground.core.enabled import time_until_due
 from playground.protocol import Input, Pid, Property, Timer
 from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.protocol.membership import NewView
 from playground.protocol.roles import taker
-from playground.session.nominal import topic
-from playground.session.schedule import FairSchedule, enabled_timers, when_idle, why_not
+from playground.session.nominal import report_topic
+from playground.session.schedule import (
+    FairSchedule,
+    enabled_timers,
+    idle_action,
+    why_not_deliverable,
+)
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
 
-BUSY = 16
+MAX_BUSY_DELAYS = 16
 """The message delays, per node, after which a timer fires even though messages keep arriving."""
 
-BACKLOG = 2
+BACKLOG_PER_TIMEOUT = 2
 """The number of long-delayed messages, per node, that are delivered between two timeouts."""
 
 
@@ -97,13 +103,20 @@ class LiveSchedule:
     def next(self, state: State) -> SessionAction | None:
         action = self._messages.pending(state)
         if action is None:
-            return self.report(state) or (None if self._enough(state) else _when_quiet(state))
+            return self.report(state) or (
+                None if self._enough(state) else _choose_idle_action(state)
+            )
         if isinstance(action, MessageAction) and _is_backlog(state, action.key):
-            action = _recent(state) or self.report(state) or _between_backlog(state) or action
+            action = (
+                _deliver_recent(state)
+                or self.report(state)
+                or _fire_during_backlog(state)
+                or action
+            )
         if isinstance(action, MessageAction):
-            depth, limit = state.flights[action.key].depth, BUSY * len(state.world.nodes)
+            depth, limit = state.flights[action.key].depth, MAX_BUSY_DELAYS * len(state.world.nodes)
             if depth and depth % limit == 0:
-                return self.report(state) or _starved(state, depth - limit) or action
+                return self.report(state) or _fire_starved(state, depth - limit) or action
         return action
 
     def report(self, state: State) -> Ask | None:
@@ -114,15 +127,19 @@ class LiveSchedule:
             return None
         perfect = self._perfect or "synchrony" in world.rules.model.provides
         # The leader comes first: a node may react to a suspicion by writing to its leader.
-        for ask in (*_leaders(state), *_suspicions(state, perfect), *_membership(state)):
-            about = topic(ask)
+        for ask in (
+            *_leader_reports(state),
+            *_suspicion_reports(state, perfect),
+            *_membership_reports(state),
+        ):
+            about = report_topic(ask)
             if about and state.reports.get(about) != ask.input:
                 return ask
         self._settled = situation
         return None
 
 
-class Steady:
+class SteadyStateDetector:
     """Detects a steady state in a live run: every timer has fired and no node has changed.
 
     `nodes` returns the part of a world that is compared.
@@ -139,15 +156,19 @@ class Steady:
         return state.world.time is None and state.clock.now - self._since.clock.now > 2 * longest
 
 
-def _when_quiet(state: State) -> SessionAction | None:
+def _choose_idle_action(state: State) -> SessionAction | None:
     """Choose the action when no message can arrive: fire a timer, advance time or end the round.
 
     Return None if nothing would change.
     """
     if state.world.rules.model.timing == "async":
-        return _earliest(state, enabled_timers(state))
-    action = when_idle(state)
-    if isinstance(action, Fire) and _stops_time(state, action) and (by := until_due(state.world)):
+        return _fire_earliest(state, enabled_timers(state))
+    action = idle_action(state)
+    if (
+        isinstance(action, Fire)
+        and _stops_time(state, action)
+        and (by := time_until_due(state.world))
+    ):
         return Elapse(by)
     over = isinstance(action, Tick) and not state.world.timers
     return None if over and step(state.world, Tick()) == state.world else action
@@ -172,42 +193,42 @@ def _is_backlog(state: State, key: int) -> bool:
     world, model = state.world, state.world.rules.model
     if model.fifo or model.timing != "async" or not world.timers:
         return False
-    return state.clock.step - state.flights[key].step > BACKLOG * len(world.nodes)
+    return state.clock.step - state.flights[key].step > BACKLOG_PER_TIMEOUT * len(world.nodes)
 
 
-def _recent(state: State) -> MessageAction | None:
+def _deliver_recent(state: State) -> MessageAction | None:
     """Deliver the oldest message that was sent since the last timer fired."""
     for key in range(state.clock.keys, state.keys):
-        if key in state.flights and why_not(state, state.flights[key]) is None:
+        if key in state.flights and why_not_deliverable(state, state.flights[key]) is None:
             return MessageAction("deliver", key)
     return None
 
 
-def _between_backlog(state: State) -> Fire | None:
+def _fire_during_backlog(state: State) -> Fire | None:
     """Fire the next timer if enough long-delayed messages have arrived since the last timeout.
 
-    The threshold is BACKLOG messages per node. Below it, return None.
+    The threshold is BACKLOG_PER_TIMEOUT messages per node. Below it, return None.
     """
     share = (state.step - state.clock.step) - (state.keys - state.clock.keys)
     return (
-        _earliest(state, enabled_timers(state))
-        if share >= BACKLOG * len(state.world.nodes)
+        _fire_earliest(state, enabled_timers(state))
+        if share >= BACKLOG_PER_TIMEOUT * len(state.world.nodes)
         else None
     )
 
 
-def _starved(state: State, depth: int) -> Fire | None:
+def _fire_starved(state: State, depth: int) -> Fire | None:
     """Fire the earliest of the timers started at or before this causal depth, or return None.
 
     This keeps endless message traffic from postponing a timer forever.
     """
     running = state.clock.running
-    return _earliest(
+    return _fire_earliest(
         state, [t for t in enabled_timers(state) if t in running and running[t].depth <= depth]
     )
 
 
-def _earliest(state: State, timers: Sequence[tuple[Pid, Timer]]) -> Fire | None:
+def _fire_earliest(state: State, timers: Sequence[tuple[Pid, Timer]]) -> Fire | None:
     """Fire the timer with the earliest deadline. On a tie the older one fires, so a heartbeat
     precedes the timeout that it restarts even if neither declares a duration.
     """
@@ -216,48 +237,48 @@ def _earliest(state: State, timers: Sequence[tuple[Pid, Timer]]) -> Fire | None:
     return None if first is None else Fire(*first)
 
 
-def _takers(world: World, kind: type[Input]) -> list[Pid]:
+def _accepting_nodes(world: World, kind: type[Input]) -> list[Pid]:
     """Return the running nodes that accept this input."""
     up = (pid for pid in world.rules.pids if pid not in world.down)
     return [pid for pid in up if taker(world.nodes[pid], kind) is not None]
 
 
-def _connected(world: World, one: Pid, other: Pid) -> bool:
+def _are_connected(world: World, one: Pid, other: Pid) -> bool:
     return (one, other) not in world.cuts and (other, one) not in world.cuts
 
 
-def _leaders(state: State) -> Iterator[Ask]:
+def _leader_reports(state: State) -> Iterator[Ask]:
     """Yield Omega's reports: each node follows the best-connected node that it can reach. Ties go
     to the node with the most followers, so a recovered node does not depose its successor.
     """
     world = state.world
-    nodes = _takers(world, Appoint)
-    peers = {pid: [other for other in nodes if _connected(world, pid, other)] for pid in nodes}
+    nodes = _accepting_nodes(world, Appoint)
+    peers = {pid: [other for other in nodes if _are_connected(world, pid, other)] for pid in nodes}
     followers = Counter(state.reports.get((pid, Appoint)) for pid in nodes)
     rank = {pid: (len(peers[pid]), followers[Appoint(pid)]) for pid in nodes}
     for pid in nodes:
         yield Ask(pid, Appoint(max(peers[pid], key=rank.__getitem__, default=pid)))
 
 
-def _suspicions(state: State, perfect: bool) -> Iterator[Ask]:
+def _suspicion_reports(state: State, perfect: bool) -> Iterator[Ask]:
     """Yield a failure detector's reports: perfect, or eventually perfect at nodes that can revoke a
     suspicion.
     """
     world = state.world
-    forgiving = set(_takers(world, Clear))
-    for pid in _takers(world, Accuse):
+    forgiving = set(_accepting_nodes(world, Clear))
+    for pid in _accepting_nodes(world, Accuse):
         fallible = pid in forgiving and not perfect
         for who in world.rules.pids:
-            if who in world.down or (fallible and not _connected(world, pid, who)):
+            if who in world.down or (fallible and not _are_connected(world, pid, who)):
                 yield Ask(pid, Accuse(who))
             elif pid in forgiving and (pid, who) in state.reports:
                 yield Ask(pid, Clear(who))
 
 
-def _membership(state: State) -> Iterator[Ask]:
+def _membership_reports(state: State) -> Iterator[Ask]:
     """Yield the reports of a membership service that excludes only crashed nodes."""
     world = state.world
-    members = _takers(world, NewView)
+    members = _accepting_nodes(world, NewView)
     view = NewView(tuple(members))
     complete = len(members) + len(world.down) == len(world.nodes)
     if world.down and members and complete and view not in state.reports.values():

@@ -8,7 +8,7 @@ from time import perf_counter
 from typing import Generic, TypeVar
 
 from playground.core import CannotStep
-from playground.session.history import LAST, gc_paused
+from playground.session.history import RESTORED_STATES, pause_gc
 from playground.session.schedule import FairSchedule, RandomSchedule, Schedule
 from playground.session.session import Session
 from playground.text import commands as c
@@ -17,13 +17,13 @@ from playground.values import replace
 
 T = TypeVar("T")
 
-Parts = Generator[int, None, T]
+Slices = Generator[int, None, T]
 """A generator that yields the amount of work done so far and returns its result."""
 
-LEAST = 16
+MIN_SLICE_STEPS = 16
 """The minimum number of steps in a slice of a run."""
 
-PART = 0.01
+SLICE_SECONDS = 0.01
 """The target duration of a slice, in seconds."""
 
 
@@ -38,7 +38,7 @@ class LongTask(Generic[T]):
     result  its result; None if it was stopped before it had one
     """
 
-    def __init__(self, heading: str, total: int, parts: Parts[T]) -> None:
+    def __init__(self, heading: str, total: int, parts: Slices[T]) -> None:
         self.heading = heading
         self.total = total
         self.done = 0
@@ -46,7 +46,7 @@ class LongTask(Generic[T]):
         self.result: T | None = None
         self._parts = parts
 
-    def go_on(self, seconds: float) -> None:
+    def run_for(self, seconds: float) -> None:
         """Work for about `seconds`, or until the task is over. Raises BadInput if it fails."""
         until = perf_counter() + seconds
         while not self.over and perf_counter() < until:
@@ -69,7 +69,7 @@ class LongTask(Generic[T]):
     def finish(self) -> T | None:
         """Run the task to its end and return its result. Raises BadInput."""
         while not self.over:
-            self.go_on(1)
+            self.run_for(1)
         return self.result
 
     def _advance(self, part: Callable[[], int]) -> None:
@@ -88,17 +88,17 @@ class Pace:
     """The adaptive number of steps per slice, for one run or several runs in lockstep."""
 
     def __init__(self) -> None:
-        self.steps = LEAST
+        self.steps = MIN_SLICE_STEPS
 
     def adapt(self, spent: float) -> None:
         """Adjust the number of steps after a slice that took `spent` seconds."""
-        wanted = int(self.steps * PART / max(spent, 1e-6))
-        self.steps = max(LEAST, min(wanted, 2 * self.steps))
+        wanted = int(self.steps * SLICE_SECONDS / max(spent, 1e-6))
+        self.steps = max(MIN_SLICE_STEPS, min(wanted, 2 * self.steps))
 
 
-def run_in_parts(
+def run_in_slices(
     session: Session, command: c.RunCommand, before: int = 0, pace: Pace | None = None
-) -> Parts[None]:
+) -> Slices[None]:
     """Execute a run command in slices, with the same result as `session.do(command)`.
 
     If cancelled, record a shorter run. If a step fails, roll back all steps and raise BadInput.
@@ -111,7 +111,7 @@ def run_in_parts(
     try:
         while done < command.steps:
             begun, steps = perf_counter(), min((pace or own).steps, command.steps - done)
-            taken = _take(session, schedule, steps, command.steps - done - steps)
+            taken = _run_slice(session, schedule, steps, command.steps - done - steps)
             done += taken
             if taken < steps:
                 break
@@ -127,11 +127,11 @@ def run_in_parts(
     session.tell(command)
 
 
-def _take(session: Session, schedule: Schedule, steps: int, left: int) -> int:
+def _run_slice(session: Session, schedule: Schedule, steps: int, left: int) -> int:
     """Run one slice, caching states only near the end of the run."""
-    if left < LAST or not isinstance(schedule, FairSchedule | RandomSchedule):
+    if left < RESTORED_STATES or not isinstance(schedule, FairSchedule | RandomSchedule):
         return session.run(schedule, steps)
-    with gc_paused():
+    with pause_gc():
         return session.history.run(schedule, steps)
 
 
@@ -140,7 +140,7 @@ def execute_all(
     commands: Sequence[c.Command],
     refused: Callable[[int, BadInput], None],
     done: int = 0,
-) -> Parts[None]:
+) -> Slices[None]:
     """Execute commands in order, counting progress from `done`.
 
     `refused` is called with the index and error of each command that fails. It may raise to skip
@@ -149,15 +149,15 @@ def execute_all(
     for i, command in enumerate(commands):
         try:
             if isinstance(command, c.RunCommand) and command.long:
-                yield from run_in_parts(session, command, done)
+                yield from run_in_slices(session, command, done)
             else:
                 session.do(command)
         except BadInput as error:
             refused(i, error)
-        done += steps_of(command)
+        done += estimate_steps(command)
         yield done
 
 
-def steps_of(command: c.Command) -> int:
+def estimate_steps(command: c.Command) -> int:
     """Estimate the number of steps that a command takes."""
     return command.steps if isinstance(command, c.RunCommand) else 1

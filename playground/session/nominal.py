@@ -105,16 +105,16 @@ Reports = PersistentMap[Topic, Input | None]
 """The latest oracle report on each topic; None if the node may have lost it in a crash."""
 
 
-def topic(ask: Ask) -> Topic | None:
+def report_topic(ask: Ask) -> Topic | None:
     """Return the topic of an oracle report, or None for any other input."""
     if isinstance(ask.input, Appoint | NewView):
         return ask.pid, type(ask.input)
     return (ask.pid, ask.input.who) if isinstance(ask.input, Oracle) else None
 
 
-def reported(reports: Reports, action: Action) -> Reports:
+def update_reports(reports: Reports, action: Action) -> Reports:
     """Return the oracle reports after an action."""
-    if isinstance(action, Ask) and (about := topic(action)):
+    if isinstance(action, Ask) and (about := report_topic(action)):
         return reports.set(about, action.input)
     if isinstance(action, Recover):
         return PersistentMap({t: None if t[0] == action.pid else r for t, r in reports.items()})

@@ -12,17 +12,17 @@ from playground.session.state import State
 MAX_STEPS = 2_000
 """The maximum number of steps to process in one call."""
 
-KEPT = 500
+MAX_CACHED_RESULTS = 500
 """The number of steps whose results are cached."""
 
 
 def scenes(history: History) -> Iterator[Scene]:
     """Yield the detectors' outputs at each step of a run, for `detector.satisfied`."""
-    yield _beginning(history)
+    yield _initial_scene(history)
     yield from _scenes_from(history, 1)
 
 
-def _beginning(history: History) -> Scene:
+def _initial_scene(history: History) -> Scene:
     """Return the detectors' initial outputs."""
     first = history.at(0).world
     leaders = tuple((d.pid, Leader(d.leader)) for d in first.all(Detector) if d.leader)
@@ -54,21 +54,21 @@ class DetectorChecker:
     def classes(self) -> tuple[str, ...] | None:
         """Return the classes that fit the run so far, or None if that would take too long."""
         step, state = self._history.step, self._history.state
-        known, opinions = self._nearest(step)
+        known, opinions = self._nearest_result(step)
         if step - known > MAX_STEPS:
             return None
         if known < 0:
-            opinions.hear(_beginning(self._history))
+            opinions.hear(_initial_scene(self._history))
             known = 0
         for scene in _scenes_from(self._history, known + 1) if step > known else ():
             opinions.hear(scene)
         self._known.pop(step, None)
         self._known[step] = state, opinions
-        if len(self._known) > KEPT:
+        if len(self._known) > MAX_CACHED_RESULTS:
             del self._known[next(iter(self._known))]
         return opinions.classes()
 
-    def _nearest(self, step: int) -> tuple[int, Opinions]:
+    def _nearest_result(self, step: int) -> tuple[int, Opinions]:
         """Return the latest cached result on the current branch, up to `step`."""
         for known in sorted((k for k in self._known if k <= step), reverse=True):
             state, opinions = self._known[known]

@@ -13,7 +13,7 @@ from playground.protocol import Decision, Input, Output, Pid
 from playground.protocol.replies import ReplyRule, expects_reply, is_one_at_a_time, reply_rule
 from playground.values import Record, replace
 
-KEPT = 50
+MAX_REQUESTS = 50
 """The maximum length of the list. Beyond it, the oldest settled request is dropped."""
 
 
@@ -43,7 +43,7 @@ class ClientRequest(Record):
 Requests = tuple[ClientRequest, ...]
 
 
-def after_input(
+def record_input(
     requests: Requests, pid: Pid, asked: Input, decisions: Iterable[tuple[Pid, Output]]
 ) -> Requests:
     """Return the request list with a new request added.
@@ -53,34 +53,38 @@ def after_input(
     new = ClientRequest(pid, asked)
     for node, output in decisions:
         if (rule := reply_rule(output)) and rule.final and _matches(new, node, output, rule):
-            new = _answered(new, node, output)
+            new = _add_reply(new, node, output)
     kept = [*requests]
     for index, old in enumerate(requests if is_one_at_a_time(asked) else ()):
         if old.pid == pid and old.pending and is_one_at_a_time(old.input):
             kept[index] = replace(old, abandoned=True)
-    if len(kept) >= KEPT:
+    if len(kept) >= MAX_REQUESTS:
         del kept[next((index for index, old in enumerate(kept) if not old.pending), 0)]
     return (*kept, new)
 
 
-def after_output(requests: Requests, pid: Pid, output: Output) -> Requests:
+def record_output(requests: Requests, pid: Pid, output: Output) -> Requests:
     """Record an output with the requests that it answers."""
     rule = reply_rule(output)
-    found = _by_rule(requests, pid, output, rule) if rule else _by_default(requests, pid, output)
+    found = (
+        _match_by_rule(requests, pid, output, rule)
+        if rule
+        else _match_by_default(requests, pid, output)
+    )
     if not found:
         return requests
     updated = [*requests]
     for index in found:
-        updated[index] = _answered(requests[index], pid, output)
+        updated[index] = _add_reply(requests[index], pid, output)
     return tuple(updated)
 
 
-def after_discard(requests: Requests) -> Requests:
+def record_discard(requests: Requests) -> Requests:
     """Mark the newest request as one that its node could not handle."""
     return (*requests[:-1], replace(requests[-1], abandoned=True, discarded=True))
 
 
-def after_crash(requests: Requests, crashed: Collection[Pid]) -> Requests:
+def record_crash(requests: Requests, crashed: Collection[Pid]) -> Requests:
     return tuple(
         replace(request, crashed=True, abandoned=is_one_at_a_time(request.input))
         if request.pid in crashed and request.pending
@@ -89,7 +93,7 @@ def after_crash(requests: Requests, crashed: Collection[Pid]) -> Requests:
     )
 
 
-def _by_rule(requests: Requests, pid: Pid, output: Output, rule: ReplyRule) -> list[int]:
+def _match_by_rule(requests: Requests, pid: Pid, output: Output, rule: ReplyRule) -> list[int]:
     fitting = [i for i, request in enumerate(requests) if _matches(request, pid, output, rule)]
     if rule.final:
         return fitting
@@ -109,7 +113,7 @@ def _matches(request: ClientRequest, pid: Pid, output: Output, rule: ReplyRule) 
     )
 
 
-def _by_default(requests: Requests, pid: Pid, output: Output) -> list[int]:
+def _match_by_default(requests: Requests, pid: Pid, output: Output) -> list[int]:
     """Guess which request a decision answers, for outputs that declare no reply rule.
 
     Choose the node's pending request with the most equal field values; on a tie, prefer the oldest.
@@ -127,6 +131,6 @@ def _by_default(requests: Requests, pid: Pid, output: Output) -> list[int]:
     return [max(waiting, key=likelihood)] if waiting else []
 
 
-def _answered(request: ClientRequest, pid: Pid, output: Output) -> ClientRequest:
+def _add_reply(request: ClientRequest, pid: Pid, output: Output) -> ClientRequest:
     first = output if request.reply is None else request.reply
     return replace(request, reply=first, replies=request.replies.set(pid, output))

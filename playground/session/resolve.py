@@ -6,12 +6,12 @@ from collections.abc import Iterable, Sequence
 from typing import Any, TypeVar
 
 from playground.catalog.catalog import ProtocolFile
-from playground.catalog.silence import silent_to
+from playground.catalog.silence import make_silent_to
 from playground.core import Ask as AskNode
 from playground.core import Corrupt, Envelope, Fire, Forge, Heal, SetClock, World
 from playground.core import Cut as CutLinks
 from playground.core.network import Link
-from playground.core.perfect_detector import beliefs
+from playground.core.perfect_detector import detector_inputs
 from playground.protocol import Choice, Event, Input, Message, Pid, Role, Timer
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Path, dotted
@@ -20,16 +20,16 @@ from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight
 from playground.text import commands as c
 from playground.text import notation
-from playground.text.errors import BadInput, unknown
-from playground.text.notation import ANY_NODE, TypeMismatch, conform, fields_of, name_of
+from playground.text.errors import BadInput, describe_unknown
+from playground.text.notation import ANY_NODE, TypeMismatch, conform, describe_type, fields_of
 from playground.values import naturally, replace, text
 
 E = TypeVar("E", bound=Event)
 
-Wanted = dict[type[Event], dict[str, Any]]
+EventPatterns = dict[type[Event], dict[str, Any]]
 """Kinds of events, each with the values that some of its fields must have."""
 
-SHOWN = 8
+MAX_LISTED = 8
 """The maximum number of messages to list in an error."""
 
 
@@ -43,7 +43,7 @@ class Resolver:
 
     def node(self, name: str) -> Pid:
         if name not in self._pids:
-            raise BadInput(unknown("node", name, self._pids))
+            raise BadInput(describe_unknown("node", name, self._pids))
         return name
 
     def check(self, command: c.Command) -> None:
@@ -52,48 +52,48 @@ class Resolver:
         """
         match command:
             case c.MessageCommand(_, which):
-                self._selected(which)
+                self._selected_kinds(which)
             case c.ForgeCommand():
                 self.forge(command)
             case c.AskCommand():
                 self.ask(command)
             case c.FireCommand(pid, timer, fields):
-                self._wanted(_sort(command), timer.split(".")[-1], fields)
-                self._nodes(pid)
+                self._event_patterns(_event_base(command), timer.split(".")[-1], fields)
+                self._check_nodes(pid)
             case c.CutCommand():
                 self.cut(command)
             case c.HealCommand(link):
-                self._nodes(*(link or ()))
+                self._check_nodes(*(link or ()))
             case c.CrashCommand(pid) | c.RecoverCommand(pid) | c.ClockCommand(pid):
-                self._nodes(pid)
+                self._check_nodes(pid)
             case c.CorruptCommand(pid, to=to):
-                self._nodes(pid, *to)
+                self._check_nodes(pid, *to)
             case _:
                 pass
 
-    def _nodes(self, *names: str) -> None:
+    def _check_nodes(self, *names: str) -> None:
         for name in names:
             if name != ANY_NODE:
                 self.node(name)
 
-    def _selected(self, selector: c.Selector) -> Wanted | None:
+    def _selected_kinds(self, selector: c.Selector) -> EventPatterns | None:
         """Return the message kinds that a selector names, or None for all."""
         if selector.id:
             return None
         any_kind = selector.kind == "*"
-        wanted = None if any_kind else self._wanted(Message, selector.kind, selector.fields)
-        self._nodes(selector.src, *selector.dsts)
+        wanted = None if any_kind else self._event_patterns(Message, selector.kind, selector.fields)
+        self._check_nodes(selector.src, *selector.dsts)
         if selector.fields and any_kind:
             raise BadInput("selecting by fields needs one kind of message, not *")
         return wanted
 
-    def _wanted(self, base: type[Event], name: str, fields: c.Fields) -> Wanted:
+    def _event_patterns(self, base: type[Event], name: str, fields: c.Fields) -> EventPatterns:
         """Return the event classes with this name and these fields. Each layer may have its own."""
-        found: Wanted = {}
+        found: EventPatterns = {}
         wrong: list[BadInput] = []
         for kind in self._protocol.namesakes(base, name, [field for field, _ in fields]):
             try:
-                found[kind] = self._fields(kind, fields)
+                found[kind] = self._parse_fields(kind, fields)
             except BadInput as error:
                 wrong.append(error)
         if not found:
@@ -109,31 +109,35 @@ class Resolver:
         if selector.id:
             flight = state.flight(selector.id)
             if flight is None:
-                raise BadInput(f"{selector.id} is not in flight; {_list(state.in_flight())}")
+                raise BadInput(
+                    f"{selector.id} is not in flight; {_list_flights(state.in_flight())}"
+                )
             return [flight]
-        wanted = self._selected(selector)
-        found = [f for f in state.in_flight() if _fits(f.envelope, selector, wanted)]
+        wanted = self._selected_kinds(selector)
+        found = [f for f in state.in_flight() if _matches_selector(f.envelope, selector, wanted)]
         if not found:
-            raise BadInput(f"no {selector} is in flight; {_list(state.in_flight())}")
+            raise BadInput(f"no {selector} is in flight; {_list_flights(state.in_flight())}")
         if not selector.wild and len({f.envelope for f in found}) > 1:
-            raise BadInput(f"{selector} matches {_either(found)}; name one by its id")
+            raise BadInput(f"{selector} matches {_list_alternatives(found)}; name one by its id")
         return found if selector.wild else found[:1]
 
     def means(self, selector: c.Selector, envelope: Envelope) -> bool:
         """Check whether an envelope matches a selector that has no id."""
-        return _fits(envelope, selector, self._selected(selector))
+        return _matches_selector(envelope, selector, self._selected_kinds(selector))
 
     def edit(self, state: State, command: c.EditCommand) -> EditInFlight:
         [flight] = self.flights(state, command.which)
         message = flight.envelope.message
-        changed = self._fields(type(message), command.fields)
+        changed = self._parse_fields(type(message), command.fields)
         return EditInFlight(flight.key, replace(message, **changed))
 
     def forge(self, command: c.ForgeCommand) -> list[Forge]:
         """Return one forgery for each receiver."""
         message = self.build(Message, command.kind, command.fields)
         src = self.node(command.src)
-        path = tuple(notation.value(step, Any, self._protocol.classes) for step in command.layer)
+        path = tuple(
+            notation.parse_value(step, Any, self._protocol.classes) for step in command.layer
+        )
         for dst in command.dsts:
             _require_layer(self._first[self.node(dst)], path)
         return [Forge(Envelope(src, dst, message, path=path)) for dst in command.dsts]
@@ -155,7 +159,7 @@ class Resolver:
         found = [
             AskNode(pid, taken[command.verb](who))
             for pid in pids
-            if command.verb in (taken := beliefs(world.nodes[pid]))
+            if command.verb in (taken := detector_inputs(world.nodes[pid]))
         ]
         if not found:
             raise BadInput(
@@ -168,14 +172,14 @@ class Resolver:
         layer.
         """
         path, _, name = command.timer.rpartition(".")
-        wanted = self._wanted(_sort(command), name, command.fields)
+        wanted = self._event_patterns(_event_base(command), name, command.fields)
         if command.pid != ANY_NODE:
             self.node(command.pid)
         found = [
             Fire(pid, timer)
             for pid, timer in sorted(state.world.timers, key=repr)
             if command.pid in (ANY_NODE, pid)
-            and _has(timer.bare, wanted)
+            and _matches_fields(timer.bare, wanted)
             and f".{dotted(timer.path)}".endswith(f".{path}" if path else "")
         ]
         if not found:
@@ -202,7 +206,7 @@ class Resolver:
         twice = sorted({name for name in members if members.count(name) > 1})
         if twice:
             raise BadInput(f"{twice[0]} can't be on both sides of a partition")
-        return CutLinks(_across(command.groups))
+        return CutLinks(_links_between(command.groups))
 
     def heal(self, state: State, command: c.HealCommand) -> Heal:
         if command.link is None:
@@ -224,7 +228,7 @@ class Resolver:
         values = {pid: text(getattr(node, name, None)) for pid, node in state.world.nodes.items()}
         found = [pid for pid in self._pids if values[pid] == value]
         if not found:
-            raise BadInput(unknown(name, value, sorted({*values.values()} - {"-"})))
+            raise BadInput(describe_unknown(name, value, sorted({*values.values()} - {"-"})))
         return [self._corrupt(state, pid, command.strategy) for pid in found]
 
     def _corrupt(self, state: State, pid: Pid, strategy: str, to: Sequence[Pid] = ()) -> Corrupt:
@@ -235,31 +239,31 @@ class Resolver:
             return Corrupt(pid)
         role: Any = type(state.world.nodes[pid])
         if to:
-            return Corrupt(pid, silent_to(role, frozenset(map(self.node, to))))
+            return Corrupt(pid, make_silent_to(role, frozenset(map(self.node, to))))
         known = self._protocol.strategies(role)
         if strategy not in known:
-            raise BadInput(unknown(f"strategy for {pid}", strategy, known))
+            raise BadInput(describe_unknown(f"strategy for {pid}", strategy, known))
         follows: Any = known[strategy]
-        return Corrupt(pid, silent_to(follows, role._ignores) if role._ignores else follows)
+        return Corrupt(pid, make_silent_to(follows, role._ignores) if role._ignores else follows)
 
     def build(self, base: type[E], name: str, fields: c.Fields) -> E:
         """Build an event from its name and fields. Raises BadInput if a field is missing."""
         kind: Any
-        kind, values = next(iter(self._wanted(base, name, fields).items()))
+        kind, values = next(iter(self._event_patterns(base, name, fields).items()))
         optional = len(kind.__struct_defaults__)
         required = kind.names()[: len(kind.names()) - optional]
         if missing := [f for f in required if f not in values]:
-            wanted = name_of(fields_of(kind)[missing[0]])
+            wanted = describe_type(fields_of(kind)[missing[0]])
             raise BadInput(f"{kind.__name__} needs {missing[0]}, which is {wanted}")
         event: E = kind(**values)
         return event
 
-    def _fields(self, kind: type[Event], fields: c.Fields) -> dict[str, Any]:
+    def _parse_fields(self, kind: type[Event], fields: c.Fields) -> dict[str, Any]:
         types = fields_of(kind)
         values: dict[str, Any] = {}
         for name, tree in fields:
             if name not in types:
-                raise BadInput(unknown(f"field of {kind.__name__}", name, types))
+                raise BadInput(describe_unknown(f"field of {kind.__name__}", name, types))
             try:
                 values[name] = conform(tree, types[name], self._protocol.classes)
             except TypeMismatch as mismatch:
@@ -267,20 +271,22 @@ class Resolver:
         return values
 
 
-def _fits(envelope: Envelope, selector: c.Selector, wanted: Wanted | None) -> bool:
+def _matches_selector(
+    envelope: Envelope, selector: c.Selector, wanted: EventPatterns | None
+) -> bool:
     return (
         selector.src in (ANY_NODE, envelope.src)
         and (ANY_NODE in selector.dsts or envelope.dst in selector.dsts)
-        and (wanted is None or _has(envelope.message, wanted))
+        and (wanted is None or _matches_fields(envelope.message, wanted))
     )
 
 
-def _has(event: Event, wanted: Wanted) -> bool:
+def _matches_fields(event: Event, wanted: EventPatterns) -> bool:
     fields = wanted.get(type(event))
     return fields is not None and all(getattr(event, n) == value for n, value in fields.items())
 
 
-def _across(groups: tuple[tuple[Pid, ...], ...]) -> frozenset[Link]:
+def _links_between(groups: tuple[tuple[Pid, ...], ...]) -> frozenset[Link]:
     return frozenset(
         (a, b)
         for here in groups
@@ -291,25 +297,25 @@ def _across(groups: tuple[tuple[Pid, ...], ...]) -> frozenset[Link]:
     )
 
 
-def _list(flights: Sequence[InFlightMessage]) -> str:
+def _list_flights(flights: Sequence[InFlightMessage]) -> str:
     if not flights:
         return "nothing is in flight"
-    more = len(flights) - SHOWN
-    shown = ", ".join(_name(f) for f in flights[:SHOWN])
+    more = len(flights) - MAX_LISTED
+    shown = ", ".join(_describe_flight(f) for f in flights[:MAX_LISTED])
     return f"there {'is' if len(flights) == 1 else 'are'} {shown}" + (
         f" and {more} more" if more > 0 else ""
     )
 
 
-def _either(flights: Iterable[InFlightMessage]) -> str:
-    return " or ".join(_name(f) for f in list(flights)[:SHOWN])
+def _list_alternatives(flights: Iterable[InFlightMessage]) -> str:
+    return " or ".join(_describe_flight(f) for f in list(flights)[:MAX_LISTED])
 
 
-def _name(flight: InFlightMessage) -> str:
+def _describe_flight(flight: InFlightMessage) -> str:
     return f"{flight.name} {flight.envelope}"
 
 
-def _sort(command: c.FireCommand) -> type[Timer]:
+def _event_base(command: c.FireCommand) -> type[Timer]:
     """Return the base class of the events that this command accepts."""
     return Choice if isinstance(command, c.ChooseCommand) else Timer
 
@@ -318,7 +324,7 @@ def _require_layer(node: Role, path: Path) -> None:
     """Raise BadInput if the path can't lead to a layer. A key need not exist yet."""
     while path:
         if path[0] not in node.layers:
-            raise BadInput(unknown(f"layer of {node.pid}", str(path[0]), node.layers))
+            raise BadInput(describe_unknown(f"layer of {node.pid}", str(path[0]), node.layers))
         place, path = place_of(node, path)
         if len(place) == 1 and place[0] in node._makers:
             raise BadInput(f"{node.pid} has many layers {place[0]}; add a key: {place[0]}.KEY.")

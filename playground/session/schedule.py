@@ -5,33 +5,33 @@ from __future__ import annotations
 from random import Random
 from typing import Protocol
 
-from playground.core import Crash, Elapse, Fire, Recover, SetClock, Tick, World, undeliverable
-from playground.core.assumptions import unsent
-from playground.core.choices import options
-from playground.core.crash_bounds import Crashes, budget_of, budgets
-from playground.core.enabled import capacity_block, next_inputs, until_due
+from playground.core import Crash, Elapse, Fire, Recover, SetClock, Tick, World, why_undeliverable
+from playground.core.assumptions import may_be_unsent
+from playground.core.choices import pending_options
+from playground.core.crash_bounds import Crashes, budget_of, crash_budgets
+from playground.core.enabled import next_inputs, time_until_due, why_link_full
 from playground.protocol import Instant, Pid, Timer
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import MessageAction, SessionAction
 from playground.values import Record
 
-OUT_OF_ORDER = "older messages are ahead of it"
+FIFO_REASON = "older messages are ahead of it"
 
 
-def why_not(state: State, flight: InFlightMessage) -> str | None:
+def why_not_deliverable(state: State, flight: InFlightMessage) -> str | None:
     """Return why a message can't be delivered now, or None if it can."""
     if flight.held:
         return "it is held"
     world, envelope = state.world, flight.envelope
     bars = world.down or world.cuts or world.choosing or world.rules.model.capacity
-    if bars and (why := undeliverable(world, envelope)):
+    if bars and (why := why_undeliverable(world, envelope)):
         return why
     if not world.network.is_next(envelope):
-        return f"{OUT_OF_ORDER} on {envelope.src}>{envelope.dst}"
+        return f"{FIFO_REASON} on {envelope.src}>{envelope.dst}"
     return None
 
 
-def flows(world: World) -> bool:
+def is_unobstructed(world: World) -> bool:
     """Check whether every message that is not held can be delivered."""
     model = world.rules.model
     return not (world.down or world.cuts or world.choosing or model.fifo or model.capacity)
@@ -58,12 +58,12 @@ class FairSchedule:
 
     def next(self, state: State) -> SessionAction | None:
         action = self.pending(state)
-        return when_idle(state) if action is None else action
+        return idle_action(state) if action is None else action
 
     def pending(self, state: State) -> SessionAction | None:
         """Return what happens without time passing: a choice, a client's input, or a delivery."""
         if state.world.choosing:
-            return drawn(state.world, Random(f"{self.seed} {state.step}").random())
+            return pick_option(state.world, Random(f"{self.seed} {state.step}").random())
         if state.world.programs and (asks := next_inputs(state.world)):
             return asks[0]
         flights = state.flights
@@ -75,23 +75,23 @@ class FairSchedule:
         if self._stuck and bars != self._bars:  # a schedule never releases held messages
             self._stuck = [key for key in self._stuck if key in flights]
             for key in self._stuck:
-                if why_not(state, flights[key]) is None:
+                if why_not_deliverable(state, flights[key]) is None:
                     return MessageAction("deliver", key)
         self._bars = bars
-        free = flows(world)
+        free = is_unobstructed(world)
         while self._next < state.keys:
             flight = flights.get(self._next)
             if flight is not None:
-                if (free and not flight.held) or why_not(state, flight) is None:
+                if (free and not flight.held) or why_not_deliverable(state, flight) is None:
                     return MessageAction("deliver", self._next)
                 self._stuck.append(self._next)
             self._next += 1
         return None
 
 
-def drawn(world: World, lot: float) -> Fire:
+def pick_option(world: World, lot: float) -> Fire:
     """Pick an option of the first pending choice, using a random number `lot` in [0, 1)."""
-    every = options(world)
+    every = pending_options(world)
     first = [(pid, o) for pid, o in every if (pid, o.path) == (every[0][0], every[0][1].path)]
     return Fire(*first[int(lot * len(first))])
 
@@ -108,11 +108,11 @@ def enabled_timers(state: State) -> list[tuple[Pid, Timer]]:
         timers = frozenset(t for t in timers if state.fired.get(t, 0) <= state.ticked)
     if state.world.rules.model.capacity is not None:
         world = state.world
-        timers = frozenset(t for t in timers if capacity_block(world, Fire(*t)) is None)
+        timers = frozenset(t for t in timers if why_link_full(world, Fire(*t)) is None)
     return sorted(timers, key=lambda t: (state.fired.get(t, 0), repr(t)))
 
 
-def when_idle(state: State) -> SessionAction | None:
+def idle_action(state: State) -> SessionAction | None:
     """Return the action for when no message is deliverable: fire a timer, end the round, or advance
     time to the next deadline. Return None if nothing can happen.
     """
@@ -141,16 +141,16 @@ class FaultSource:
         self.draw = random.random
         self._bits = random.getrandbits
         self.odds = odds
-        self._crashes = budgets(odds.crashes)
+        self._crashes = crash_budgets(odds.crashes)
 
-    def below(self, bound: int) -> int:
+    def draw_below(self, bound: int) -> int:
         return int(self.draw() * bound)
 
-    def pass_over(self, lots: int) -> None:
+    def skip_draws(self, lots: int) -> None:
         """Advance the random generator as if `lots` numbers had been drawn, each of 64 bits."""
         self._bits(64 * lots)
 
-    def of_node(self, state: State) -> SessionAction | None:
+    def draw_node_fault(self, state: State) -> SessionAction | None:
         """Draw a crash or a recovery, or None."""
         odds, world = self.odds, state.world
         if not odds.crashes or self.draw() > 0.1:
@@ -158,35 +158,35 @@ class FaultSource:
         may_recover = bool(world.down) and world.rules.model.recovery
         if may_recover and self.draw() < odds.recover:
             down = sorted(world.down)
-            return Recover(down[self.below(len(down))])
+            return Recover(down[self.draw_below(len(down))])
         if len(world.down) + 1 >= len(world.rules.pids) or not any(self._crashes.values()):
             return None
         budget = budget_of(world, odds.crashes)
         able = [p for p, name in budget.items() if p not in world.down and self._crashes[name]]
         if not able:
             return None
-        pid = able[self.below(len(able))]
+        pid = able[self.draw_below(len(able))]
         self._crashes[budget[pid]] -= 1
         return Crash(pid)
 
-    def of_time(self, state: State) -> SessionAction | None:
+    def draw_time_fault(self, state: State) -> SessionAction | None:
         """Draw an early advance of time or a clock rate change, within the model, or None."""
         world = state.world
         if world.time is None or self.draw() > 0.3:
             return None
         drift = world.rules.model.drift
         if drift and self.draw() < 0.3:
-            pid = world.rules.pids[self.below(len(world.rules.pids))]
-            return SetClock(pid, 1 + drift * (self.below(3) - 1))
-        by = until_due(world)
-        return Elapse(by * Instant(1 + self.below(2), 2)) if by else None
+            pid = world.rules.pids[self.draw_below(len(world.rules.pids))]
+            return SetClock(pid, 1 + drift * (self.draw_below(3) - 1))
+        by = time_until_due(world)
+        return Elapse(by * Instant(1 + self.draw_below(2), 2)) if by else None
 
-    def of_message(self, state: State, key: int) -> SessionAction:
+    def draw_message_fate(self, state: State, key: int) -> SessionAction:
         """Draw whether a deliverable message is delivered, dropped or duplicated."""
         if state.world.rules.accesses(state.flights[key].envelope):
             return MessageAction("deliver", key)
         loss = self.odds.loss
-        if state.world.down and unsent(state.world, state.flights[key].envelope):
+        if state.world.down and may_be_unsent(state.world, state.flights[key].envelope):
             loss = max(loss, 0.5)
         if loss and self.draw() < loss:
             return MessageAction("drop", key)
@@ -203,17 +203,17 @@ class FaultySchedule:
         self._source = source
 
     def next(self, state: State) -> SessionAction | None:
-        if fault := self._source.of_node(state):
+        if fault := self._source.draw_node_fault(state):
             return fault
         action = self._schedule.next(state)
         return (
-            self._source.of_message(state, action.key)
+            self._source.draw_message_fate(state, action.key)
             if isinstance(action, MessageAction)
             else action
         )
 
 
-STUCK = -1
+STUCK_KEY = -1
 """The placeholder for a message that stays undeliverable for the rest of this run."""
 
 
@@ -228,66 +228,66 @@ class RandomSchedule:
 
     def __init__(self, seed: int, odds: Odds = Odds()) -> None:
         self._source = FaultSource(seed, odds)
-        self._keys: list[int] = []  # keys of messages in flight, stale keys, and STUCK
+        self._keys: list[int] = []  # keys of messages in flight, stale keys, and STUCK_KEY
         self._known = 0
         self._drawn = -1  # the key that was drawn last; no other is missing from the list
-        self._open = 0  # the number of entries that are not STUCK
+        self._open = 0  # the number of entries that are not STUCK_KEY
 
     def next(self, state: State) -> SessionAction | None:
         source, world = self._source, state.world
         if world.choosing:
-            return drawn(world, source.draw())
-        if source.odds.crashes and (action := source.of_node(state)):
+            return pick_option(world, source.draw())
+        if source.odds.crashes and (action := source.draw_node_fault(state)):
             return action
-        if world.time is not None and (action := source.of_time(state)):
+        if world.time is not None and (action := source.draw_time_fault(state)):
             return action
         key = self._draw(state)
         own: list[SessionAction] = (
             [Fire(*timer) for timer in enabled_timers(state)] if world.timers else []
         )
         own += next_inputs(world) if world.programs else []
-        if own and (key is None or source.below(len(self._keys) + 1 + len(own)) < len(own)):
-            return own[source.below(len(own))]
+        if own and (key is None or source.draw_below(len(self._keys) + 1 + len(own)) < len(own)):
+            return own[source.draw_below(len(own))]
         if key is None:
-            return when_idle(state)
+            return idle_action(state)
         if world.down or source.odds.loss or source.odds.duplicate:
-            return source.of_message(state, key)
+            return source.draw_message_fate(state, key)
         return MessageAction("deliver", key)
 
     def _draw(self, state: State) -> int | None:
         """Draw the key of a deliverable message, or None if there is none."""
         keys, flights, draw = self._keys, state.flights, self._source.draw
         world = state.world
-        free = flows(world)
-        forever = not self._source.odds.crashes and stays(world)
-        self._look(state, forever and not free)
+        free = is_unobstructed(world)
+        forever = not self._source.odds.crashes and is_blocking_stable(world)
+        self._add_new_messages(state, forever and not free)
         back: list[int] = []
         while self._open:
             i = int(draw() * len(keys))
             key, keys[i] = keys[i], keys[-1]
             keys.pop()
-            if key == STUCK:
+            if key == STUCK_KEY:
                 back.append(key)
                 continue
             self._open -= 1
             flight = flights.get(key)
             if flight is None:
                 continue
-            if (free and not flight.held) or why_not(state, flight) is None:
+            if (free and not flight.held) or why_not_deliverable(state, flight) is None:
                 break
-            back.append(STUCK if forever else key)
+            back.append(STUCK_KEY if forever else key)
         else:
-            self._source.pass_over(len(keys))
-            key = STUCK
+            self._source.skip_draws(len(keys))
+            key = STUCK_KEY
         keys += back
         self._open += 0 if forever else len(back)
         self._drawn = key
-        return None if key == STUCK else key
+        return None if key == STUCK_KEY else key
 
-    def _look(self, state: State, forever: bool) -> None:
+    def _add_new_messages(self, state: State, forever: bool) -> None:
         """Add newly sent messages to the list from which deliveries are drawn.
 
-        If `forever` is set, undeliverable messages will stay so, and are listed as STUCK.
+        If `forever` is set, undeliverable messages will stay so, and are listed as STUCK_KEY.
         """
         flights, known = state.flights, self._known
         new = [*range(known, state.keys)] if known else [f.key for f in state.in_flight()]
@@ -297,13 +297,13 @@ class RandomSchedule:
         if forever:
             for i, key in enumerate(new):
                 flight = flights.get(key)
-                if flight is not None and why_not(state, flight) is not None:
-                    new[i] = STUCK
+                if flight is not None and why_not_deliverable(state, flight) is not None:
+                    new[i] = STUCK_KEY
         self._keys += new
-        self._open += len(new) - new.count(STUCK)
+        self._open += len(new) - new.count(STUCK_KEY)
 
 
-def stays(world: World) -> bool:
+def is_blocking_stable(world: World) -> bool:
     """Check whether, in this model, only a recovery or a heal can unblock a blocked message.
 
     This is false with FIFO links, rounds, bounded delays or bounded link capacity.

@@ -24,24 +24,24 @@ from playground.core import (
     World,
 )
 from playground.core.monitor import Monitor
-from playground.core.perfect_detector import corrections
-from playground.core.step import started
+from playground.core.perfect_detector import oracle_corrections
+from playground.core.step import start_nodes
 from playground.protocol import Map, Model, Property
 from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
 from playground.session.events import StepRecord, step_record
-from playground.session.history import History, gc_paused
-from playground.session.live import LiveSchedule, Steady
+from playground.session.history import History, pause_gc
+from playground.session.live import LiveSchedule, SteadyStateDetector
 from playground.session.resolve import Resolver
 from playground.session.schedule import (
-    OUT_OF_ORDER,
+    FIFO_REASON,
     FairSchedule,
     RandomSchedule,
     Schedule,
-    why_not,
+    why_not_deliverable,
 )
 from playground.session.state import InFlightMessage, State
-from playground.session.transcript import Entry, entry
+from playground.session.transcript import Entry, make_entry
 from playground.session.transitions import (
     CrashInStep,
     MessageAction,
@@ -53,9 +53,9 @@ from playground.session.transitions import (
 from playground.session.verdicts import (
     FAIR_STEPS,
     LIVE_STEPS,
+    Computation,
     FairRun,
-    Incremental,
-    Word,
+    Status,
     run_to_end,
     verdicts,
 )
@@ -86,7 +86,7 @@ class Session:
         sees += [p.sees for p in self.protocol.pictures]
         observed = dict.fromkeys(o for each in sees for o in each)
         try:
-            first = started(self.nodes, model or protocol.model(self.nodes), observed)
+            first = start_nodes(self.nodes, model or protocol.model(self.nodes), observed)
             world = first.world
             self.monitor = Monitor(self.properties, world.rules.observed)
             self.history = History(start(world, self.monitor, first.node_steps), self.monitor)
@@ -94,7 +94,7 @@ class Session:
             raise BadInput(f"{protocol.name} can't be set up: {error}") from error
         self.resolver = Resolver(self.protocol, world)
         self.seed = 0  # for the choices that the fair schedule makes for nodes
-        self._verdicts: tuple[State, dict[str, Word]] | None = None
+        self._verdicts: tuple[State, dict[str, Status]] | None = None
         self._last_run: tuple[Schedule, State] | None = (
             None  # the last schedule, and where it stopped
         )
@@ -135,12 +135,12 @@ class Session:
         """Record an executed command, which may have started a branch, and notify the listeners."""
         for branch in self.history.branches[1:]:
             if not branch.begun:
-                branch.begun = self._first(branch, command)
+                branch.begun = self._first_command(branch, command)
         if not isinstance(
             command, c.UndoCommand | c.RedoCommand | c.GoToCommand | c.BookmarkCommand
         ):
             self.history.branch.ends.append(self.history.step)
-        self.transcript.append(entry(self.history, command))
+        self.transcript.append(make_entry(self.history, command))
         for listener in self.listeners:
             listener(str(command))
 
@@ -148,7 +148,7 @@ class Session:
         """Return the steps up to the current one that ended a command, in order."""
         return self.history.branch.ends_until(self.history.step)
 
-    def _first(self, branch: Branch, command: c.Command) -> str:
+    def _first_command(self, branch: Branch, command: c.Command) -> str:
         """Return a branch's first command. For `step` and `run`, that is the action they chose."""
         if (
             not isinstance(command, c.StepCommand | c.RunCommand)
@@ -166,7 +166,7 @@ class Session:
         actions = list(self._resolve(parse(line)))
         try:
             for action in actions:
-                self.history.would(action)
+                self.history.preview(action)
         except CannotStep as error:
             return str(error)
         return None
@@ -177,11 +177,11 @@ class Session:
             return []
         return [action for action in self._resolve(parse(line)) if isinstance(action, Action)]
 
-    def verdicts(self) -> dict[str, Word]:
+    def verdicts(self) -> dict[str, Status]:
         """Return the verdict of each property on the run so far."""
         return run_to_end(self.judging())
 
-    def judging(self) -> Incremental[dict[str, Word]]:
+    def judging(self) -> Computation[dict[str, Status]]:
         """Compute the verdicts incrementally, so that the screen stays responsive.
 
         Do not resume the generator after the session has moved.
@@ -219,9 +219,9 @@ class Session:
     def _execute(self, command: c.Command) -> None:
         match command:
             case c.MessageCommand(verb, which):
-                self._on_messages(verb, which)
+                self._apply_to_messages(verb, which)
             case c.StepCommand():
-                if not self.run(self._resumed(FairSchedule(self.seed)), 1):
+                if not self.run(self._reuse_schedule(FairSchedule(self.seed)), 1):
                     raise NothingToDo(why_idle(self.state, self.properties))
             case c.RunCommand(_, steps):
                 self.run(self.schedule(command), steps)
@@ -275,17 +275,17 @@ class Session:
                 return self.resolver.clock(command)
         raise BadInput(f"{command} is not supported here")
 
-    def _on_messages(self, verb: Verb, which: c.Selector) -> None:
+    def _apply_to_messages(self, verb: Verb, which: c.Selector) -> None:
         """Apply a verb to the selected messages. A wildcard skips those it does not apply to."""
         if not which.wild and len(which.dsts) > 1:  # each receiver that is named must get one
             for dst in which.dsts:
-                self._on_messages(verb, replace(which, dsts=(dst,)))
+                self._apply_to_messages(verb, replace(which, dsts=(dst,)))
             return
         found = self.resolver.flights(self.state, which)
         why: str | None = None
         done = False
         for flight in found:
-            why = self._objection(verb, flight, which.wild)
+            why = self._why_inapplicable(verb, flight, which.wild)
             if why is None:
                 self.history.do(MessageAction(verb, flight.key))
                 done = True
@@ -294,15 +294,15 @@ class Session:
         if not done:
             raise BadInput(f"can't {verb} any {which}; for {found[-1].name}: {why}")
 
-    def _objection(self, verb: Verb, flight: InFlightMessage, wild: bool) -> str | None:
+    def _why_inapplicable(self, verb: Verb, flight: InFlightMessage, wild: bool) -> str | None:
         """Return why a verb does not apply to a message, or None.
 
         Delivering out of order on a FIFO link is allowed, outside the model, but a wildcard never
         does so.
         """
         if verb == "deliver":
-            why = why_not(self.state, flight)
-            return None if why is not None and not wild and why.startswith(OUT_OF_ORDER) else why
+            why = why_not_deliverable(self.state, flight)
+            return None if why is not None and not wild and why.startswith(FIFO_REASON) else why
         if verb in ("hold", "release") and flight.held == (verb == "hold"):
             return "it is held" if flight.held else "it is not held"
         return None
@@ -363,7 +363,7 @@ class Session:
     def run(self, schedule: Schedule, steps: int) -> int:
         """Run a schedule for up to `steps` steps, and return the number taken."""
         self._last_run = None
-        with gc_paused():
+        with pause_gc():
             done = self.history.run(schedule, steps)
         self._last_run = schedule, self.state
         return done
@@ -372,7 +372,7 @@ class Session:
         """Return the schedule that a command names."""
         match run.policy:
             case "live":
-                return self._resumed(LiveSchedule(self.properties, self.seed))
+                return self._reuse_schedule(LiveSchedule(self.properties, self.seed))
             case "random":
                 return RandomSchedule(run.seed or 0)
             case "bivalent":
@@ -381,7 +381,7 @@ class Session:
                 return BivalentSchedule()
         return FairSchedule()
 
-    def _resumed(self, new: FairSchedule | LiveSchedule) -> Schedule:
+    def _reuse_schedule(self, new: FairSchedule | LiveSchedule) -> Schedule:
         """Return the previous schedule if it equals `new` and stopped at this state, or else `new`.
 
         Reusing it saves time, because a new schedule first scans all messages in flight.
@@ -429,7 +429,7 @@ class Session:
         """Run the live schedule until every goal is reached, or the nodes no longer change."""
         if self._finish_program():
             return
-        steady = Steady()
+        steady = SteadyStateDetector()
         live = LiveSchedule(self.properties, self.seed, lambda s: self.reached(s) or steady(s))
         self.run(live, LIVE_STEPS if self.world.tampered else FAIR_STEPS)
         self._last_run = None  # `run live` must not resume a schedule that stops at the goals
@@ -443,13 +443,13 @@ class Session:
         down = None
         while down != self.world.down:
             down = self.world.down
-            self._choose()
-            for report in corrections(self.world):
+            self._resolve_choices()
+            for report in oracle_corrections(self.world):
                 if report.pid not in self.world.down:
                     self.history.do(report)
-                    self._choose()
+                    self._resolve_choices()
 
-    def _choose(self) -> None:
+    def _resolve_choices(self) -> None:
         """Resolve pending choices, because a node with one handles no other event."""
         for _ in range(FAIR_STEPS):
             if not self.world.choosing:

@@ -9,12 +9,12 @@ from typing import Any, Literal, NamedTuple
 
 from playground.catalog.catalog import ProtocolFile
 from playground.core import CannotStep
-from playground.core.monitor import measured
+from playground.core.monitor import evaluate_measure
 from playground.protocol import Decision, Map
 from playground.protocol.measures import Number
-from playground.session.events import typed
+from playground.session.events import spell_event
 from playground.session.live import LiveSchedule
-from playground.session.playback.save import script
+from playground.session.playback.save import script_lines
 from playground.session.schedule import (
     FairSchedule,
     FaultSource,
@@ -25,11 +25,11 @@ from playground.session.schedule import (
 )
 from playground.session.session import Session
 from playground.session.state import BrokenProperty, State, cost
-from playground.session.statistics import spread, spreads
-from playground.session.verdicts import Blame, Word, blame
+from playground.session.statistics import spread, spread_tables
+from playground.session.verdicts import Blame, Status, blame
 from playground.text import commands as c
-from playground.text.errors import BadInput, unknown
-from playground.text.native import native
+from playground.text.errors import BadInput, describe_unknown
+from playground.text.native import to_json
 from playground.text.notation import name_text
 
 Policy = Literal["fifo", "live", "random", "rounds"]
@@ -79,7 +79,7 @@ class Outcome(NamedTuple):
     """The result of one run. `measures` holds all values of each measure."""
 
     seed: int
-    verdicts: dict[str, Word]
+    verdicts: dict[str, Status]
     cost: dict[str, Any]
     violations: list[BrokenInRun]
     measures: Mapping[str, tuple[Number, ...]] = Map()
@@ -112,7 +112,7 @@ class Summary:
     def cost(self) -> dict[str, Any]:
         """Return the cost of a single run, or the minimum, median and maximum of several."""
         costs = [outcome.cost for outcome in self.outcomes]
-        found: dict[str, Any] = costs[0] if len(costs) == 1 else spreads(costs)
+        found: dict[str, Any] = costs[0] if len(costs) == 1 else spread_tables(costs)
         return found
 
     def measures(self) -> dict[str, dict[str, Number] | None]:
@@ -126,14 +126,14 @@ class Summary:
         counts = [_counts(outcome.cost) for outcome in self.outcomes]
         known = dict.fromkeys(kind for each in counts for kind in each)
         if name not in known:
-            raise BadInput(unknown("measure", name, [*self.outcomes[0].measures, *known]))
+            raise BadInput(describe_unknown("measure", name, [*self.outcomes[0].measures, *known]))
         return [each.get(name, 0) for each in counts]
 
     def report(self, histograms: Iterable[str] = ()) -> dict[str, Any]:
         """Return the output of `playground simulate --json`, with histograms of these measures."""
-        more = {"measures": native(self.measures())} if self.outcomes[0].measures else {}
+        more = {"measures": to_json(self.measures())} if self.outcomes[0].measures else {}
         counts = {name: sorted(Counter(self.numbers(name)).items()) for name in histograms}
-        more |= {"histograms": native(counts)} if counts else {}
+        more |= {"histograms": to_json(counts)} if counts else {}
         return {
             "runs": len(self.outcomes),
             "seed": self.seed,
@@ -188,7 +188,10 @@ def run(plan: Plan, seed: int = 0) -> Outcome:
         cost(session.state),
         [_violation(session, seed, b) for b in broken],
         _time(session)
-        | {name: measured(m, session.world) for name, m in session.protocol.measures.items()},
+        | {
+            name: evaluate_measure(m, session.world)
+            for name, m in session.protocol.measures.items()
+        },
     )
 
 
@@ -206,7 +209,7 @@ def workload(session: Session) -> list[str]:
     """Return the protocol's workload as lines of the notation."""
     lines = []
     for pid, *inputs in session.protocol.workload(session.nodes):
-        lines.append(f"ask {name_text(pid)} {' then '.join(map(typed, inputs))}")
+        lines.append(f"ask {name_text(pid)} {' then '.join(map(spell_event, inputs))}")
     return lines
 
 
@@ -245,7 +248,7 @@ def _violation(session: Session, seed: int, broken: BrokenProperty) -> BrokenInR
     state = session.state
     outside = [o.breach.what for o in state.outside if o.step <= broken.step]
     session.history.go(broken.step)
-    trace = script(session)
+    trace = script_lines(session)
     session.history.go(state.step)
     return BrokenInRun(
         seed=seed,

@@ -7,8 +7,8 @@ from typing import Literal, get_args, get_origin, get_type_hints
 
 from playground.catalog.catalog import ProtocolFile
 from playground.session.simulate import Plan
-from playground.text.errors import BadInput, unknown
-from playground.text.notation import items
+from playground.text.errors import BadInput, describe_unknown
+from playground.text.notation import split_items
 
 
 def variations(plan: Plan, vary: str) -> dict[str, Plan]:
@@ -23,7 +23,11 @@ def variations(plan: Plan, vary: str) -> dict[str, Plan]:
     name = name.strip()
     if name in plan.setup:
         raise BadInput(f"{name} is given to both --set and --vary; choose one")
-    values = items(given) if given.strip() else ([] if equals else _all(plan.protocol, name))
+    values = (
+        split_items(given)
+        if given.strip()
+        else ([] if equals else _all_values(plan.protocol, name))
+    )
     if not values:
         raise BadInput(f"--vary {name} needs values, as in --vary {name}=3,5")
     none = {"none"} if name == "bug" else set()
@@ -35,13 +39,13 @@ def variations(plan: Plan, vary: str) -> dict[str, Plan]:
     }
 
 
-def _all(protocol: ProtocolFile, name: str) -> list[str]:
+def _all_values(protocol: ProtocolFile, name: str) -> list[str]:
     """Return all values of a set-up parameter, or [] if they can't be enumerated."""
     if name == "bug" and protocol.bugs:
         return ["none", *protocol.bugs]
     if name not in protocol.parameters:
         known = [*protocol.parameters, *(["bug"] if protocol.bugs else [])]
-        raise BadInput(unknown(f"setup argument of {protocol.name}", name, known))
+        raise BadInput(describe_unknown(f"setup argument of {protocol.name}", name, known))
     kind = get_type_hints(protocol.module.setup)[name]
     if kind is bool:
         return ["false", "true"]

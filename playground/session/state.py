@@ -121,12 +121,12 @@ def cost(state: State) -> dict[str, Any]:
     """
     decisions = list(state.decisions.values())
     total = sum(state.sent.values())
-    writes = _by_name(state.writes)
+    writes = _sort_by_name(state.writes)
     per = max(state.asks, 1)
     return {
-        "messages": _by_name(state.sent),
+        "messages": _sort_by_name(state.sent),
         "total": total,
-        "delays": max((d.depth for d in decisions), default=_deepest(state)),
+        "delays": max((d.depth for d in decisions), default=_max_depth(state)),
         "first_decision": min((d.depth for d in decisions), default=None),
         "stable_writes": sum(writes.values()),
         "stable_writes_by_node": writes,
@@ -135,11 +135,11 @@ def cost(state: State) -> dict[str, Any]:
     }
 
 
-def _deepest(state: State) -> int:
+def _max_depth(state: State) -> int:
     return max((d.delays for d in state.depths.values()), default=0)
 
 
-def _by_name(counts: Mapping[str, int]) -> dict[str, int]:
+def _sort_by_name(counts: Mapping[str, int]) -> dict[str, int]:
     return dict(sorted(counts.items()))
 
 

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from playground.protocol.measures import Number
 
-ROWS = 16
+MAX_BINS = 16
 """The number of distinct values above which a histogram groups them into ranges."""
 
 
@@ -31,11 +31,11 @@ def histogram(series: Sequence[Sequence[Number]]) -> list[Bin]:
         return []
     whole = all(isinstance(number, int) for number in every)
     low, high = min(every), max(every)
-    if whole and high - low < ROWS:
+    if whole and high - low < MAX_BINS:
         return [Bin(n, None, [s.count(n) for s in series]) for n in range(int(low), int(high) + 1)]
-    if len(every) <= ROWS:
+    if len(every) <= MAX_BINS:
         return [Bin(n, None, [s.count(n) for s in series]) for n in sorted(every)]
-    width = _round(Fraction(high - low) / ROWS)
+    width = _round(Fraction(high - low) / MAX_BINS)
     edges = range(floor(low / width), floor(high / width) + 1)
     return [
         Bin(i * width, (i + 1) * width, [sum(n // width == i for n in s) for s in series])
@@ -55,7 +55,7 @@ def spread(numbers: Iterable[Number]) -> dict[str, Number] | None:
     return {"min": known[0], "median": median(known), "max": known[-1]} if known else None
 
 
-def spreads(costs: Sequence[Any]) -> Any:
+def spread_tables(costs: Sequence[Any]) -> Any:
     """Apply `spread` to each entry of nested cost tables. An entry without any value is None."""
     known = [cost for cost in costs if cost is not None]
     if not (known and isinstance(known[0], dict)):
@@ -63,4 +63,4 @@ def spreads(costs: Sequence[Any]) -> Any:
     keys = list(known[0])
     if any(list(cost) != keys for cost in known):
         keys = sorted({k for cost in known for k in cost})
-    return {k: spreads([cost.get(k, 0) for cost in known]) for k in keys}
+    return {k: spread_tables([cost.get(k, 0) for cost in known]) for k in keys}

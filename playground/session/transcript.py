@@ -30,7 +30,7 @@ class Entry(NamedTuple):
     message: Envelope | None = None
 
 
-def entry(history: History, command: c.Command) -> Entry:
+def make_entry(history: History, command: c.Command) -> Entry:
     """Record the command that has just been executed."""
     message = None
     if isinstance(command, c.MessageCommand | c.EditCommand) and command.which.id:

@@ -26,7 +26,7 @@ from playground.core import (
     SetClock,
     Tick,
 )
-from playground.core.assumptions import breaches
+from playground.core.assumptions import find_breaches
 from playground.core.monitor import Monitor
 from playground.core.step import Step, perform
 from playground.core.world import World
@@ -34,8 +34,8 @@ from playground.protocol import Choice, Message, Pid, Property, Verdict
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit, Send, Write
 from playground.protocol.observations import NodeStep
-from playground.session.nominal import NominalClock, reported
-from playground.session.requests import after_crash, after_discard, after_input, after_output
+from playground.session.nominal import NominalClock, update_reports
+from playground.session.requests import record_crash, record_discard, record_input, record_output
 from playground.session.state import (
     BrokenProperty,
     Depth,
@@ -114,7 +114,7 @@ def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -
     place = {pid: n for n, pid in enumerate(naturally(world.rules.pids))}
     for envelope in sorted(world.network, key=lambda e: (place[e.src], place[e.dst])):
         access = world.rules.accesses(envelope)
-        state = _launch(state, envelope, Depth(int(not access), 0), "")
+        state = _put_in_flight(state, envelope, Depth(int(not access), 0), "")
         if access:
             continue
         kind = type(envelope.message).__name__
@@ -134,34 +134,34 @@ def advance(state: State, requested: Any, monitor: Monitor) -> Transition:
     flight: InFlightMessage | None = None
     match requested:
         case MessageAction("deliver" | "drop" | "duplicate" as verb, key):
-            flight = _flight(state, key)
+            flight = _find_flight(state, key)
             if verb == "deliver" and flight.held:
                 raise NotEnabled(f"{flight.name} is held; release it first")
             action = _ACTIONS[verb](flight.envelope)
         case MessageAction(verb, key):
-            marked = replace(_flight(state, key), held=verb == "hold")
+            marked = replace(_find_flight(state, key), held=verb == "hold")
             flights = state.flights.set(key, marked)
             after = replace(state, flights=flights, step=state.step + 1)
             return Transition(after, None, Step(state.world))
         case EditInFlight(key, message):
-            flight = _flight(state, key)
+            flight = _find_flight(state, key)
             action = Edit(flight.envelope, message)
         case ReplayMessage(_, envelope, to):
             action = Replay(envelope) if to is None else Forge(envelope)
         case _:
             action = requested
     step = perform(state.world, action)
-    after = _follow(state, requested, action, flight, step)
-    after = _keep_time(state, action, step, after)
+    after = _record_step(state, requested, action, flight, step)
+    after = _update_clock(state, action, step, after)
     after = record_verdicts(after, monitor.next(state.world, step))
-    found = breaches(state.world, action, step)
+    found = find_breaches(state.world, action, step)
     if found:
         news = tuple(Outside(after.step, breach) for breach in found)
         after = replace(after, outside=state.outside + news)
     return Transition(after, action, step)
 
 
-def _keep_time(before: State, action: Action, step: Step, after: State) -> State:
+def _update_clock(before: State, action: Action, step: Step, after: State) -> State:
     """Update the live schedule's nominal clock and oracle reports."""
     clock = before.clock
     if isinstance(action, Fire):
@@ -171,7 +171,7 @@ def _keep_time(before: State, action: Action, step: Step, after: State) -> State
     clock = clock.after(step.node_steps, (depth.delays for depth in after.depths.values()))
     if after.world.down is not before.world.down:
         clock = clock.without(after.world.down)
-    reports = reported(before.reports, action)
+    reports = update_reports(before.reports, action)
     same = clock is before.clock and reports is before.reports
     return after if same else replace(after, clock=clock, reports=reports)
 
@@ -179,14 +179,14 @@ def _keep_time(before: State, action: Action, step: Step, after: State) -> State
 _ACTIONS: dict[str, Any] = {"deliver": Deliver, "drop": Drop, "duplicate": Duplicate}
 
 
-def _flight(state: State, key: int) -> InFlightMessage:
+def _find_flight(state: State, key: int) -> InFlightMessage:
     flight = state.flights.get(key)
     if flight is None:
         raise NotEnabled("that message is no longer in flight")
     return flight
 
 
-def _follow(
+def _record_step(
     state: State, requested: Any, action: Action, flight: InFlightMessage | None, step: Step
 ) -> State:
     """Update message ids, origins, requests and costs after a step."""
@@ -198,18 +198,20 @@ def _follow(
         case Deliver() | Drop():
             pass
         case Duplicate() if flight is not None:
-            after = _launch_copy(after, flight, f"copy of {flight.name}")
+            after = _put_duplicate(after, flight, f"copy of {flight.name}")
         case Edit() if flight is not None:
-            after = _launch(after, step.sent[0], base, f"edited from {flight.name}")
+            after = _put_in_flight(after, step.sent[0], base, f"edited from {flight.name}")
         case Replay() | Forge() if isinstance(requested, ReplayMessage):
-            after = _launch(after, step.sent[0], Depth(1, 0), f"replay of m{requested.number}")
+            after = _put_in_flight(
+                after, step.sent[0], Depth(1, 0), f"replay of m{requested.number}"
+            )
         case Forge():
-            after = _launch(after, step.sent[0], Depth(1, 0), "forged")
+            after = _put_in_flight(after, step.sent[0], Depth(1, 0), "forged")
         case Ask(pid, asked) if not isinstance(asked, Oracle):  # an oracle report is not a request
             decided = ((node, first.output) for node, first in sorted(state.decisions.items()))
-            requests = after_input(state.requests, pid, asked, decided)
+            requests = record_input(state.requests, pid, asked, decided)
             if step.discarded:
-                requests = after_discard(requests)
+                requests = record_discard(requests)
             after = replace(after, asks=after.asks + 1, requests=requests)
         case Tick():  # a round counts as one delay, even for a node that receives nothing
             after = replace(after, ticks=after.ticks + 1, ticked=after.step)
@@ -224,13 +226,13 @@ def _follow(
     if step.lost:
         after, swallowed = _forget_lost(after, step.lost)
     if step.node_steps:
-        after = _react(after, base, step, swallowed)
+        after = _record_effects(after, base, step, swallowed)
     if step.world.down and (crashed := step.world.down - state.world.down):
-        after = replace(after, requests=after_crash(after.requests, crashed))
+        after = replace(after, requests=record_crash(after.requests, crashed))
     return after
 
 
-def _react(state: State, base: Depth, step: Step, swallowed: list[Envelope]) -> State:
+def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envelope]) -> State:
     """Record the nodes' sends, writes and outputs, extending the causal chain `base`.
 
     `swallowed` holds the messages that were lost when they were sent.
@@ -269,7 +271,7 @@ def _react(state: State, base: Depth, step: Step, swallowed: list[Envelope]) -> 
             elif isinstance(effect, Emit):
                 news = OutputRecord(effect.output, state.step, delays, written)
                 told = told.set(pid, news)
-                requests = after_output(requests, pid, effect.output)
+                requests = record_output(requests, pid, effect.output)
                 if is_decision(news.output):
                     latest = latest.set(pid, news)
                     decisions = decisions if pid in decisions else decisions.set(pid, news)
@@ -293,7 +295,7 @@ def _react(state: State, base: Depth, step: Step, swallowed: list[Envelope]) -> 
 ZERO_DEPTH = Depth()
 
 
-def _launch(state: State, envelope: Envelope, depth: Depth, origin: str) -> State:
+def _put_in_flight(state: State, envelope: Envelope, depth: Depth, origin: str) -> State:
     """Put a message in flight under a new id."""
     number = state.numbers + 1
     flight = InFlightMessage(
@@ -304,7 +306,7 @@ def _launch(state: State, envelope: Envelope, depth: Depth, origin: str) -> Stat
     )
 
 
-def _launch_copy(state: State, flight: InFlightMessage, origin: str) -> State:
+def _put_duplicate(state: State, flight: InFlightMessage, origin: str) -> State:
     """Put a duplicate of a message in flight, under an id such as m12'."""
     primes = 1 + max(
         (f.primes for f in state.flights.values() if f.number == flight.number), default=0

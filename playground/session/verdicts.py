@@ -21,18 +21,18 @@ from typing import Any, Literal, NamedTuple, TypeVar
 from playground import protocol
 from playground.core import Ask, CannotStep, Elapse, Fire, Tick, World
 from playground.core.monitor import Monitor
-from playground.core.ranks import canonical, overtaking
+from playground.core.ranks import canonical_key, is_overtaking
 from playground.protocol import Model, Property
 from playground.protocol.model import CARRIED, Assumption
-from playground.session.environment import owed, unsubmitted
+from playground.session.environment import required_inputs, unsubmitted_requests
 from playground.session.history import History
-from playground.session.live import LiveSchedule, Steady
+from playground.session.live import LiveSchedule, SteadyStateDetector
 from playground.session.schedule import FairSchedule, Schedule
 from playground.session.state import BrokenProperty, State
 from playground.session.transitions import MessageAction, SessionAction, advance, is_choice
-from playground.text.english import capital, listed
+from playground.text.english import capitalise, join_words
 
-Word = Literal["holds", "violated", "reached", "blocked", "livelock", "open"]
+Status = Literal["holds", "violated", "reached", "blocked", "livelock", "open"]
 
 FAIR_STEPS = 5_000
 """The length of the fair run that is tried before a goal is called open."""
@@ -40,16 +40,16 @@ FAIR_STEPS = 5_000
 LIVE_STEPS = 1_000
 """The length of the live run that is tried when the fair run is inconclusive."""
 
-STORM = 20
+MAX_TIMEOUT_ROUNDS = 20
 """The number of rounds of timeouts after which a fair run is assumed to hold endless elections."""
 
-DISCARDS = 40
+MAX_DISCARDS = 40
 """The number of handler failures in a tampered run after which the fair schedule gives up."""
 
-MEMORY = 2_000
+CYCLE_SEARCH_STEPS = 2_000
 """The number of recent steps that are searched for a cycle."""
 
-IN_FLIGHT = 50_000
+CYCLE_SEARCH_MESSAGES = 50_000
 """The total number of in-flight messages to examine when searching past states for a cycle."""
 
 ASSUMPTION_PHRASES = {
@@ -62,7 +62,7 @@ ASSUMPTION_PHRASES = {
 
 T = TypeVar("T")
 
-Incremental = Generator[None, None, T]
+Computation = Generator[None, None, T]
 """A long computation that yields often, so that other work can run in between."""
 
 
@@ -78,14 +78,17 @@ def run_to_end(computation: Generator[object, None, T]) -> T:
 
 def verdicts(
     history: History, properties: tuple[Property, ...], workload: Sequence[protocol.Ask] = ()
-) -> Incremental[dict[str, Word]]:
+) -> Computation[dict[str, Status]]:
     """Compute the verdict of each property on the run so far."""
     state = history.state
     broken = {b.property for b in state.broken}
     settled = {*state.goals, *broken}
     unreached = [p for p in properties if p.kind == "eventually" and p.name not in settled]
     if not state.step:  # there has been no input yet
-        return {p.name: "violated" if p.name in broken else _first(p, state) for p in properties}
+        return {
+            p.name: "violated" if p.name in broken else _initial_status(p, state)
+            for p in properties
+        }
     future = (yield from look_ahead(state, properties)) if unreached else None
     livelocked = yield from livelocked_goals(
         history, {p.name for p in unreached}, future.goals if future else ()
@@ -93,9 +96,9 @@ def verdicts(
     waiting: set[str] = set()
     if future is not None and future.period is not None:
         missed = tuple(p for p in unreached if p.name not in future.goals)
-        requests = (yield from unsubmitted(history, workload)) if missed else []
+        requests = (yield from unsubmitted_requests(history, workload)) if missed else []
         waiting = yield from _reached_with_inputs(future.state, missed, requests)
-    words: dict[str, Word] = {}
+    words: dict[str, Status] = {}
     for p in properties:
         if p.name in broken:
             words[p.name] = "violated"
@@ -107,17 +110,17 @@ def verdicts(
             words[p.name] = "open"
         else:
             assert future is not None
-            words[p.name] = future.word(p, p.name in livelocked)
+            words[p.name] = future.goal_status(p, p.name in livelocked)
     return words
 
 
-def quick_words(state: State, properties: Iterable[Property]) -> dict[str, Word]:
+def quick_verdicts(state: State, properties: Iterable[Property]) -> dict[str, Status]:
     """Return each property's verdict from this state alone, without simulating further steps.
 
     A goal is therefore either reached or open, never blocked.
     """
     broken = {b.property for b in state.broken}
-    words: dict[str, Word] = {}
+    words: dict[str, Status] = {}
     for p in properties:
         if p.name in broken:
             words[p.name] = "violated"
@@ -130,7 +133,7 @@ def quick_words(state: State, properties: Iterable[Property]) -> dict[str, Word]
 
 def _reached_with_inputs(
     state: State, goals: tuple[Property, ...], requests: list[Ask]
-) -> Incremental[set[str]]:
+) -> Computation[set[str]]:
     """Return the goals that a stalled run would reach if users submitted further inputs.
 
     These are `requests` and the inputs that users must eventually give, such as releasing a lock.
@@ -138,7 +141,9 @@ def _reached_with_inputs(
     monitor, names = Monitor(goals, state.world.rules.observed), {p.name for p in goals}
     reached: set[str] = set()
     last = state.step + FAIR_STEPS
-    while reached < names and state.step < last and (asks := requests or owed(state.world)):
+    while (
+        reached < names and state.step < last and (asks := requests or required_inputs(state.world))
+    ):
         try:
             for ask in asks:
                 state = advance(state, ask, monitor).state
@@ -149,7 +154,7 @@ def _reached_with_inputs(
     return reached
 
 
-def _first(p: Property, state: State) -> Word:
+def _initial_status(p: Property, state: State) -> Status:
     if p.kind != "eventually":
         return "holds"
     return "reached" if p.name in state.goals else "open"
@@ -174,12 +179,12 @@ class Blame(NamedTuple):
         if self.left:
             return f"not a bug: the model excludes {', '.join(map(_describe_breach, self.left))}"
         if self.missing:
-            lacking = listed(ASSUMPTION_PHRASES.get(each, each) for each in self.missing)
+            lacking = join_words(ASSUMPTION_PHRASES.get(each, each) for each in self.missing)
             return f"not a bug: this model lacks {lacking}"
         return "not a bug: this model does not promise it"
 
     def sentence(self) -> str:
-        return f"{capital(self.clause())}."
+        return f"{capitalise(self.clause())}."
 
 
 def _describe_breach(breach: str) -> str:
@@ -190,7 +195,7 @@ def _describe_breach(breach: str) -> str:
     return f"{faults} (it allows {'none' if bound == '0' else bound} here)"
 
 
-def promised(model: Model, p: Property) -> bool:
+def is_guaranteed(model: Model, p: Property) -> bool:
     """Check whether the model guarantees a property in runs that respect its assumptions."""
     return p.name not in model.gives_up and (
         p.kind == "eventually" or all(map(model.makes, p.needs))
@@ -208,7 +213,7 @@ def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
     steps = [o for o in state.outside if o.step <= broken.step and o.breach.assumption in needed]
     left = tuple(dict.fromkeys(o.breach.what for o in steps))
     missing = tuple(a for a in sorted(p.needs) if not model.makes(a))
-    return Blame(promised(model, p) and not left, left, missing)
+    return Blame(is_guaranteed(model, p) and not left, left, missing)
 
 
 def bugs(state: State, properties: tuple[Property, ...]) -> list[BrokenProperty]:
@@ -249,32 +254,34 @@ class FairRun:
         elif is_choice(action):  # the next choice may differ, so this is not a cycle
             self._seen.clear()
         elif isinstance(action, Fire | Tick | Elapse):
-            failing = state.discards - self._discards >= DISCARDS
-            if self._enough(state) or self._repeats(state, action) or failing:
+            failing = state.discards - self._discards >= MAX_DISCARDS
+            if self._enough(state) or self._is_repeating(state, action) or failing:
                 return None
             self._fired.add(action)
         return action
 
-    def _repeats(self, state: State, timer: Fire | Tick | Elapse) -> bool:
+    def _is_repeating(self, state: State, timer: Fire | Tick | Elapse) -> bool:
         if self._fired and timer not in self._fired:  # the round is not over yet
             return False
         self._fired.clear()
-        form = canonical(state.world)
+        form = canonical_key(state.world)
         first, world = self._seen.get(form, (0, None))
-        if world is not None and not overtaking(world, state.world):
+        if world is not None and not is_overtaking(world, state.world):
             self.period = len({nodes for nodes, *_ in self._rounds[first:]})
             return True
         if world is not None or state.asks != self._progress[0]:
             self._progress = state.asks, len(self._rounds)
         self._seen[form] = len(self._rounds), state.world
         self._rounds.append(form)
-        stalled = state.world.time is None and len(self._rounds) - self._progress[1] > STORM
+        stalled = (
+            state.world.time is None and len(self._rounds) - self._progress[1] > MAX_TIMEOUT_ROUNDS
+        )
         self.storm = stalled and state.clock.hinted
         # A forgery can block a slot forever while retries add new slots, so no state repeats.
         return self.storm or (stalled and state.world.tampered and isinstance(timer, Fire))
 
 
-class Future(NamedTuple):
+class Continuation(NamedTuple):
     """The outcome of a fair continuation: its period (see FairRun) and its last state."""
 
     period: int | None
@@ -284,7 +291,7 @@ class Future(NamedTuple):
     def goals(self) -> Mapping[str, int]:
         return self.state.goals
 
-    def word(self, p: Property, cycle: bool) -> Word:
+    def goal_status(self, p: Property, cycle: bool) -> Status:
         """Return the verdict of an unreached goal, given whether the run so far has a cycle."""
         if p.name not in self.goals and self.period in (0, 1):
             return "blocked"
@@ -293,7 +300,7 @@ class Future(NamedTuple):
         return "open"
 
 
-def look_ahead(state: State, properties: tuple[Property, ...]) -> Incremental[Future]:
+def look_ahead(state: State, properties: tuple[Property, ...]) -> Computation[Continuation]:
     """Continue fairly from a state, releasing held messages but keeping crashes and partitions.
 
     Stop once all goals are reached, because a protocol whose logs keep growing never repeats a
@@ -306,18 +313,20 @@ def look_ahead(state: State, properties: tuple[Property, ...]) -> Incremental[Fu
         if flight.held:
             state = advance(state, MessageAction("release", flight.key), monitor).state
     run = FairRun(lambda state: names <= set(state.goals))
-    end = yield from _follow(run, state, monitor, FAIR_STEPS)
+    end = yield from _run_schedule(run, state, monitor, FAIR_STEPS)
     if run.storm or (end.clock.hinted and (run.period or 0) > 1):
         # The fair run kept deposing healthy leaders, which says nothing about the protocol.
         # Terms are compared by rank, because an isolated candidate raises its own forever.
-        steady = Steady(lambda world: canonical(world)[0])
+        steady = SteadyStateDetector(lambda world: canonical_key(world)[0])
         live = LiveSchedule(properties, enough=lambda s: names <= set(s.goals) or steady(s))
-        end = yield from _follow(live, state, monitor, LIVE_STEPS)
-        return Future(1 if steady(end) else run.period, end)
-    return Future(run.period, end)
+        end = yield from _run_schedule(live, state, monitor, LIVE_STEPS)
+        return Continuation(1 if steady(end) else run.period, end)
+    return Continuation(run.period, end)
 
 
-def _follow(schedule: Schedule, state: State, monitor: Monitor, steps: int) -> Incremental[State]:
+def _run_schedule(
+    schedule: Schedule, state: State, monitor: Monitor, steps: int
+) -> Computation[State]:
     """Return the state after up to `steps` steps of a schedule."""
     for _ in range(steps):
         yield
@@ -333,7 +342,7 @@ def _follow(schedule: Schedule, state: State, monitor: Monitor, steps: int) -> I
 
 def livelocked_goals(
     history: History, goals: set[str], reachable: Iterable[str] = ()
-) -> Incremental[set[str]]:
+) -> Computation[set[str]]:
     """Return the goals that have not been reached since the run completed a cycle without them.
 
     A cycle is a state that recurs while only the schedule and the users act. A cycle that changes
@@ -341,27 +350,27 @@ def livelocked_goals(
     """
     if not goals:
         return set()
-    memory = min(MEMORY, IN_FLIGHT // (len(history.state.flights) + 1))
+    memory = min(CYCLE_SEARCH_STEPS, CYCLE_SEARCH_MESSAGES // (len(history.state.flights) + 1))
     first = max(0, history.step - memory)
     world = history.at(first).world
-    last = canonical(world)
+    last = canonical_key(world)
     seen = {last: (first, world)}
     rounds = history.state.world.rules.model.timing == "rounds"
     reached: dict[str, int] = {}  # the last step at which each goal held
     livelocked: set[str] = set()
     changed = first  # the last step that changed a node
-    for step, state in _states(history, first + 1):
+    for step, state in _walk_states(history, first + 1):
         yield
         reached |= dict.fromkeys(state.goals, step)
         livelocked -= set(state.goals)
         changed, world = step if state.world.nodes != world.nodes else changed, state.world
-        if not _natural(history.action(step)):  # a fault or a choice breaks the cycle
+        if not _is_progress(history.action(step)):  # a fault or a choice breaks the cycle
             seen.clear()
             livelocked.clear()
         if rounds and not isinstance(history.action(step), Tick):  # compare only the ends of rounds
             continue
-        form = canonical(state.world)
-        if form != last and form in seen and not overtaking(seen[form][1], state.world):
+        form = canonical_key(state.world)
+        if form != last and form in seen and not is_overtaking(seen[form][1], state.world):
             missed = goals if seen[form][0] < changed else goals.difference(reachable)
             livelocked |= {g for g in missed if reached.get(g, -1) < seen[form][0]}
         seen[form] = step, state.world
@@ -369,7 +378,7 @@ def livelocked_goals(
     return livelocked
 
 
-def _states(history: History, first: int) -> Iterator[tuple[int, State]]:
+def _walk_states(history: History, first: int) -> Iterator[tuple[int, State]]:
     """Yield each step and state from `first` on, replaying those that are not cached."""
     near = first
     while near <= history.step and history.at_hand(near) is None:
@@ -380,7 +389,7 @@ def _states(history: History, first: int) -> Iterator[tuple[int, State]]:
         yield step, history.at(step)
 
 
-def _natural(action: SessionAction) -> bool:
+def _is_progress(action: SessionAction) -> bool:
     """Check whether an action is ordinary progress, rather than a fault or a random choice."""
     if is_choice(action):
         return False

@@ -8,7 +8,7 @@ from typing import Literal
 from playground.protocol import Input, Property
 from playground.protocol.detector import Oracle
 from playground.protocol.roles import stack
-from playground.session.environment import owed
+from playground.session.environment import required_inputs
 from playground.session.live import LiveSchedule
 from playground.session.state import InFlightMessage, State
 from playground.text.errors import BadInput
@@ -17,7 +17,7 @@ from playground.values import naturally
 Remedy = Literal["run live 100", "release", "heal", "recover", "drop", "undo", "ask"]
 """A command that lets an idle run continue."""
 
-NAMED = 3
+MAX_LISTED_NAMES = 3
 """The number of names to list before counting the rest."""
 
 
@@ -32,7 +32,7 @@ def why_idle(
     state: State, properties: Iterable[Property], key: Callable[[Remedy], str] = str
 ) -> str:
     """Describe what the nodes wait for. The screen passes `key` to name keys, not commands."""
-    reasons = list(_obstacles(state, properties))[:2] or [_unobstructed(state)]
+    reasons = list(_obstacles(state, properties))[:2] or [_explain_unobstructed(state)]
     return "; ".join(text.replace("`?`", f"`{key(remedy)}`") for text, remedy in reasons)
 
 
@@ -41,33 +41,44 @@ def _obstacles(state: State, properties: Iterable[Property]) -> Iterator[tuple[s
     if LiveSchedule(properties).report(state):
         yield "the nodes are waiting for their failure detector: `?` lets it report", "run live 100"
     if held := [f for f in flights if f.held]:
-        yield f"{_waiting(held)}, which is held: `?` releases it", "release"
+        yield f"{_describe_waiting(held)}, which is held: `?` releases it", "release"
     flights = [f for f in flights if f.envelope.dst not in world.down]
     if cut := [f for f in flights if (f.envelope.src, f.envelope.dst) in world.cuts]:
-        yield f"{_waiting(cut)} across the partition: `?` heals it", "heal"
+        yield f"{_describe_waiting(cut)} across the partition: `?` heals it", "heal"
     if flights and not (held or cut or world.down):
-        yield f"{_waiting(flights)}, but the links ahead are full: `?` drops a message", "drop"
+        yield (
+            f"{_describe_waiting(flights)}, but the links ahead are full: `?` drops a message",
+            "drop",
+        )
 
 
-def _unobstructed(state: State) -> tuple[str, Remedy]:
+def _explain_unobstructed(state: State) -> tuple[str, Remedy]:
     """Explain why a run is idle although no message to a running node is blocked."""
     world = state.world
-    if due := owed(world):
-        kinds = _list({type(ask.input).__name__ for ask in due})
-        return f"{_subject({ask.pid for ask in due})} waiting for {kinds}: `?` submits it", "ask"
+    if due := required_inputs(world):
+        kinds = _format_names({type(ask.input).__name__ for ask in due})
+        return (
+            f"{_format_subject({ask.pid for ask in due})} waiting for {kinds}: `?` submits it",
+            "ask",
+        )
     clients = {r.pid for r in state.requests if r.pending} - world.down
-    inputs = _inputs(state)
-    unanswered = f"{_subject(clients)} waiting for a result" if clients else "the nodes are idle"
+    inputs = _accepted_inputs(state)
+    unanswered = (
+        f"{_format_subject(clients)} waiting for a result" if clients else "the nodes are idle"
+    )
     if world.down and (clients or not inputs):
-        return f"{unanswered}, and {_subject(world.down)} down: `?` recovers a node", "recover"
+        return (
+            f"{unanswered}, and {_format_subject(world.down)} down: `?` recovers a node",
+            "recover",
+        )
     if not inputs:
         return "the run is over: `?` takes a step back", "undo"
     if clients:
         return f"{unanswered}, and nothing will be resent: `?` gives a node another input", "ask"
-    return f"the nodes are waiting for a request ({_list(inputs)}): `?` submits one", "ask"
+    return f"the nodes are waiting for a request ({_format_names(inputs)}): `?` submits one", "ask"
 
 
-def _inputs(state: State) -> set[str]:
+def _accepted_inputs(state: State) -> set[str]:
     """Return the inputs that running nodes accept, in the highest layer that accepts any."""
     names: set[str] = set()
     for pid in state.world.nodes.keys() - state.world.down:
@@ -79,16 +90,16 @@ def _inputs(state: State) -> set[str]:
     return names
 
 
-def _waiting(flights: list[InFlightMessage]) -> str:
-    kinds = _list({type(f.envelope.message).__name__ for f in flights})
-    return f"{_subject({f.envelope.dst for f in flights})} waiting for {kinds}"
+def _describe_waiting(flights: list[InFlightMessage]) -> str:
+    kinds = _format_names({type(f.envelope.message).__name__ for f in flights})
+    return f"{_format_subject({f.envelope.dst for f in flights})} waiting for {kinds}"
 
 
-def _subject(pids: set[str] | frozenset[str]) -> str:
-    return f"{_list(pids)} {'is' if len(pids) == 1 else 'are'}"
+def _format_subject(pids: set[str] | frozenset[str]) -> str:
+    return f"{_format_names(pids)} {'is' if len(pids) == 1 else 'are'}"
 
 
-def _list(names: Iterable[str]) -> str:
+def _format_names(names: Iterable[str]) -> str:
     ordered = naturally(names)
-    more = f" and {len(ordered) - NAMED} more" if len(ordered) > NAMED else ""
-    return ", ".join(ordered[:NAMED]) + more
+    more = f" and {len(ordered) - MAX_LISTED_NAMES} more" if len(ordered) > MAX_LISTED_NAMES else ""
+    return ", ".join(ordered[:MAX_LISTED_NAMES]) + more

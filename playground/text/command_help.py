@@ -1,6 +1,6 @@
 """An example and a description of every command, for the help page and the reference."""
 
-NOTATION: tuple[tuple[str, str], ...] = (
+NOTATION_HELP: tuple[tuple[str, str], ...] = (
     ("deliver m12", "deliver the message m12"),
     ("deliver Prepare p1>*", "deliver all Prepare messages from p1, oldest first"),
     ("deliver Accept p1>a1,a2 n=(1, p1)", "deliver one matching message to each receiver"),
@@ -51,7 +51,7 @@ NOTATION: tuple[tuple[str, str], ...] = (
     ("goto here", "go to a bookmark, a step, or the end of a branch (goto b2)"),
 )
 
-SCREEN: tuple[tuple[str, str], ...] = (
+SCREEN_HELP: tuple[tuple[str, str], ...] = (
     ("until p1.phase == done", "run fairly until a condition holds"),
     (
         "search agreement crashes=1",

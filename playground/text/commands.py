@@ -14,7 +14,7 @@ from playground.values import Record, text
 
 Fields = tuple[tuple[str, Tree], ...]
 
-AT_ONCE = 500
+MAX_INSTANT_STEPS = 500
 """The longest run that the screen executes without showing progress."""
 
 
@@ -171,7 +171,7 @@ class RunCommand(Command):
 
     @property
     def long(self) -> bool:
-        return self.steps > AT_ONCE
+        return self.steps > MAX_INSTANT_STEPS
 
     def __str__(self) -> str:
         seed = "" if self.seed is None else f"seed {self.seed} "

@@ -5,23 +5,23 @@ from __future__ import annotations
 from typing import Any
 
 from playground.protocol.labels import describe
-from playground.text.signatures import brief
-from playground.text.styled_text import short
+from playground.text.signatures import format_compact
+from playground.text.styled_text import format_short
 from playground.values import Map
 
-GLANCE = 40
+MAX_SHORT_LENGTH = 40
 """The combined length up to which the old and new values are shown in full."""
 
 
-def delta(was: object, now: object) -> str:
+def format_delta(was: object, now: object) -> str:
     """Format a change as "+{(c,l2):ATTACK} -{(c,l1):ATTACK}", or "" if full values are clearer."""
-    added, removed = changes(was, now)
+    added, removed = format_changes(was, now)
     return " ".join(f"{sign}{part}" for sign, part in (("+", added), ("-", removed)) if part)
 
 
 def change_label(was: object, now: object) -> str:
     """Format a change with labels: "(1,p1) → (2,p1)", or "+{a2} -{a1}" for a long collection."""
-    parts = _parts(was, now)
+    parts = _diff_entries(was, now)
     if parts is None or _are_short(was, now):
         old, new = describe(was), describe(now)
         return f"{old} → {new}" if old != new else f"{new} (updated)"
@@ -30,22 +30,25 @@ def change_label(was: object, now: object) -> str:
     )
 
 
-def changes(was: object, now: object) -> tuple[str, str]:
+def format_changes(was: object, now: object) -> tuple[str, str]:
     """Format the added and the removed entries. Both are "" if the full values are clearer."""
-    parts = _parts(was, now)
+    parts = _diff_entries(was, now)
     if parts is None or _are_short(was, now):
         return "", ""
-    added, removed = (brief(part) if part else "" for part in parts)
+    added, removed = (format_compact(part) if part else "" for part in parts)
     return added, removed
 
 
 def _are_short(was: Any, now: Any) -> bool:
     """Check whether both values are short. Count entries first, to avoid printing long ones."""
     least = (len(was) + len(now)) * len("k:v," if isinstance(now, Map) else "v,")
-    return least <= GLANCE and len(short(was)) + len(short(now)) <= GLANCE
+    return (
+        least <= MAX_SHORT_LENGTH
+        and len(format_short(was)) + len(format_short(now)) <= MAX_SHORT_LENGTH
+    )
 
 
-def _parts(was: Any, now: Any) -> tuple[Any, Any] | None:
+def _diff_entries(was: Any, now: Any) -> tuple[Any, Any] | None:
     """Return the added and removed entries, or None unless both are related collections."""
     added: Any = None
     removed: Any = None
@@ -63,5 +66,5 @@ def _parts(was: Any, now: Any) -> tuple[Any, Any] | None:
             return None
     if len(removed) < len(was) and len(added) < len(now):
         return added, removed
-    signed = now and any(brief(value) != short(value) for value in (was, now))
+    signed = now and any(format_compact(value) != format_short(value) for value in (was, now))
     return (added, removed) if signed else None

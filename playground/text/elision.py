@@ -5,7 +5,14 @@ from __future__ import annotations
 import re
 
 from playground.protocol.labels import SEPARATOR, Listing
-from playground.text.styled_text import Line, between, length, plain, visible, width
+from playground.text.styled_text import (
+    Line,
+    line_width,
+    make_visible,
+    plain_text,
+    slice_line,
+    width,
+)
 
 _WORD = re.compile(r"(?:\([^()\s]*\)|\{[^{}\s]*\}|[^\s,])+")
 """Text up to a space or comma.  A tuple such as the ballot (1,p2) counts as one word."""
@@ -13,13 +20,13 @@ _WORD = re.compile(r"(?:\([^()\s]*\)|\{[^{}\s]*\}|[^\s,])+")
 
 def elide_line(cells: Line, columns: int) -> Line:
     """Fit a line into `columns`, replacing the words that do not fit with an ellipsis."""
-    if length(cells) <= columns:
+    if line_width(cells) <= columns:
         return cells
     if columns < 1:
         return ()
-    whole, end = plain(cells), 0
+    whole, end = plain_text(cells), 0
     if width(whole.rstrip()) <= columns:
-        return between(cells, 0, len(whole.rstrip()))
+        return slice_line(cells, 0, len(whole.rstrip()))
     for word in _WORD.finditer(whole):
         if width(whole[: word.end()]) + len(" …") > columns:
             break
@@ -29,7 +36,7 @@ def elide_line(cells: Line, columns: int) -> Line:
     head, separator, last = whole[:end].rpartition(SEPARATOR)
     if separator and " " not in last and not whole.startswith(SEPARATOR, end):
         end = len(head)
-    return (*between(cells, 0, end), (" …" if end else "…", "dim"))
+    return (*slice_line(cells, 0, end), (" …" if end else "…", "dim"))
 
 
 def elide(label: str, columns: int) -> str:
@@ -42,15 +49,15 @@ def elide(label: str, columns: int) -> str:
             kept = separator.join(parts[:count]) + " …" * (count < len(parts))
             if width(kept) <= columns:
                 return kept
-    return plain(elide_line(((label, ""),), columns))
+    return plain_text(elide_line(((label, ""),), columns))
 
 
 def fit_listing(listing: Listing, columns: int) -> str:
     """Format as many whole entries as fit into `columns`, and count the rest."""
     for count in range(min(len(listing.items), max(columns, 0) // 2 + 1), 0, -1):
-        if width(shown := visible(listing.shortened(count))) <= columns:
+        if width(shown := make_visible(listing.shortened(count))) <= columns:
             return shown
-    partial = elide(visible(listing.shortened(1)), columns)
+    partial = elide(make_visible(listing.shortened(1)), columns)
     if not re.fullmatch(r"(\+\d+ )?…", partial):
         return partial
     count_only = listing.shortened(0)

@@ -9,7 +9,7 @@ from playground.text.errors import BadInput, Place
 
 MAX_BYTES = 100_000_000
 
-MARKS = {
+BYTE_ORDER_MARKS = {
     codecs.BOM_UTF8: "utf-8",
     codecs.BOM_UTF32_LE: "utf-32-le",  # starts with the UTF-16 mark, so test it first
     codecs.BOM_UTF32_BE: "utf-32-be",
@@ -18,7 +18,7 @@ MARKS = {
 }
 
 
-def text_of(path: Path) -> str:
+def read_text(path: Path) -> str:
     """Read a text file, normalising its line endings. Raises BadInput."""
     try:
         with path.open("rb") as file:
@@ -27,21 +27,21 @@ def text_of(path: Path) -> str:
         raise BadInput(f"{path} can't be read: {error.strerror}") from None
     if len(content) > MAX_BYTES:
         raise BadInput(f"{path} is too large; the limit is {MAX_BYTES // 1_000_000} MB")
-    return decoded(content, str(path)).replace("\r\n", "\n").replace("\r", "\n")
+    return decode(content, str(path)).replace("\r\n", "\n").replace("\r", "\n")
 
 
-def text_or_nothing(path: Path) -> str:
+def try_read_text(path: Path) -> str:
     """Read a text file, or return "" on an error, which is reported when the file is opened."""
     try:
-        return text_of(path)
+        return read_text(path)
     except BadInput:
         return ""
 
 
-def decoded(content: bytes, file: str) -> str:
+def decode(content: bytes, file: str) -> str:
     """Decode the content of a file. Raises BadInput, with the location."""
-    mark = next((mark for mark in MARKS if content.startswith(mark)), b"")
-    encoding = MARKS[mark] if mark else _unmarked(content)
+    mark = next((mark for mark in BYTE_ORDER_MARKS if content.startswith(mark)), b"")
+    encoding = BYTE_ORDER_MARKS[mark] if mark else _guess_encoding(content)
     content = content[len(mark) :]
     try:
         return content.decode(encoding)
@@ -57,7 +57,7 @@ def decoded(content: bytes, file: str) -> str:
         raise BadInput(message, place) from None
 
 
-def _unmarked(content: bytes) -> str:
+def _guess_encoding(content: bytes) -> str:
     """Guess the encoding without a byte order mark. Mostly ASCII text has many zeros in UTF-16."""
     begin = content[:200]
     if len(begin) > 1 and begin.count(0) * 3 > len(begin):

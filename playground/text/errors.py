@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from pathlib import Path, PurePath
 from typing import NamedTuple
 
-MANY = 20
+MAX_LISTED_CHOICES = 20
 """The maximum number of names to list in an error."""
 
 
@@ -41,27 +41,31 @@ class BadInput(Exception):
         return self if self.place else BadInput(self.sentence, place)
 
 
-def shortened(message: str, limit: int) -> str:
+def shorten(message: str, limit: int) -> str:
     """Cut the middle out of a message, which may quote input of any length."""
     half = limit // 2
     return message if len(message) <= limit else f"{message[:half]} ... {message[-half:]}"
 
 
-def unknown(what: str, name: str, known: Iterable[str]) -> str:
+def describe_unknown(what: str, name: str, known: Iterable[str]) -> str:
     """Describe an unknown name, with the closest match or the valid choices."""
     names = list(known)
-    near = nearest(name, names)
+    near = nearest_name(name, names)
     if near:
         hint = f"did you mean {near}?"
     elif names:
-        more = f" and {len(names) - MANY} more" if len(names) > MANY else ""
-        hint = f"choose from {', '.join(names[:MANY])}{more}"
+        more = (
+            f" and {len(names) - MAX_LISTED_CHOICES} more"
+            if len(names) > MAX_LISTED_CHOICES
+            else ""
+        )
+        hint = f"choose from {', '.join(names[:MAX_LISTED_CHOICES])}{more}"
     else:
         hint = "there are none"
     return f"unknown {what} {name!r}; {hint}"
 
 
-def unlisted(what: str, name: str, known: Iterable[str], ending: str = "") -> str:
+def describe_unlisted(what: str, name: str, known: Iterable[str], ending: str = "") -> str:
     """Return the error message for an unknown protocol or scenario name, with a suggestion.
 
     `ending` is the file suffix, such as ".py", if a path would also have been accepted.
@@ -72,12 +76,12 @@ def unlisted(what: str, name: str, known: Iterable[str], ending: str = "") -> st
     if ending and Path(name).is_file():
         return f"{name} is not a {what}; the file name should end in {ending}"
     beside = ending and Path(name + ending).is_file()
-    near = f"./{name}{ending}" if beside else nearest(name, names)
+    near = f"./{name}{ending}" if beside else nearest_name(name, names)
     hint = f"did you mean {near}?" if near else "playground list shows all names"
     return f"unknown {what} {name!r}; {hint}"
 
 
-def nearest(name: str, known: Iterable[str]) -> str | None:
+def nearest_name(name: str, known: Iterable[str]) -> str | None:
     """Return the known name closest to `name`, ignoring case, or None."""
     from difflib import get_close_matches  # imported late: only errors need it
 

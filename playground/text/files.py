@@ -11,15 +11,15 @@ from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin
 import msgspec
 import tomli
 
-from playground.text.errors import BadInput, Place, nearest
+from playground.text.errors import BadInput, Place, nearest_name
 from playground.text.numbers import MAX_LENGTH
 from playground.text.places import locate
 
 S = TypeVar("S", bound=msgspec.Struct)
 
 MAX_DEPTH = 60
-TOO_DEEP = "this TOML is nested too deeply"
-TOO_LONG = f"a number may have at most {MAX_LENGTH} digits"
+TOO_DEEP_MESSAGE = "this TOML is nested too deeply"
+TOO_LONG_MESSAGE = f"a number may have at most {MAX_LENGTH} digits"
 
 
 def read(source: str, path: Path, kind: type[S]) -> S:
@@ -28,17 +28,17 @@ def read(source: str, path: Path, kind: type[S]) -> S:
         table = tomli.loads(source)
     except tomli.TOMLDecodeError as error:
         place = Place(str(path), error.lineno, error.colno)
-        hint = _lookalike(error.doc[error.pos : error.pos + 1])
-        raise BadInput(f"this is not valid TOML: {_lower(error.msg)}{hint}", place) from None
+        hint = _name_lookalike(error.doc[error.pos : error.pos + 1])
+        raise BadInput(f"this is not valid TOML: {_lower_first(error.msg)}{hint}", place) from None
     except RecursionError:
-        raise BadInput(TOO_DEEP, Place(str(path))) from None
+        raise BadInput(TOO_DEEP_MESSAGE, Place(str(path))) from None
     except ValueError:  # Python refuses to read thousands of digits
-        raise BadInput(TOO_LONG, Place(str(path))) from None
+        raise BadInput(TOO_LONG_MESSAGE, Place(str(path))) from None
     _check_limits(table, Place(str(path)))
     try:
         return msgspec.convert(table, kind)
     except msgspec.ValidationError as error:
-        raise _explained(str(error), source, path, kind) from None
+        raise _validation_error(str(error), source, path, kind) from None
 
 
 def _check_limits(value: object, where: Place, depth: int = 0) -> None:
@@ -47,50 +47,54 @@ def _check_limits(value: object, where: Place, depth: int = 0) -> None:
     The parser does not limit dotted keys or hexadecimal numbers, but Python could not print them.
     """
     if depth > MAX_DEPTH:
-        raise BadInput(TOO_DEEP, where)
+        raise BadInput(TOO_DEEP_MESSAGE, where)
     if isinstance(value, dict | list):
         for part in value.values() if isinstance(value, dict) else value:
             _check_limits(part, where, depth + 1)
     elif isinstance(value, int) and abs(value) >= 10**MAX_LENGTH:
-        raise BadInput(TOO_LONG, where)
+        raise BadInput(TOO_LONG_MESSAGE, where)
 
 
-def _lookalike(char: str) -> str:
+def _name_lookalike(char: str) -> str:
     """Name a Unicode lookalike that a word processor put in place of a space or a quote."""
     name = "" if char.isascii() or char.isalnum() else unicodedata.name(char, "")
     return name and f"; found a {name.lower()} (U+{ord(char):04X})"
 
 
-def place(source: str, path: Path, *keys: str | int) -> Place:
+def locate_key(source: str, path: Path, *keys: str | int) -> Place:
     """Return the location of a key path, as in place(..., "step", 2, "do", 0)."""
     return Place(str(path), *(locate(source, keys) or (None, None)))
 
 
-def _explained(message: str, source: str, path: Path, kind: type[msgspec.Struct]) -> BadInput:
+def _validation_error(
+    message: str, source: str, path: Path, kind: type[msgspec.Struct]
+) -> BadInput:
     """Turn a msgspec validation message into a BadInput with a location."""
     sentence, _, where = message.partition(" - at `")
-    keys = _keys(where.rstrip("`"))
+    keys = _split_path(where.rstrip("`"))
     if unknown := re.fullmatch(r"Object contains unknown field `(.*)`", sentence):
         name = unknown.group(1)
-        sentence = f"unknown key {name!r}; {_hint(name, _names(_type_at(kind, keys)))}"
+        sentence = f"unknown key {name!r}; {_suggest_key(name, _field_names(_type_at(kind, keys)))}"
         keys = [*keys, name]
     elif missing := re.fullmatch(r"Object missing required field `(.*)`", sentence):
         sentence = f"the key {missing.group(1)!r} is missing"
     elif value := re.fullmatch(r"Invalid enum value '(.*)'", sentence):
         choices = [str(c) for c in get_args(_type_at(kind, keys))]
-        sentence = f"{value.group(1)!r} is not allowed here; {_hint(value.group(1), choices)}"
+        sentence = (
+            f"{value.group(1)!r} is not allowed here; {_suggest_key(value.group(1), choices)}"
+        )
     else:
         name = ".".join(str(k) for k in keys) or "the file"
-        sentence = f"{name}: {_lower(sentence).replace('`', '')}"
+        sentence = f"{name}: {_lower_first(sentence).replace('`', '')}"
     return BadInput(sentence, Place(str(path), *(locate(source, keys) or (1, 1))))
 
 
-def _hint(found: str, possible: list[str]) -> str:
-    near = nearest(found, possible)
+def _suggest_key(found: str, possible: list[str]) -> str:
+    near = nearest_name(found, possible)
     return f"did you mean {near}?" if near else f"choose from {', '.join(possible)}"
 
 
-def _keys(where: str) -> list[str | int]:
+def _split_path(where: str) -> list[str | int]:
     """Split a path such as `$.step[2].do` into ["step", 2, "do"]."""
     keys: list[str | int] = []
     for name, index in re.findall(r"\.([^.\[]+)|\[(\d+|\.\.\.)\]", where):
@@ -103,29 +107,29 @@ def _keys(where: str) -> list[str | int]:
 
 def _type_at(kind: Any, keys: list[str | int]) -> Any:
     """Return the type expected at a key path."""
-    kind = _plain(kind)
+    kind = _unwrap_type(kind)
     for key in keys:
         if isinstance(kind, type) and issubclass(kind, msgspec.Struct):
-            kind = _plain(get_type_hints(kind, include_extras=True)[str(key)])
+            kind = _unwrap_type(get_type_hints(kind, include_extras=True)[str(key)])
         else:  # an item of a list, or a value of a table
-            kind = _plain(get_args(kind)[-1])
+            kind = _unwrap_type(get_args(kind)[-1])
     return kind
 
 
-def _plain(kind: Any) -> Any:
+def _unwrap_type(kind: Any) -> Any:
     """Strip Annotated and Optional from a type."""
     if get_origin(kind) is Annotated:
-        return _plain(get_args(kind)[0])
+        return _unwrap_type(get_args(kind)[0])
     if get_origin(kind) in (Union, UnionType):
-        arms = [_plain(a) for a in get_args(kind) if a is not type(None)]
+        arms = [_unwrap_type(a) for a in get_args(kind) if a is not type(None)]
         return next((a for a in arms if get_origin(a) is Literal), arms[0])
     return kind
 
 
-def _names(kind: Any) -> list[str]:
+def _field_names(kind: Any) -> list[str]:
     is_struct = isinstance(kind, type) and issubclass(kind, msgspec.Struct)
     return list(kind.__struct_fields__) if is_struct else []
 
 
-def _lower(sentence: str) -> str:
+def _lower_first(sentence: str) -> str:
     return sentence[:1].lower() + sentence[1:]

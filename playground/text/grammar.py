@@ -38,9 +38,9 @@ from playground.text.commands import (
     UndoCommand,
     Verb,
 )
-from playground.text.errors import BadInput, unknown
-from playground.text.notation import ANY_NODE, NAME, Reader, Tree, parted, plain_name
-from playground.text.numbers import fraction
+from playground.text.errors import BadInput, describe_unknown
+from playground.text.notation import ANY_NODE, NAME_PATTERN, Reader, Tree, parse_name, split_at_word
+from playground.text.numbers import parse_fraction
 
 
 def parse(line: str) -> Command:
@@ -50,9 +50,9 @@ def parse(line: str) -> Command:
         raise BadInput("a command is missing; try deliver, step, ask or finish")
     parser = _PARSERS.get(words[0])
     if parser is None:
-        if meant := _MEANT.get(words[0].lower()):
+        if meant := _VERB_SYNONYMS.get(words[0].lower()):
             raise BadInput(f"unknown command {words[0]!r}; did you mean {meant}?")
-        raise BadInput(unknown("command", words[0], _PARSERS))
+        raise BadInput(describe_unknown("command", words[0], _PARSERS))
     rest = words[1].strip() if len(words) > 1 else ""
     try:
         return parser(rest)
@@ -62,15 +62,15 @@ def parse(line: str) -> Command:
         raise BadInput("a number in the command is too long") from None
 
 
-_TIMER = rf"{NAME}(?:\.\([^()\s]*\)\.[\w.]+)?"
+_TIMER = rf"{NAME_PATTERN}(?:\.\([^()\s]*\)\.[\w.]+)?"
 """A timer name, which may include a layer whose key is a tuple: slots.(1,p1).Beat."""
 _ID = re.compile(r"m\d{1,18}(?!\d)'*")
-_LINK = re.compile(rf"(\*|{NAME})\s*>\s*(\*|{NAME}(?:\s*,\s*{NAME})*)")
+_LINK = re.compile(rf"(\*|{NAME_PATTERN})\s*>\s*(\*|{NAME_PATTERN}(?:\s*,\s*{NAME_PATTERN})*)")
 _LAYER = re.compile(r'([\w-]+|"[^"]*"|\w*\([^>]*?\))\.')
 _KIND = re.compile(r"\*|[\w-]+")
 
 
-def _fields(rest: str) -> Fields:
+def _parse_fields(rest: str) -> Fields:
     """Parse name=value pairs up to the end of the line."""
     fields: list[tuple[str, Tree]] = []
     while rest := rest.strip():
@@ -80,135 +80,137 @@ def _fields(rest: str) -> Fields:
         if match.group(1) in (name for name, _ in fields):
             raise BadInput(f"the field {match.group(1)} is given twice")
         reader = Reader(rest, match.end())
-        fields.append((match.group(1), reader.tree()))
+        fields.append((match.group(1), reader.read_tree()))
         rest = reader.rest()
     return tuple(fields)
 
 
-_KIND_OF_ALL = re.compile(r"([\w-]+)\s+\*(?![\s>]*>)")
+_KIND_WITH_WILDCARD = re.compile(r"([\w-]+)\s+\*(?![\s>]*>)")
 
 
-_WHICH = (
+_SELECTOR_HINT = (
     "expected a message: an id, as in m12, a kind and link, as in Accept p1>a2, or all of a kind, "
     "as in Accept *"
 )
-_FORGED = "expected a kind, sender and receiver, as in forge Accept p1>a2 n=(9,p1) value=X"
+_FORGE_HINT = "expected a kind, sender and receiver, as in forge Accept p1>a2 n=(9,p1) value=X"
 
 
-def _kind_and_link(rest: str, wanted: str = _WHICH) -> tuple[str, str, tuple[str, ...], str]:
+def _parse_kind_and_link(
+    rest: str, wanted: str = _SELECTOR_HINT
+) -> tuple[str, str, tuple[str, ...], str]:
     kind = _KIND.match(rest)
     link = _LINK.match(rest, kind.end()) if kind else None
     if kind and link is None and (blank := re.match(r"\s+", rest[kind.end() :])):
         link = _LINK.match(rest, kind.end() + blank.end())
     if kind is None or link is None:
         raise BadInput(wanted)
-    return kind.group(), plain_name(link.group(1)), _names(link.group(2)), rest[link.end() :]
+    return kind.group(), parse_name(link.group(1)), _parse_names(link.group(2)), rest[link.end() :]
 
 
-def _names(listed: str) -> tuple[str, ...]:
-    return tuple(plain_name(name) for name in re.findall(rf"\*|{NAME}", listed))
+def _parse_names(listed: str) -> tuple[str, ...]:
+    return tuple(parse_name(name) for name in re.findall(rf"\*|{NAME_PATTERN}", listed))
 
 
-def _selector(rest: str) -> Selector:
+def _parse_selector(rest: str) -> Selector:
     if match := _ID.match(rest):
         if rest[match.end() :].strip():
             raise BadInput(f"unexpected {rest[match.end() :].strip()!r} after {match.group()}")
         return Selector(id=match.group())
     if rest == "*":
         return Selector()
-    if match := _KIND_OF_ALL.match(rest):
-        return Selector(kind=match.group(1), fields=_fields(rest[match.end() :]))
-    kind, src, dsts, fields = _kind_and_link(rest)
-    return Selector("", kind, src, dsts, _fields(fields))
+    if match := _KIND_WITH_WILDCARD.match(rest):
+        return Selector(kind=match.group(1), fields=_parse_fields(rest[match.end() :]))
+    kind, src, dsts, fields = _parse_kind_and_link(rest)
+    return Selector("", kind, src, dsts, _parse_fields(fields))
 
 
-def _on_messages(verb: Verb) -> Callable[[str], Command]:
-    return lambda rest: MessageCommand(verb, _selector(rest))
+def _message_parser(verb: Verb) -> Callable[[str], Command]:
+    return lambda rest: MessageCommand(verb, _parse_selector(rest))
 
 
-def _edit(rest: str) -> Command:
+def _parse_edit(rest: str) -> Command:
     match = _ID.match(rest)
-    fields = _fields(rest[match.end() :]) if match else ()
+    fields = _parse_fields(rest[match.end() :]) if match else ()
     if match is None or not fields:
         raise BadInput("expected a message id and new field values, as in edit m12 n=(9,p2)")
     return EditCommand(Selector(id=match.group()), fields)
 
 
-def _forge(rest: str) -> Command:
+def _parse_forge(rest: str) -> Command:
     layer = []
     while step := _LAYER.match(rest):
         layer.append(step.group(1))
         rest = rest[step.end() :]
-    kind, src, dsts, fields = _kind_and_link(rest, _FORGED)
+    kind, src, dsts, fields = _parse_kind_and_link(rest, _FORGE_HINT)
     if kind == "*" or ANY_NODE in (src, *dsts):
         raise BadInput("* is not allowed in a forgery; name its kind, sender and receivers")
-    return ForgeCommand(kind, src, dsts, _fields(fields), tuple(layer))
+    return ForgeCommand(kind, src, dsts, _parse_fields(fields), tuple(layer))
 
 
-def _replay(rest: str) -> Command:
-    match = re.fullmatch(rf"({_ID.pattern})(?:\s+to\s*=\s*({NAME}))?", rest)
+def _parse_replay(rest: str) -> Command:
+    match = re.fullmatch(rf"({_ID.pattern})(?:\s+to\s*=\s*({NAME_PATTERN}))?", rest)
     if match is None:
         raise BadInput("expected a message id and an optional receiver, as in replay m3 to=p2")
-    return ReplayCommand(match.group(1), plain_name(match.group(2) or ""))
+    return ReplayCommand(match.group(1), parse_name(match.group(2) or ""))
 
 
-def _who_and_what(rest: str, example: str) -> tuple[str, str, Fields]:
-    match = re.match(rf"(\*|{NAME})\s+({_TIMER})", rest)
+def _parse_node_event(rest: str, example: str) -> tuple[str, str, Fields]:
+    match = re.match(rf"(\*|{NAME_PATTERN})\s+({_TIMER})", rest)
     if match is None:
         raise BadInput(f"expected a node and an event, as in {example}")
-    who, what = map(plain_name, match.groups())
-    return who, what, _fields(rest[match.end() :])
+    who, what = map(parse_name, match.groups())
+    return who, what, _parse_fields(rest[match.end() :])
 
 
-def _fire(rest: str) -> Command:
-    return FireCommand(*_who_and_what(rest, "fire p1 Retry"))
+def _parse_fire(rest: str) -> Command:
+    return FireCommand(*_parse_node_event(rest, "fire p1 Retry"))
 
 
-def _choose(rest: str) -> Command:
-    return ChooseCommand(*_who_and_what(rest, "choose p1 Coin side=heads"))
+def _parse_choose(rest: str) -> Command:
+    return ChooseCommand(*_parse_node_event(rest, "choose p1 Coin side=heads"))
 
 
-def _ask(rest: str) -> Command:
-    first, *later = parted(rest, "then")
-    who, what, fields = _who_and_what(first, "ask p1 Propose value=A")
-    then = (_who_and_what(f"* {each}", "ask p1 Get then Put value=A") for each in later)
+def _parse_ask(rest: str) -> Command:
+    first, *later = split_at_word(rest, "then")
+    who, what, fields = _parse_node_event(first, "ask p1 Propose value=A")
+    then = (_parse_node_event(f"* {each}", "ask p1 Get then Put value=A") for each in later)
     return AskCommand(who, what, fields, tuple((name, given) for _, name, given in then))
 
 
-def _crash(rest: str) -> Command:
-    match = re.fullmatch(rf"({NAME})(?:\s+after\s*=\s*(\d+))?", rest)
+def _parse_crash(rest: str) -> Command:
+    match = re.fullmatch(rf"({NAME_PATTERN})(?:\s+after\s*=\s*(\d+))?", rest)
     if match is None:
         raise BadInput("name a node, and optionally after how many effects: crash a1 after=1")
-    return CrashCommand(plain_name(match.group(1)), int(match.group(2)) if match.group(2) else None)
+    return CrashCommand(parse_name(match.group(1)), int(match.group(2)) if match.group(2) else None)
 
 
-def _recover(rest: str) -> Command:
-    match = re.fullmatch(rf"({NAME})(\s+(?:--)?amnesia)?", rest)
+def _parse_recover(rest: str) -> Command:
+    match = re.fullmatch(rf"({NAME_PATTERN})(\s+(?:--)?amnesia)?", rest)
     if match is None:
         raise BadInput("name a node, and add amnesia if its disk is lost: recover a1 amnesia")
-    return RecoverCommand(plain_name(match.group(1)), bool(match.group(2)))
+    return RecoverCommand(parse_name(match.group(1)), bool(match.group(2)))
 
 
-def _corrupt(rest: str) -> Command:
+def _parse_corrupt(rest: str) -> Command:
     """Parse `corrupt` for one node, or for all nodes with a given constant, such as a version."""
     if same := re.fullmatch(r"(\w+)=(\S+)(?:\s+(\w+))?", rest):
         return CorruptCommand(ANY_NODE, same.group(3) or "", (same.group(1), same.group(2)))
-    to = rf"\s+to\s*=\s*({NAME}(?:\s*,\s*{NAME})*)"
-    match = re.fullmatch(rf"({NAME})(?:\s+(\w+))?(?:{to})?", rest)
+    to = rf"\s+to\s*=\s*({NAME_PATTERN}(?:\s*,\s*{NAME_PATTERN})*)"
+    match = re.fullmatch(rf"({NAME_PATTERN})(?:\s+(\w+))?(?:{to})?", rest)
     if match is None:
         raise BadInput("name a node, and optionally its strategy: corrupt a3 silent")
     who, strategy, deaf = match.groups()
     if deaf and strategy != "silent":
         raise BadInput("to= needs the strategy silent, as in corrupt a3 silent to=p1")
-    return CorruptCommand(plain_name(who), strategy or "", to=_names(deaf or ""))
+    return CorruptCommand(parse_name(who), strategy or "", to=_parse_names(deaf or ""))
 
 
-def _oracle(verb: OracleVerb) -> Callable[[str], Command]:
+def _oracle_parser(verb: OracleVerb) -> Callable[[str], Command]:
     def read(rest: str) -> Command:
-        match = re.fullmatch(rf"(\*|{NAME})\s+({NAME})", rest)
+        match = re.fullmatch(rf"(\*|{NAME_PATTERN})\s+({NAME_PATTERN})", rest)
         if match is None:
             raise BadInput(f"name the observer and the observed node: {verb} p1 p2, or {verb} * p2")
-        return OracleCommand(verb, *map(plain_name, match.groups()))
+        return OracleCommand(verb, *map(parse_name, match.groups()))
 
     return read
 
@@ -216,52 +218,52 @@ def _oracle(verb: OracleVerb) -> Callable[[str], Command]:
 _NUMBER = r"\d+(?:\.\d+)?(?:/\d+)?"
 
 
-def _number(word: str | None) -> Instant | None:
-    return None if word is None else fraction(word)
+def _parse_number(word: str | None) -> Instant | None:
+    return None if word is None else parse_fraction(word)
 
 
-def _advance(rest: str) -> Command:
-    by = _number(rest) if re.fullmatch(_NUMBER, rest) else None
+def _parse_advance(rest: str) -> Command:
+    by = _parse_number(rest) if re.fullmatch(_NUMBER, rest) else None
     if by is None:
         raise BadInput("expected a duration, as in advance 10")
     return AdvanceCommand(by)
 
 
-def _clock(rest: str) -> Command:
+def _parse_clock(rest: str) -> Command:
     match = re.fullmatch(
-        rf"(\*|{NAME})(?:\s+rate\s*=\s*({_NUMBER}))?(?:\s+offset\s*=\s*(-?{_NUMBER}))?(\s+strobe)?",
+        rf"(\*|{NAME_PATTERN})(?:\s+rate\s*=\s*({_NUMBER}))?(?:\s+offset\s*=\s*(-?{_NUMBER}))?(\s+strobe)?",
         rest,
     )
     if match is None or not any(match.groups()[1:]):
         raise BadInput("name a node and a setting: clock p1 rate=0.5, offset=2 or strobe")
     who, rate, offset, strobe = match.groups()
-    return ClockCommand(plain_name(who), _number(rate), _number(offset), bool(strobe))
+    return ClockCommand(parse_name(who), _parse_number(rate), _parse_number(offset), bool(strobe))
 
 
-_GROUP = rf"\{{\s*({NAME}(?:\s*,\s*{NAME})*)\s*\}}"
+_GROUP = rf"\{{\s*({NAME_PATTERN}(?:\s*,\s*{NAME_PATTERN})*)\s*\}}"
 
 
-def _cut(rest: str) -> Command:
-    if link := re.fullmatch(rf"({NAME})\s*>\s*({NAME})", rest):
-        return CutCommand(link=(plain_name(link.group(1)), plain_name(link.group(2))))
+def _parse_cut(rest: str) -> Command:
+    if link := re.fullmatch(rf"({NAME_PATTERN})\s*>\s*({NAME_PATTERN})", rest):
+        return CutCommand(link=(parse_name(link.group(1)), parse_name(link.group(2))))
     if not re.fullmatch(rf"{_GROUP}(?:\s*\|\s*{_GROUP})*", rest):
         raise BadInput("expected groups or a link, as in cut {p1,a1} | {a2,a3} or cut p1>a2")
-    groups = tuple(_names(group) for group in re.findall(_GROUP, rest))
+    groups = tuple(_parse_names(group) for group in re.findall(_GROUP, rest))
     if len(groups) < 2:
         raise BadInput("a partition needs two groups, as in cut {p1,a1} | {a2,a3}")
     return CutCommand(groups)
 
 
-def _heal(rest: str) -> Command:
+def _parse_heal(rest: str) -> Command:
     if not rest:
         return HealCommand()
-    link = re.fullmatch(rf"({NAME})\s*>\s*({NAME})", rest)
+    link = re.fullmatch(rf"({NAME_PATTERN})\s*>\s*({NAME_PATTERN})", rest)
     if link is None:
         raise BadInput("heal takes no argument or one link, as in heal p1>a2")
-    return HealCommand((plain_name(link.group(1)), plain_name(link.group(2))))
+    return HealCommand((parse_name(link.group(1)), parse_name(link.group(2))))
 
 
-def _run(rest: str) -> Command:
+def _parse_run(rest: str) -> Command:
     match = re.fullmatch(r"(fifo|live|random|bivalent)\s+(\d+)", rest)
     if match is None:
         raise BadInput(
@@ -271,14 +273,14 @@ def _run(rest: str) -> Command:
     return RunCommand(policy, int(match.group(2)), 0 if policy == "random" else None)
 
 
-def _seed(rest: str) -> Command:
+def _parse_seed(rest: str) -> Command:
     match = re.fullmatch(r"(\d+)\s+random\s+(\d+)", rest)
     if match is None:
         raise BadInput("give a seed and a number of steps, as in seed 7 random 100")
     return RunCommand("random", int(match.group(2)), int(match.group(1)))
 
 
-def _bare(command: Callable[[], Command]) -> Callable[[str], Command]:
+def _bare_parser(command: Callable[[], Command]) -> Callable[[str], Command]:
     def read(rest: str) -> Command:
         if rest:
             raise BadInput(f"unexpected argument {rest!r}")
@@ -287,7 +289,7 @@ def _bare(command: Callable[[], Command]) -> Callable[[str], Command]:
     return read
 
 
-def _counted(command: Callable[[int], Command]) -> Callable[[str], Command]:
+def _count_parser(command: Callable[[int], Command]) -> Callable[[str], Command]:
     def read(rest: str) -> Command:
         if rest and not re.fullmatch(r"[1-9]\d*", rest):
             raise BadInput(f"{rest!r} is not a number of steps")
@@ -296,7 +298,7 @@ def _counted(command: Callable[[int], Command]) -> Callable[[str], Command]:
     return read
 
 
-def _named(command: Callable[[str], Command], example: str) -> Callable[[str], Command]:
+def _name_parser(command: Callable[[str], Command], example: str) -> Callable[[str], Command]:
     def read(rest: str) -> Command:
         if not re.fullmatch(r"[\w.-]+", rest):
             raise BadInput(f"expected one name or number, as in {example}")
@@ -306,37 +308,37 @@ def _named(command: Callable[[str], Command], example: str) -> Callable[[str], C
 
 
 _PARSERS: dict[str, Callable[[str], Command]] = {
-    **{verb: _on_messages(verb) for verb in Verb.__args__},  # type: ignore[attr-defined]
-    **{verb: _oracle(verb) for verb in OracleVerb.__args__},  # type: ignore[attr-defined]
-    "edit": _edit,
-    "forge": _forge,
-    "replay": _replay,
-    "fire": _fire,
-    "choose": _choose,
-    "ask": _ask,
-    "crash": _crash,
-    "recover": _recover,
-    "corrupt": _corrupt,
-    "cut": _cut,
-    "heal": _heal,
-    "step": _bare(StepCommand),
-    "tick": _bare(TickCommand),
-    "advance": _advance,
-    "clock": _clock,
-    "run": _run,
-    "seed": _seed,
-    "finish": _bare(FinishCommand),
-    "undo": _counted(UndoCommand),
-    "redo": _counted(RedoCommand),
-    "goto": _named(GoToCommand, "goto 12"),
-    "bookmark": _named(BookmarkCommand, "bookmark start"),
+    **{verb: _message_parser(verb) for verb in Verb.__args__},  # type: ignore[attr-defined]
+    **{verb: _oracle_parser(verb) for verb in OracleVerb.__args__},  # type: ignore[attr-defined]
+    "edit": _parse_edit,
+    "forge": _parse_forge,
+    "replay": _parse_replay,
+    "fire": _parse_fire,
+    "choose": _parse_choose,
+    "ask": _parse_ask,
+    "crash": _parse_crash,
+    "recover": _parse_recover,
+    "corrupt": _parse_corrupt,
+    "cut": _parse_cut,
+    "heal": _parse_heal,
+    "step": _bare_parser(StepCommand),
+    "tick": _bare_parser(TickCommand),
+    "advance": _parse_advance,
+    "clock": _parse_clock,
+    "run": _parse_run,
+    "seed": _parse_seed,
+    "finish": _bare_parser(FinishCommand),
+    "undo": _count_parser(UndoCommand),
+    "redo": _count_parser(RedoCommand),
+    "goto": _name_parser(GoToCommand, "goto 12"),
+    "bookmark": _name_parser(BookmarkCommand, "bookmark start"),
 }
 
-_MEANT = {
+_VERB_SYNONYMS = {
     "kill": "crash", "restart": "recover", "partition": "cut", "reconnect": "heal",
     "send": "forge", "inject": "forge", "lose": "drop", "copy": "duplicate", "delay": "hold",
     "change": "edit", "timer": "fire", "timeout": "fire", "random": "seed", "wait": "advance",
 }  # fmt: skip
 """Common synonyms of commands, for suggestions."""
 
-WORDS: tuple[str, ...] = tuple(_PARSERS)
+COMMAND_WORDS: tuple[str, ...] = tuple(_PARSERS)

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
-from playground.text.styled_text import Line, line, prose, visible
+from playground.text.styled_text import Line, line, make_visible, style_prose
 
 BULLET = "·"
 """The bullet of list items. The large font has a glyph for it too."""
@@ -20,12 +20,12 @@ _ITEM = re.compile(r"([-*+]|\d{1,3}[.)])\s+(.*)")
 _FENCE = ("```", "~~~")
 
 
-def paragraphs(text: str) -> list[Line]:
+def parse_paragraphs(text: str) -> list[Line]:
     """Return a line for each paragraph, heading, list item and row of fenced code."""
-    return [*_lines(text)]
+    return [*_parse_lines(text)]
 
 
-def _lines(text: str) -> Iterator[Line]:
+def _parse_lines(text: str) -> Iterator[Line]:
     code = False
     part: list[str] = []
     for row, after in pairwise([*text.splitlines(), ""]):
@@ -33,18 +33,18 @@ def _lines(text: str) -> Iterator[Line]:
         if bare.startswith(_FENCE):
             code = not code
         elif code:
-            yield line((visible(row), "code"))
+            yield line((make_visible(row), "code"))
         elif heading := _HEADING.fullmatch(bare):
-            yield line(*((words, tag or "strong") for words, tag in prose(heading.group(1))))
+            yield line(*((words, tag or "strong") for words, tag in style_prose(heading.group(1))))
         elif bare:
             part.append(bare)
             broken = row.endswith(("  ", "\\"))
-            if broken or _ends(after.strip(), item=_ITEM.match(part[0]) is not None):
-                yield prose(_joined(part))
+            if broken or _ends_paragraph(after.strip(), item=_ITEM.match(part[0]) is not None):
+                yield style_prose(_join_rows(part))
                 part = []
 
 
-def _joined(rows: list[str]) -> str:
+def _join_rows(rows: list[str]) -> str:
     """Join the source rows of a paragraph or list item."""
     if rows[0].startswith("> "):  # quoted
         rows = [row.removeprefix("> ") for row in rows]
@@ -53,7 +53,7 @@ def _joined(rows: list[str]) -> str:
     return f"{BULLET} {item.group(2)}" if item and not joined[0].isdigit() else joined
 
 
-def _ends(row: str, item: bool) -> bool:
+def _ends_paragraph(row: str, item: bool) -> bool:
     """Check whether this row ends the preceding paragraph.
 
     A numbered row does so only after a list item or if it is number 1, because a sentence may wrap

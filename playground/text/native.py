@@ -10,7 +10,7 @@ from playground.protocol import Event, Map
 from playground.values import text
 
 
-def native(value: Any) -> Any:
+def to_json(value: Any) -> Any:
     """Convert a value to JSON types.
 
     Tuples and sets become arrays (sets sorted), maps become objects with string keys, times become
@@ -22,23 +22,23 @@ def native(value: Any) -> Any:
         case Fraction():
             return int(value) if value.denominator == 1 else float(value)
         case tuple() | list():
-            return [native(v) for v in value]
+            return [to_json(v) for v in value]
         case frozenset():
-            return [native(v) for v in sorted(value, key=_order)]
+            return [to_json(v) for v in sorted(value, key=_sort_key)]
         case Map() | Mapping():
-            return {k if isinstance(k, str) else text(k): native(v) for k, v in value.items()}
+            return {k if isinstance(k, str) else text(k): to_json(v) for k, v in value.items()}
         case Event():
-            return {"kind": type(value).__name__, **fields(value)}
+            return {"kind": type(value).__name__, **json_fields(value)}
         case _:
             return text(value)
 
 
-def fields(event: Event) -> dict[str, Any]:
+def json_fields(event: Event) -> dict[str, Any]:
     """Convert the fields of a message, timer, input or output to JSON types."""
-    return {name: native(getattr(event, name)) for name in event.names()}
+    return {name: to_json(getattr(event, name)) for name in event.names()}
 
 
-def _order(value: Any) -> tuple[str, Any]:
+def _sort_key(value: Any) -> tuple[str, Any]:
     """Return a deterministic sort key for any set: numbers by value, the rest by text."""
     if isinstance(value, int | float | Fraction):
         return "", (value, "")

@@ -23,7 +23,7 @@ from typing import get_type_hints as _get_type_hints
 
 from playground.protocol import Event, Layers, Map, Role, Signed, Tagged
 from playground.protocol import Record as AnyRecord
-from playground.text.errors import BadInput, nearest, unknown
+from playground.text.errors import BadInput, describe_unknown, nearest_name
 from playground.text.numbers import MAX_LENGTH
 from playground.values import Record, names_of, quoted
 
@@ -37,14 +37,14 @@ class BareWord(Record):
         return self.word
 
 
-class Quoted(Record):
+class QuotedString(Record):
     string: str
 
     def __str__(self) -> str:
         return quoted(self.string)
 
 
-class Bracketed(Record):
+class BracketedItems(Record):
     """A tuple (a, b), a set or map {a, b}, or a record Kind(a, b). A map entry has bracket ":"."""
 
     bracket: Literal["(", "{", ":"]
@@ -61,18 +61,18 @@ class Bracketed(Record):
         return f"{self.kind}({inner},)" if lone else f"{self.kind}({inner})"
 
 
-Tree = BareWord | Quoted | Bracketed
+Tree = BareWord | QuotedString | BracketedItems
 
-QUOTED = r'"(?:[^"\\]|\\.)*"'
+QUOTED_PATTERN = r'"(?:[^"\\]|\\.)*"'
 
 _TOKEN = re.compile(
-    rf"""\s*(?:(?P<quoted>{QUOTED})|(?P<single>'[^']*')"""
+    rf"""\s*(?:(?P<quoted>{QUOTED_PATTERN})|(?P<single>'[^']*')"""
     r"""|(?P<mark>[(){},:])|(?P<word>[^\s(){},:"=|>]+))"""
 )
 
 
 _BARE_NAME = r"""[^\s,>|{}()="'*][^\s,>|{}()="*]*"""
-NAME = rf"(?:{_BARE_NAME}|{QUOTED})"
+NAME_PATTERN = rf"(?:{_BARE_NAME}|{QUOTED_PATTERN})"
 """A node name in a command. It is quoted if it contains a space or a reserved character."""
 
 
@@ -96,21 +96,21 @@ def groups_text(*groups: Iterable[str]) -> str:
     return " | ".join("{" + ",".join(map(name_text, group)) + "}" for group in groups)
 
 
-def plain_name(typed: str) -> str:
+def parse_name(typed: str) -> str:
     """Parse a typed node name. This is the inverse of `name_text`."""
     if typed == "*":
         return ANY_NODE
-    return _string(typed) if typed.startswith('"') else typed
+    return _parse_string(typed) if typed.startswith('"') else typed
 
 
-def _string(typed: str) -> str:
+def _parse_string(typed: str) -> str:
     try:
         return str(json.loads(typed, strict=False))
     except ValueError:
         raise BadInput(f"{typed} is not a valid string") from None
 
 
-DEEPEST = 50
+MAX_DEPTH = 50
 """The maximum nesting depth of a value, well below Python's recursion limit."""
 
 
@@ -122,50 +122,50 @@ class Reader:
         self.at = at
         self._depth = 0
 
-    def tree(self) -> Tree:
-        match self._next():
+    def read_tree(self) -> Tree:
+        match self._next_token():
             case "quoted", string:
-                return Quoted(_string(string))
+                return QuotedString(_parse_string(string))
             case "single", string:
-                return Quoted(string[1:-1])
+                return QuotedString(string[1:-1])
             case "mark", "(":
-                return Bracketed("(", self._items(")"))
+                return BracketedItems("(", self._read_items(")"))
             case "mark", "{":
-                return Bracketed("{", self._items("}"))
+                return BracketedItems("{", self._read_items("}"))
             case "word", word:
                 if self.line[self.at : self.at + 1] == "(":
-                    self._next()
-                    return Bracketed("(", self._items(")"), word)
+                    self._next_token()
+                    return BracketedItems("(", self._read_items(")"), word)
                 return BareWord(word)
             case _, found:
                 raise BadInput(f"a value is missing before {found!r} in {self.line!r}")
 
-    def _items(self, closing: str) -> tuple[Tree, ...]:
+    def _read_items(self, closing: str) -> tuple[Tree, ...]:
         items: list[Tree] = []
         self._depth += 1
-        if self._depth > DEEPEST:
-            raise BadInput(f"a value is nested more than {DEEPEST} levels deep")
+        if self._depth > MAX_DEPTH:
+            raise BadInput(f"a value is nested more than {MAX_DEPTH} levels deep")
         while self._peek() != ("mark", closing):
-            item = self.tree()
+            item = self.read_tree()
             if closing == "}" and self._peek() == ("mark", ":"):
-                self._next()
-                item = Bracketed(":", (item, self.tree()))
+                self._next_token()
+                item = BracketedItems(":", (item, self.read_tree()))
             items.append(item)
             if self._peek() == ("mark", ","):
-                self._next()
+                self._next_token()
             elif self._peek() != ("mark", closing):
                 raise BadInput(f"{closing!r} is missing in {self.line!r}")
-        self._next()
+        self._next_token()
         self._depth -= 1
         return tuple(items)
 
     def _peek(self) -> tuple[str, str]:
         at = self.at
-        token = self._next()
+        token = self._next_token()
         self.at = at
         return token
 
-    def _next(self) -> tuple[str, str]:
+    def _next_token(self) -> tuple[str, str]:
         match = _TOKEN.match(self.line, self.at)
         if match is None:
             if not self.line[self.at :].strip():
@@ -182,26 +182,26 @@ class Reader:
 def read(line: str) -> Tree:
     """Parse a line that consists of exactly one value."""
     reader = Reader(line)
-    tree = reader.tree()
+    tree = reader.read_tree()
     if reader.rest():
         raise BadInput(f"unexpected {reader.rest()!r} after {tree}")
     return tree
 
 
-def parted(line: str, word: str) -> list[str]:
+def split_at_word(line: str, word: str) -> list[str]:
     """Split a line at `word`, except inside quotes."""
-    joined = re.finditer(rf"""{QUOTED}|(?<!\w)'[^']*'|(?P<word>\s+{word}\s+)""", line)
+    joined = re.finditer(rf"""{QUOTED_PATTERN}|(?<!\w)'[^']*'|(?P<word>\s+{word}\s+)""", line)
     ends = [0, *(at for match in joined if match["word"] for at in match.span()), len(line)]
     return [line[a:b] for a, b in zip(ends[::2], ends[1::2], strict=True)]
 
 
-def items(line: str) -> list[str]:
+def split_items(line: str) -> list[str]:
     """Split a line of comma-separated values, and return each in the notation."""
     try:
         tree = read(f"({line})")
     except BadInput:
         raise BadInput(f"{line!r} should be comma-separated values, as in 3,5") from None
-    assert isinstance(tree, Bracketed)
+    assert isinstance(tree, BracketedItems)
     return [str(item) for item in tree.items]
 
 
@@ -209,7 +209,7 @@ Classes = Mapping[str, type[Any]]
 """The event and record classes, by name, that may appear in a field of type Any."""
 
 
-def value(line: str, kind: Any, known: Classes = Map()) -> Any:
+def parse_value(line: str, kind: Any, known: Classes = Map()) -> Any:
     """Parse a line as a value of the type annotation `kind`."""
     return conform(read(line), kind, known)
 
@@ -226,46 +226,50 @@ def conform(tree: Tree, kind: Any, known: Classes = Map()) -> Any:
     if isinstance(kind, NewType):
         return conform(tree, kind.__supertype__, known)
     if origin in (Union, UnionType):
-        return _either(tree, args, known)
+        return _conform_union(tree, args, known)
     if origin is Literal:
         for choice in args:
-            if isinstance(tree, BareWord | Quoted) and _plain(tree) == str(choice):
+            if isinstance(tree, BareWord | QuotedString) and _tree_text(tree) == str(choice):
                 return choice
-        near = nearest(str(tree), map(str, args))
+        near = nearest_name(str(tree), map(str, args))
         hint = f"did you mean {near}?" if near else f"choose {', '.join(map(str, args))}"
         raise TypeMismatch(f"{tree} is not allowed here; {hint}")
     match tree:
-        case Bracketed("(", items, "") if origin is tuple:
-            return _tuple(tree, items, args, known)
-        case Bracketed("{", items) if origin is frozenset or kind is frozenset:
+        case BracketedItems("(", items, "") if origin is tuple:
+            return _conform_tuple(tree, items, args, known)
+        case BracketedItems("{", items) if origin is frozenset or kind is frozenset:
             (member,) = args or (Any,)
             return frozenset(conform(i, member, known) for i in items)
-        case Bracketed("{", items) if origin is Map or kind is Map:
-            return _map(tree, items, args or (Any, Any), known)
-        case Bracketed("(", items, "") if names := getattr(kind, "_fields", None):  # a NamedTuple
+        case BracketedItems("{", items) if origin is Map or kind is Map:
+            return _conform_map(tree, items, args or (Any, Any), known)
+        case BracketedItems("(", items, "") if names := getattr(
+            kind, "_fields", None
+        ):  # a NamedTuple
             hints = _get_type_hints(kind, include_extras=True)
             parts = tuple(hints.get(name, Any) for name in names)
-            return kind(*_tuple(tree, items, parts, known))
-        case Bracketed("(", items, name) if name:
-            return _record(tree, name, items, kind, known)
+            return kind(*_conform_tuple(tree, items, parts, known))
+        case BracketedItems("(", items, name) if name:
+            return _conform_record(tree, name, items, kind, known)
         case BareWord(word) if has_fields(kind):
-            if kind in _NAMES or not (issubclass(kind, Event) or word in {*known, kind.__name__}):
-                raise TypeMismatch(f"{tree} is not {name_of(kind)}")
-            return _record(tree, word, (), kind, known)
-        case BareWord() | Quoted() if isinstance(kind, type) and issubclass(kind, Enum):
-            return _member(tree, kind)
-        case BareWord() | Quoted():
-            return _atom(tree, kind)
+            if kind in _TYPE_NAMES or not (
+                issubclass(kind, Event) or word in {*known, kind.__name__}
+            ):
+                raise TypeMismatch(f"{tree} is not {describe_type(kind)}")
+            return _conform_record(tree, word, (), kind, known)
+        case BareWord() | QuotedString() if isinstance(kind, type) and issubclass(kind, Enum):
+            return _conform_enum(tree, kind)
+        case BareWord() | QuotedString():
+            return _conform_atom(tree, kind)
     if kind is Any:
-        return _guess(tree, known)
-    raise TypeMismatch(f"{tree} is not {name_of(kind)}")
+        return _guess_value(tree, known)
+    raise TypeMismatch(f"{tree} is not {describe_type(kind)}")
 
 
-def _plain(tree: BareWord | Quoted) -> str:
+def _tree_text(tree: BareWord | QuotedString) -> str:
     return tree.word if isinstance(tree, BareWord) else tree.string
 
 
-def _either(tree: Tree, kinds: tuple[Any, ...], known: Classes) -> Any:
+def _conform_union(tree: Tree, kinds: tuple[Any, ...], known: Classes) -> Any:
     """Convert to the first matching type of a union. Strings match almost anything, so try them
     last.
     """
@@ -277,14 +281,14 @@ def _either(tree: Tree, kinds: tuple[Any, ...], known: Classes) -> Any:
             mismatches.append(mismatch)
     if len([k for k in kinds if k is not NoneType]) == 1:
         raise mismatches[-1]
-    raise TypeMismatch(f"{tree} is not {' or '.join(map(name_of, kinds))}")
+    raise TypeMismatch(f"{tree} is not {' or '.join(map(describe_type, kinds))}")
 
 
 def _is_str(kind: Any) -> bool:
     return get_origin(kind) is Annotated and get_args(kind)[0] is str
 
 
-def _tuple(
+def _conform_tuple(
     tree: Tree, items: tuple[Tree, ...], kinds: tuple[Any, ...], known: Classes
 ) -> tuple[Any, ...]:
     if len(kinds) == 2 and kinds[1] is Ellipsis:
@@ -294,19 +298,19 @@ def _tuple(
     return tuple(conform(i, k, known) for i, k in zip(items, kinds, strict=True))
 
 
-def _map(
+def _conform_map(
     tree: Tree, items: tuple[Tree, ...], kinds: tuple[Any, ...], known: Classes
 ) -> Map[Any, Any]:
     pairs = []
     for item in items:
-        if not (isinstance(item, Bracketed) and item.bracket == ":"):
+        if not (isinstance(item, BracketedItems) and item.bracket == ":"):
             raise TypeMismatch(f"{item} in {tree} is not a pair, as in {{a: 1}}")
         key, held = item.items
         pairs.append((conform(key, kinds[0], known), conform(held, kinds[1], known)))
     return Map(pairs)
 
 
-def _given(kind: Any) -> dict[str, Any]:
+def _generic_field_types(kind: Any) -> dict[str, Any]:
     """Return the field types that a generic annotation such as Signed[Prepare] determines."""
     wanted: Any = get_origin(kind)
     if not has_fields(wanted):
@@ -316,7 +320,9 @@ def _given(kind: Any) -> dict[str, Any]:
     return {name: types[hint] for name, hint in hints.items() if isinstance(hint, TypeVar)}
 
 
-def _record(tree: Tree, name: str, items: tuple[Tree, ...], kind: Any, known: Classes) -> Any:
+def _conform_record(
+    tree: Tree, name: str, items: tuple[Tree, ...], kind: Any, known: Classes
+) -> Any:
     """Build the event or record called `name`, which must be a subtype of `kind`."""
     wanted: Any = get_origin(kind) or kind
     if wanted is Any or not isinstance(wanted, type):
@@ -326,13 +332,13 @@ def _record(tree: Tree, name: str, items: tuple[Tree, ...], kind: Any, known: Cl
         possible.setdefault(wanted.__name__, wanted)
         if wanted is Signed:  # a MAC is accepted in place of a signature
             possible.setdefault(Tagged.__name__, Tagged)
-    elif wanted in _NAMES or wanted in (tuple, frozenset, Map):
-        raise TypeMismatch(f"{tree} is not {name_of(kind)}")
+    elif wanted in _TYPE_NAMES or wanted in (tuple, frozenset, Map):
+        raise TypeMismatch(f"{tree} is not {describe_type(kind)}")
     if name not in possible:
         base = "value" if wanted is object else wanted.__name__.lower()
-        raise TypeMismatch(unknown(base, name, possible))
+        raise TypeMismatch(describe_unknown(base, name, possible))
     found = possible[name]
-    hints = {**fields_of(found), **_given(kind)}
+    hints = {**fields_of(found), **_generic_field_types(kind)}
     if len(hints) != len(items):
         raise TypeMismatch(f"{name} takes {', '.join(hints) or 'nothing'}")
     values = {n: conform(i, k, known) for i, (n, k) in zip(items, hints.items(), strict=True)}
@@ -342,22 +348,24 @@ def _record(tree: Tree, name: str, items: tuple[Tree, ...], kind: Any, known: Cl
         raise TypeMismatch(f"{tree} is invalid: {error}") from None
 
 
-def _member(tree: BareWord | Quoted, kind: type[Enum]) -> Enum:
+def _conform_enum(tree: BareWord | QuotedString, kind: type[Enum]) -> Enum:
     for member in kind:
-        if _plain(tree) in (member.name, *([member.value] if isinstance(member, str) else [])):
+        if _tree_text(tree) in (member.name, *([member.value] if isinstance(member, str) else [])):
             return member
     if issubclass(kind, Flag):
-        names = [] if _plain(tree) == "0" else _plain(tree).split("|")
+        names = [] if _tree_text(tree) == "0" else _tree_text(tree).split("|")
         with suppress(KeyError):
             return reduce(or_, (kind[name] for name in names), kind(0))
-    raise TypeMismatch(unknown(kind.__name__, _plain(tree), [member.name for member in kind]))
+    raise TypeMismatch(
+        describe_unknown(kind.__name__, _tree_text(tree), [member.name for member in kind])
+    )
 
 
-def _atom(tree: BareWord | Quoted, kind: Any) -> Any:
+def _conform_atom(tree: BareWord | QuotedString, kind: Any) -> Any:
     if kind is Any:
-        return _guess(tree, Map())
+        return _guess_value(tree, Map())
     if kind is str:
-        return _plain(tree)
+        return _tree_text(tree)
     if isinstance(tree, BareWord):
         word = tree.word
         if len(word) > MAX_LENGTH and re.fullmatch(r"-?[\d./]+", word):
@@ -375,32 +383,32 @@ def _atom(tree: BareWord | Quoted, kind: Any) -> Any:
     for base in (str, int, float):
         if isinstance(kind, type) and issubclass(kind, base) and kind not in (base, bool):
             with suppress(TypeError, ValueError):  # the subclass may validate its value
-                return kind(_atom(tree, base))
-    raise TypeMismatch(f"{tree} is not {name_of(kind)}")
+                return kind(_conform_atom(tree, base))
+    raise TypeMismatch(f"{tree} is not {describe_type(kind)}")
 
 
-def _guess(tree: Tree, known: Classes) -> Any:
+def _guess_value(tree: Tree, known: Classes) -> Any:
     """Infer the most likely value for a field of type Any."""
     match tree:
-        case Quoted(string):
+        case QuotedString(string):
             return string
         case BareWord(word):
             for kind in (NoneType, bool, int, float):
                 try:
-                    return _atom(BareWord(word), kind)
+                    return _conform_atom(BareWord(word), kind)
                 except TypeMismatch:
                     continue
             return word
-        case Bracketed("(", items, ""):
-            return tuple(_guess(i, known) for i in items)
-        case Bracketed("(", items, name):
-            return _record(tree, name, items, Any, known)
-        case Bracketed("{", items) if any(
-            isinstance(i, Bracketed) and i.bracket == ":" for i in items
+        case BracketedItems("(", items, ""):
+            return tuple(_guess_value(i, known) for i in items)
+        case BracketedItems("(", items, name):
+            return _conform_record(tree, name, items, Any, known)
+        case BracketedItems("{", items) if any(
+            isinstance(i, BracketedItems) and i.bracket == ":" for i in items
         ):
-            return _map(tree, items, (Any, Any), known)
-        case Bracketed("{", items):
-            return frozenset(_guess(i, known) for i in items)
+            return _conform_map(tree, items, (Any, Any), known)
+        case BracketedItems("{", items):
+            return frozenset(_guess_value(i, known) for i in items)
     raise TypeMismatch(f"{tree} is not a valid value")
 
 
@@ -437,12 +445,12 @@ def _fields_of(kind: Any) -> Mapping[str, Any]:
     return {name: free[name] for name in names or ()}
 
 
-def snake(name: str) -> str:
+def to_snake_case(name: str) -> str:
     """Convert a class name to its form in scenarios: NoLogRound to no_log_round."""
     return re.sub(r"(?<!^)(?=[A-Z])", "_", name).lower()
 
 
-_NAMES = {
+_TYPE_NAMES = {
     int: "an integer",
     str: "a string",
     bool: "true or false",
@@ -454,31 +462,31 @@ _NAMES = {
 }
 
 
-def name_of(kind: Any) -> str:
+def describe_type(kind: Any) -> str:
     """Describe a type for users, as in "an integer" or "(an integer, a string)"."""
     origin, args = get_origin(kind), get_args(kind)
     if origin is Signed:
-        return f"a signed value, as in Signed({name_of(args[0])}(...), p1)"
+        return f"a signed value, as in Signed({describe_type(args[0])}(...), p1)"
     if kind in (NoneType, None):
         return "-"
-    if kind in _NAMES:
-        return _NAMES[kind]
+    if kind in _TYPE_NAMES:
+        return _TYPE_NAMES[kind]
     if kind is Any:
         return "any value"
     if origin is Annotated:
-        return "a node" if "pid" in args[1:] else name_of(args[0])
+        return "a node" if "pid" in args[1:] else describe_type(args[0])
     if origin is Literal:
         return " or ".join(map(str, args))
     if origin in (Union, UnionType):
-        return " or ".join(name_of(a) for a in args)
+        return " or ".join(describe_type(a) for a in args)
     if origin is tuple and args[-1:] == (Ellipsis,):
-        return f"a tuple (...) whose every entry is {name_of(args[0])}"
+        return f"a tuple (...) whose every entry is {describe_type(args[0])}"
     if origin is tuple:
-        return f"({', '.join(map(name_of, args))})"
+        return f"({', '.join(map(describe_type, args))})"
     if origin is frozenset:
-        return f"a set {{...}} whose every entry is {name_of(args[0])}"
+        return f"a set {{...}} whose every entry is {describe_type(args[0])}"
     if origin is Map:
-        return f"a map {{{name_of(args[0])}: {name_of(args[1])}}}"
+        return f"a map {{{describe_type(args[0])}: {describe_type(args[1])}}}"
     if isinstance(kind, type) and issubclass(kind, Enum):
         return " or ".join(member.name for member in kind)
     if has_fields(kind) and not issubclass(kind, Event):

@@ -12,7 +12,7 @@ MAX_EXPONENT = float_info.max_10_exp
 MAX_LENGTH = 1000
 
 
-def fraction(word: str) -> Fraction:
+def parse_fraction(word: str) -> Fraction:
     """Parse a time or a rate: 10, 0.5, 1/3 or 1e3. Raises BadInput."""
     if len(word) > MAX_LENGTH:
         raise BadInput(f"a number may have at most {MAX_LENGTH} digits")

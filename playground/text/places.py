@@ -23,7 +23,7 @@ def locate(source: str, path: Sequence[str | int]) -> tuple[int, int] | None:
 
     Fall back to the closest enclosing key, or None if there is none.
     """
-    places = _places(source)
+    places = _index_offsets(source)
     wanted = tuple(path)
     while wanted and wanted not in places:
         wanted = wanted[:-1]
@@ -33,10 +33,10 @@ def locate(source: str, path: Sequence[str | int]) -> tuple[int, int] | None:
     return source.count("\n", 0, at) + 1, at - source.rfind("\n", 0, at)
 
 
-def _places(source: str) -> dict[Path, int]:
+def _index_offsets(source: str) -> dict[Path, int]:
     """Return the offset of every key and item in the text."""
     walker = _Walker(source)
-    walker.document()
+    walker.read_document()
     return walker.places
 
 
@@ -51,28 +51,28 @@ class _Walker:
         self.places: dict[Path, int] = {}
         self.counts: dict[Path, int] = {}
 
-    def document(self) -> None:
+    def read_document(self) -> None:
         table: Path = ()
         while self.at < len(self.tokens):
-            if self._is("\n"):
+            if self._is_at("\n"):
                 self.at += 1
-            elif self._is("["):
-                table = self._header()
+            elif self._is_at("["):
+                table = self._read_header()
             else:
-                self._pair(table)
+                self._read_pair(table)
 
-    def _is(self, mark: str) -> bool:
+    def _is_at(self, mark: str) -> bool:
         return self.at < len(self.tokens) and self.tokens[self.at][:2] == ("mark", mark)
 
-    def _header(self) -> Path:
+    def _read_header(self) -> Path:
         start = self.tokens[self.at][2]
         self.at += 1
-        array = self._is("[")
+        array = self._is_at("[")
         self.at += array
-        keys = self._keys()
-        while self.at < len(self.tokens) and not self._is("\n"):
+        keys = self._read_keys()
+        while self.at < len(self.tokens) and not self._is_at("\n"):
             self.at += 1
-        path = self._resolved(keys[:-1])
+        path = self._resolve(keys[:-1])
         last: Path = (*path, keys[-1]) if keys else path
         if array:
             index = self.counts.get(last, 0)
@@ -82,7 +82,7 @@ class _Walker:
         self.places[last] = start
         return last
 
-    def _resolved(self, keys: list[str]) -> Path:
+    def _resolve(self, keys: list[str]) -> Path:
         """Resolve a dotted name, taking the last item of each array of tables."""
         path: Path = ()
         for key in keys:
@@ -91,7 +91,7 @@ class _Walker:
                 path = (*path, self.counts[path] - 1)
         return path
 
-    def _keys(self) -> list[str]:
+    def _read_keys(self) -> list[str]:
         keys: list[str] = []
         while self.at < len(self.tokens):
             kind, text, _ = self.tokens[self.at]
@@ -104,42 +104,42 @@ class _Walker:
             self.at += 1
         return keys
 
-    def _pair(self, table: Path) -> None:
+    def _read_pair(self, table: Path) -> None:
         start = self.tokens[self.at][2]
-        keys = self._keys()
+        keys = self._read_keys()
         path: Path = table
         for key in keys:
             path = (*path, key)
             self.places.setdefault(path, start)
-        if self._is("="):
+        if self._is_at("="):
             self.at += 1
-            self._value(path)
+            self._read_value(path)
         else:
             self.at += not keys
 
-    def _value(self, path: Path) -> None:
-        if self._is("["):
-            self._group(path, "]")
-        elif self._is("{"):
-            self._group(path, "}")
+    def _read_value(self, path: Path) -> None:
+        if self._is_at("["):
+            self._read_group(path, "]")
+        elif self._is_at("{"):
+            self._read_group(path, "}")
         else:
             while self.at < len(self.tokens) and self.tokens[self.at][0] in ("word", "string"):
                 self.at += 1
-            while self._is("."):  # a number with a fraction
+            while self._is_at("."):  # a number with a fraction
                 self.at += 2
 
-    def _group(self, path: Path, closing: str) -> None:
+    def _read_group(self, path: Path, closing: str) -> None:
         self.at += 1
         index = 0
-        while self.at < len(self.tokens) and not self._is(closing):
-            if self._is(",") or self._is("\n"):
+        while self.at < len(self.tokens) and not self._is_at(closing):
+            if self._is_at(",") or self._is_at("\n"):
                 self.at += 1
             elif closing == "}":
-                self._pair(path)
+                self._read_pair(path)
             else:
                 self.places[(*path, index)] = self.tokens[self.at][2]
                 before = self.at
-                self._value((*path, index))
+                self._read_value((*path, index))
                 self.at += self.at == before
                 index += 1
         self.at += 1

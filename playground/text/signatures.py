@@ -9,21 +9,21 @@ from itertools import takewhile
 from typing import Any
 
 from playground.protocol import Map, Message, Record, Signed
-from playground.text.styled_text import short, squeeze
+from playground.text.styled_text import format_short, squeeze
 from playground.values import parts_of, text
 
 
-def abridged(value: object) -> str:
+def format_abridged(value: object) -> str:
     """Format a value in the notation, with its signed messages abbreviated."""
-    return text(_abridged(value))
+    return text(_abridge(value))
 
 
-def brief(value: object) -> str:
-    """Format a value like `abridged`, without optional spaces."""
-    return squeeze(abridged(value)).replace(",signed ", ", signed ")
+def format_compact(value: object) -> str:
+    """Format a value like `format_abridged`, without optional spaces."""
+    return squeeze(format_abridged(value)).replace(",signed ", ", signed ")
 
 
-class _Words:
+class _Verbatim:
     """A placeholder that prints as the given text."""
 
     def __init__(self, words: str) -> None:
@@ -33,18 +33,18 @@ class _Words:
         return self._words
 
 
-def _abridged(value: Any) -> Any:
+def _abridge(value: Any) -> Any:
     match value:
         case Signed(Record() as body, by) if not isinstance(body, Signed):
-            return _Words(f"{_body_text(body)}, signed {by}")
+            return _Verbatim(f"{_body_text(body)}, signed {by}")
         case tuple() if type(value) is tuple:
-            return tuple(map(_abridged, value))
+            return tuple(map(_abridge, value))
         case frozenset():
-            return frozenset(map(_abridged, value))
+            return frozenset(map(_abridge, value))
         case Map():
-            return Map((key, _abridged(held)) for key, held in value.items())
+            return Map((key, _abridge(held)) for key, held in value.items())
         case Message():
-            return type(value)(*map(_abridged, value))
+            return type(value)(*map(_abridge, value))
         case _:
             return value
 
@@ -60,7 +60,7 @@ def _body_text(body: Record) -> str:
     words = [".".join(map(str, place))] * bool(place)
     for value in values[len(place) :]:
         if not isinstance(value, Signed):
-            words.append(str(len(value)) if _is_proof(value) else short(_abridged(value)))
+            words.append(str(len(value)) if _is_proof(value) else format_short(_abridge(value)))
     return " ".join([getattr(body, "label", type(body).__name__), *words])
 
 

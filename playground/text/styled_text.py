@@ -41,7 +41,7 @@ TAGS: tuple[str, ...] = (
     "code",
 )
 
-LINK = "link "
+LINK_PREFIX = "link "
 """The tag prefix that marks text as clickable."""
 
 
@@ -50,25 +50,26 @@ def line(*cells: str | Cell) -> Line:
     return tuple((c, "") if isinstance(c, str) else c for c in cells if c and c[0])
 
 
-def merged(cells: Iterable[Cell]) -> list[Cell]:
+def merge_cells(cells: Iterable[Cell]) -> list[Cell]:
     """Merge adjacent cells that have the same tag."""
     return [("".join(t for t, _ in run), tag) for tag, run in groupby(cells, itemgetter(1))]
 
 
-def plain(cells: Iterable[Cell]) -> str:
+def plain_text(cells: Iterable[Cell]) -> str:
     return "".join(t for t, _ in cells)
 
 
-def visible(string: str, keep: str = "") -> str:
+def make_visible(string: str, keep: str = "") -> str:
     """Replace control characters with visible symbols, such as ␛ for escape."""
     if string.isprintable():
         return string
     return "".join(
-        c if c in keep or is_legible(string, at) else _picture(c) for at, c in enumerate(string)
+        c if c in keep or is_legible(string, at) else _control_symbol(c)
+        for at, c in enumerate(string)
     )
 
 
-def _picture(char: str) -> str:
+def _control_symbol(char: str) -> str:
     if char in "\t\n\r":
         return " "
     code = ord(char)
@@ -86,17 +87,17 @@ def width(string: str) -> int:
 
 @lru_cache(maxsize=10_000)
 def _width(string: str) -> int:
-    return sum(map(_columns, string))
+    return sum(map(_char_width, string))
 
 
 @lru_cache(maxsize=1_000)
-def _columns(char: str) -> int:
+def _char_width(char: str) -> int:
     if unicodedata.combining(char) or char in "\u200c\u200d":
         return 0
     return 2 if unicodedata.east_asian_width(char) in "WF" else 1
 
 
-def length(cells: Line) -> int:
+def line_width(cells: Line) -> int:
     return sum(width(t) for t, _ in cells)
 
 
@@ -109,16 +110,16 @@ def clip(string: str, columns: int) -> str:
         return string
     if columns <= 0:
         return ""
-    head = _head(string, columns - 1)
+    head = _fitting_prefix(string, columns - 1)
     if string[len(head)].isdecimal():
         head = head.rstrip("0123456789")
     return f"{head}…"
 
 
-def _head(string: str, columns: int) -> str:
+def _fitting_prefix(string: str, columns: int) -> str:
     used = 0
     for i, char in enumerate(string):
-        used += _columns(char)
+        used += _char_width(char)
         if used > columns:
             return string[:i]
     return string
@@ -130,16 +131,16 @@ def pad(string: str, columns: int) -> str:
     return clipped + " " * (columns - width(clipped))
 
 
-def spread(left: Line, right: Line, columns: int) -> Line:
+def justify(left: Line, right: Line, columns: int) -> Line:
     """Align one line left and one right within `columns`, truncating the left one first."""
     right = clip_line(right, columns)
-    left = clip_line(left, max(columns - length(right) - 1, 0))
-    return line(*left, " " * (columns - length(left) - length(right)), *right)
+    left = clip_line(left, max(columns - line_width(right) - 1, 0))
+    return line(*left, " " * (columns - line_width(left) - line_width(right)), *right)
 
 
 def clip_line(cells: Line, columns: int) -> Line:
     """Truncate a line to `columns`."""
-    if length(cells) <= columns:
+    if line_width(cells) <= columns:
         return cells
     kept: list[Cell] = []
     available = columns
@@ -154,28 +155,28 @@ def clip_line(cells: Line, columns: int) -> Line:
 
 def wrap(cells: Line, columns: int, indent: int = 0) -> list[Line]:
     """Wrap a line at spaces and after commas. Continuation lines are indented by `indent`."""
-    if length(cells) <= columns:
+    if line_width(cells) <= columns:
         return [cells]
-    whole = plain(cells)
+    whole = plain_text(cells)
     lines: list[Line] = []
-    for start, end in _breaks(whole, max(columns, indent + 2), indent):
+    for start, end in _line_breaks(whole, max(columns, indent + 2), indent):
         margin: Line = ((" " * indent, ""),) if indent and lines else ()
-        lines.append(margin + between(cells, start, end))
+        lines.append(margin + slice_line(cells, start, end))
     return lines or [()]
 
 
 def wrap_value(notation: str, columns: int) -> list[str]:
     """Wrap a printed value to `columns`, breaking between a collection's entries if possible."""
     lines: list[str] = []
-    for entry in _entries(notation):
+    for entry in _split_entries(notation):
         if lines and width(lines[-1] + entry) <= columns:
             lines[-1] += entry
         else:
             lines.append(entry.lstrip() if lines else entry)
-    return [plain(part) for found in lines for part in wrap(((found, ""),), columns)]
+    return [plain_text(part) for found in lines for part in wrap(((found, ""),), columns)]
 
 
-def _entries(notation: str) -> list[str]:
+def _split_entries(notation: str) -> list[str]:
     """Split the text of a collection into its entries, keeping the brackets.
 
     The text of any other value is returned as one piece.
@@ -200,7 +201,7 @@ whole, but a line may break after one that is a map key.
 """
 
 
-def _breaks(whole: str, columns: int, indent: int) -> Iterator[tuple[int, int]]:
+def _line_breaks(whole: str, columns: int, indent: int) -> Iterator[tuple[int, int]]:
     """Yield the start and end offset of each wrapped line."""
     start = end = used = 0
     available = columns
@@ -211,7 +212,7 @@ def _breaks(whole: str, columns: int, indent: int) -> Iterator[tuple[int, int]]:
                 yield start, end
                 word = word.lstrip()
             else:
-                head = _head(word, available)
+                head = _fitting_prefix(word, available)
                 yield match.end() - len(word), match.end() - len(word) + len(head)
                 word = word[len(head) :]
             start, used, available = match.end() - len(word), 0, columns - indent
@@ -223,12 +224,12 @@ def _breaks(whole: str, columns: int, indent: int) -> Iterator[tuple[int, int]]:
 
 def word_at(cells: Line, column: int) -> str:
     """Return the word at this column, or "" if there is none."""
-    whole = plain(cells)
-    at = len(_head(whole, column)) if column >= 0 else -1
+    whole = plain_text(cells)
+    at = len(_fitting_prefix(whole, column)) if column >= 0 else -1
     return next((m[0] for m in re.finditer(r"\w+", whole) if m.start() <= at < m.end()), "")
 
 
-def between(cells: Line, start: int, end: int) -> Line:
+def slice_line(cells: Line, start: int, end: int) -> Line:
     cut: list[Cell] = []
     at = 0
     for string, tag in cells:
@@ -239,15 +240,15 @@ def between(cells: Line, start: int, end: int) -> Line:
     return tuple(cut)
 
 
-_MARKED = re.compile(r"\*\*(.+?)\*\*|(?<![\w*])\*(?=\S)(.+?)(?<=\S)\*(?![\w*])|`([^`]+)`")
+_MARKUP = re.compile(r"\*\*(.+?)\*\*|(?<![\w*])\*(?=\S)(.+?)(?<=\S)\*(?![\w*])|`([^`]+)`")
 
 
-def prose(paragraph: str) -> Line:
+def style_prose(paragraph: str) -> Line:
     """Style a paragraph that marks *emphasis* and `code` as in Markdown."""
     cells: list[Cell] = []
     at = 0
-    clean = visible(" ".join(paragraph.split()))
-    for match in _MARKED.finditer(clean):
+    clean = make_visible(" ".join(paragraph.split()))
+    for match in _MARKUP.finditer(clean):
         code = match.group(3)
         cells.append((clean[at : match.start()], ""))
         cells.append((code, "code") if code else (match.group(1) or match.group(2), "strong"))
@@ -256,14 +257,14 @@ def prose(paragraph: str) -> Line:
     return line(*cells)
 
 
-_QUOTED = re.compile(r'("(?:[^"\\]|\\.)*")|([,:]) ')
+_STRING_OR_SEPARATOR = re.compile(r'("(?:[^"\\]|\\.)*")|([,:]) ')
 
 
-def short(value: object) -> str:
+def format_short(value: object) -> str:
     """Format a value in the notation, without optional spaces."""
     return squeeze(text(value))
 
 
 def squeeze(notation: str) -> str:
     """Remove the optional spaces from a printed value."""
-    return _QUOTED.sub(lambda m: m.group(1) or m.group(2), notation)
+    return _STRING_OR_SEPARATOR.sub(lambda m: m.group(1) or m.group(2), notation)

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from playground.text.styled_text import LINK, Cell, Line, line, merged
+from playground.text.styled_text import LINK_PREFIX, Cell, Line, line, merge_cells
 
 
 class Term(NamedTuple):
@@ -203,35 +203,37 @@ TERMS = {
     ),
 }
 
-FORMS = {form: word for word, term in TERMS.items() for form in (word, *term.forms.split())}
+TERM_OF_FORM = {form: word for word, term in TERMS.items() for form in (word, *term.forms.split())}
 """Maps each form of a word to its glossary term."""
 
-EVERYDAY = {"open", "outside", "violated", "fair"}
+EVERYDAY_WORDS = {"open", "outside", "violated", "fair"}
 """Terms that are not linked in narration, where they usually have their everyday meaning."""
 
 
 def term_of(word: str) -> str:
     """Return the glossary term for a word, or "" if there is none."""
-    return FORMS.get(word.strip().lower(), "")
+    return TERM_OF_FORM.get(word.strip().lower(), "")
 
 
-def explained(term: str) -> Line:
+def explain_term(term: str) -> Line:
     return line((f"{term}: ", "strong"), TERMS[term].meaning)
 
 
-def linked(paragraphs: Iterable[Line]) -> list[Line]:
+def link_terms(paragraphs: Iterable[Line]) -> list[Line]:
     """Mark the first occurrence of each glossary term as a link."""
-    seen = {"", *EVERYDAY}
+    seen = {"", *EVERYDAY_WORDS}
 
     def parts(text: str, tag: str) -> Iterator[Cell]:
         for word in re.split(r"(\w+)", text):
             term = "" if tag == "dim" else term_of(word)
-            yield word, tag if term in seen else f"{LINK}{tag}"
+            yield word, tag if term in seen else f"{LINK_PREFIX}{tag}"
             seen.add(term)
 
-    return [line(*merged(part for cell in each for part in parts(*cell))) for each in paragraphs]
+    return [
+        line(*merge_cells(part for cell in each for part in parts(*cell))) for each in paragraphs
+    ]
 
 
-def links(lines: Iterable[Line]) -> list[str]:
+def linked_terms(lines: Iterable[Line]) -> list[str]:
     """Return the terms that are linked in these lines."""
-    return [term_of(text) for each in lines for text, tag in each if tag.startswith(LINK)]
+    return [term_of(text) for each in lines for text, tag in each if tag.startswith(LINK_PREFIX)]

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
-from playground.text.encodings import text_or_nothing
+from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
 
 
@@ -29,9 +29,9 @@ def has_content(path: Path) -> bool:
         return False
 
 
-def protect(path: Path, is_own: Callable[[str], object], what: str) -> None:
+def refuse_overwrite(path: Path, is_own: Callable[[str], object], what: str) -> None:
     """Raise BadInput if writing would overwrite a file that the same command did not produce."""
-    if has_content(path) and not is_own(text_or_nothing(path)):
+    if has_content(path) and not is_own(try_read_text(path)):
         raise BadInput(f"{path} exists and is not {what}; choose another name, or pass --force")
 
 

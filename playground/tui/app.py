@@ -16,19 +16,19 @@ from textual.screen import Screen
 from playground.catalog import comparisons, courses
 from playground.config import Config
 from playground.text.errors import BadInput
-from playground.text.styled_text import visible
+from playground.text.styled_text import make_visible
 from playground.tui import host
 from playground.tui.base_app import BaseApp
-from playground.tui.keys.actions import MENU, key_of
-from playground.tui.lazy import later
+from playground.tui.keys.actions import MENU_ACTIONS, key_of
+from playground.tui.lazy import lazy_import
 from playground.tui.textual_internals import make_replaceable
-from playground.tui.widgets.lines import LOOKS
+from playground.tui.widgets.lines import STYLE_CLASSES
 
 if TYPE_CHECKING:
     from playground.catalog import course as course_file
     from playground.catalog.course import CoursePlace
     from playground.session.journal import journal, last_session
-    from playground.session.journal.journal import Resumed
+    from playground.session.journal.journal import ResumedSession
     from playground.session.long_run import LongTask
     from playground.teaching.compare import lanes
     from playground.teaching.compare.lanes import SideBySide
@@ -47,28 +47,28 @@ if TYPE_CHECKING:
     from playground.tui.session import open_session
     from playground.tui.session.open_session import OpenSession
 else:
-    lanes = later("playground.teaching.compare.lanes")
-    journal = later("playground.session.journal.journal")
-    last_session = later("playground.session.journal.last_session")
-    lecture_place = later("playground.teaching.lecture.place")
-    compare = later("playground.tui.screens.compare")
-    course_file = later("playground.catalog.course")
-    course = later("playground.tui.screens.course")
-    presenter = later("playground.tui.screens.presenter")
-    open_session = later("playground.tui.session.open_session")
-    long_run_screen = later("playground.tui.dialogs.long_run_screen")
-    pages = later("playground.tui.dialogs.pages")
-    pick_screen = later("playground.tui.dialogs.pick_screen")
-    menu = later("playground.tui.screens.menu")
-    palette = later("playground.tui.gestures.palette")
-    play = later("playground.tui.screens.play")
-    menu_entries = later("playground.tui.screens.menu_entries")
+    lanes = lazy_import("playground.teaching.compare.lanes")
+    journal = lazy_import("playground.session.journal.journal")
+    last_session = lazy_import("playground.session.journal.last_session")
+    lecture_place = lazy_import("playground.teaching.lecture.place")
+    compare = lazy_import("playground.tui.screens.compare")
+    course_file = lazy_import("playground.catalog.course")
+    course = lazy_import("playground.tui.screens.course")
+    presenter = lazy_import("playground.tui.screens.presenter")
+    open_session = lazy_import("playground.tui.session.open_session")
+    long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
+    pages = lazy_import("playground.tui.dialogs.pages")
+    pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
+    menu = lazy_import("playground.tui.screens.menu")
+    palette = lazy_import("playground.tui.gestures.palette")
+    play = lazy_import("playground.tui.screens.play")
+    menu_entries = lazy_import("playground.tui.screens.menu_entries")
 
 
 class Playground(BaseApp):
     TITLE = "Protocol Playground"
     CSS_PATH = "playground.tcss"
-    COMPONENT_CLASSES = LOOKS
+    COMPONENT_CLASSES = STYLE_CLASSES
     ENABLE_COMMAND_PALETTE = True
     COMMANDS: ClassVar[set[type[Provider] | Any]] = App.COMMANDS | {lambda: palette.CommandProvider}
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -81,7 +81,7 @@ class Playground(BaseApp):
         config: Config | None = None,
         lanes: SideBySide | None = None,
         first: Callable[[], Screen[None]] | None = None,
-        resuming: LongTask[Resumed] | None = None,
+        resuming: LongTask[ResumedSession] | None = None,
     ) -> None:
         """Start with an open session, a comparison, the screen that `first` builds, or the menu.
 
@@ -118,12 +118,12 @@ class Playground(BaseApp):
 
     def get_default_screen(self) -> Screen[None]:
         """Return the first screen. An empty default screen below it would slow down startup."""
-        screen = self._first()
+        screen = self._first_screen()
         self.stylesheet.read_all(screen.css_path)
         make_replaceable(screen)
         return screen
 
-    def _first(self) -> Screen[None]:
+    def _first_screen(self) -> Screen[None]:
         if self.opened is not None:
             return play.Play(self.opened)
         if self._makes_first is not None:
@@ -132,21 +132,21 @@ class Playground(BaseApp):
 
     def on_menu_opened(self, event: menu.Menu.Opened) -> None:
         name = event.entry.name
-        until = 1 if name in menu_entries.FIRST else None
+        until = 1 if name in menu_entries.FIRST_LESSONS else None
         try:
             if event.entry.kind == "comparison":
-                self._put(compare.Compare(side_by_side(name, until)))
+                self._replace_screens(compare.Compare(open_comparison(name, until)))
             elif event.entry.kind == "course":
                 file = course_file.load(courses.find(name))
-                self._put(course.Contents(course_file.CoursePlace(file)))
-            elif name == menu_entries.RESUME:
-                self._resume(last_left())
+                self._replace_screens(course.Contents(course_file.CoursePlace(file)))
+            elif name == menu_entries.RESUME_ENTRY:
+                self._resume(resume_latest())
             elif event.entry.kind == "continue":
-                self._resume(journal.resuming(Path(name)))
+                self._resume(journal.begin_resume(Path(name)))
             else:
                 self._begin(open_session.OpenSession.open(name, until))
         except BadInput as error:
-            self.notify(visible(str(error)), severity="error", markup=False)
+            self.notify(make_visible(str(error)), severity="error", markup=False)
 
     def on_menu_set_up(self, event: menu.Menu.SetUp) -> None:
         self._begin(event.opened)
@@ -214,17 +214,17 @@ class Playground(BaseApp):
                 opened.place = part
                 screen = play.Play(opened)
         except BadInput as error:
-            self.notify(visible(str(error)), severity="error", markup=False)
+            self.notify(make_visible(str(error)), severity="error", markup=False)
             return
         if not isinstance(self.screen, course.CourseScreen):  # a text page keeps the mode
             self._lecturing = isinstance(self.screen, presenter.Presenter)
         self._close_session()
         self.opened = opened
-        self._put(screen)
+        self._replace_screens(screen)
         if self._lecturing and isinstance(screen, play.Play | compare.Compare):
             screen.call_later(screen.action_lecture)  # before any key that was typed ahead
 
-    def _put(self, screen: Screen[None]) -> None:
+    def _replace_screens(self, screen: Screen[None]) -> None:
         """Replace all screens with this one."""
         self._close_covered()
         while len(self.screen_stack) > 1:
@@ -233,35 +233,35 @@ class Playground(BaseApp):
 
     def _begin(self, opened: OpenSession) -> None:
         self.opened = opened
-        self._put(play.Play(opened))
+        self._replace_screens(play.Play(opened))
 
     def on_menu_left(self) -> None:
         """Return to where the menu was opened. If it is the first screen, show how to quit."""
         if len(self.screen_stack) > 1:
             self.pop_screen()
         elif self._came_from_session:
-            self._resume(last_left())
+            self._resume(resume_latest())
         elif "quit" not in host.current.hidden:
-            self.notify(f"{key_of('quit', MENU)} quits", markup=False)
+            self.notify(f"{key_of('quit', MENU_ACTIONS)} quits", markup=False)
 
-    def _resume(self, resuming: LongTask[Resumed]) -> None:
-        if long_run_screen.soon(resuming):
-            self._begin(open_session.OpenSession.resumed(resuming))
+    def _resume(self, resuming: LongTask[ResumedSession]) -> None:
+        if long_run_screen.run_briefly(resuming):
+            self._begin(open_session.OpenSession.from_journal(resuming))
         else:
             self._wait_for(resuming)
 
-    def _wait_for(self, resuming: LongTask[Resumed]) -> None:
+    def _wait_for(self, resuming: LongTask[ResumedSession]) -> None:
         """Resume a session behind a progress dialog."""
 
         def over(_: str | None) -> None:
-            self.call_later(lambda: self._begin(open_session.OpenSession.resumed(resuming)))
+            self.call_later(lambda: self._begin(open_session.OpenSession.from_journal(resuming)))
 
-        esc = long_run_screen.stops(key_of("menu"), "returns to the menu")
+        esc = long_run_screen.stop_hint(key_of("menu"), "returns to the menu")
         self.push_screen(long_run_screen.LongRunScreen(resuming, esc), over)
 
     def on_compare_opened(self, event: compare.Compare.Opened) -> None:
         """Open a lane as its own session; `menu` returns to the comparison."""
-        lane = open_session.OpenSession.of_lane(event.title, event.session, event.past)
+        lane = open_session.OpenSession.from_lane(event.title, event.session, event.past)
         self._cover_with(lane, "the comparison")
 
     def action_explain(self, term: str) -> None:
@@ -277,7 +277,7 @@ class Playground(BaseApp):
         if isinstance(self.screen, play.Play):
             self.screen.auto.pause()
             self.screen.show_title()
-        self._cover_with(open_session.OpenSession.example(name), "where you were")
+        self._cover_with(open_session.OpenSession.open_example(name), "where you were")
 
     def _cover_with(self, opened: OpenSession, below: str) -> None:
         self._covered.append(self.opened)
@@ -331,7 +331,7 @@ def _entry_of(shown: OpenSession | compare.Compare | course.CourseScreen | None)
     if isinstance(shown, compare.Compare):
         return f"compare/{shown.side_by_side.path.stem}"
     if isinstance(shown, course.CourseScreen):
-        return f"{courses.FAMILY}{shown.place.file.path.stem}"
+        return f"{courses.NAME_PREFIX}{shown.place.file.path.stem}"
     if shown.playback is None:
         return shown.session.protocol.name
     path = shown.playback.file.path
@@ -339,15 +339,15 @@ def _entry_of(shown: OpenSession | compare.Compare | course.CourseScreen | None)
     return path.name if here else "/".join(path.with_suffix("").parts[-2:])
 
 
-def last_left() -> LongTask[Resumed]:
+def resume_latest() -> LongTask[ResumedSession]:
     """Return a task that resumes the most recent session. Raises BadInput."""
-    found = last_session.left()
+    found = last_session.find_latest()
     if found is None:
         raise BadInput("there is no session to resume")
-    return journal.resuming(found.path)
+    return journal.begin_resume(found.path)
 
 
-def side_by_side(name: str, until: int | None = None) -> SideBySide:
+def open_comparison(name: str, until: int | None = None) -> SideBySide:
     """Open a comparison after `until` steps (by default its `start`). Raises BadInput."""
     found = lanes.SideBySide(comparisons.find(name))
     for _ in islice(found.play(), found.comparison.start if until is None else until):

@@ -20,8 +20,8 @@ from textual.app import App, SystemCommand
 from textual.screen import Screen
 
 from playground.config import Config
-from playground.text.styled_text import visible
-from playground.tui.keys.actions import REMAPPED
+from playground.text.styled_text import make_visible
+from playground.tui.keys.actions import REMAPPED_KEYS
 from playground.tui.keys.keymap import keymap
 from playground.tui.lazy import load
 from playground.tui.notices import Notices
@@ -30,11 +30,11 @@ from playground.tui.textual_internals import apply_ansi_theme, unhandled_excepti
 from playground.tui.themes import themes, wanted
 from playground.tui.typed_ahead import TypedAhead
 
-YOUNG = 20_000
+GC_THRESHOLD = 20_000
 """The garbage collector's allocation threshold. The default would trigger it several times per key.
 """
 
-SETTLING, PAUSE = 0.5, 0.02
+WARM_UP_DELAY, PAUSE_SECONDS = 0.5, 0.02
 """The delay in seconds before lazy modules are loaded, and the pause between two of them."""
 
 
@@ -42,17 +42,17 @@ class BaseApp(TypedAhead, Notices):
     def __init__(self, config: Config | None) -> None:
         super().__init__()
         self.config = config or Config()
-        REMAPPED.clear()
-        REMAPPED.update(keymap(self.config))
-        self.set_keymap(REMAPPED)
+        REMAPPED_KEYS.clear()
+        REMAPPED_KEYS.update(keymap(self.config))
+        self.set_keymap(REMAPPED_KEYS)
         self.crash: Path | None = None
         for theme in themes():
             self.register_theme(theme)
         liked = wanted(self.config, sorted(self.available_themes))
         asked = os.environ.get("TEXTUAL_THEME", "")
-        self._begin_in(asked if asked in self.available_themes else liked)
+        self._set_initial_theme(asked if asked in self.available_themes else liked)
 
-    def _begin_in(self, theme: str) -> None:
+    def _set_initial_theme(self, theme: str) -> None:
         """Set the initial theme. Assigning `theme` would parse all style sheets twice."""
         self.set_reactive(App.theme, theme)
         self.stylesheet.set_variables(self.get_css_variables())
@@ -64,8 +64,8 @@ class BaseApp(TypedAhead, Notices):
     def on_mount(self) -> None:
         on_termination(self.exit)  # restores the terminal
         self._print_warning, warnings.showwarning = warnings.showwarning, self._show_warning
-        gc.set_threshold(YOUNG)
-        self.set_timer(SETTLING, partial(self._settle, load()))
+        gc.set_threshold(GC_THRESHOLD)
+        self.set_timer(WARM_UP_DELAY, partial(self._warm_up, load()))
 
     def get_screen(self, screen: Any, screen_class: Any = None) -> Any:
         """Load a screen's style sheet when Textual looks the screen up, before it is mounted.
@@ -88,12 +88,12 @@ class BaseApp(TypedAhead, Notices):
     ) -> None:
         """Show a warning about a protocol as a notification, and ignore Python's other warnings."""
         if category is UserWarning:
-            self.notify(visible(str(message)), severity="warning", markup=False)
+            self.notify(make_visible(str(message)), severity="warning", markup=False)
 
-    def _settle(self, rest: Iterator[None]) -> None:
+    def _warm_up(self, rest: Iterator[None]) -> None:
         """Load lazy modules between key presses, then freeze the heap to reduce GC work."""
         for _ in rest:
-            self.set_timer(PAUSE, partial(self._settle, rest))
+            self.set_timer(PAUSE_SECONDS, partial(self._warm_up, rest))
             return
         gc.enable()
         gc.collect()
@@ -131,10 +131,10 @@ class BaseApp(TypedAhead, Notices):
     def report_crash(self, error: Exception) -> None:
         """Write a crash report to a file."""
         if self.crash is None:
-            self.crash = report(error)
+            self.crash = write_crash_report(error)
 
 
-def report(error: BaseException) -> Path | None:
+def write_crash_report(error: BaseException) -> Path | None:
     """Write an exception to a crash report. Return its path, or None if it cannot be written."""
     folder = user_log_path("playground", appauthor=False)
     path = folder / f"crash-{datetime.now():%Y%m%d-%H%M%S}.txt"

@@ -28,7 +28,7 @@ class Host:
     def check_save(self, path: Path) -> None:
         """Raise BadInput if the user may not save to this path."""
 
-    def saved(self, path: Path) -> str:
+    def announce_save(self, path: Path) -> str:
         """Make a saved scenario available to the user, and return the confirmation to show."""
         return f"saved: playground play {quote(str(path))}"
 

@@ -10,29 +10,29 @@ from playground import config as config_file
 from playground import consent
 from playground.catalog import comparisons, courses
 from playground.config import Config
-from playground.tui.app import Playground, last_left, side_by_side
+from playground.tui.app import Playground, open_comparison, resume_latest
 from playground.tui.keys.keymap import keymap
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 from playground.tui.themes import themes
 
 if TYPE_CHECKING:
     from playground.catalog import course as course_file
-    from playground.session.journal.journal import Resumed
+    from playground.session.journal.journal import ResumedSession
     from playground.session.long_run import LongTask
     from playground.tui.dialogs import long_run_screen
     from playground.tui.screens import audience, course, notes
     from playground.tui.session import open_session
 else:
-    course_file = later("playground.catalog.course")
-    course = later("playground.tui.screens.course")
-    notes = later("playground.tui.screens.notes")
-    audience = later("playground.tui.screens.audience")
-    open_session = later("playground.tui.session.open_session")
-    long_run_screen = later("playground.tui.dialogs.long_run_screen")
+    course_file = lazy_import("playground.catalog.course")
+    course = lazy_import("playground.tui.screens.course")
+    notes = lazy_import("playground.tui.screens.notes")
+    audience = lazy_import("playground.tui.screens.audience")
+    open_session = lazy_import("playground.tui.session.open_session")
+    long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
 
 Follower = Literal["notes", "audience"]
 
-BUG = 3
+BUG_EXIT_STATUS = 3
 """The exit status after an internal error."""
 
 
@@ -56,7 +56,7 @@ def run(
     themes()
     name = scenario_or_protocol
     if name and comparisons.exists(name):
-        app = Playground(config=config, lanes=side_by_side(name, until))
+        app = Playground(config=config, lanes=open_comparison(name, until))
     elif name and courses.exists(name):
         file = course_file.load(courses.find(name))
         place = course_file.CoursePlace(file, min(until or 0, len(file.course.part) - 1))
@@ -65,7 +65,7 @@ def run(
         first = notes.Notes if follow == "notes" else audience.Audience
         app = Playground(config=config, first=first)
     elif resume:
-        app = _resumed(last_left(), config)
+        app = _make_resumed_app(resume_latest(), config)
     else:
         opened = open_session.OpenSession.open(name, until, setup) if name else None
         app = Playground(opened=opened, config=config)
@@ -79,12 +79,12 @@ def run(
         )
         further = " `playground --resume` continues the run." if app.opened is not None else ""
         sys.stderr.write(f"playground: internal error; {where}.{further}\n")
-        return BUG
+        return BUG_EXIT_STATUS
     return status or 0
 
 
-def _resumed(resuming: LongTask[Resumed], config: Config) -> Playground:
+def _make_resumed_app(resuming: LongTask[ResumedSession], config: Config) -> Playground:
     """Return an app with the resumed session, or with a progress dialog if resuming is slow."""
-    if long_run_screen.soon(resuming):
-        return Playground(opened=open_session.OpenSession.resumed(resuming), config=config)
+    if long_run_screen.run_briefly(resuming):
+        return Playground(opened=open_session.OpenSession.from_journal(resuming), config=config)
     return Playground(resuming=resuming, config=config)

@@ -11,24 +11,24 @@ from importlib import import_module
 from types import ModuleType
 from typing import Any
 
-_waiting: dict[str, None] = {}
+_pending_modules: dict[str, None] = {}
 
 
-class _Later(ModuleType):
+class _LazyModule(ModuleType):
     """A proxy that imports the module of its name on first use."""
 
     def __getattr__(self, name: str) -> Any:
         return getattr(import_module(self.__name__), name)
 
 
-def later(name: str) -> ModuleType:
+def lazy_import(name: str) -> ModuleType:
     """Return a proxy that imports the named module on first use."""
-    _waiting[name] = None
-    return _Later(name)
+    _pending_modules[name] = None
+    return _LazyModule(name)
 
 
 def load() -> Iterator[None]:
     """Import the remaining lazy modules, yielding after each."""
-    while _waiting:
-        import_module(_waiting.popitem()[0])
+    while _pending_modules:
+        import_module(_pending_modules.popitem()[0])
         yield

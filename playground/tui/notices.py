@@ -9,7 +9,7 @@ from textual.notifications import Notification
 
 from playground.tui.textual_internals import HookedApp
 
-MOMENT = 0.02
+REDRAW_DELAY = 0.02
 """The time in seconds that Textual needs to remove a notification."""
 
 
@@ -30,12 +30,12 @@ class Notices(HookedApp):
             return
         self._noticed[message] = now + gone
         super().notify(message, timeout=timeout, **how)
-        self.set_timer(gone + MOMENT, self._redraw)
+        self.set_timer(gone + REDRAW_DELAY, self._redraw)
 
     def notification_removed(self, notification: Notification) -> None:
         """Forget a dismissed or expired notification, so that it can be shown again."""
         self._noticed.pop(notification.message, None)
-        self.set_timer(MOMENT, self._redraw)
+        self.set_timer(REDRAW_DELAY, self._redraw)
 
     def clear_notifications(self) -> None:
         """Remove all notifications, so that they can be shown again."""

@@ -23,16 +23,16 @@ from playground.core import Ask
 from playground.fuzz.report import fuzz_report
 from playground.model_checker.result import Progress
 from playground.search.failing_run import FailingRun
-from playground.search.find import valence as find_valence
+from playground.search.find import compute_valence as find_valence
 from playground.search.report import SearchReport, answer, exception_report, valence
 from playground.search.request import read, run_request
 from playground.search.snapshot import SessionSnapshot as SessionSnapshot
 from playground.session.session import Session
 from playground.text.errors import BadInput
 
-LENGTH = struct.Struct(">I")
+LENGTH_PREFIX = struct.Struct(">I")
 
-PACE = 0.2
+PROGRESS_INTERVAL = 0.2
 """The minimum time between two progress updates, in seconds."""
 
 COMMAND = "import sys; sys.path[:] = sys.argv[1:]; import playground.tui.search_job as j; j.serve()"
@@ -63,9 +63,9 @@ def argv() -> list[str]:
     return [sys.executable, "-c", COMMAND, *sys.path]
 
 
-def framed(message: Any) -> bytes:
+def frame_message(message: Any) -> bytes:
     data = pickle.dumps(message)
-    return LENGTH.pack(len(data)) + data
+    return LENGTH_PREFIX.pack(len(data)) + data
 
 
 class Searcher:
@@ -118,15 +118,15 @@ def serve() -> None:
 
 
 def _listen(requests: BinaryIO, waiting: SimpleQueue[SearchTask]) -> None:
-    while head := requests.read(LENGTH.size):
-        if len(head) < LENGTH.size:
+    while head := requests.read(LENGTH_PREFIX.size):
+        if len(head) < LENGTH_PREFIX.size:
             break
-        waiting.put(pickle.loads(requests.read(*LENGTH.unpack(head))))
+        waiting.put(pickle.loads(requests.read(*LENGTH_PREFIX.unpack(head))))
     os._exit(0)
 
 
 class _ProgressSender:
-    """Sends progress updates, at most one every PACE seconds."""
+    """Sends progress updates, at most one every PROGRESS_INTERVAL seconds."""
 
     def __init__(self, out: BinaryIO) -> None:
         self._out = out
@@ -135,13 +135,13 @@ class _ProgressSender:
     def __call__(self, progress: Progress) -> None:
         now = time.monotonic()
         if now >= self._next:
-            self._next = now + PACE
+            self._next = now + PROGRESS_INTERVAL
             _send(self._out, SearchUpdate("progress", progress))
 
 
 def _send(out: BinaryIO, result: SearchUpdate) -> None:
     try:
-        out.write(framed(result))
+        out.write(frame_message(result))
         out.flush()
     except OSError:  # the parent has exited
         os._exit(0)

@@ -11,7 +11,7 @@ from contextlib import suppress
 from contextvars import copy_context
 from threading import Timer
 
-GRACE = 3.0
+GRACE_SECONDS = 3.0
 """The time in seconds that the app has to exit cleanly after a signal."""
 
 
@@ -19,8 +19,8 @@ def on_termination(leave: Callable[[int], object]) -> None:
     """Call `leave` with the exit status in the running loop on SIGTERM or SIGHUP.
 
     The loop may be stuck, since Textual blocks forever on writes to a closed terminal. The handler
-    therefore bypasses asyncio and forces an exit after GRACE. The journal is already on disk by
-    then.
+    therefore bypasses asyncio and forces an exit after GRACE_SECONDS. The journal is already on
+    disk by then.
     """
     if sys.platform == "win32":
         return
@@ -29,7 +29,7 @@ def on_termination(leave: Callable[[int], object]) -> None:
     def end(number: int, _frame: object) -> None:
         with suppress(RuntimeError):  # the loop is closed
             loop.call_soon_threadsafe(leave, 128 + number, context=context)
-        last = Timer(GRACE, os._exit, (128 + number,))
+        last = Timer(GRACE_SECONDS, os._exit, (128 + number,))
         last.daemon = True
         last.start()
 

@@ -8,14 +8,14 @@ import msgspec
 from textual.color import Color, ColorParseError
 from textual.theme import Theme
 
-from playground.config import Config, ThemeFile, theme_files, wrong
-from playground.text.errors import unknown
+from playground.config import Config, ThemeFile, config_error, load_theme_files
+from playground.text.errors import describe_unknown
 
-DEFAULT = "playground"
+DEFAULT_THEME = "playground"
 
 THEMES = (
     Theme(
-        name=DEFAULT,
+        name=DEFAULT_THEME,
         primary="#7aa2d8",
         secondary="#8fb6c9",
         accent="#ffb454",
@@ -44,7 +44,7 @@ THEMES = (
     ),
 )
 
-SIGNS = ("secondary", "accent", "warning", "error", "success")
+SIGNAL_COLOURS = ("secondary", "accent", "warning", "error", "success")
 """The colours that carry meaning, and so must all differ."""
 
 BASE_COLOURS = ("foreground", "background", "surface", "panel")
@@ -53,17 +53,17 @@ BASE_COLOURS = ("foreground", "background", "surface", "panel")
 
 def themes() -> list[Theme]:
     """Return the built-in and the user's themes. Raises BadInput for an invalid theme file."""
-    return [*THEMES, *(_theme(path, found) for path, found in theme_files().items())]
+    return [*THEMES, *(_build_theme(path, found) for path, found in load_theme_files().items())]
 
 
 def wanted(config: Config, available: list[str]) -> str:
     """Return the name of the configured theme. Raises BadInput if it does not exist."""
     if config.theme and config.theme not in available:
-        raise wrong(unknown("theme", config.theme, available), "theme")
-    return config.theme or DEFAULT
+        raise config_error(describe_unknown("theme", config.theme, available), "theme")
+    return config.theme or DEFAULT_THEME
 
 
-def _theme(path: Path, found: ThemeFile) -> Theme:
+def _build_theme(path: Path, found: ThemeFile) -> Theme:
     values = msgspec.to_builtins(found)
     for key, value in values.items():
         if isinstance(value, str):
@@ -71,9 +71,9 @@ def _theme(path: Path, found: ThemeFile) -> Theme:
                 Color.parse(value)
             except ColorParseError:
                 why = f"{key}: {value!r} is not a colour; use one such as '#7aa2d8' or 'orange'"
-                raise wrong(why, key, path=path) from None
+                raise config_error(why, key, path=path) from None
     dark, light = THEMES
     ours = dark if found.dark else light
-    for part in SIGNS if found.background else (*SIGNS, *BASE_COLOURS):
+    for part in SIGNAL_COLOURS if found.background else (*SIGNAL_COLOURS, *BASE_COLOURS):
         values.setdefault(part, getattr(ours, part))
     return Theme(name=path.stem, **values)

@@ -15,13 +15,13 @@ from textual import events
 from textual.app import App
 from textual.message_pump import MessagePump
 
-from playground.tui.keys.layouts import meant
+from playground.tui.keys.layouts import to_latin_key
 
 TIMEOUT = 1.0
 """The timeout in seconds for a key's effects; the widget that should report them may have closed.
 """
 
-SOON = 0.05
+CHECK_DELAY = 0.05
 """The delay in seconds before checking whether a key has been handled, so that its effect is drawn
 first. Another key press triggers the check at once.
 """
@@ -44,31 +44,33 @@ class TypedAhead(App[int]):
         elif self._busy:
             self._ahead.append(event)
             if len(self._ahead) == 1:
-                self._ask()
+                self._start_check()
                 self._start_timeout()
         else:
-            await self._take(event)
+            await self._take_key(event)
 
-    async def _take(self, event: events.Key | events.Paste) -> None:
+    async def _take_key(self, event: events.Key | events.Paste) -> None:
         self._busy = True
         self._turn += 1
         where = self.focused or self.screen
         self._above = where.ancestors_with_self
-        await super().on_event(meant(event, where) if isinstance(event, events.Key) else event)
-        self._asking = asyncio.get_running_loop().call_later(SOON, self._ask)
+        await super().on_event(
+            to_latin_key(event, where) if isinstance(event, events.Key) else event
+        )
+        self._asking = asyncio.get_running_loop().call_later(CHECK_DELAY, self._start_check)
         if self._ahead:
-            self._ask()
+            self._start_check()
             self._start_timeout()
 
-    def _ask(self) -> None:
+    def _start_check(self) -> None:
         """Start checking whether the last key has been fully handled."""
         if self._asking is not None:
             self._asking.cancel()
             self._asking = None
-            self._follow(self._queues(), self._turn)
+            self._pass_marker(self._queues(), self._turn)
 
     def _start_timeout(self) -> None:
-        late = partial(self.call_later, self._next, self._turn)
+        late = partial(self.call_later, self._take_next_key, self._turn)
         asyncio.get_running_loop().call_later(TIMEOUT, late)
 
     def _queues(self) -> Iterator[MessagePump]:
@@ -81,17 +83,17 @@ class TypedAhead(App[int]):
         yield self.screen
         yield self
 
-    def _follow(self, queues: Iterator[MessagePump], turn: int) -> None:
+    def _pass_marker(self, queues: Iterator[MessagePump], turn: int) -> None:
         """Pass a marker through each message queue, behind the messages already in it."""
         for place in queues:
-            if place.call_later(self._follow, queues, turn):
+            if place.call_later(self._pass_marker, queues, turn):
                 return
-        self.call_later(self._next, turn)
+        self.call_later(self._take_next_key, turn)
 
-    async def _next(self, turn: int) -> None:
+    async def _take_next_key(self, turn: int) -> None:
         """Take the next key, once the previous one has been handled or has timed out."""
         if turn != self._turn:
             return
         self._busy = False
         if self._ahead:
-            await self._take(self._ahead.popleft())
+            await self._take_key(self._ahead.popleft())

@@ -10,20 +10,20 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Protocol
 
 from playground.text.errors import BadInput
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
     from playground.model_checker.result import Progress
     from playground.tui import search_job
     from playground.tui.search_job import SearchTask, SearchUpdate
 else:
-    search_job = later("playground.tui.search_job")
+    search_job = lazy_import("playground.tui.search_job")
 
-GRACE = 2.0
+GRACE_SECONDS = 2.0
 """Seconds that a process gets to exit before it is killed."""
 
 
-class Lost(BadInput):
+class WorkerLost(BadInput):
     """Raised when the search process exits before it has answered."""
 
 
@@ -33,10 +33,10 @@ class SearchWorker(Protocol):
     async def ask(
         self, request: SearchTask, progress: Callable[[Progress], None] = ...
     ) -> SearchUpdate:
-        """Return the answer to a request.  Raises Lost."""
+        """Return the answer to a request.  Raises WorkerLost."""
 
     def kill(self) -> None:
-        """Cancel the current request, so that the pending `ask` raises Lost."""
+        """Cancel the current request, so that the pending `ask` raises WorkerLost."""
 
     async def close(self) -> None:
         """Abandon the open request, and wait until the worker has stopped."""
@@ -59,18 +59,18 @@ class Worker:
     ) -> SearchUpdate:
         process = None
         try:
-            process = await self._started()
+            process = await self._ensure_process()
             assert process.stdin is not None and process.stdout is not None
-            process.stdin.write(search_job.framed(request))
+            process.stdin.write(search_job.frame_message(request))
             await process.stdin.drain()
             while True:
-                told = await _heard(process.stdout)
+                told = await _read_update(process.stdout)
                 if told.kind != "progress":
                     return told
                 progress(told.what)
         except (OSError, EOFError, asyncio.IncompleteReadError, pickle.UnpicklingError) as error:
-            how = await self._ended(process)
-            raise Lost(f"the search is lost, since its process has ended{how}") from error
+            how = await self._describe_exit(process)
+            raise WorkerLost(f"the search is lost, since its process has ended{how}") from error
 
     def kill(self) -> None:
         process, self._process = self._process, None
@@ -84,7 +84,7 @@ class Worker:
         self.kill()
         await asyncio.gather(*self._ending)
 
-    async def _started(self) -> asyncio.subprocess.Process:
+    async def _ensure_process(self) -> asyncio.subprocess.Process:
         process, kills = self._process, self._kills
         if process is None or process.returncode is not None:
             process = await asyncio.create_subprocess_exec(
@@ -95,11 +95,11 @@ class Worker:
             )
             if kills != self._kills:  # killed while it was starting
                 await _end(process)
-                raise Lost("the search was stopped as it began")
+                raise WorkerLost("the search was stopped as it began")
             self._process = process
         return process
 
-    async def _ended(self, process: asyncio.subprocess.Process | None) -> str:
+    async def _describe_exit(self, process: asyncio.subprocess.Process | None) -> str:
         """End the process, and describe its exit status."""
         if process is None:
             return ""
@@ -116,14 +116,16 @@ async def _end(process: asyncio.subprocess.Process) -> None:
     if process.stdin is not None:
         process.stdin.close()
     try:
-        await asyncio.wait_for(process.wait(), GRACE)
+        await asyncio.wait_for(process.wait(), GRACE_SECONDS)
     except TimeoutError:
         with suppress(ProcessLookupError):
             process.kill()
         await process.wait()
 
 
-async def _heard(stream: asyncio.StreamReader) -> SearchUpdate:
-    head = await stream.readexactly(search_job.LENGTH.size)
-    told: SearchUpdate = pickle.loads(await stream.readexactly(*search_job.LENGTH.unpack(head)))
+async def _read_update(stream: asyncio.StreamReader) -> SearchUpdate:
+    head = await stream.readexactly(search_job.LENGTH_PREFIX.size)
+    told: SearchUpdate = pickle.loads(
+        await stream.readexactly(*search_job.LENGTH_PREFIX.unpack(head))
+    )
     return told

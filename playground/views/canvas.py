@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from playground.protocol import Pid
 from playground.session.events import StepRecord
 from playground.text.elision import elide
-from playground.text.styled_text import Cell, Line, clip, line, merged, pad, width
+from playground.text.styled_text import Cell, Line, clip, line, merge_cells, pad, width
 from playground.values import Record
 from playground.views.view import event_text
 
@@ -31,10 +31,12 @@ class Lanes(Record):
         """
         digits = max(len(str(last)), 4)
         room = columns - digits - 3
-        pitch = min(max((room * 2 // 3) // max(len(pids), 1), GOOD_PITCH), 14)
-        if pitch * len(pids) + LEAST_NOTE > room:
-            pitch = min(pitch, max((room - LEAST_NOTE) // len(pids), LEAST_PITCH))
-        return cls(tuple(pids), pitch, digits, tight=room - pitch * len(pids) < GOOD_NOTE)
+        pitch = min(max((room * 2 // 3) // max(len(pids), 1), PREFERRED_PITCH), 14)
+        if pitch * len(pids) + MIN_NOTE_COLUMNS > room:
+            pitch = min(pitch, max((room - MIN_NOTE_COLUMNS) // len(pids), MIN_PITCH))
+        return cls(
+            tuple(pids), pitch, digits, tight=room - pitch * len(pids) < PREFERRED_NOTE_COLUMNS
+        )
 
     @property
     def left(self) -> int:
@@ -53,7 +55,7 @@ class Lanes(Record):
         """Whether the lanes are too close for words to fit between them."""
         return self.pitch < 10
 
-    def holds(self, word: str) -> bool:
+    def can_fit(self, word: str) -> bool:
         """Return whether a word fits beside a lane or on an arrow."""
         return width(word) <= self.pitch - 3
 
@@ -63,10 +65,10 @@ class Lanes(Record):
         return line(" " * self.left, (names, "name"))
 
 
-LEAST_PITCH, GOOD_PITCH = 4, 6
+MIN_PITCH, PREFERRED_PITCH = 4, 6
 """The minimum distance between lanes, and the distance at which a message id fits."""
 
-LEAST_NOTE, GOOD_NOTE = 24, 32
+MIN_NOTE_COLUMNS, PREFERRED_NOTE_COLUMNS = 24, 32
 """The minimum width of the notes, and a width that is enough for most notes."""
 
 
@@ -90,33 +92,35 @@ class Canvas:
         """Draw a step. `shaft` is the character for the shaft of a message's arrow."""
         match event.action:
             case "deliver" if event.src and event.dst:
-                head = self._ran(event.dst, "○" if event.unheard else "●")
+                head = self._step_symbol(event.dst, "○" if event.unheard else "●")
                 how = "bad" if event.rejected or event.discarded else tag
-                self._arrow(event.src, event.dst, event.id or "", head, how, shaft)
+                self._draw_arrow(event.src, event.dst, event.id or "", head, how, shaft)
             case "drop" if event.src and event.dst:
-                self._arrow(event.src, event.dst, event.id or "", "×", "bad")
+                self._draw_arrow(event.src, event.dst, event.id or "", "×", "bad")
             case "forge" | "replay" | "duplicate" | "edit" if event.src:
                 sign = {"forge": "!", "replay": "‶", "duplicate": "‶", "edit": "~"}[event.action]
-                self._mark(event.src, sign, event.id or "", "warn")
+                self._draw_mark(event.src, sign, event.id or "", "warn")
             case "hold" | "release" if event.src:
-                self._mark(event.src, "", f"{event.action} {event.id or ''}", "dim")
+                self._draw_mark(event.src, "", f"{event.action} {event.id or ''}", "dim")
             case "ask" | "fire" | "choose" if event.pid and event.what:
-                self._mark(event.pid, self._ran(event.pid, "●"), event_text(event.what), tag)
+                self._draw_mark(
+                    event.pid, self._step_symbol(event.pid, "●"), event_text(event.what), tag
+                )
             case "crash" if event.pid:
-                self._mark(event.pid, crash_sign(event.pid, self._down), "crash", "bad")
+                self._draw_mark(event.pid, crash_sign(event.pid, self._down), "crash", "bad")
             case "corrupt" if event.pid:
-                self._mark(event.pid, "☠", "corrupt", "bad")
+                self._draw_mark(event.pid, "☠", "corrupt", "bad")
             case "suspect" | "trust" | "leader" | "clock" if event.pid:
-                self._mark(event.pid, "◌", event.action, "warn")
+                self._draw_mark(event.pid, "◌", event.action, "warn")
             case "recover" if event.pid:
-                self._mark(event.pid, "▲", "recover", "good")
+                self._draw_mark(event.pid, "▲", "recover", "good")
             case "cut" | "heal" if event.src and event.dst:
-                self._link(event.src, event.dst, "═" if event.action == "cut" else "─")
+                self._draw_link(event.src, event.dst, "═" if event.action == "cut" else "─")
             case "cut" | "heal" | "tick" | "advance":
                 band = {"cut": "═", "heal": "─"}.get(event.action, "┄")
-                self._band(band, tag if band == "┄" else "warn")
+                self._draw_band(band, tag if band == "┄" else "warn")
 
-    def _ran(self, pid: Pid, sign: str) -> str:
+    def _step_symbol(self, pid: Pid, sign: str) -> str:
         """Return `sign` for a node that took a step, or the crash symbol if it crashed in it."""
         return "✖" if pid in self._down else sign
 
@@ -128,7 +132,7 @@ class Canvas:
     def cells(self, future: bool, columns: int | None = None) -> list[Cell]:
         """Return the first `columns` columns of the row (by default, all of them)."""
         tags = ["dim"] * len(self.tags) if future else self.tags
-        return merged([*zip(self.chars, tags, strict=True)][:columns])
+        return merge_cells([*zip(self.chars, tags, strict=True)][:columns])
 
     def put(self, x: int, text: str, tag: str) -> None:
         for i, char in enumerate(text):
@@ -136,19 +140,21 @@ class Canvas:
                 self.chars[x + i] = char
                 self.tags[x + i] = tag
 
-    def _mark(self, pid: Pid, sign: str, text: str, tag: str) -> None:
+    def _draw_mark(self, pid: Pid, sign: str, text: str, tag: str) -> None:
         """Draw a symbol on a lane, with `text` beside it if that fits before the next lane."""
         x = self.lanes.x(pid)
         self.put(x, sign, tag)
-        if not self.lanes.narrow or self.lanes.holds(text):
+        if not self.lanes.narrow or self.lanes.can_fit(text):
             text = elide(text, self.lanes.pitch - 3).removesuffix("…").rstrip()
             self.put(x + 2, text if width(text) == len(text) else "…", tag)
 
-    def _arrow(self, src: Pid, dst: Pid, name: str, head: str, tag: str, shaft: str = "─") -> None:
+    def _draw_arrow(
+        self, src: Pid, dst: Pid, name: str, head: str, tag: str, shaft: str = "─"
+    ) -> None:
         """Draw an arrow between two lanes. The arrow of a lost message stops short."""
         a, b = self.lanes.x(src), self.lanes.x(dst)
         if a == b:
-            self._mark(dst, head, name, tag)
+            self._draw_mark(dst, head, name, tag)
             return
         right, lane = a < b, self.chars[b]
         lost = head == "×"
@@ -165,11 +171,11 @@ class Canvas:
         else:
             self.put(b, head, tag)
             self.put(b - 1 if right else b + 1, "▶" if right else "◀", tag)
-        label = clip(name, self.lanes.pitch - 3 - lost) if self.lanes.holds(name) else ""
+        label = clip(name, self.lanes.pitch - 3 - lost) if self.lanes.can_fit(name) else ""
         gap = 3 + lost if len(label) < self.lanes.pitch - 4 - lost else 2 + lost
         self.put(b - gap - len(label) if right else b + gap, label, tag)
 
-    def _link(self, src: Pid, dst: Pid, char: str) -> None:
+    def _draw_link(self, src: Pid, dst: Pid, char: str) -> None:
         """Draw a directed link as a band with an arrowhead."""
         a, b = self.lanes.x(src), self.lanes.x(dst)
         for x in range(min(a, b) + 1, max(a, b)):
@@ -177,6 +183,6 @@ class Canvas:
             self.put(x, crossing if self.chars[x] in "│┊" else char, "warn")
         self.put(*((b - 1, "▶") if a < b else (b + 1, "◀")), "warn")
 
-    def _band(self, char: str, tag: str) -> None:
+    def _draw_band(self, char: str, tag: str) -> None:
         for x in range(len(self.chars) - self.lanes.pitch + 2):
             self.put(x, "╪" if self.chars[x] in "│┊" and char == "═" else char, tag)

@@ -11,20 +11,27 @@ from playground.protocol import Pid
 from playground.protocol.labels import SEPARATOR
 from playground.session.state import InFlightMessage, State
 from playground.text.elision import elide, elide_line
-from playground.text.styled_text import Line, length, line, width
+from playground.text.styled_text import Line, line, line_width, width
 from playground.values import naturally
-from playground.views.cluster_map import WALL, Badge, ClusterMap, Multicast, Row, badge
+from playground.views.cluster_map import (
+    PARTITION_WALL,
+    Badge,
+    ClusterMap,
+    Multicast,
+    Row,
+    node_badge,
+)
 from playground.views.partitions import Partition, node_list, partition_of
 from playground.views.requests import request_lines
-from playground.views.view import NodeView, refuses
+from playground.views.view import NodeView, is_refusal
 
-COUNTED = 500
+MAX_COUNTED_MESSAGES = 500
 """The most messages in flight to classify; more would slow down every key press."""
 
 MAP_ROWS = 6
 """The height below which the nodes are listed instead of drawn."""
 
-USUAL_REQUESTS = 5
+DEFAULT_REQUEST_ROWS = 5
 """The number of client requests that get a row before any message arrows do."""
 
 
@@ -35,28 +42,33 @@ class Cluster(NamedTuple):
     summary: str
 
 
-def cluster(
+def draw_cluster(
     state: State, views: Sequence[NodeView], columns: int, rows: int, selected: int | None = None
 ) -> Cluster:
     """Draw the cluster within `columns` and `rows`, marking the `selected` message."""
     partition = partition_of(state.world)
     sides, labels = _sides(partition, state.world.rules.pids)
-    badges = {view.pid: badge(view) for view in views}
-    travelling, summary = _traffic(state, selected)
-    notes = [Row(elide_line(note, columns)) for note in _notes(partition)]
+    badges = {view.pid: node_badge(view) for view in views}
+    travelling, summary = _classify_traffic(state, selected)
+    notes = [Row(elide_line(note, columns)) for note in _partition_notes(partition)]
     chart = ClusterMap(sides, badges, columns)
     drawn = chart.fits and rows - len(notes) >= MAP_ROWS
     if drawn:
-        nodes = [*chart.nodes(rows, {v.pid for v in views if v.moved}), chart.network(labels)]
+        nodes = [
+            *chart.draw_nodes(rows, {v.pid for v in views if v.moved}),
+            chart.draw_network(labels),
+        ]
     else:
-        most = rows - len(notes) - min(len(state.requests), USUAL_REQUESTS, rows // 2)
-        nodes = _listed(sides, labels, badges, columns, max(most, 1))
+        most = rows - len(notes) - min(len(state.requests), DEFAULT_REQUEST_ROWS, rows // 2)
+        nodes = _list_nodes(sides, labels, badges, columns, max(most, 1))
     free = max(rows - len(nodes) - len(notes), 0)
-    requests = request_lines(state, columns, max(min(free, USUAL_REQUESTS), free - 1 - free // 4))
+    requests = request_lines(
+        state, columns, max(min(free, DEFAULT_REQUEST_ROWS), free - 1 - free // 4)
+    )
     free -= len(requests)
-    multicasts = _multicasts(travelling, selected, free)
-    arrows = [*(chart.arrows(multicasts) if drawn else _listed_arrows(multicasts, columns))]
-    arrows += [chart.empty() if drawn else Row(())] * (free - len(arrows))
+    multicasts = _group_multicasts(travelling, selected, free)
+    arrows = [*(chart.draw_arrows(multicasts) if drawn else _list_arrows(multicasts, columns))]
+    arrows += [chart.empty_row() if drawn else Row(())] * (free - len(arrows))
     if state.asks > len(requests):
         summary.insert(0, f"{len(requests)} of {state.asks} requests")
     listed = [Row(cells, [(range(columns), pid)]) for pid, cells in requests]
@@ -74,19 +86,23 @@ def _sides(partition: Partition, pids: Sequence[Pid]) -> tuple[list[list[Pid]], 
     return sides, [partition.name_of(side) for side in partition.sides]
 
 
-def _notes(partition: Partition) -> Iterator[Line]:
+def _partition_notes(partition: Partition) -> Iterator[Line]:
     if partition.links:
         yield line((f"═ cut {'  '.join(partition.links)}", "bad"))
     if partition.bridges:
         yield line((f"{node_list(partition.bridges)} can reach every side", "dim"))
 
 
-def _traffic(state: State, selected: int | None) -> tuple[list[InFlightMessage], list[str]]:
+def _classify_traffic(
+    state: State, selected: int | None
+) -> tuple[list[InFlightMessage], list[str]]:
     """Return the messages that no fault or hold blocks, oldest first, and counts by status."""
     world, total = state.world, len(state.flights)
-    keys = set(islice(state.flights, COUNTED))
-    if total > COUNTED:  # messages pile up at a partition; those that travel are the recent ones
-        recent = (*range(state.keys - COUNTED // 10, state.keys), selected)
+    keys = set(islice(state.flights, MAX_COUNTED_MESSAGES))
+    if (
+        total > MAX_COUNTED_MESSAGES
+    ):  # messages pile up at a partition; those that travel are the recent ones
+        recent = (*range(state.keys - MAX_COUNTED_MESSAGES // 10, state.keys), selected)
         keys = {key for key in recent if key is not None and key in state.flights}
     travelling, waiting = [], Counter[str]()
     for key in sorted(keys):
@@ -100,14 +116,14 @@ def _traffic(state: State, selected: int | None) -> tuple[list[InFlightMessage],
             waiting["held by the partition"] += 1
         else:
             travelling.append(flight)
-    if total > COUNTED:
+    if total > MAX_COUNTED_MESSAGES:
         return travelling, [f"{total:,} messages in flight"]
     counts = {"travelling": len(travelling), **waiting}
     text = ", ".join(f"{count} {what}" for what, count in counts.items() if count)
     return travelling, [f"messages: {text}"] if text else []
 
 
-def _multicasts(
+def _group_multicasts(
     flights: Sequence[InFlightMessage], selected: int | None, most: int
 ) -> list[Multicast]:
     """Group messages by sender and kind. Keep the oldest groups and the selected message's."""
@@ -122,7 +138,7 @@ def _multicasts(
     for group in kept:
         first = group[0].envelope
         keys = {flight.envelope.dst: flight.key for flight in reversed(group)}
-        tag = "focus" if group is chosen else "refusal" if refuses(first.message) else "arrow"
+        tag = "focus" if group is chosen else "refusal" if is_refusal(first.message) else "arrow"
         found.append(Multicast(first.src, type(first.message).__name__, keys, tag))
     return found
 
@@ -130,7 +146,7 @@ def _multicasts(
 # ---- the list layout, for many nodes or little space
 
 
-def _listed(
+def _list_nodes(
     sides: Sequence[Sequence[Pid]],
     labels: Sequence[str],
     badges: Mapping[Pid, Badge],
@@ -157,10 +173,10 @@ def _listed(
         gap = " " * (max(map(width, names)) - width(name) + 2)
         left = line((f"{sign} {name}{gap}", tag or "name"), (SEPARATOR.join(words), tag))
         right = line(
-            (f"  {WALL[0]} {labels[number]}" if labels[number] else "", "bad"),
+            (f"  {PARTITION_WALL[0]} {labels[number]}" if labels[number] else "", "bad"),
             (f"  +{omitted} nodes" if omitted and key == kept[-1] else "", "dim"),
         )
-        cells = elide_line(left, columns - length(right)) + right
+        cells = elide_line(left, columns - line_width(right)) + right
         rows.append(
             Row(cells, [*_name_targets(name, groups[key]), (range(columns), groups[key][0])])
         )
@@ -175,7 +191,7 @@ def _name_targets(text: str, pids: Sequence[Pid]) -> Iterator[tuple[range, Pid]]
         x += width(name) + 1
 
 
-def _listed_arrows(multicasts: Sequence[Multicast], columns: int) -> Iterator[Row]:
+def _list_arrows(multicasts: Sequence[Multicast], columns: int) -> Iterator[Row]:
     for src, kind, keys, tag in multicasts:
         cells = line(f"  {src} ", (f"○─{kind}─▶ ", tag), node_list(naturally(keys)))
         yield Row(elide_line(cells, columns), [(range(columns), min(keys.values()))])

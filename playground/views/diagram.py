@@ -20,7 +20,7 @@ from typing import NamedTuple
 
 from playground.protocol import Pid
 from playground.session.branch import Branch
-from playground.session.causality import Order, Vector, Vectors, orders
+from playground.session.causality import Order, Vector, VectorClocks, causal_orders
 from playground.session.events import StepRecord, step_record
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
@@ -32,20 +32,20 @@ from playground.session.transitions import (
     SessionAction,
 )
 from playground.text.elision import elide_line
-from playground.text.styled_text import Cell, Line, length, line, width
+from playground.text.styled_text import Cell, Line, line, line_width, width
 from playground.views.canvas import Canvas, Lanes
-from playground.views.view import at_once, event_text, refuses
+from playground.views.view import event_text, group_by_fact, is_refusal
 
-LOOKBACK = 40
+LOOKBACK_STEPS = 40
 """The number of steps to scan for a message that has overtaken another."""
 
-CHUNK = 48
+CHUNK_STEPS = 48
 """The number of steps to replay on either side of a requested one."""
 
-COUNTED = 5_000
+MAX_CLOCKED_STEPS = 5_000
 """The last step that gets a vector clock. Clocks are costly: they are computed from step 1."""
 
-KEPT = 20_000
+MAX_CACHED_STEPS = 20_000
 """The maximum number of cached steps."""
 
 
@@ -77,7 +77,7 @@ class StepLog:
         self._rows: dict[int, tuple[DiagramStep, DiagramStep]] = {}  # without and with `late`
         self._states: dict[tuple[Branch, int], State] = {}  # around the last traced step
         self._taken_back = session.history.taken_back
-        self._counted: tuple[Branch, Vectors] | None = None
+        self._counted: tuple[Branch, VectorClocks] | None = None
 
     def __len__(self) -> int:
         """Return the number of the branch's last step, even if it has been undone."""
@@ -85,7 +85,7 @@ class StepLog:
 
     def __getitem__(self, step: int) -> DiagramStep:
         """Return a step by its number, counted from 1."""
-        self._forget()
+        self._drop_stale_caches()
         branch = self._session.history.branch
         key = branch.owner(step), step
         if key not in self._cache:
@@ -105,13 +105,13 @@ class StepLog:
 
         If that needs a replay, cache the states of the nearby steps too.
         """
-        self._forget()
+        self._drop_stale_caches()
         history = self._session.history
         if not step or history.at_hand(step) is not None:
             return history.at(step)
         owner = history.branch.owner
         if (owner(step), step) not in self._states:
-            near = history.walk(max(step - CHUNK, 1), min(step + CHUNK, len(self)))
+            near = history.walk(max(step - CHUNK_STEPS, 1), min(step + CHUNK_STEPS, len(self)))
             self._states = {(owner(n), n): result.state for n, result in near}
         return self._states[owner(step), step]
 
@@ -119,13 +119,13 @@ class StepLog:
         cause, dst = moment.cause, moment.event.dst
         if cause is None or moment.event.action != "deliver":
             return False
-        between = (self[n] for n in range(max(cause, step - LOOKBACK) + 1, step))
+        between = (self[n] for n in range(max(cause, step - LOOKBACK_STEPS) + 1, step))
         return any(
             m.event.action == "tick" or (m.event.dst == dst and (m.cause or 0) > cause)
             for m in between
         )
 
-    def _forget(self) -> None:
+    def _drop_stale_caches(self) -> None:
         """Clear the caches if a failed command has rolled the history back."""
         if self._taken_back != self._session.history.taken_back:
             self._taken_back = self._session.history.taken_back
@@ -134,15 +134,16 @@ class StepLog:
             self._counted = None
 
     def _replay(self, branch: Branch, step: int) -> None:
-        if len(self._cache) > KEPT:
+        if len(self._cache) > MAX_CACHED_STEPS:
             self._cache.clear()
             self._rows.clear()
         first = last = step
         while (
-            first > max(1, step - CHUNK) and (branch.owner(first - 1), first - 1) not in self._cache
+            first > max(1, step - CHUNK_STEPS)
+            and (branch.owner(first - 1), first - 1) not in self._cache
         ):
             first -= 1
-        while last < min(branch.tip, step + CHUNK):
+        while last < min(branch.tip, step + CHUNK_STEPS):
             last += 1
         for moment in self._walk(first, last):
             n = moment.event.n
@@ -154,22 +155,22 @@ class StepLog:
         for n, result in history.walk(first, last):
             action = history.action(n)
             world = result.state.world
-            event, cause = step_record(before, action, result), self._cause(before, action)
+            event, cause = step_record(before, action, result), self._find_cause(before, action)
             yield DiagramStep(event, world.down, cause, bool(world.cuts))
             before = result.state
 
-    def _cause(self, before: State, action: SessionAction) -> int | None:
+    def _find_cause(self, before: State, action: SessionAction) -> int | None:
         """Return the step that sent the message on which an action operates."""
         match action:
             case MessageAction(_, key) | EditInFlight(key):
                 flight = before.flights.get(key)
-                return self._sent(flight) if flight else None
+                return self._sending_step(flight) if flight else None
             case ReplayMessage(number):
                 history = self._session.history
                 return bisect_left(range(before.step), number, key=lambda n: history.at(n).numbers)
         return None
 
-    def _sent(self, flight: InFlightMessage) -> int:
+    def _sending_step(self, flight: InFlightMessage) -> int:
         """Return the step that sent a message.
 
         A crash during a step that all nodes take, such as a tick, cuts it short only for the
@@ -183,9 +184,9 @@ class StepLog:
         """Return the causal order of each of `steps` relative to step `here`."""
         first, last = min(here, steps[0]), max(here, steps[-1])
         events = {n: (self[n].event, self[n].cause) for n in range(first, last + 1)}
-        return orders(events, here, self._session.world.rules.pids)
+        return causal_orders(events, here, self._session.world.rules.pids)
 
-    def along(self, step: int, by: int) -> int | None:
+    def other_end(self, step: int, by: int) -> int | None:
         """Return the step at the other end of an arrow, or None.
 
         With `by` = -1, that is the step that sent this step's message. With 1, it is the first step
@@ -211,13 +212,13 @@ class StepLog:
         return None
 
     def clock(self, step: int) -> Vector | None:
-        """Return the vector clock of a step, or None beyond the first COUNTED steps."""
-        if step > COUNTED:
+        """Return the vector clock of a step, or None beyond the first MAX_CLOCKED_STEPS steps."""
+        if step > MAX_CLOCKED_STEPS:
             return None
-        self._forget()
+        self._drop_stale_caches()
         branch = self._session.history.branch
         if self._counted is None or self._counted[0] is not branch:
-            self._counted = branch, Vectors(self._session.world.rules.pids)
+            self._counted = branch, VectorClocks(self._session.world.rules.pids)
         vectors = self._counted[1]
         if len(vectors) < step:
             for moment in self._walk(len(vectors) + 1, step):
@@ -225,7 +226,7 @@ class StepLog:
         return vectors[step]
 
 
-ORDERS: dict[Order, tuple[str, str]] = {
+ORDER_SYMBOLS: dict[Order, tuple[str, str]] = {
     "self": ("◆", "now"),
     "past": ("↑", "kind"),
     "future": ("↓", "good"),
@@ -235,7 +236,7 @@ ORDERS: dict[Order, tuple[str, str]] = {
 """The symbol that shows a step's causal order relative to the selected step."""
 
 
-NOW: Cell = ("  ◀ now", "now")
+NOW_MARKER: Cell = ("  ◀ now", "now")
 
 
 def diagram_line(
@@ -255,17 +256,17 @@ def diagram_line(
     here, future = event.n == now, event.n > now
     number = line(
         (f"{'▸' if here else ' '}{event.n:>{lanes.digits}}", "now" if here else "dim"),
-        ORDERS[order],
+        ORDER_SYMBOLS[order],
         _gutter(moment),
     )
     future = future or order == "concurrent"
     canvas = Canvas(lanes, moment.down)
-    refusal = event.what is not None and refuses(event.what)
+    refusal = event.what is not None and is_refusal(event.what)
     tag = "now" if here else "refusal" if refusal else "arrow"
     canvas.draw(event, "dim" if future else tag, "╌" if moment.late else "─")
     note: Cell = (note_of(event, lanes), "dim" if future else "refusal" if refusal else "")
     late: Cell = (f"late, sent at step {moment.cause} · " if moment.late else "", "warn")
-    if event.src and event.id and not lanes.holds(event.id):
+    if event.src and event.id and not lanes.can_fit(event.id):
         note = f"{event.id} {note[0]}", note[1]
     alarms = [
         *(f"✗ {n}" for n, _ in event.broken),
@@ -276,13 +277,13 @@ def diagram_line(
     vector: Cell = (f"[{' '.join(map(str, clock or ()))}] " if shown else "", "code")
     drawn = canvas.cells(future, canvas.drawn if lanes.tight else lanes.columns)
     head = line(*number, *drawn, " ", vector, *alarm, late)
-    whole = line(*head, (_whole_parts(note[0], columns - length(head)), note[1]))
-    if here and length((*whole, NOW)) <= columns:
-        return *whole, NOW
-    return elide_line(whole, columns) if length((*number, *drawn)) + 1 < columns else whole
+    whole = line(*head, (_shorten_note(note[0], columns - line_width(head)), note[1]))
+    if here and line_width((*whole, NOW_MARKER)) <= columns:
+        return *whole, NOW_MARKER
+    return elide_line(whole, columns) if line_width((*number, *drawn)) + 1 < columns else whole
 
 
-def _whole_parts(note: str, columns: int) -> str:
+def _shorten_note(note: str, columns: int) -> str:
     """Drop the list of sent messages from a note if it would be truncated."""
     rest, _, last = note.rpartition(" · ")
     return rest if rest and last.startswith("sends ") and width(note) > columns else note
@@ -305,12 +306,14 @@ def note_of(event: StepRecord, lanes: Lanes | None = None) -> str:
         parts[:0] = [] if event.outside else ["forged"]  # else the broken assumption shows it
     elif event.action in ("ask", "fire", "choose"):
         missing = (
-            lanes is not None and event.what is not None and not lanes.holds(event_text(event.what))
+            lanes is not None
+            and event.what is not None
+            and not lanes.can_fit(event_text(event.what))
         )
         parts = [event.command, *parts] if missing else parts
     elif event.action not in ("deliver", "drop"):
         parts.insert(0, event.command)
-    for who, output_text in at_once((pid, event_text(output)) for pid, output in event.told):
+    for who, output_text in group_by_fact((pid, event_text(output)) for pid, output in event.told):
         own = lanes is not None and who == event.pid  # the lane identifies the node
         verb = "output" if "," in who else "outputs"
         parts.append(f"★ {output_text}" if own else f"{who} {verb} {output_text}")

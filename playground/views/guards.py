@@ -14,16 +14,16 @@ from playground.protocol import Role
 from playground.protocol.display import describe
 from playground.protocol.roles import twin
 from playground.text.elision import elide
-from playground.text.styled_text import short
+from playground.text.styled_text import format_short
 from playground.values import Map, Record
 
-RISKY = (ast.Await, ast.Yield, ast.YieldFrom, ast.NamedExpr)
+UNSAFE_NODES = (ast.Await, ast.Yield, ast.YieldFrom, ast.NamedExpr)
 """Expressions that cannot be evaluated a second time without side effects."""
 
-LONGEST = 24
+MAX_VALUE_LENGTH = 24
 """The maximum width of a value in a condition."""
 
-WHOLE = 56
+MAX_TEXT_LENGTH = 56
 """The maximum width of a condition with its values filled in."""
 
 
@@ -55,31 +55,31 @@ class Guard(Record):
     settles: bool = False
     equals: tuple[tuple[str, CodeType], ...] = ()
 
-    def look(self, frame: FrameType) -> GuardResult:
+    def evaluate(self, frame: FrameType) -> GuardResult:
         """Evaluate and explain the condition in a frame. The result is empty if that fails."""
-        names = _aside(frame)
+        names = _copy_variables(frame)
         try:
-            part = self.decisive(names)
+            part = self.deciding_operand(names)
             true = "true" if eval(part.whole, names) else "false"
             template = part.template
             for place, code in part.values:
-                template = template.replace(place, _short(eval(code, names)))
+                template = template.replace(place, _format_short(eval(code, names)))
             required = {name: eval(code, names) for name, code in part.equals}
         except Exception:  # noqa: BLE001 - the handler itself is about to raise it
             return GuardResult()
-        if template == true or len(template) > WHOLE:
+        if template == true or len(template) > MAX_TEXT_LENGTH:
             template = "" if part is self else part.source
         return GuardResult(f"{template}  is {true}".strip(), required)
 
-    def decisive(self, names: dict[str, Any]) -> Guard:
+    def deciding_operand(self, names: dict[str, Any]) -> Guard:
         """Return the first operand that short-circuits the condition, or the condition itself."""
         for part in self.parts:
             if bool(eval(part.whole, names)) is self.settles:
-                return part.decisive(names)
+                return part.deciding_operand(names)
         return self
 
 
-def _aside(frame: FrameType) -> dict[str, Any]:
+def _copy_variables(frame: FrameType) -> dict[str, Any]:
     """Return a copy of a frame's variables, in which a condition can be evaluated harmlessly.
 
     Nodes and mutable containers are copied. Iterators and closures cannot be, so they are left out,
@@ -100,7 +100,7 @@ def _aside(frame: FrameType) -> dict[str, Any]:
     return names
 
 
-def _short(value: object) -> str:
+def _format_short(value: object) -> str:
     """Format a value briefly, including a local list, set or dict."""
     match value:
         case list():
@@ -109,7 +109,9 @@ def _short(value: object) -> str:
             value = frozenset(value)
         case dict():
             value = Map(value)
-    return elide(describe(value) if isinstance(value, Record) else short(value), LONGEST)
+    return elide(
+        describe(value) if isinstance(value, Record) else format_short(value), MAX_VALUE_LENGTH
+    )
 
 
 class _Placeholders(ast.NodeTransformer):
@@ -123,7 +125,7 @@ class _Placeholders(ast.NodeTransformer):
         return super().visit(node) if place is None else ast.Name(place)
 
 
-def guards(function: ast.FunctionDef) -> dict[int, Guard]:
+def find_guards(function: ast.FunctionDef) -> dict[int, Guard]:
     """Return the conditions that a function tests or returns, by line number."""
     tests = {}
     for node in ast.walk(function):
@@ -132,7 +134,7 @@ def guards(function: ast.FunctionDef) -> dict[int, Guard]:
                 tests[node.lineno] = test
             case ast.Return(value=ast.expr() as test) if _is_condition(test):
                 tests[node.lineno] = test
-    return {number: _guard(test) for number, test in tests.items() if _plain(test)}
+    return {number: _build_guard(test) for number, test in tests.items() if _is_safe(test)}
 
 
 def _is_condition(value: ast.expr) -> bool:
@@ -144,42 +146,53 @@ def _is_condition(value: ast.expr) -> bool:
     return False
 
 
-def _plain(test: ast.expr) -> bool:
-    return not any(isinstance(node, RISKY) for node in ast.walk(test))
+def _is_safe(test: ast.expr) -> bool:
+    return not any(isinstance(node, UNSAFE_NODES) for node in ast.walk(test))
 
 
-def _guard(whole: ast.expr) -> Guard:
+def _build_guard(whole: ast.expr) -> Guard:
     test = deepcopy(whole)  # the transformer modifies it
-    parts = list(_parts(test))
+    parts = list(_operands(test))
     places = {id(part): f"\0{index}\0" for index, part in enumerate(parts)}
-    values = tuple((places[id(part)], _code(part)) for part in parts)
+    values = tuple((places[id(part)], _compile_expression(part)) for part in parts)
     template = ast.unparse(_Placeholders(places).visit(test))
     inner: tuple[Guard, ...] = ()
     equals: tuple[tuple[str, CodeType], ...] = ()
     match whole:
         case ast.BoolOp(values=conditions):
-            inner = tuple(map(_guard, conditions))
+            inner = tuple(map(_build_guard, conditions))
         case ast.Compare(left, [ast.Eq() | ast.NotEq()], [right]):
             sides = (left, right), (right, left)
-            equals = tuple((a.id, _code(b)) for a, b in sides if isinstance(a, ast.Name))
+            equals = tuple(
+                (a.id, _compile_expression(b)) for a, b in sides if isinstance(a, ast.Name)
+            )
     settles = isinstance(whole, ast.BoolOp) and isinstance(whole.op, ast.Or)
     rows = (whole.end_lineno or whole.lineno) - whole.lineno + 1
-    return Guard(_code(whole), ast.unparse(whole), template, values, inner, rows, settles, equals)
+    return Guard(
+        _compile_expression(whole),
+        ast.unparse(whole),
+        template,
+        values,
+        inner,
+        rows,
+        settles,
+        equals,
+    )
 
 
-def _parts(test: ast.expr) -> Iterator[ast.expr]:
+def _operands(test: ast.expr) -> Iterator[ast.expr]:
     """Yield the operands of a condition's comparisons and Boolean operators."""
     match test:
         case ast.BoolOp(values=parts):
             for part in parts:
-                yield from _parts(part)
+                yield from _operands(part)
         case ast.Compare(left=left, comparators=others):
             yield from (left, *others)
         case ast.UnaryOp(op=ast.Not(), operand=part):
-            yield from _parts(part)
+            yield from _operands(part)
         case _:
             yield test
 
 
-def _code(part: ast.expr) -> CodeType:
+def _compile_expression(part: ast.expr) -> CodeType:
     return compile(ast.Expression(part), "<condition>", "eval")

@@ -11,13 +11,15 @@ from playground.protocol import Input
 from playground.text.notation import fields_of
 from playground.text.styled_text import HUES, Cell, Line
 
-PAYLOADS = ("value", "command", "order", "body", "m")
+PAYLOAD_FIELDS = ("value", "command", "order", "body", "m")
 """Fields that hold what a user proposes, writes or broadcasts."""
 
-GIVEN = re.compile(rf'(ask|forge|edit) (\S+) .*?\b(?:{"|".join(PAYLOADS)})=("[^"]+"|[\w-]+)')
+PAYLOAD_PATTERN = re.compile(
+    rf'(ask|forge|edit) (\S+) .*?\b(?:{"|".join(PAYLOAD_FIELDS)})=("[^"]+"|[\w-]+)'
+)
 """A command that introduces a value. The groups are the verb, its target and the value."""
 
-MARKED = {"", "strong", "now", "code", "good", "name"}
+COLOURABLE_TAGS = {"", "strong", "now", "code", "good", "name"}
 """The tags whose text may be coloured. The others are meant to be dim, or are warnings."""
 
 ARTICLES = {"A", "a", "I"}
@@ -36,7 +38,7 @@ class Hues:
 
     def learn(self, command: str) -> bool:
         """Learn from a command. Return whether any colour has changed."""
-        found = GIVEN.match(command)
+        found = PAYLOAD_PATTERN.match(command)
         if found is None:
             return False
         verb, pid, value = found.groups()
@@ -65,12 +67,12 @@ class Hues:
                 self._compile()
 
     def _compile(self) -> None:
-        ballot = rf"\(\d+, ?(?P<leader>{_any(self._leaders)})\)"
-        words = _any(self._values)
+        ballot = rf"\(\d+, ?(?P<leader>{_alternation(self._leaders)})\)"
+        words = _alternation(self._values)
         alone = rf"(?<![\w.])(?:{words})(?:(?=[₀-₉])|(?![\w.=(✓]))"
         in_digest = rf"(?<=_)(?:{words})(?=\.\w)"
         self._exact = re.compile(rf"{ballot}|(?P<value>{alone}|{in_digest})")
-        words = _any(self._values.keys() - ARTICLES)
+        words = _alternation(self._values.keys() - ARTICLES)
         article = r"|(?<=[\w,] )A" if "A" in self._values else ""  # only in mid-sentence
         self._prose = re.compile(rf"{ballot}|\b(?P<value>{words}{article})\b")
 
@@ -78,12 +80,12 @@ class Hues:
         """Colour the values and ballots in a line. In `prose`, "A" may be an article."""
         if not self._values:
             return cells
-        return tuple(part for cell in cells for part in self._painted(cell, prose))
+        return tuple(part for cell in cells for part in self._paint_cell(cell, prose))
 
-    def _painted(self, cell: Cell, prose: bool) -> Iterator[Cell]:
+    def _paint_cell(self, cell: Cell, prose: bool) -> Iterator[Cell]:
         text, tag = cell
         at = 0
-        if tag in MARKED or (prose and tag == "kind"):
+        if tag in COLOURABLE_TAGS or (prose and tag == "kind"):
             for match in (self._prose if prose else self._exact).finditer(text):
                 if match.start() > at:
                     yield text[at : match.start()], tag
@@ -93,6 +95,6 @@ class Hues:
             yield text[at:], tag
 
 
-def _any(words: Iterable[str]) -> str:
+def _alternation(words: Iterable[str]) -> str:
     """Return a pattern that matches any of the words, or never matches if there are none."""
     return "|".join(map(re.escape, sorted(words, key=len, reverse=True))) or "(?!)"

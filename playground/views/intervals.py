@@ -17,7 +17,7 @@ COLUMNS = 48
 """The maximum width of the bars."""
 
 
-def relevant(prefix: Sequence[Operation], most: int) -> list[Operation]:
+def select_operations(prefix: Sequence[Operation], most: int) -> list[Operation]:
     """Select up to `most` operations to draw from a history whose last operation is the conflict.
 
     Prefer operations that overlap the last one or completed just before it. A third of the places
@@ -34,7 +34,7 @@ def relevant(prefix: Sequence[Operation], most: int) -> list[Operation]:
     return [*sorted(near, key=lambda op: op.invoked), clash]
 
 
-def drawn(
+def draw_operations(
     operations: Sequence[Operation],
     place: Callable[[int], int],
     clash: Operation | None = None,
@@ -47,13 +47,16 @@ def drawn(
     width = max((len(format_operation(op)) for op in operations), default=0)
     lines = []
     for op in operations:
-        bar = _bar(op, column, columns).ljust(columns + 1)
+        bar = _draw_bar(op, column, columns).ljust(columns + 1)
         mark = ", the conflict" if op is clash else ""
-        lines.append(f"{format_operation(op).ljust(width)}  {bar}  {_when(op, place, unit)}{mark}")
+        lines.append(
+            f"{format_operation(op).ljust(width)}  {bar}  "
+            f"{_describe_interval(op, place, unit)}{mark}"
+        )
     return lines
 
 
-def _bar(op: Operation, column: dict[int, int], columns: int) -> str:
+def _draw_bar(op: Operation, column: dict[int, int], columns: int) -> str:
     begin = column[op.invoked]
     if op.responded is None:
         return " " * begin + "[" + "-" * (columns - begin - 1) + ">"
@@ -61,7 +64,7 @@ def _bar(op: Operation, column: dict[int, int], columns: int) -> str:
     return " " * begin + "[" + "-" * (end - begin - 1) + "]"
 
 
-def _when(op: Operation, place: Callable[[int], int], unit: str) -> str:
+def _describe_interval(op: Operation, place: Callable[[int], int], unit: str) -> str:
     if op.responded is None:
         return f"{unit} {place(op.invoked)}, no answer"
     return f"{unit}s {place(op.invoked)} to {place(op.responded)}"

@@ -23,6 +23,6 @@ def tag_of(cell: Any, new: bool) -> str:
     return "now" if new and mark in ("", "dim") and text_of(cell) else mark
 
 
-def signed(text: str, mark: Mark) -> str:
+def add_symbol(text: str, mark: Mark) -> str:
     """Prefix a bad value with a symbol, so that it stands out without colour."""
     return f"✗ {text}".strip() if mark == "bad" else text

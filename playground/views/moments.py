@@ -9,42 +9,42 @@ from playground.session.history import History
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.property_names import full_titles
-from playground.text.styled_text import Line, line, visible
+from playground.text.styled_text import Line, line, make_visible
 from playground.views.node_rows import field_rows
 from playground.views.timers import timer_views
 from playground.views.view import event_text
 
-SHOWN = 12
+MAX_SHOWN_MESSAGES = 12
 """The maximum number of messages to list individually."""
 
 
-def branches(history: History) -> list[tuple[Line, str]]:
+def branch_lines(history: History) -> list[tuple[Line, str]]:
     """Return a line for each branch, with the `goto` argument that leads to its last step."""
     longest = max(branch.tip for branch in history.branches) or 1
     found = []
     for branch in history.branches:
         here = history.branch.owner(history.step) is branch or history.branch is branch
-        drawn = _drawn(history, branch, longest)
-        about = _span(branch.fork + 1, branch.tip)
+        drawn = _draw_branch(history, branch, longest)
+        about = _describe_span(branch.fork + 1, branch.tip)
         of = f", from step {branch.fork} of branch {branch.parent.number}" if branch.parent else ""
         mark = "▸" if history.branch is branch else " "
         cells = line(
             (f"{mark} branch {branch.number:<3}", "now" if history.branch is branch else "strong"),
             (drawn, "arrow" if here else "dim"),
             (f"  {about}{of}", "dim"),
-            (f": {visible(branch.given or branch.begun)}" if branch.parent else "", "code"),
+            (f": {make_visible(branch.given or branch.begun)}" if branch.parent else "", "code"),
         )
         found.append((cells, f"b{branch.number}"))
     return found
 
 
-def _span(first: int, last: int) -> str:
+def _describe_span(first: int, last: int) -> str:
     if first >= last:
         return f"step {last}" if first == last else "no steps yet"
     return f"steps {first} to {last}"
 
 
-def _drawn(history: History, branch: Branch, longest: int, columns: int = 24) -> str:
+def _draw_branch(history: History, branch: Branch, longest: int, columns: int = 24) -> str:
     """Draw a branch to scale, with its bookmarks and the current step."""
 
     def scale(step: int) -> int:
@@ -71,7 +71,7 @@ def state_at(history: History, branch: Branch, step: int) -> State:
     return state
 
 
-def changed(session: Session, where: str, there: str = "") -> list[Line]:
+def compare_steps(session: Session, where: str, there: str = "") -> list[Line]:
     """List the differences between two `goto` targets; the second defaults to the current step.
 
     Raises BadInput for an unknown target.
@@ -79,13 +79,16 @@ def changed(session: Session, where: str, there: str = "") -> list[Line]:
     history = session.history
     before = state_at(history, *session.moment(where))
     after = state_at(history, *session.moment(there)) if there else session.state
-    return [*changes(before, after), *_verdicts(before, after, full_titles(session.properties))]
+    return [
+        *compare_states(before, after),
+        *_compare_verdicts(before, after, full_titles(session.properties)),
+    ]
 
 
-def changes(before: State, after: State) -> Iterator[Line]:
+def compare_states(before: State, after: State) -> Iterator[Line]:
     """Yield the differences in nodes and messages between two states of any branches."""
     for pid in after.world.rules.pids:
-        lines = list(_of_node(before, after, pid))
+        lines = list(_compare_node(before, after, pid))
         if lines:
             yield line((pid, "name"))
             yield from lines
@@ -97,17 +100,18 @@ def changes(before: State, after: State) -> Iterator[Line]:
         own = [f for f in there.in_flight() if (f.name, f.envelope) not in known]
         if own:
             yield line((f"{title}: {len(own)}", "strong"))
-        for flight in own[:SHOWN]:
+        for flight in own[:MAX_SHOWN_MESSAGES]:
             e = flight.envelope
             yield line(
-                f"  {flight.name} {visible(event_text(e.message))} ", (f"{e.src}>{e.dst}", "dim")
+                f"  {flight.name} {make_visible(event_text(e.message))} ",
+                (f"{e.src}>{e.dst}", "dim"),
             )
 
 
-def _verdicts(before: State, after: State, titles: dict[str, str]) -> Iterator[Line]:
+def _compare_verdicts(before: State, after: State, titles: dict[str, str]) -> Iterator[Line]:
     was, now = ({b.property: b for b in state.broken} for state in (before, after))
     for name in [n for n in now if n not in was]:
-        text = f"✗ {titles[name]} violated at step {now[name].step}: {visible(now[name].why)}"
+        text = f"✗ {titles[name]} violated at step {now[name].step}: {make_visible(now[name].why)}"
         yield line((text, "bad"))
     for name in [n for n in was if n not in now]:
         yield line((f"✓ {titles[name]} is not violated here", "good"))
@@ -117,27 +121,27 @@ def _verdicts(before: State, after: State, titles: dict[str, str]) -> Iterator[L
         yield line((f"… {titles[name]} has not been reached here", "warn"))
 
 
-def _of_node(before: State, after: State, pid: str) -> Iterator[Line]:
+def _compare_node(before: State, after: State, pid: str) -> Iterator[Line]:
     was, now = pid in before.world.down, pid in after.world.down
     if was != now:
         yield line("  ", ("✖ down" if now else "▲ recovered", "bad" if now else "good"))
     for row in field_rows(after.world.nodes[pid], before.world.nodes[pid]):
         if row.news:
-            yield line(f"  {row.name} ", (visible(row.news), "now"))
+            yield line(f"  {row.name} ", (make_visible(row.news), "now"))
         elif row.was is not None:
-            value = (visible(row.now), "now")
-            yield line(f"  {row.name} ", (visible(row.was), "old"), " → ", value)
+            value = (make_visible(row.now), "now")
+            yield line(f"  {row.name} ", (make_visible(row.was), "old"), " → ", value)
     timers = timer_views(pid, before, after)
     for timer in timers:
         if timer.new:
-            yield line("  ", ("◷ ", "warn"), f"{visible(str(timer))} is set")
+            yield line("  ", ("◷ ", "warn"), f"{make_visible(str(timer))} is set")
     for timer in timer_views(pid, before, before):
         if timer.command not in {t.command for t in timers}:
-            yield line("  ", ("◷ ", "dim"), f"{visible(str(timer))} is no longer set")
+            yield line("  ", ("◷ ", "dim"), f"{make_visible(str(timer))} is no longer set")
     decided, decision = before.latest.get(pid), after.latest.get(pid)
     if decision is not None and (decided is None or decided.output != decision.output):
         yield line(
-            "  ", (f"★ {visible(event_text(decision.output))} at step {decision.step}", "good")
+            "  ", (f"★ {make_visible(event_text(decision.output))} at step {decision.step}", "good")
         )
     elif decided is not None and decision is None:
         yield line("  ", ("★ has not decided here", "warn"))

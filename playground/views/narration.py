@@ -25,7 +25,7 @@ from playground.core.network import Link
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Pid
 from playground.protocol.detector import Accuse, Appoint, Clear
-from playground.session.events import StepRecord, VariableChange, cut_groups
+from playground.session.events import StepRecord, VariableChange, partition_sides
 from playground.session.state import InFlightMessage
 from playground.session.transitions import (
     CrashInStep,
@@ -35,47 +35,51 @@ from playground.session.transitions import (
     is_choice,
 )
 from playground.text.commands import CorruptCommand
-from playground.text.english import capital, listed, quantity
+from playground.text.english import capitalise, format_count, join_words
 from playground.text.grammar import parse
-from playground.text.signatures import abridged
+from playground.text.signatures import format_abridged
 from playground.values import text
 
 
 def narrate(step: StepRecord) -> str:
     """Describe a step's action and its effects."""
-    sentences = [_action(step), *_notes(step)]
-    sentences += [f"{c.pid}: {c.field} {_changed(c)}." for c in step.changes]
-    sentences += _sent(step.sent) if not isinstance(step.done, _LAUNCHES) else []
-    sentences += [f"{pid} outputs {_event(output)}." for pid, output in step.told]
+    sentences = [_describe_action(step), *_describe_notes(step)]
+    sentences += [f"{c.pid}: {c.field} {_describe_change(c)}." for c in step.changes]
+    sentences += _describe_sends(step.sent) if not isinstance(step.done, _INJECTING_ACTIONS) else []
+    sentences += [f"{pid} outputs {_describe_event(output)}." for pid, output in step.told]
     sentences += [f"This is outside the model: {what}." for what in step.outside]
     sentences += [f"Property {name} is violated: {why}." for name, why in step.broken]
     return " ".join(sentences)
 
 
-LONG = 80
+MAX_VALUE_LENGTH = 80
 """The length above which a cleared variable's old value is omitted."""
 
 
-def _changed(c: VariableChange) -> str:
+def _describe_change(c: VariableChange) -> str:
     if c.news:
         return c.news
-    before = f"was {word(c.was)}, " if len(c.was) <= LONG or c.now not in _WORDS else ""
-    return f"{before}is now {word(c.now)}"
+    before = (
+        f"was {spell_out(c.was)}, "
+        if len(c.was) <= MAX_VALUE_LENGTH or c.now not in _EMPTY_VALUE_WORDS
+        else ""
+    )
+    return f"{before}is now {spell_out(c.now)}"
 
 
-_LAUNCHES = (Forge, EditInFlight, ReplayMessage)
+_INJECTING_ACTIONS = (Forge, EditInFlight, ReplayMessage)
 """Actions whose description already names the message that they send."""
 
 
-def _notes(step: StepRecord) -> Iterable[str]:
+def _describe_notes(step: StepRecord) -> Iterable[str]:
     if step.note:
-        yield "It is ignored." if step.note == "ignored" else f"{capital(step.note)}."
+        yield "It is ignored." if step.note == "ignored" else f"{capitalise(step.note)}."
     elif step.action == "deliver" and not (step.changes or step.sent or step.told):
         yield "Nothing changes."
 
 
-def _action(step: StepRecord) -> str:
-    what = _event(step.what) if step.what else ""
+def _describe_action(step: StepRecord) -> str:
+    what = _describe_event(step.what) if step.what else ""
     link = f"from {step.src} to {step.dst}"
     match step.done:
         case MessageAction("deliver"):
@@ -103,18 +107,21 @@ def _action(step: StepRecord) -> str:
         case Ask(pid, Appoint(who)):
             return f"You make {pid} follow {who}."
         case Ask(pid, first, then):
-            return f"{pid} receives the request {', then '.join(map(_event, (first, *then)))}."
-    return _on_nodes(step)
+            return (
+                f"{pid} receives the request "
+                f"{', then '.join(map(_describe_event, (first, *then)))}."
+            )
+    return _describe_node_action(step)
 
 
-def _on_nodes(step: StepRecord) -> str:
+def _describe_node_action(step: StepRecord) -> str:
     match step.done:
         case CrashInStep(pid, after):
-            return f"{pid} crashes after {quantity(after, 'effect')} of that step."
+            return f"{pid} crashes after {format_count(after, 'effect')} of that step."
         case Crash(pid, None):
             return f"{pid} crashes."
         case Crash(pid, int(after)):
-            return f"{pid} will crash after {quantity(after, 'effect')} of its next step."
+            return f"{pid} will crash after {format_count(after, 'effect')} of its next step."
         case Recover(pid, amnesia):
             return f"{pid} recovers{' with an empty disk' if amnesia else ''}."
         case Corrupt(pid):
@@ -125,7 +132,7 @@ def _on_nodes(step: StepRecord) -> str:
                 follows = f" and stops sending to {', '.join(command.to)}"
             return f"{pid} becomes Byzantine{follows}."
         case Cut(links):
-            return f"The network is partitioned: {_cut(links)}."
+            return f"The network is partitioned: {_describe_partition(links)}."
         case Heal(links):
             healed = "; ".join(f"{src} reaches {dst}" for src, dst in sorted(links or ()))
             return f"The network is healed{': ' * bool(healed)}{healed}."
@@ -134,11 +141,11 @@ def _on_nodes(step: StepRecord) -> str:
         case Elapse(by):
             return f"Time advances by {text(by)}."
         case SetClock(pid):
-            return f"The clock of {pid} {listed(_set(step.done))}."
+            return f"The clock of {pid} {join_words(_describe_clock(step.done))}."
     raise TypeError(step.done)
 
 
-def _set(clock: SetClock) -> Iterable[str]:
+def _describe_clock(clock: SetClock) -> Iterable[str]:
     """Yield a phrase for each change to the clock."""
     if clock.rate is not None:
         yield f"runs at a rate of {text(clock.rate)} from now on"
@@ -148,43 +155,45 @@ def _set(clock: SetClock) -> Iterable[str]:
         yield "is set to the real time"
 
 
-def _cut(links: frozenset[Link]) -> str:
+def _describe_partition(links: frozenset[Link]) -> str:
     if len(links) == 1:
         [(src, dst)] = links
         return f"{src} no longer reaches {dst}"
-    groups = cut_groups(links)
+    groups = partition_sides(links)
     if len(groups) == 2:
         one, other = groups
-        return f"{listed(one)} {'is' if len(one) == 1 else 'are'} cut off from {listed(other)}"
-    return "; ".join(map(listed, groups))
+        return (
+            f"{join_words(one)} {'is' if len(one) == 1 else 'are'} cut off from {join_words(other)}"
+        )
+    return "; ".join(map(join_words, groups))
 
 
-def _sent(flights: Sequence[InFlightMessage]) -> Iterable[str]:
+def _describe_sends(flights: Sequence[InFlightMessage]) -> Iterable[str]:
     """Yield one sentence per message, however many receivers it has."""
     groups: dict[tuple[Pid, ProtocolEvent], list[InFlightMessage]] = {}
     for f in flights:
         groups.setdefault((f.envelope.src, f.envelope.message), []).append(f)
     for (src, message), group in groups.items():
-        receivers = listed(f.envelope.dst for f in group)
-        yield f"{src} sends {_ids(group)} to {receivers}: {_event(message)}."
+        receivers = join_words(f.envelope.dst for f in group)
+        yield f"{src} sends {_format_ids(group)} to {receivers}: {_describe_event(message)}."
 
 
-def _ids(flights: Sequence[InFlightMessage]) -> str:
+def _format_ids(flights: Sequence[InFlightMessage]) -> str:
     names = [f.name for f in flights]
-    return listed(names) if len(names) < 4 else f"{names[0]} to {names[-1]}"
+    return join_words(names) if len(names) < 4 else f"{names[0]} to {names[-1]}"
 
 
-def _event(event: ProtocolEvent) -> str:
+def _describe_event(event: ProtocolEvent) -> str:
     """Describe an event, as in "Accept with n (1, p1) and value A"."""
-    fields = [f"{n} {word(abridged(getattr(event, n)))}" for n in event.names()]
-    return type(event).__name__ + (f" with {listed(fields)}" if fields else "")
+    fields = [f"{n} {spell_out(format_abridged(getattr(event, n)))}" for n in event.names()]
+    return type(event).__name__ + (f" with {join_words(fields)}" if fields else "")
 
 
-_WORDS = {"-": "nothing", "{}": "empty", "()": "empty", '""': "empty"}
+_EMPTY_VALUE_WORDS = {"-": "nothing", "{}": "empty", "()": "empty", '""': "empty"}
 
 
-def word(value: str) -> str:
+def spell_out(value: str) -> str:
     """Spell out an empty value, and any dash within a value, for screen readers."""
     if '"' not in value:
         value = re.sub(r"(?<=[ ({])-(?=[,)}])", "nothing", value)
-    return _WORDS.get(value, value)
+    return _EMPTY_VALUE_WORDS.get(value, value)

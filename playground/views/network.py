@@ -12,10 +12,10 @@ from math import inf
 from typing import NamedTuple
 
 from playground.protocol.pictures import Arrow, Network
-from playground.text.styled_text import Line, length, line, pad, width, wrap
-from playground.views.marks import signed, tag_of, text_of
+from playground.text.styled_text import Line, line, line_width, pad, width, wrap
+from playground.views.marks import add_symbol, tag_of, text_of
 
-MANY = 40
+MAX_DRAWN_NODES = 40
 """The node count above which a graph is always listed instead of drawn."""
 
 
@@ -49,8 +49,8 @@ class Scale(NamedTuple):
     down: int
 
 
-LARGE = (Scale(1, 22, 4), Scale(1, 14, 2), Scale(1, 6, 2))
-SMALL = (Scale(0, 12, 2), Scale(0, 5, 2), Scale(0, 5, 1))
+LARGE_SCALES = (Scale(1, 22, 4), Scale(1, 14, 2), Scale(1, 6, 2))
+SMALL_SCALES = (Scale(0, 12, 2), Scale(0, 5, 2), Scale(0, 5, 1))
 
 
 def network_lines(
@@ -58,11 +58,13 @@ def network_lines(
 ) -> list[Line]:
     """Draw the graph within `columns`. Only the list fallback may exceed `rows`."""
     graph = _Graph(now, then)
-    for canvas in _layouts(graph, (*LARGE, *SMALL) if large else SMALL, columns):
+    for canvas in _layouts(
+        graph, (*LARGE_SCALES, *SMALL_SCALES) if large else SMALL_SCALES, columns
+    ):
         lines = canvas.lines()
-        if lines and len(lines) <= rows and max(map(length, lines)) <= columns:
+        if lines and len(lines) <= rows and max(map(line_width, lines)) <= columns:
             return lines
-    return [part for row in _listed(graph) for part in wrap(row, columns, indent=4)]
+    return [part for row in _list_nodes(graph) for part in wrap(row, columns, indent=4)]
 
 
 class Link(NamedTuple):
@@ -76,7 +78,7 @@ class Link(NamedTuple):
     strokes: Strokes
     tag: str
 
-    def across(self, columns: int = 0, heads: bool = True) -> str:
+    def draw_across(self, columns: int = 0, heads: bool = True) -> str:
         """Draw the link horizontally, exceeding `columns` if its labels require it."""
         stroke, _, west, east, _, _ = self.strokes
         labels = dict.fromkeys(f" {text} " for text in (self.back, self.forth) if text)
@@ -86,7 +88,7 @@ class Link(NamedTuple):
         right = east if heads and self.forth is not None else stroke
         return f"{left}{stroke * (rest // 2)}{middle}{stroke * (rest - rest // 2)}{right}"
 
-    def down(self, rows: int) -> list[str]:
+    def draw_down(self, rows: int) -> list[str]:
         """Draw the link vertically, with each label beside its arrowhead."""
         _, stroke, _, _, north, south = self.strokes
         ends = ((north, self.back), (south, self.forth))
@@ -103,11 +105,11 @@ class _Graph:
 
     def __init__(self, now: Network, then: Network) -> None:
         self._now, self._then = now, then
-        self.arrows, self._old = _merged(now.arrows), _merged(then.arrows)
+        self.arrows, self._old = _merge_arrows(now.arrows), _merge_arrows(then.arrows)
         self.names = [*dict.fromkeys([*now.nodes, *(n for ends in self.arrows for n in ends)])]
         self.pairs = {frozenset(ends) for ends in self.arrows}
 
-    def joins(self, a: str, b: str) -> bool:
+    def has_link(self, a: str, b: str) -> bool:
         return frozenset((a, b)) in self.pairs
 
     def label(self, name: str) -> Line:
@@ -118,7 +120,7 @@ class _Graph:
     def link(self, a: str, b: str) -> Link:
         """Return the link between two nodes. Two opposite unlabelled arrows become a plain line."""
         both = [self.arrows.get((b, a)), self.arrows.get((a, b))]
-        back, forth = (signed(arrow.text, arrow.mark) if arrow else None for arrow in both)
+        back, forth = (add_symbol(arrow.text, arrow.mark) if arrow else None for arrow in both)
         if all(both):
             back, forth = back or None, forth or None
         tags = [self.tag(arrow) for arrow in both if arrow]
@@ -131,7 +133,7 @@ class _Graph:
         return arrow.mark or ("dim" if not arrow.text else "now" if new else "")
 
 
-def _merged(arrows: Sequence[Arrow]) -> dict[tuple[str, str], Arrow]:
+def _merge_arrows(arrows: Sequence[Arrow]) -> dict[tuple[str, str], Arrow]:
     """Merge arrows that have the same source and destination."""
     found: dict[tuple[str, str], Arrow] = {}
     for arrow in arrows:
@@ -152,12 +154,12 @@ class _Canvas:
     def put(self, x: int, y: int, text: str, tag: str = "dim") -> None:
         self._rows.setdefault(y, []).append((x, line((text, tag))))
 
-    def breadth(self, label: Line) -> int:
-        return length(label) + 4 * self.scale.frame
+    def node_width(self, label: Line) -> int:
+        return line_width(label) + 4 * self.scale.frame
 
-    def node(self, x: int, y: int, label: Line) -> None:
+    def draw_node(self, x: int, y: int, label: Line) -> None:
         if self.scale.frame:
-            rule = "─" * (length(label) + 2)
+            rule = "─" * (line_width(label) + 2)
             self.put(x, y - 1, f"╭{rule}╮", "")
             self.put(x, y + 1, f"╰{rule}╯", "")
             label = line("│ ", *label, " │")
@@ -173,24 +175,24 @@ class _Canvas:
                 if x < end:
                     return []
                 row += line(" " * (x - end), *piece)
-                end = x + length(piece)
+                end = x + line_width(piece)
             lines.append(row)
         return lines
 
 
 def _layouts(graph: _Graph, scales: Sequence[Scale], columns: int) -> Iterator[_Canvas]:
     """Yield the layouts that can show every link and may fit, best first."""
-    if len(graph.names) > MANY:
+    if len(graph.names) > MAX_DRAWN_NODES:
         return
     is_line = graph.pairs <= {*map(frozenset, pairwise(graph.names))}
     if not is_line and (children := _children(graph)):
         for canvas in map(_Canvas, scales):
-            _tree(canvas, graph, children, graph.names[0], (0, 0))
+            _draw_tree(canvas, graph, children, graph.names[0], (0, 0))
             yield canvas
-    for grid in ([graph.names], *_grids(graph.names))[not is_line :]:
+    for grid in ([graph.names], *_candidate_grids(graph.names))[not is_line :]:
         names = max(width("".join(row)) for row in grid)
         narrow = [scale for scale in scales if names + scale.across * (len(grid[0]) - 1) <= columns]
-        if narrow and (routes := _routes(graph, grid)) is not None:
+        if narrow and (routes := _route_links(graph, grid)) is not None:
             yield from (_GridCanvas(scale, graph, grid, routes) for scale in narrow)
 
 
@@ -202,28 +204,28 @@ def _children(graph: _Graph) -> dict[str, list[str]]:
     children: dict[str, list[str]] = {}
     reached = graph.names[:1]
     for name in reached:  # grows during the loop
-        children[name] = [n for n in graph.names if n not in reached and graph.joins(name, n)]
+        children[name] = [n for n in graph.names if n not in reached and graph.has_link(name, n)]
         reached += children[name]
     return children if len(reached) == len(graph.names) == len(graph.pairs) + 1 else {}
 
 
-def _tree(
+def _draw_tree(
     canvas: _Canvas, graph: _Graph, children: dict[str, list[str]], name: str, at: Place
 ) -> int:
     """Draw a subtree from left to right, and return the next free row."""
     (x, y), label = at, graph.label(name)
-    canvas.node(x, y, label)
+    canvas.draw_node(x, y, label)
     if not children[name]:
         return y + 1 + 2 * canvas.scale.frame
-    x += canvas.breadth(label) + 2
+    x += canvas.node_width(label) + 2
     canvas.put(x - 1, y, "─")
     links = [graph.link(name, child) for child in children[name]]
-    columns = max(canvas.scale.across // 2, *(width(link.across()) for link in links))
+    columns = max(canvas.scale.across // 2, *(width(link.draw_across()) for link in links))
     forks = "─" if len(links) == 1 else f"┬{'├' * (len(links) - 2)}└"
     for child, link, fork in zip(children[name], links, forks, strict=True):
         canvas.put(x, y, fork)
-        canvas.put(x + 1, y, link.across(columns), link.tag)
-        top, y = y, _tree(canvas, graph, children, child, (x + columns + 2, y))
+        canvas.put(x + 1, y, link.draw_across(columns), link.tag)
+        top, y = y, _draw_tree(canvas, graph, children, child, (x + columns + 2, y))
         if fork in "┬├":
             for between in range(top + 1, y):
                 canvas.put(x, between, "│")
@@ -233,11 +235,11 @@ def _tree(
 # ---- rings, meshes, cubes and tori
 
 
-def _grids(names: list[str]) -> Iterator[Grid]:
+def _candidate_grids(names: list[str]) -> Iterator[Grid]:
     n = len(names)
     if n > 3:
-        yield from (_ring(names, columns) for columns in range((n + 1) // 2, 1, -1))
-    meshes = [_mesh(names, n // rows) for rows in range(2, n) if n % rows == 0]
+        yield from (_ring_grid(names, columns) for columns in range((n + 1) // 2, 1, -1))
+    meshes = [_mesh_grid(names, n // rows) for rows in range(2, n) if n % rows == 0]
     if n in (8, 16):  # in the order of a Gray code, hypercubes are meshes that wrap
         gray = (0, 1, 3, 2)
         meshes.append([[names[4 * y + x] for x in gray] for y in gray[: n // 4]])
@@ -247,11 +249,11 @@ def _grids(names: list[str]) -> Iterator[Grid]:
         yield [*([*row, row[0]] for row in mesh), [*mesh[0], ""]]
 
 
-def _mesh(names: list[str], columns: int) -> Grid:
+def _mesh_grid(names: list[str], columns: int) -> Grid:
     return [names[start : start + columns] for start in range(0, len(names), columns)]
 
 
-def _ring(names: list[str], columns: int) -> Grid:
+def _ring_grid(names: list[str], columns: int) -> Grid:
     """Arrange the nodes clockwise around a rectangle."""
     right, bottom = columns - 1, (len(names) + 1) // 2 - columns + 1
     places = [(x, 0) for x in range(right)] + [(right, y) for y in range(bottom)]
@@ -274,7 +276,7 @@ class Route(NamedTuple):
     arc: int
 
 
-def _routes(graph: _Graph, grid: Grid) -> list[Route] | None:
+def _route_links(graph: _Graph, grid: Grid) -> list[Route] | None:
     """Route every link through the grid, or return None if that is impossible."""
     at = {(x, y): name for y, row in enumerate(grid) for x, name in enumerate(row) if name}
     rows = [[p for p in at if p[1] == y] for y in range(len(grid))]
@@ -294,52 +296,54 @@ class _GridCanvas(_Canvas):
     def __init__(self, scale: Scale, graph: _Graph, grid: Grid, routes: list[Route]) -> None:
         super().__init__(scale)
         self._labels = dict(_labels(graph, grid))
-        self._xs = self._columns(len(grid[0]), routes)
+        self._xs = self._column_positions(len(grid[0]), routes)
         self._pitch = 1 + 2 * scale.frame + scale.down
         for (x, y), label in self._labels.items():
-            self.node(self._xs[x], y * self._pitch, label)
+            self.draw_node(self._xs[x], y * self._pitch, label)
         for route in routes:
             if route.arc:
-                self._arc(route)
+                self._draw_arc(route)
             elif route.start[0] == route.end[0]:
-                self._down(route)
+                self._draw_down(route)
             else:
-                self._across(route)
+                self._draw_across(route)
 
-    def _columns(self, count: int, routes: list[Route]) -> list[int]:
+    def _column_positions(self, count: int, routes: list[Route]) -> list[int]:
         """Return the x position of each column, leaving space for all labels."""
         widths = [0] * count
         for (x, _), label in self._labels.items():
-            widths[x] = max(widths[x], self.breadth(label) + self.scale.across)
+            widths[x] = max(widths[x], self.node_width(label) + self.scale.across)
         for start, end, link, arc in routes:
             if arc:
-                needed = width(link.across()) + 1 - sum(widths[1 : end[0]])
+                needed = width(link.draw_across()) + 1 - sum(widths[1 : end[0]])
             elif start[0] == end[0]:
-                needed = max(map(width, link.down(self.scale.down))) + 2
+                needed = max(map(width, link.draw_down(self.scale.down))) + 2
             else:
-                needed = self.breadth(self._labels[start]) + width(link.across()) + 2
+                needed = self.node_width(self._labels[start]) + width(link.draw_across()) + 2
             widths[start[0]] = max(widths[start[0]], needed)
         return [0, *accumulate(widths)]
 
-    def _across(self, route: Route) -> None:
+    def _draw_across(self, route: Route) -> None:
         start, end, link, _ = route
-        x = self._xs[start[0]] + self.breadth(self._labels[start]) + 1
-        self.put(x, start[1] * self._pitch, link.across(self._xs[end[0]] - x - 1), link.tag)
+        x = self._xs[start[0]] + self.node_width(self._labels[start]) + 1
+        self.put(x, start[1] * self._pitch, link.draw_across(self._xs[end[0]] - x - 1), link.tag)
 
-    def _down(self, route: Route) -> None:
+    def _draw_down(self, route: Route) -> None:
         (start, end, link, _), frame = route, self.scale.frame
         top, bottom = start[1] * self._pitch + frame + 1, end[1] * self._pitch - frame
-        for y, text in enumerate(link.down(bottom - top), top):
+        for y, text in enumerate(link.draw_down(bottom - top), top):
             self.put(self._xs[start[0]] + 2 * frame, y, text, link.tag)
 
-    def _arc(self, route: Route) -> None:
+    def _draw_arc(self, route: Route) -> None:
         (start, end, link, arc), frame = route, self.scale.frame
         left, right = (self._xs[place[0]] + 2 * frame for place in (start, end))
         y = start[1] * self._pitch + arc * (frame + 1)
         head, corners = (link.strokes.north, "└┘") if arc > 0 else (link.strokes.south, "┌┐")
         for x, text in ((left, link.back), (right, link.forth)):
             self.put(x, y, link.strokes.down if text is None else head, link.tag)
-        self.put(left, y + arc, link.across(right - left - 1, heads=False).join(corners), link.tag)
+        self.put(
+            left, y + arc, link.draw_across(right - left - 1, heads=False).join(corners), link.tag
+        )
 
 
 def _labels(graph: _Graph, grid: Grid) -> Iterator[tuple[Place, Line]]:
@@ -355,14 +359,14 @@ def _labels(graph: _Graph, grid: Grid) -> Iterator[tuple[Place, Line]]:
 # ---- any other graph
 
 
-def _listed(graph: _Graph) -> Iterator[Line]:
+def _list_nodes(graph: _Graph) -> Iterator[Line]:
     """Yield a line for each node with its outgoing arrows."""
     leaving: dict[str, list[tuple[str, str]]] = {name: [] for name in graph.names}
     for arrow in graph.arrows.values():
         cells = leaving[arrow.src]
-        text = f"{arrow.dst} {signed(arrow.text, arrow.mark)}".strip()
+        text = f"{arrow.dst} {add_symbol(arrow.text, arrow.mark)}".strip()
         cells += [(", " if cells else " ─▶ ", "dim"), (text, graph.tag(arrow))]
-    widest = max(length(graph.label(name)) for name in graph.names)
+    widest = max(line_width(graph.label(name)) for name in graph.names)
     for name, cells in leaving.items():
         label = graph.label(name)
-        yield line(*label, pad("", widest - length(label)), *cells)
+        yield line(*label, pad("", widest - line_width(label)), *cells)

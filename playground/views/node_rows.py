@@ -10,9 +10,9 @@ from playground.protocol import Pid, Role
 from playground.protocol.display import OnDisk, Pane, declared_pane
 from playground.protocol.labels import SEPARATOR, Listing, describe, listing_of
 from playground.protocol.roles import stack, variables
-from playground.text.delta import delta
-from playground.text.signatures import brief
-from playground.text.styled_text import short, visible
+from playground.text.delta import format_delta
+from playground.text.signatures import format_compact
+from playground.text.styled_text import format_short, make_visible
 from playground.values import Record, replace
 
 
@@ -46,15 +46,15 @@ def _headline_row(name: str, value: Any) -> VariableRow:
     value = value.value if stable else value
     listing = listing_of(value)
     shown = (value or "-") if isinstance(value, str) else describe(listing or value)
-    return VariableRow(name, visible(shown), stable, listing=listing)
+    return VariableRow(name, make_visible(shown), stable, listing=listing)
 
 
 def status_of(pane: Pane, role: str) -> str:
     """Return a pane's status. A leader's starts in capitals, to stand out without colour."""
     if not pane.leads:
-        return visible(pane.status)
+        return make_visible(pane.status)
     first, separator, rest = (pane.status or role).partition(SEPARATOR)
-    return visible(f"{first.upper()}{separator}{rest}")
+    return make_visible(f"{first.upper()}{separator}{rest}")
 
 
 def pane_error(world: World, pid: Pid) -> str:
@@ -63,7 +63,9 @@ def pane_error(world: World, pid: Pid) -> str:
         try:
             declared_pane(role, world.time.local(pid) if world.time else None)
         except Exception as error:  # noqa: BLE001 - the author's code may raise anything
-            return visible(f"{type(role).__name__}.__pane__ raised {type(error).__name__}: {error}")
+            return make_visible(
+                f"{type(role).__name__}.__pane__ raised {type(error).__name__}: {error}"
+            )
     return ""
 
 
@@ -73,8 +75,12 @@ def field_rows(node: Role, before: Role | None = None) -> list[VariableRow]:
     found = []
     for name, now, on_disk in variables(node):
         was = old.get(name, now)
-        row = VariableRow(name, brief(now), on_disk)
-        found.append(row if was == now else replace(row, was=brief(was), news=delta(was, now)))
+        row = VariableRow(name, format_compact(now), on_disk)
+        found.append(
+            row
+            if was == now
+            else replace(row, was=format_compact(was), news=format_delta(was, now))
+        )
     return found
 
 
@@ -82,4 +88,4 @@ def constant_rows(node: Role) -> list[VariableRow]:
     """Return a row for every constant field except the node's name."""
     others = {"pid", *node.variables(), *node.layers, *node.__hidden__}
     names = [f.name for f in fields(node) if f.name not in others]
-    return [VariableRow(name, short(getattr(node, name)), False) for name in names]
+    return [VariableRow(name, format_short(getattr(node, name)), False) for name in names]

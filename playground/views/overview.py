@@ -13,19 +13,19 @@ from typing import NamedTuple
 
 from playground.core import Corrupt, Forge
 from playground.protocol import Pid
-from playground.session.branch import EVERYBODY, Branch
+from playground.session.branch import ALL_NODES, Branch
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import VERBS
-from playground.text.styled_text import Cell, Line, line, merged
+from playground.text.styled_text import Cell, Line, line, merge_cells
 from playground.values import Record, naturally, replace
 from playground.views.canvas import Canvas, Lanes
-from playground.views.diagram import ORDERS
+from playground.views.diagram import ORDER_SYMBOLS
 
-ZOOMS = (1, 10, 100, 1_000, 10_000)
+ZOOM_LEVELS = (1, 10, 100, 1_000, 10_000)
 """The number of steps per row at each zoom level."""
 
-KEPT = 5_000
+MAX_CACHED_SPANS = 5_000
 """The maximum number of cached rows."""
 
 
@@ -76,17 +76,17 @@ class Overview:
 
     def span(self, first: int, last: int) -> Span:
         """Summarize steps `first` to `last`, which must not exceed the end of the branch."""
-        self._forget()
+        self._drop_stale_caches()
         key = self._session.history.branch, first, last
         if key not in self._spans:
-            if len(self._spans) >= KEPT:
+            if len(self._spans) >= MAX_CACHED_SPANS:
                 self._spans.clear()
-            self._spans[key] = self._sum(first, last)
+            self._spans[key] = self._summarize(first, last)
         marks = self.landmarks()
         begin, end = (bisect_left(marks, step, key=lambda m: m.step) for step in (first, last + 1))
         return replace(self._spans[key], marks=tuple(marks[begin:end]))
 
-    def _forget(self) -> None:
+    def _drop_stale_caches(self) -> None:
         """Clear the caches if a failed command has rolled the history back."""
         if self._taken_back != self._session.history.taken_back:
             self._taken_back = self._session.history.taken_back
@@ -94,7 +94,7 @@ class Overview:
             self._noted.clear()
             self._tip = self._known = None
 
-    def _sum(self, first: int, last: int) -> Span:
+    def _summarize(self, first: int, last: int) -> Span:
         history, pids = self._session.history, self._session.world.rules.pids
         ran = Counter(history.ran(first - 1, last))
         downs = []
@@ -105,22 +105,22 @@ class Overview:
         return Span(
             first,
             last,
-            tuple(ran[i] + ran[EVERYBODY] for i in range(len(pids))),
+            tuple(ran[i] + ran[ALL_NODES] for i in range(len(pids))),
             (),
             frozenset.intersection(*downs),
             (history.branch.cut(first - 1), history.branch.cut(last)),
-            tuple(self._counts(first, last)),
+            tuple(self._count_actions(first, last)),
         )
 
-    def _counts(self, first: int, last: int) -> Iterator[tuple[str, int]]:
+    def _count_actions(self, first: int, last: int) -> Iterator[tuple[str, int]]:
         history = self._session.history
         verbs = len(VERBS)
         codes = Counter(c % verbs if c >= 0 else c for c in history.codes(first - 1, last))
         counts: Counter[str] = Counter()
         for code, times in codes.items():
             action = VERBS[code] if code >= 0 else type(history.decode(code)).__name__
-            counts[_SORTS.get(action, "")] += times
-        for sort in dict.fromkeys(_SORTS.values()):
+            counts[_ACTION_LABELS.get(action, "")] += times
+        for sort in dict.fromkeys(_ACTION_LABELS.values()):
             if counts[sort]:
                 yield sort, counts[sort]
 
@@ -128,17 +128,19 @@ class Overview:
 
     def landmarks(self) -> list[Landmark]:
         """Return the crashes, partitions, forgeries, violations, bookmarks and forks, in order."""
-        self._forget()
+        self._drop_stale_caches()
         history = self._session.history
         known = history.branch, len(self), len(history.branches), list(history.bookmarks.items())
         if self._known != known:
-            self._known, self._landmarks = known, self._found()
+            self._known, self._landmarks = known, self._find_landmarks()
         return self._landmarks
 
-    def _found(self) -> list[Landmark]:
+    def _find_landmarks(self) -> list[Landmark]:
         history = self._session.history
         chain = dict(history.branch.chain(len(self)))
-        found = [m for b, last in chain.items() for m in self._own(b) if m.step <= last]
+        found = [
+            m for b, last in chain.items() for m in self._branch_landmarks(b) if m.step <= last
+        ]
         found += [
             Landmark(b.fork, "┴", "dim", f"{b.name} forks")
             for b in history.branches
@@ -151,11 +153,11 @@ class Overview:
         ]
         found += [
             Landmark(broken.step, "✗", "bad", f"{broken.property} violated", 5)
-            for broken in self._end().broken
+            for broken in self._last_state().broken
         ]
         return sorted(found, key=lambda m: (m.step, m.weight))
 
-    def _end(self) -> State:
+    def _last_state(self) -> State:
         """Return the last state of the branch, even if its step has been undone."""
         history = self._session.history
         branch, tip = history.branch, len(self)
@@ -165,7 +167,7 @@ class Overview:
             self._tip = branch, tip, history.at(tip)
         return self._tip[2]
 
-    def _own(self, branch: Branch) -> Iterator[Landmark]:
+    def _branch_landmarks(self, branch: Branch) -> Iterator[Landmark]:
         """Yield the landmarks among a branch's own steps."""
         down = next(branch.parent.downs_until(branch.fork))[1] if branch.parent else frozenset()
         for step, now in branch.downs.items():
@@ -177,9 +179,9 @@ class Overview:
         for step, cut in branch.cuts.items():
             what = "links are cut" if cut else "all links are healed"
             yield Landmark(step, "═" if cut else "─", "warn", what, 1)
-        yield from self._wrong(branch)
+        yield from self._byzantine_landmarks(branch)
 
-    def _wrong(self, branch: Branch) -> list[Landmark]:
+    def _byzantine_landmarks(self, branch: Branch) -> list[Landmark]:
         """Return the corruptions and forgeries on a branch, scanning only new steps."""
         known, marks = self._noted.get(branch, (0, []))
         if known < len(branch.codes):
@@ -196,7 +198,7 @@ class Overview:
         return marks
 
 
-_SORTS = {
+_ACTION_LABELS = {
     "deliver": "delivered",
     "drop": "lost",
     "duplicate": "duplicated",
@@ -220,7 +222,7 @@ _SORTS = {
 
 # ---- rendering
 
-BAR = " ▏▎▍▌▋▊▉█"
+BAR_BLOCKS = " ▏▎▍▌▋▊▉█"
 
 
 def overview_line(lanes: Lanes, span: Span, size: int, now: int, chosen: bool = False) -> Line:
@@ -236,7 +238,7 @@ def overview_line(lanes: Lanes, span: Span, size: int, now: int, chosen: bool = 
     gutter = "╬" if count and gutter == " " else gutter
     head = line(
         (f"{'▸' if here else ' '}{span.first:>{lanes.digits}}", "now" if here else "dim"),
-        ORDERS["self" if chosen else "none"],
+        ORDER_SYMBOLS["self" if chosen else "none"],
         (gutter, "warn"),
     )
     canvas = Canvas(lanes, span.down)
@@ -246,14 +248,14 @@ def overview_line(lanes: Lanes, span: Span, size: int, now: int, chosen: bool = 
         number = f" {ran}" if lanes.pitch >= 10 and ran else ""
         eighths = min(round(ran * 8 * (room - len(number)) / full), 8 * (room - len(number)))
         eighths = max(eighths, 1) if ran else 0
-        bar = BAR[8] * (eighths // 8) + BAR[eighths % 8].strip()
+        bar = BAR_BLOCKS[8] * (eighths // 8) + BAR_BLOCKS[eighths % 8].strip()
         canvas.put(lanes.x(pid) + 1, bar, "arrow")
         canvas.put(lanes.x(pid) + 1 + len(bar), number, "")
     for mark in span.marks:
         if mark.pid in lanes.pids:
             canvas.put(lanes.x(mark.pid), mark.sign, mark.tag)
     alarms: list[Cell] = []
-    for mark in sorted(span.marks, key=lambda m: -m.weight)[:NAMED]:
+    for mark in sorted(span.marks, key=lambda m: -m.weight)[:MAX_LISTED_LANDMARKS]:
         alarms += [(f"{mark.sign} {mark.what}", mark.tag), (" · ", "dim")]
     note = " · ".join(f"{n} {sort}" for sort, n in span.counts)
     here_is: list[Cell] = [("  ◀ now", "now")] if here else []
@@ -262,7 +264,7 @@ def overview_line(lanes: Lanes, span: Span, size: int, now: int, chosen: bool = 
     )
 
 
-NAMED = 4
+MAX_LISTED_LANDMARKS = 4
 """The maximum number of landmarks named beside a row."""
 
 
@@ -289,7 +291,7 @@ def time_bar(overview: Overview, now: int, chosen: int, columns: int) -> Line:
     if chosen != now:
         cells[x(chosen)] = "◇", "focus"
     cells[x(now)] = "●", "now"
-    return tuple(merged(cells))
+    return tuple(merge_cells(cells))
 
 
 def _column(step: int, tip: int, columns: int) -> int:

@@ -7,12 +7,12 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 
 from playground.core import World
-from playground.core.assumptions import counted
+from playground.core.assumptions import counted_nodes
 from playground.core.network import Link
 from playground.protocol import Pid, Role
 from playground.values import Map, Record
 
-CUT_OFF, LINK_CUT = "cut off", "link cut"
+CUT_OFF_LABEL, LINK_CUT_LABEL = "cut off", "link cut"
 
 
 class Partition(Record):
@@ -36,10 +36,10 @@ class Partition(Record):
     def name_of(self, side: Sequence[Pid]) -> str:
         """Return "cut off" or "side 2", or "" for the side with the most servers."""
         label = self.labels.get(side[0], "")
-        return "" if label == LINK_CUT else label
+        return "" if label == LINK_CUT_LABEL else label
 
 
-_known: dict[object, Partition] = {}
+_partition_cache: dict[object, Partition] = {}
 """A cache of the last partition, which every node's view needs at every step."""
 
 
@@ -47,22 +47,24 @@ def partition_of(world: World) -> Partition:
     if not world.cuts:
         return Partition((world.rules.pids,))
     key = world.rules, world.cuts
-    if key not in _known:
-        _known.clear()
-        _known[key] = _partition(world.rules.pids, world.cuts, _servers(world))
-    return _known[key]
+    if key not in _partition_cache:
+        _partition_cache.clear()
+        _partition_cache[key] = _compute_partition(world.rules.pids, world.cuts, _servers(world))
+    return _partition_cache[key]
 
 
 def _servers(world: World) -> frozenset[Pid]:
     nodes = world.nodes
-    return frozenset(pid for pid in counted(world) if not _is_client(nodes[pid]))
+    return frozenset(pid for pid in counted_nodes(world) if not _is_client(nodes[pid]))
 
 
 def _is_client(node: Role) -> bool:
     return any(role.__name__ in ("Client", "Reader", "Writer") for role in type(node).__mro__)
 
 
-def _partition(pids: tuple[Pid, ...], cuts: frozenset[Link], servers: frozenset[Pid]) -> Partition:
+def _compute_partition(
+    pids: tuple[Pid, ...], cuts: frozenset[Link], servers: frozenset[Pid]
+) -> Partition:
     def size(nodes: Sequence[Pid]) -> int:
         return len(servers.intersection(nodes))
 
@@ -75,13 +77,13 @@ def _partition(pids: tuple[Pid, ...], cuts: frozenset[Link], servers: frozenset[
         sides, bridges = (pids,), ()
     side_of = {pid: number for number, side in enumerate(sides, 1) for pid in side}
     rest = {(a, b) for a, b in cuts if (a, b) not in mutual or side_of[a] == side_of[b]}
-    labels = {pid: LINK_CUT for link in rest for pid in link}
+    labels = {pid: LINK_CUT_LABEL for link in rest for pid in link}
     most = max(map(size, sides))
     tie = sum(size(side) == most for side in sides) > 1
     for number, side in enumerate(sides, 1):
         if tie or size(side) < most:
-            labels |= dict.fromkeys(side, f"side {number}" if size(side) == most else CUT_OFF)
-    return Partition(sides, bridges, tuple(_links(pids, rest)), Map(labels))
+            labels |= dict.fromkeys(side, f"side {number}" if size(side) == most else CUT_OFF_LABEL)
+    return Partition(sides, bridges, tuple(_format_links(pids, rest)), Map(labels))
 
 
 def _components(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[tuple[Pid, ...]]:
@@ -96,7 +98,7 @@ def _components(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[tuple[Pid, ...
         pids = [pid for pid in pids if pid not in reached]
 
 
-def _links(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[str]:
+def _format_links(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[str]:
     degree, rest = Counter(src for src, _ in cuts), [*pids]
     for src in sorted(pids, key=lambda pid: -degree[pid]):  # the fewest entries
         rest.remove(src)

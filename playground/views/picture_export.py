@@ -9,27 +9,29 @@ from msgspec.structs import asdict
 
 from playground.protocol.pictures import Cell, Drawing, Network, Table, Timeline
 from playground.session.session import Session
-from playground.text.native import native
+from playground.text.native import to_json
 from playground.text.styled_text import Line, line, wrap
 from playground.views.marks import mark_of, text_of
-from playground.views.pictures import drawing_of, stacked, unfolded
+from playground.views.pictures import drawing_of, split_wide_tables, stack_pictures
 
-PLAIN = str.maketrans("├┤─→←✗✓☠", "[]-=<!+!")
-PLAIN_GRAPH = PLAIN | str.maketrans("━┄│┃┆┌┐└┘┬├◀▶▲▼→", "=.||:++++++<>^v>")
+ASCII_SYMBOLS = str.maketrans("├┤─→←✗✓☠", "[]-=<!+!")
+ASCII_GRAPH_SYMBOLS = ASCII_SYMBOLS | str.maketrans("━┄│┃┆┌┐└┘┬├◀▶▲▼→", "=.||:++++++<>^v>")
 """ASCII replacements for the symbols in pictures, for screen readers."""
 
 
-def captioned(session: Session, columns: int, plainly: bool = False) -> list[Line]:
+def picture_lines(session: Session, columns: int, plainly: bool = False) -> list[Line]:
     """Return the current pictures, each below its caption."""
-    return [*_captioned(session, columns, plainly)][1:]
+    return [*_draw_captioned(session, columns, plainly)][1:]
 
 
-def _captioned(session: Session, columns: int, plainly: bool) -> Iterator[Line]:
+def _draw_captioned(session: Session, columns: int, plainly: bool) -> Iterator[Line]:
     for picture in session.protocol.pictures:
         now = drawing_of(picture, session.world)
-        signs = (PLAIN_GRAPH if isinstance(now, Network) else PLAIN) if plainly else {}
+        signs = (
+            (ASCII_GRAPH_SYMBOLS if isinstance(now, Network) else ASCII_SYMBOLS) if plainly else {}
+        )
         caption = wrap(line((" ".join(picture.doc.split()), "dim")), columns)
-        whole = stacked(unfolded([(now, now)], columns), columns)
+        whole = stack_pictures(split_wide_tables([(now, now)], columns), columns)
         for row in ((), *filter(None, caption), *whole):
             yield tuple((text.translate(signs), tag) for text, tag in row)
 
@@ -37,19 +39,21 @@ def _captioned(session: Session, columns: int, plainly: bool) -> Iterator[Line]:
 def as_json(session: Session) -> list[dict[str, Any]]:
     """Return the data of the current pictures."""
     pictures = ((p.name, drawing_of(p, session.world)) for p in session.protocol.pictures)
-    return [{"name": name, **_data(now), "note": text_of(now.note)} for name, now in pictures]
+    return [
+        {"name": name, **_drawing_json(now), "note": text_of(now.note)} for name, now in pictures
+    ]
 
 
-def _data(drawing: Drawing) -> dict[str, Any]:
+def _drawing_json(drawing: Drawing) -> dict[str, Any]:
     if isinstance(drawing, Table):
-        rows = [[*map(_cell, row)] for row in drawing.rows]
+        rows = [[*map(_cell_json, row)] for row in drawing.rows]
         return {"kind": "table", "head": [*drawing.head], "rows": rows}
     if isinstance(drawing, Timeline):
         lanes = [{"name": name, "bars": [*map(asdict, bars)]} for name, bars in drawing.lanes]
-        return {"kind": "timeline", "lanes": native(lanes)}
-    nodes = {name: _cell(state) for name, state in drawing.nodes.items()}
-    return {"kind": "network", "nodes": nodes, "arrows": native([*map(asdict, drawing.arrows)])}
+        return {"kind": "timeline", "lanes": to_json(lanes)}
+    nodes = {name: _cell_json(state) for name, state in drawing.nodes.items()}
+    return {"kind": "network", "nodes": nodes, "arrows": to_json([*map(asdict, drawing.arrows)])}
 
 
-def _cell(cell: Any) -> dict[str, Any]:
-    return {"value": native(cell.value if isinstance(cell, Cell) else cell), "mark": mark_of(cell)}
+def _cell_json(cell: Any) -> dict[str, Any]:
+    return {"value": to_json(cell.value if isinstance(cell, Cell) else cell), "mark": mark_of(cell)}

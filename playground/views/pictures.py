@@ -14,20 +14,20 @@ from playground.protocol.pictures import DOWN, LEADS, Drawing, Network, Picture,
 from playground.protocol.pictures import Cell as Marked
 from playground.session.session import Session
 from playground.session.state import State
-from playground.text.styled_text import Cell, Line, line, pad, plain, width, wrap
-from playground.views.marks import mark_of, signed, tag_of, text_of
+from playground.text.styled_text import Cell, Line, line, pad, plain_text, width, wrap
+from playground.views.marks import add_symbol, mark_of, tag_of, text_of
 
-NARROW = 4
+MIN_CELL_COLUMNS = 4
 """The minimum width of a table column."""
 
-SLOT = 24
+MIN_SLOT_COLUMNS = 24
 """The minimum width of a log slot, which must show the symbol at its end."""
 
-NEW = "▸"
+NEW_MARKER = "▸"
 """The prefix of a changed cell, as in a node's pane. The cell's colour may already have a meaning.
 """
 
-ENDING = 11
+ENDING_COLUMNS = 11
 """The width of "… 380 more"."""
 
 
@@ -55,22 +55,22 @@ def drawing_of(picture: Picture, world: World) -> Drawing:
         return Table((), (), Marked(note, "warn"))
 
 
-def stacked(pictures: Drawings, columns: int) -> list[Line]:
+def stack_pictures(pictures: Drawings, columns: int) -> list[Line]:
     """Draw the pictures one below the other."""
-    return [row for now, then in pictures for row in ((), *drawn(now, then, columns))][1:]
+    return [row for now, then in pictures for row in ((), *draw_picture(now, then, columns))][1:]
 
 
-def is_cut(lines: Iterable[Line]) -> bool:
+def is_truncated(lines: Iterable[Line]) -> bool:
     """Return whether words or columns were omitted. A pending operation's ellipsis is ignored."""
-    return any(re.search(r"\w…|… \d", plain(row)) for row in lines)
+    return any(re.search(r"\w…|… \d", plain_text(row)) for row in lines)
 
 
-def unfolded(pictures: Drawings, columns: int) -> Drawings:
+def split_wide_tables(pictures: Drawings, columns: int) -> Drawings:
     """Split each table that is too wide into several, so that every column is shown."""
-    return [(part, then) for now, then in pictures for part in _parts(now, columns)]
+    return [(part, then) for now, then in pictures for part in _split_table(now, columns)]
 
 
-def _parts(drawing: Drawing, columns: int) -> list[Drawing]:
+def _split_table(drawing: Drawing, columns: int) -> list[Drawing]:
     if not (isinstance(drawing, Table) and drawing.rows):
         return [drawing]
     table = [drawing.head, *drawing.rows]
@@ -88,25 +88,25 @@ def _parts(drawing: Drawing, columns: int) -> list[Drawing]:
     return parts
 
 
-def _numbered(head: Sequence[str]) -> bool:
+def _is_numbered(head: Sequence[str]) -> bool:
     """Check whether column headings are numbered, as in "1", "2" or "view 1", "view 2"."""
     return len(head) > 1 and all(name.rpartition(" ")[2].isdecimal() for name in head[1:])
 
 
-def fitted(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line], int]:
+def fit_pictures(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line], int]:
     """Stack the pictures within `rows`. Return the lines and the number of omitted rows."""
-    parts = [drawn(now, then, columns) for now, then in pictures]
+    parts = [draw_picture(now, then, columns) for now, then in pictures]
     room, omitted = rows - len(parts) + 1, 0
     for done, n in enumerate(sorted(range(len(parts)), key=lambda n: len(parts[n]))):
         share = max(room // (len(parts) - done), 0)
         if len(parts[n]) > share:
-            parts[n], more = _within(*pictures[n], columns, share)
+            parts[n], more = _fit_drawing(*pictures[n], columns, share)
             omitted += more
         room -= len(parts[n])
     return [row for part in parts if part for row in ((), *part)][1:], omitted
 
 
-def _within(now: Drawing, then: Drawing, columns: int, rows: int) -> tuple[list[Line], int]:
+def _fit_drawing(now: Drawing, then: Drawing, columns: int, rows: int) -> tuple[list[Line], int]:
     """Fit a drawing into `rows`, and return its lines and the number of omitted ones.
 
     The note below the drawing is shown only if it is highlighted and fits in a third of the rows.
@@ -114,12 +114,12 @@ def _within(now: Drawing, then: Drawing, columns: int, rows: int) -> tuple[list[
     below = note_lines(now, columns) if mark_of(now.note) else []
     if 3 * len(below) > rows:
         below = []
-    lines = figure(now, then, columns, rows - len(below))
-    kept = _abridged(lines, rows - len(below), headed=isinstance(now, Table))
+    lines = draw_figure(now, then, columns, rows - len(below))
+    kept = _abridge(lines, rows - len(below), headed=isinstance(now, Table))
     return [*kept, *below], len(lines) - len(kept)
 
 
-def _abridged(lines: Sequence[Line], rows: int, headed: bool) -> list[Line]:
+def _abridge(lines: Sequence[Line], rows: int, headed: bool) -> list[Line]:
     """Keep the most important rows: the header, bad rows, new rows, then the last non-empty ones.
 
     The last rows come before the first because ballots and rounds grow at the end.
@@ -127,31 +127,31 @@ def _abridged(lines: Sequence[Line], rows: int, headed: bool) -> list[Line]:
 
     def weight(index: int) -> tuple[int, ...]:
         tags = [tag for text, tag in lines[index] if text.strip(" …")]
-        wrong = "✗" in plain(lines[index]) or ("warn" in tags and not headed)
-        new = "now" in tags or NEW in plain(lines[index])
+        wrong = "✗" in plain_text(lines[index]) or ("warn" in tags and not headed)
+        new = "now" in tags or NEW_MARKER in plain_text(lines[index])
         return headed and index == 0, wrong, new, len(tags) > 1, index
 
     kept = sorted(range(len(lines)), key=weight, reverse=True)[:rows]
     return [lines[index] for index in sorted(kept)]
 
 
-def drawn(now: Drawing, then: Drawing, columns: int) -> list[Line]:
+def draw_picture(now: Drawing, then: Drawing, columns: int) -> list[Line]:
     """Render a drawing with its note, marking differences from the earlier drawing."""
-    return [*figure(now, then, columns), *note_lines(now, columns)]
+    return [*draw_figure(now, then, columns), *note_lines(now, columns)]
 
 
 def note_lines(drawing: Drawing, columns: int) -> list[Line]:
     mark = mark_of(drawing.note)
-    text = signed(text_of(drawing.note), mark)
+    text = add_symbol(text_of(drawing.note), mark)
     return wrap(line((text, mark or "dim")), columns, indent=2) if text else []
 
 
-def figure(
+def draw_figure(
     now: Drawing, then: Drawing, columns: int, rows: float = inf, large: bool = False
 ) -> list[Line]:
     """Render a drawing without its note. A graph shrinks to fit `rows`, and grows if `large`."""
     if isinstance(now, Table) and now.rows:
-        return [*_table(now, then if isinstance(then, Table) else Table((), ()), columns)]
+        return [*_draw_table(now, then if isinstance(then, Table) else Table((), ()), columns)]
     if isinstance(now, Timeline) and now.lanes:
         from playground.views.timeline import timeline_lines  # rarely needed at startup
 
@@ -167,13 +167,13 @@ def figure(
 # ---- tables
 
 
-def _table(now: Table, then: Table, columns: int) -> Iterator[Line]:
-    known = {_name(row): dict(zip(then.head, row, strict=False)) for row in then.rows}
+def _draw_table(now: Table, then: Table, columns: int) -> Iterator[Line]:
+    known = {_row_name(row): dict(zip(then.head, row, strict=False)) for row in then.rows}
     grid = [[(f" {name}" if x else name, "dim") for x, name in enumerate(now.head)]]
-    grid += [_row(now.head, row, known.get(_name(row), {})) for row in now.rows]
+    grid += [_draw_row(now.head, row, known.get(_row_name(row), {})) for row in now.rows]
     table = [*zip(*grid, strict=True)]
     extras = [now.head.index(name) for name in now.extras if name in now.head[1:]]
-    widths, left_out = _fitting(table, columns, extras)
+    widths, left_out = _fit_columns(table, columns, extras)
     for y, row in enumerate(grid):
         cells = [(f"{pad(row[x][0], w)} ", row[x][1]) for x, w in widths.items()]
         if left_out and not y:
@@ -181,21 +181,21 @@ def _table(now: Table, then: Table, columns: int) -> Iterator[Line]:
         yield line(*cells)
 
 
-def _name(row: Sequence[Any]) -> str:
+def _row_name(row: Sequence[Any]) -> str:
     """Return a row's name without its leader or crash marker, so that it identifies the row."""
     return text_of(row[0]).removesuffix(LEADS).removesuffix(DOWN)
 
 
-def _row(head: Sequence[str], row: Sequence[Any], old: dict[str, Any]) -> list[Cell]:
+def _draw_row(head: Sequence[str], row: Sequence[Any], old: dict[str, Any]) -> list[Cell]:
     cells: list[Cell] = []
     for name, cell in zip(head, row, strict=True):
         text, new = text_of(cell), name not in old or old[name] != cell
-        sign = NEW if new and text else " "
+        sign = NEW_MARKER if new and text else " "
         cells.append((sign + text if cells else text, tag_of(cell, new)))
     return cells
 
 
-def _fitting(
+def _fit_columns(
     table: Sequence[Sequence[Cell]], columns: int, extras: Iterable[int]
 ) -> tuple[dict[int, int], int]:
     """Return the width of each visible column and the number of omitted ones.
@@ -205,33 +205,38 @@ def _fitting(
     """
     widths = {x: max(width(text) for text, _ in column) for x, column in enumerate(table)}
     for x in extras:
-        if _total(widths.values()) > columns:
+        if _total_width(widths.values()) > columns:
             widths.pop(x, None)
     order = [*widths]
     result = order[-1]
-    numbered = _numbered([column[0][0] for column in table])
-    if _total(min(w, SLOT if numbered else NARROW) for w in widths.values()) > columns:
+    numbered = _is_numbered([column[0][0] for column in table])
+    if (
+        _total_width(
+            min(w, MIN_SLOT_COLUMNS if numbered else MIN_CELL_COLUMNS) for w in widths.values()
+        )
+        > columns
+    ):
         if numbered:
-            order.sort(key=lambda x: (x == 0, *_urgency(table[x]), x), reverse=True)
+            order.sort(key=lambda x: (x == 0, *_column_priority(table[x]), x), reverse=True)
         else:
             order.sort(key=lambda x: x not in (0, result))
         # The count of omitted columns begins in the padding of the last heading.
         padding = min((widths[x] - width(table[x][0][0]) for x in order[1:]), default=0)
-        ending = max(ENDING - padding * numbered, 0)
+        ending = max(ENDING_COLUMNS - padding * numbered, 0)
         ends = accumulate(widths[x] + 1 for x in order)
         count = max(min(2, len(order)), sum(end <= columns - ending for end in ends))
         columns -= ending * (count < len(order))
         widths = {x: widths[x] for x in sorted(order[:count])}
-    while _total(widths.values()) > columns and max(widths.values()) > NARROW:
-        wide = (x for x in widths if widths[x] > NARROW)
+    while _total_width(widths.values()) > columns and max(widths.values()) > MIN_CELL_COLUMNS:
+        wide = (x for x in widths if widths[x] > MIN_CELL_COLUMNS)
         widths[max(wide, key=lambda x: widths[x] / (2 if x in (0, result) else 1))] -= 1
     return widths, len(order) - len(widths)
 
 
-def _total(widths: Iterable[int]) -> int:
+def _total_width(widths: Iterable[int]) -> int:
     return sum(w + 1 for w in widths)
 
 
-def _urgency(column: Sequence[Cell]) -> tuple[bool, ...]:
+def _column_priority(column: Sequence[Cell]) -> tuple[bool, ...]:
     tags = {tag for _, tag in column}
-    return "bad" in tags, NEW in plain(column), "warn" in tags
+    return "bad" in tags, NEW_MARKER in plain_text(column), "warn" in tags

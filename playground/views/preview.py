@@ -14,7 +14,7 @@ from playground.protocol import Pid, Role
 from playground.protocol.events import dotted
 from playground.protocol.roles import layer_at
 from playground.session.events import StepRecord, step_record
-from playground.session.schedule import why_not
+from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import (
@@ -30,15 +30,23 @@ from playground.text.delta import change_label
 from playground.text.elision import elide_line
 from playground.text.errors import BadInput
 from playground.text.property_names import full_titles
-from playground.text.styled_text import Line, length, line, wrap
+from playground.text.styled_text import Line, line, line_width, wrap
 from playground.values import Map, Record, replace
 from playground.views.guards import GuardResult
-from playground.views.trace import NESTED, Call, TraceLine, last_condition, listing, source, traced
-from playground.views.view import down_since, event_text, happened, refuses
+from playground.views.trace import (
+    NESTING_PREFIX,
+    Call,
+    TraceLine,
+    last_condition,
+    list_calls,
+    parse_source,
+    trace_handlers,
+)
+from playground.views.view import crash_step, event_text, is_refusal, summarize_step
 
-NOTHING = "nothing changes"
+NO_CHANGE_TEXT = "nothing changes"
 
-REFUSES = "refuses: "
+REFUSAL_PREFIX = "refuses: "
 """The prefix of an effect that sends a negative reply."""
 
 COLUMNS = 60
@@ -68,7 +76,7 @@ class Preview(Record):
     @property
     def idle(self) -> bool:
         """Whether the receiver would ignore or reject the message, or do nothing with it."""
-        ignored = self.effects in ((), ("ignored",), (NOTHING,))
+        ignored = self.effects in ((), ("ignored",), (NO_CHANGE_TEXT,))
         accepted = not ignored and "rejected" not in self.effects[0]
         return bool(self.refused) or not accepted
 
@@ -78,7 +86,7 @@ def preview(session: Session, flight: InFlightMessage) -> Preview:
     return _deliver(session, session.state, flight.key)
 
 
-def arrivals(session: Session, command: c.Command) -> list[tuple[Pid, Preview]]:
+def preview_arrivals(session: Session, command: c.Command) -> list[tuple[Pid, Preview]]:
     """Preview each message that a forge or edit command creates, with the assumptions it breaks.
 
     Raises BadInput.
@@ -90,10 +98,12 @@ def arrivals(session: Session, command: c.Command) -> list[tuple[Pid, Preview]]:
         actions = [session.resolver.edit(state, command)]
     else:
         return []
-    return [arrival(session, state, action) for action in actions]
+    return [preview_arrival(session, state, action) for action in actions]
 
 
-def arrival(session: Session, state: State, action: Forge | EditInFlight) -> tuple[Pid, Preview]:
+def preview_arrival(
+    session: Session, state: State, action: Forge | EditInFlight
+) -> tuple[Pid, Preview]:
     """Return the receiver and the preview of a message forged or edited in `state`.
 
     Raises BadInput if the message cannot be created.
@@ -117,18 +127,18 @@ def _deliver(session: Session, state: State, key: int) -> Preview:
     node = state.world.nodes[envelope.dst]
     role: Any = type(layer_at(node, envelope.path) or node)
     kind: Any = type(envelope.message)
-    title = f"{dotted((envelope.dst, *envelope.path))} · {_called(role, kind)}"
+    title = f"{dotted((envelope.dst, *envelope.path))} · {_describe_handler(role, kind)}"
     if instead := session.protocol.no_preview(state.world, envelope):
         return Preview(title, effects=instead)
     action = MessageAction("deliver", key)
-    why = why_not(state, flight)
+    why = why_not_deliverable(state, flight)
     calls: list[Call] = []
     result: Transition | None = None
     alarms: list[str] = []
     try:
-        result, calls = traced(partial(advance, state, action, session.monitor))
+        result, calls = trace_handlers(partial(advance, state, action, session.monitor))
     except NotEnabled:
-        since = down_since(session.history, envelope.dst) if why == f"{envelope.dst} is down" else 0
+        since = crash_step(session.history, envelope.dst) if why == f"{envelope.dst} is down" else 0
         alarms.append(f"cannot be delivered: {why}" + (f" since step {since}" if since else ""))
     except CannotStep as error:
         alarms.append(str(error))
@@ -136,37 +146,39 @@ def _deliver(session: Session, state: State, key: int) -> Preview:
         if why:
             alarms.append(f"out of order: {why}")
     event = step_record(state, action, result) if result else None
-    effects, news = _outcome(session, event) if event else ((), ())
+    effects, news = _describe_outcome(session, event) if event else ((), ())
     if not calls and kind in role.handlers:  # it would not run, but its code is worth reading
         calls = [Call(getattr(role, role.handlers[kind]).__code__)]
-    rule = source(calls[0].code).docstring if calls else ""
-    code = tuple(listing(calls, name_first=False))
+    rule = parse_source(calls[0].code).docstring if calls else ""
+    code = tuple(list_calls(calls, name_first=False))
     refused, required = (
-        last_condition(calls[0]) if calls and effects == (NOTHING,) else GuardResult()
+        last_condition(calls[0]) if calls and effects == (NO_CHANGE_TEXT,) else GuardResult()
     )
     fields = Map((name, value) for name, value in required.items() if name in kind.names())
     return Preview(title, rule, code, effects, (*alarms, *news), refused, fields)
 
 
-def _outcome(session: Session, event: StepRecord) -> tuple[tuple[str, ...], tuple[str, ...]]:
+def _describe_outcome(
+    session: Session, event: StepRecord
+) -> tuple[tuple[str, ...], tuple[str, ...]]:
     effects = [f"{c.field}: {change_label(c.old, c.new)}" for c in event.changes]
-    effects += [_sends(f.envelope) for f in event.sent]
+    effects += [_describe_send(f.envelope) for f in event.sent]
     effects += [f"outputs {event_text(output)}" for _, output in event.told]
     effects += [event.note] if event.note else []
     if not effects:
-        effects = [NOTHING]
+        effects = [NO_CHANGE_TEXT]
     alarms = [f"outside the model: {what}" for what in event.outside]
     titles = full_titles(session.properties)
     alarms += [f"would violate {titles.get(name, name)}: {why}" for name, why in event.broken]
     return tuple(effects), tuple(alarms)
 
 
-def _sends(envelope: Envelope) -> str:
+def _describe_send(envelope: Envelope) -> str:
     text = f"sends {event_text(envelope.message)} to {envelope.dst}"
-    return f"{REFUSES}{text}" if refuses(envelope.message) else text
+    return f"{REFUSAL_PREFIX}{text}" if is_refusal(envelope.message) else text
 
 
-def _called(role: type[Role], kind: type[ProtocolEvent]) -> str:
+def _describe_handler(role: type[Role], kind: type[ProtocolEvent]) -> str:
     name = role.handlers.get(kind)
     if hasattr(role, "__receive__"):
         return f"{role.__name__} receives {kind.__name__}"
@@ -183,7 +195,7 @@ def preview_lines(found: Preview, columns: int = COLUMNS, whole: str = "") -> li
     """
     lines = [line(("! ", "bad"), (alarm, "bad")) for alarm in found.alarms]
     for effect in found.effects:
-        refusal = effect.startswith(REFUSES)
+        refusal = effect.startswith(REFUSAL_PREFIX)
         lines.append(line(("→ ", "now"), (effect, "refusal" if refusal else "")))
     lines += [line(("= ", "dim"), (whole, "strong"))] if whole else []
     lines = [part for cells in lines for part in wrap(cells, columns, indent=2)]
@@ -198,10 +210,10 @@ def _code_lines(code: Sequence[TraceLine], columns: int) -> Iterator[Line]:
     for text, ran, why in code:
         cells = line(("▸ ", "now") if ran else "  ", (text, "code" if ran else "dim"))
         beside = line(*cells, (f"   {why}" if why else "", "old"))
-        if not why or length(beside) <= columns:
+        if not why or line_width(beside) <= columns:
             yield beside
         else:
-            margin = f"  {text.removesuffix(text.lstrip(NESTED))}    "
+            margin = f"  {text.removesuffix(text.lstrip(NESTING_PREFIX))}    "
             yield cells
             yield from wrap(line((margin, "dim"), (why, "old")), columns, indent=len(margin))
 
@@ -211,6 +223,6 @@ def past_lines(event: StepRecord, before: State, action: SessionAction, columns:
     calls: list[Call] = []
     if not isinstance(action, CrashInStep):  # its code is that of the step that it cuts short
         with suppress(CannotStep):  # a nondeterministic handler may fail this time
-            _, calls = traced(partial(advance, before, action, Monitor((), ())))
-    code = (elide_line(cells, columns) for cells in _code_lines(listing(calls), columns))
-    return [line((event.command, "code")), line(happened(event)), *code]
+            _, calls = trace_handlers(partial(advance, before, action, Monitor((), ())))
+    code = (elide_line(cells, columns) for cells in _code_lines(list_calls(calls), columns))
+    return [line((event.command, "code")), line(summarize_step(event)), *code]

@@ -12,16 +12,16 @@ from playground.protocol.labels import describe
 from playground.protocol.replies import expects_reply, payload_field, reply_rule
 from playground.protocol.roles import variables
 from playground.session.requests import ClientRequest
-from playground.session.schedule import why_not
+from playground.session.schedule import why_not_deliverable
 from playground.session.state import State
 from playground.text.elision import elide, elide_line
-from playground.text.notation import snake
-from playground.text.styled_text import Line, line, pad, visible, width
+from playground.text.notation import to_snake_case
+from playground.text.styled_text import Line, line, make_visible, pad, width
 from playground.values import naturally, parts_of
-from playground.views.partitions import CUT_OFF, node_list, partition_of
-from playground.views.view import event_text, refuses
+from playground.views.partitions import CUT_OFF_LABEL, node_list, partition_of
+from playground.views.view import event_text, is_refusal
 
-SEARCHED = 500
+MAX_SCANNED_MESSAGES = 500
 """The maximum number of messages in flight to scan when checking whether a request was lost."""
 
 
@@ -31,28 +31,28 @@ class Outcome(NamedTuple):
     tag: str
 
 
-def outcome(request: ClientRequest, state: State) -> Outcome:
+def request_outcome(request: ClientRequest, state: State) -> Outcome:
     pid = request.pid
     if request.discarded:
         return Outcome("✗", f"discarded: {pid} cannot handle it", "bad")
     if request.reply is not None:
         rule = reply_rule(request.reply)
-        if rule.refusal if rule else refuses(request.reply):
-            return Outcome("✗", _replies(request), "bad")
-        return Outcome("✓", _replies(request), "good")
+        if rule.refusal if rule else is_refusal(request.reply):
+            return Outcome("✗", _format_replies(request), "bad")
+        return Outcome("✓", _format_replies(request), "good")
     if not expects_reply(request.input):
         return Outcome("·", "no reply expected", "dim")
     if request.abandoned:
         why = f"{pid} crashed" if request.crashed else f"{pid} started another request"
         return Outcome("?", f"outcome unknown: {why}", "warn")
     field = payload_field(request.input)
-    if field and (stuck := _stuck(getattr(request.input, field), state)):
+    if field and (stuck := _stuck_outcome(getattr(request.input, field), state)):
         return stuck
     if request.crashed and not field:
         return Outcome("?", f"no reply: {pid} crashed", "warn")
-    if why := _unreachable(state).get(pid, ""):
+    if why := _unreachable_nodes(state).get(pid, ""):
         return Outcome("…", f"pending: {pid} is {why}", "warn")
-    if not field and (peers := _out_of_reach(pid, state)):
+    if not field and (peers := _unreachable_receivers(pid, state)):
         return Outcome("…", f"pending: {pid} cannot reach {node_list(peers)}", "warn")
     return Outcome("…", "pending", "warn")
 
@@ -67,72 +67,74 @@ def request_lines(state: State, columns: int, rows: int) -> list[tuple[Pid, Line
     widest = max(map(width, names), default=0)
     lines = []
     for request, name in zip(shown, names, strict=True):
-        sign, text, tag = outcome(request, state)
+        sign, text, tag = request_outcome(request, state)
         cells = line((f"{sign} ", tag), pad(name, widest + 2), (text, tag))
         lines.append((request.pid, elide_line(cells, columns)))
     return lines
 
 
 @lru_cache(maxsize=128)
-def _replies(request: ClientRequest) -> str:
+def _format_replies(request: ClientRequest) -> str:
     """Format each distinct reply to a request, with the nodes that gave it."""
     nodes: dict[Output, list[Pid]] = {}
     for pid in naturally(request.replies):
         nodes.setdefault(request.replies[pid], []).append(pid)
-    return " · ".join(_reply(output, pids) for output, pids in nodes.items())
+    return " · ".join(_format_reply(output, pids) for output, pids in nodes.items())
 
 
-def _reply(output: Output, pids: list[Pid]) -> str:
+def _format_reply(output: Output, pids: list[Pid]) -> str:
     rule = reply_rule(output)
     if rule and rule.text:
         values = zip(output.names(), output, strict=True)
         labels = {name: "nothing" if v is None else describe(v) for name, v in values}
-        text = visible(rule.text.format_map(labels))
+        text = make_visible(rule.text.format_map(labels))
     else:
         name = type(output).__name__
-        text = snake(name).replace("_", " ") + event_text(output).removeprefix(name)
+        text = to_snake_case(name).replace("_", " ") + event_text(output).removeprefix(name)
     return f"{text} at {node_list(pids)}" if rule and rule.anywhere else text
 
 
-def _unreachable(state: State) -> dict[Pid, str]:
+def _unreachable_nodes(state: State) -> dict[Pid, str]:
     labels = partition_of(state.world).labels
-    isolated = {pid: label for pid, label in labels.items() if label == CUT_OFF}
+    isolated = {pid: label for pid, label in labels.items() if label == CUT_OFF_LABEL}
     return isolated | dict.fromkeys(state.world.down, "down")
 
 
-def _out_of_reach(pid: Pid, state: State) -> list[Pid]:
+def _unreachable_receivers(pid: Pid, state: State) -> list[Pid]:
     """Return the receivers of a node's messages in flight if all are unreachable, else []."""
     world = state.world
-    envelopes = (flight.envelope for flight in islice(state.flights.values(), SEARCHED))
+    envelopes = (flight.envelope for flight in islice(state.flights.values(), MAX_SCANNED_MESSAGES))
     receivers = {envelope.dst for envelope in envelopes if envelope.src == pid}
     blocked = all(dst in world.down or (pid, dst) in world.cuts for dst in receivers)
     return naturally(receivers) if blocked else []
 
 
-def _stuck(payload: Any, state: State) -> Outcome | None:
+def _stuck_outcome(payload: Any, state: State) -> Outcome | None:
     """Report a command that is stuck on unreachable nodes or in flight, or that has been lost."""
-    world, unreachable = state.world, _unreachable(state)
+    world, unreachable = state.world, _unreachable_nodes(state)
     holders = []
     for pid in world.rules.pids:
-        if _holds(world.nodes[pid], payload):
+        if _holds_payload(world.nodes[pid], payload):
             if pid not in unreachable:
                 return None
             holders.append(pid)
     if holders:
         why = " or ".join(sorted({unreachable[pid] for pid in holders}))
         return Outcome("…", f"pending: only at {node_list(holders)} ({why})", "warn")
-    if len(state.flights) > SEARCHED or any(_contains(t, payload) for _, t in world.timers):
+    if len(state.flights) > MAX_SCANNED_MESSAGES or any(
+        _contains(t, payload) for _, t in world.timers
+    ):
         return None
     carriers = [f for f in state.in_flight() if _contains(f.envelope.message, payload)]
     if not carriers:
         return Outcome("✗", "lost: no node or message holds it", "bad")
-    reasons = [why_not(state, flight) for flight in carriers]
+    reasons = [why_not_deliverable(state, flight) for flight in carriers]
     if not all(reasons):
         return Outcome("…", "pending: only in messages in flight", "warn")
     return Outcome("…", f"pending: stuck in {carriers[0].name}, {reasons[0]}", "warn")
 
 
-def _holds(node: Role, payload: Any) -> bool:
+def _holds_payload(node: Role, payload: Any) -> bool:
     return any(_contains(value, payload) for _, value, _ in variables(node))
 
 

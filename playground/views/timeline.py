@@ -13,15 +13,15 @@ from typing import NamedTuple
 
 from playground.protocol.pictures import Bar, Timeline
 from playground.text.styled_text import Cell, Line, clip, clip_line, line, pad, width
-from playground.views.marks import signed
+from playground.views.marks import add_symbol
 
 Point = tuple[float, int]
 """An event index and a tie-breaker, so that one bar ends before the next begins."""
 
-PAST: Point = (-inf, 0)
-PRESENT: Point = (inf, 0)
+START_POINT: Point = (-inf, 0)
+END_POINT: Point = (inf, 0)
 
-SHORT = 12
+SHORT_LABEL_LENGTH = 12
 """The width to which labels are clipped before a marked bar is dropped."""
 
 
@@ -40,59 +40,61 @@ Lanes = Sequence[Sequence[Bar]]
 def timeline_lines(now: Timeline, then: Timeline, columns: int) -> Iterator[Line]:
     names = max(width(name) for name, _ in now.lanes)
     lanes = [sorted(bars, key=lambda bar: bar.start) for _, bars in now.lanes]
-    shown = _fitting(lanes, columns - names - 1)
-    places, known = _places(shown), dict(then.lanes)
+    shown = _select_bars(lanes, columns - names - 1)
+    places, known = _assign_columns(shown), dict(then.lanes)
     for (name, _), spans in zip(now.lanes, shown, strict=True):
         old = known.get(name, ())
-        for row in _rows(spans):
+        for row in _assign_rows(spans):
             new = any(span.bar and span.bar not in old for span in row)
             label = f"{pad(name, names)} ", "now" if new else "name"
-            yield clip_line(line(label, *_cells(row, old, places)), columns)
+            yield clip_line(line(label, *_draw_row(row, old, places)), columns)
 
 
-def _fitting(lanes: Lanes, columns: int) -> list[list[Span]]:
+def _select_bars(lanes: Lanes, columns: int) -> list[list[Span]]:
     """Return as many of the most important bars as fit."""
     bars = [(y, n) for y, lane in enumerate(lanes) for n in range(len(lane))]
-    bars.sort(key=lambda at: _weight(lanes[at[0]][at[1]]), reverse=True)
+    bars.sort(key=lambda at: _bar_priority(lanes[at[0]][at[1]]), reverse=True)
 
     def spans(count: int, longest: int) -> list[list[Span]]:
         kept: list[list[int]] = [[] for _ in lanes]
         for y, n in sorted(bars[:count]):
             kept[y].append(n)
-        return [[*_spans(*each, longest)] for each in zip(lanes, kept, strict=True)]
+        return [[*_lane_spans(*each, longest)] for each in zip(lanes, kept, strict=True)]
 
     def too_wide(count: int, longest: int) -> bool:
-        return max(_places(spans(count, longest)).values(), default=0) >= columns
+        return max(_assign_columns(spans(count, longest)).values(), default=0) >= columns
 
     most = min(len(bars), max(columns, 1) * len(lanes))
     if not too_wide(most, columns):
         return spans(most, columns)
     marked = max(sum(lanes[y][n].mark in ("bad", "warn") for y, n in bars[:2]), 1)
-    lengths = range(SHORT + 1, columns)
-    longest = SHORT + bisect_left(lengths, True, key=lambda each: too_wide(marked, each))
+    lengths = range(SHORT_LABEL_LENGTH + 1, columns)
+    longest = SHORT_LABEL_LENGTH + bisect_left(
+        lengths, True, key=lambda each: too_wide(marked, each)
+    )
     count = 1 + bisect_left(range(2, most), True, key=lambda each: too_wide(each, longest))
     return spans(count, longest)
 
 
-def _weight(bar: Bar) -> tuple[bool, bool, float, int]:
+def _bar_priority(bar: Bar) -> tuple[bool, bool, float, int]:
     return bar.mark == "bad", bar.mark == "warn", inf if bar.end is None else bar.end, bar.start
 
 
-def _spans(lane: Sequence[Bar], kept: Sequence[int], longest: int) -> Iterator[Span]:
+def _lane_spans(lane: Sequence[Bar], kept: Sequence[int], longest: int) -> Iterator[Span]:
     """Yield the kept bars, and an ellipsis for each run of omitted ones."""
     following = 0
     for n in (*kept, len(lane)):
         if n > following:
-            gap = (lane[following].start, 1) if following else PAST
+            gap = (lane[following].start, 1) if following else START_POINT
             yield Span(gap, gap)
         if n < len(lane):
             bar = lane[n]
-            end = PRESENT if bar.end is None else max((bar.end, 0), (bar.start, 2))
-            yield Span((bar.start, 1), end, clip(signed(bar.text, bar.mark), longest), bar)
+            end = END_POINT if bar.end is None else max((bar.end, 0), (bar.start, 2))
+            yield Span((bar.start, 1), end, clip(add_symbol(bar.text, bar.mark), longest), bar)
         following = n + 1
 
 
-def _places(lanes: Sequence[Sequence[Span]]) -> dict[Point, int]:
+def _assign_columns(lanes: Sequence[Sequence[Span]]) -> dict[Point, int]:
     """Return the column of each point, so that every label fits in its bar."""
     ending: dict[Point, list[Span]] = {}
     for spans in lanes:
@@ -109,7 +111,7 @@ def _places(lanes: Sequence[Sequence[Span]]) -> dict[Point, int]:
     return places
 
 
-def _rows(spans: Sequence[Span]) -> list[list[Span]]:
+def _assign_rows(spans: Sequence[Span]) -> list[list[Span]]:
     """Distribute a lane's bars over rows, so that none overlap."""
     rows: list[list[Span]] = [[]]
     for span in spans:
@@ -121,7 +123,7 @@ def _rows(spans: Sequence[Span]) -> list[list[Span]]:
     return rows
 
 
-def _cells(row: Sequence[Span], old: Sequence[Bar], places: dict[Point, int]) -> Iterator[Cell]:
+def _draw_row(row: Sequence[Span], old: Sequence[Bar], places: dict[Point, int]) -> Iterator[Cell]:
     column = 0
     for start, end, text, bar in row:
         yield " " * (places[start] - column), ""

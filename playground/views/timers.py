@@ -10,10 +10,10 @@ from playground.protocol.display import describe
 from playground.protocol.events import dotted
 from playground.session.events import spell
 from playground.session.state import State
-from playground.text.styled_text import short, visible
+from playground.text.styled_text import format_short, make_visible
 from playground.values import Record, naturally
 
-BAR = 3
+BAR_COLUMNS = 3
 """The number of segments in a countdown bar."""
 
 
@@ -47,27 +47,29 @@ class TimerView(Record):
 def timer_views(pid: Pid, before: State, now: State) -> tuple[TimerView, ...]:
     """Return a node's timers, ordered by deadline in a timed model."""
     timers = naturally(timer for owner, timer in now.world.timers if owner == pid)
-    timers.sort(key=lambda timer: _due(now, pid, timer) or 0)
+    timers.sort(key=lambda timer: _deadline(now, pid, timer) or 0)
     return tuple(timer_view(now, pid, timer, _is_new(before, now, pid, timer)) for timer in timers)
 
 
 def timer_view(state: State, pid: Pid, timer: Timer, new: bool = False) -> TimerView:
-    text = visible(describe(timer.bare))
-    time, due = state.world.time, _due(state, pid, timer)
-    when = "" if time is None else "due" if time.is_due(pid, timer) else f"at {short(due)}"
+    text = make_visible(describe(timer.bare))
+    time, due = state.world.time, _deadline(state, pid, timer)
+    when = "" if time is None else "due" if time.is_due(pid, timer) else f"at {format_short(due)}"
     command = spell(state, Fire(pid, timer))
-    return TimerView(text, dotted(timer.path), when, new, command, _bar(state, pid, timer))
+    return TimerView(
+        text, dotted(timer.path), when, new, command, _countdown_bar(state, pid, timer)
+    )
 
 
-def _bar(state: State, pid: Pid, timer: Timer) -> str:
+def _countdown_bar(state: State, pid: Pid, timer: Timer) -> str:
     countdown = state.clock.running.get((pid, timer))
     if state.world.time is not None or countdown is None or countdown.duration <= 0:
         return ""
-    left = ceil(BAR * (countdown.due - state.clock.now) / countdown.duration)
-    return ("▰" * min(left, BAR)).ljust(BAR, "▱")
+    left = ceil(BAR_COLUMNS * (countdown.due - state.clock.now) / countdown.duration)
+    return ("▰" * min(left, BAR_COLUMNS)).ljust(BAR_COLUMNS, "▱")
 
 
-def _due(state: State, pid: Pid, timer: Timer) -> Instant | None:
+def _deadline(state: State, pid: Pid, timer: Timer) -> Instant | None:
     """Return the deadline by the node's clock, or None in an untimed model."""
     return state.world.time.due[pid, timer] if state.world.time is not None else None
 
@@ -76,4 +78,4 @@ def _is_new(before: State, now: State, pid: Pid, timer: Timer) -> bool:
     """Return whether the timer has just been set or rescheduled."""
     if (pid, timer) not in before.world.timers:
         return True
-    return _due(before, pid, timer) != _due(now, pid, timer)
+    return _deadline(before, pid, timer) != _deadline(now, pid, timer)

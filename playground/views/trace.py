@@ -15,14 +15,14 @@ from typing import Any, NamedTuple, TypeVar
 
 from playground.protocol import Role
 from playground.protocol.roles import acted
-from playground.views.guards import Guard, GuardResult, guards
+from playground.views.guards import Guard, GuardResult, find_guards
 
 T = TypeVar("T")
 
 MAX_CALLS, MAX_DEPTH = 60, 6
 """The most calls to trace in one step, and their maximum nesting depth."""
 
-NESTED = "│ "
+NESTING_PREFIX = "│ "
 
 
 class Source(NamedTuple):
@@ -61,7 +61,7 @@ class Call:
         return self.code.co_qualname.rpartition("<locals>.")[2]
 
 
-def traced(run: Callable[[], T]) -> tuple[T, list[Call]]:
+def trace_handlers(run: Callable[[], T]) -> tuple[T, list[Call]]:
     """Return the result of `run` and the handlers that it called, in order."""
     tracer, previous = _Tracer(), sys.gettrace()
     sys.settrace(tracer.enter)
@@ -79,23 +79,23 @@ class _Tracer:
 
     def enter(self, frame: FrameType, _event: str, _: Any) -> Any:
         if frame not in self._calls:  # else a generator resumes
-            call = self._helper(frame) if self._stack else self._handler(frame)
+            call = self._enter_helper(frame) if self._stack else self._enter_handler(frame)
             if call is None:
                 return None
             self._calls[frame] = call
         self._stack.append(frame)
-        return self._step
+        return self._trace_event
 
-    def _handler(self, frame: FrameType) -> Call | None:
+    def _enter_handler(self, frame: FrameType) -> Call | None:
         caller = frame.f_back
-        if caller is None or caller.f_code is not acted.__code__ or _in_engine(frame):
+        if caller is None or caller.f_code is not acted.__code__ or _is_in_engine(frame):
             return None
         if frame.f_code.co_name.startswith("__"):
             return None
         self.handlers.append(Call(frame.f_code, caller.f_locals["node"].pid))
         return self.handlers[-1]
 
-    def _helper(self, frame: FrameType) -> Call | None:
+    def _enter_helper(self, frame: FrameType) -> Call | None:
         caller = self._stack[-1]
         if not _is_helper(frame, caller):
             return None
@@ -107,25 +107,29 @@ class _Tracer:
         parent.helpers[site] = Call(frame.f_code, times=earlier.times + 1 if earlier else 1)
         return parent.helpers[site]
 
-    def _step(self, frame: FrameType, event: str, _: Any) -> Any:
+    def _trace_event(self, frame: FrameType, event: str, _: Any) -> Any:
         if event == "line":
-            guard = source(frame.f_code).guards.get(frame.f_lineno)
-            self._calls[frame].lines[frame.f_lineno] = guard.look(frame) if guard else GuardResult()
+            guard = parse_source(frame.f_code).guards.get(frame.f_lineno)
+            self._calls[frame].lines[frame.f_lineno] = (
+                guard.evaluate(frame) if guard else GuardResult()
+            )
         elif event == "return":
             self._stack.pop()
-        return self._step
+        return self._trace_event
 
 
-def _in_engine(frame: FrameType) -> bool:
+def _is_in_engine(frame: FrameType) -> bool:
     """Check whether a stack frame runs the playground's own code rather than a protocol's.
 
     The ready-made roles that the playground provides count as protocol code.
     """
     module = frame.f_globals.get("__name__", "")
-    return module == Role.__module__ or (module.startswith("playground.") and not _of_role(frame))
+    return module == Role.__module__ or (
+        module.startswith("playground.") and not _is_role_method(frame)
+    )
 
 
-def _of_role(frame: FrameType) -> bool:
+def _is_role_method(frame: FrameType) -> bool:
     code = frame.f_code
     method = code.co_argcount > 0 and "." in code.co_qualname
     return method and isinstance(frame.f_locals.get(code.co_varnames[0]), Role)
@@ -133,19 +137,19 @@ def _of_role(frame: FrameType) -> bool:
 
 def _is_helper(frame: FrameType, caller: FrameType) -> bool:
     """Return whether a frame runs a role's method, or a function from its caller's folder."""
-    if frame.f_code.co_name.startswith(("<", "__")) or _in_engine(frame):
+    if frame.f_code.co_name.startswith(("<", "__")) or _is_in_engine(frame):
         return False
     here, there = (Path(each.f_code.co_filename).parent for each in (frame, caller))
-    return here == there or _of_role(frame)
+    return here == there or _is_role_method(frame)
 
 
-def source(code: CodeType) -> Source:
+def parse_source(code: CodeType) -> Source:
     """Return the parsed source of a function; it is empty if the file is not available."""
-    return _source(code, code.co_filename)  # code objects compare equal across files
+    return _read_source(code, code.co_filename)  # code objects compare equal across files
 
 
 @lru_cache(maxsize=1024)
-def _source(code: CodeType, _file: str) -> Source:
+def _read_source(code: CodeType, _file: str) -> Source:
     try:
         text, first = inspect.getsourcelines(code)
         # Dedenting fails on a string with unindented lines; a block around the method does not.
@@ -161,11 +165,11 @@ def _source(code: CodeType, _file: str) -> Source:
     margin = text[body[0].lineno - first][: body[0].col_offset]
     numbers = range(body[0].lineno, first + len(text))
     lines = {n: text[n - first].rstrip().removeprefix(margin) for n in numbers}
-    spans = {n: range(n, n + 1) for n in numbers} | dict(_spans(body))
-    return Source(docstring, lines, spans, guards(function))
+    spans = {n: range(n, n + 1) for n in numbers} | dict(_statement_spans(body))
+    return Source(docstring, lines, spans, find_guards(function))
 
 
-def _spans(body: list[ast.stmt]) -> Iterator[tuple[int, range]]:
+def _statement_spans(body: list[ast.stmt]) -> Iterator[tuple[int, range]]:
     for statement in body:
         for node in ast.walk(statement):
             if isinstance(node, ast.stmt):
@@ -175,19 +179,19 @@ def _spans(body: list[ast.stmt]) -> Iterator[tuple[int, range]]:
                 yield from ((number, span) for number in span)
 
 
-def listing(calls: Sequence[Call], name_first: bool = True) -> list[TraceLine]:
+def list_calls(calls: Sequence[Call], name_first: bool = True) -> list[TraceLine]:
     """Return the handlers in full, each helper below the statement that called it."""
     lines: list[TraceLine] = []
     for index, call in enumerate(calls):
         if index or name_first:
             lines.append(TraceLine(f"{call.pid} · {call.name}", False))
-        lines += _listed(call, [], whole=True)
+        lines += _list_call(call, [], whole=True)
     return lines
 
 
-def _listed(call: Call, shown: list[Call], whole: bool = False) -> Iterator[TraceLine]:
+def _list_call(call: Call, shown: list[Call], whole: bool = False) -> Iterator[TraceLine]:
     """Yield the lines of a call. For a helper, list only the path taken, and skip repeats."""
-    body = source(call.code)
+    body = parse_source(call.code)
     ran = {n for n in body.lines if not call.lines.keys().isdisjoint(body.spans[n])}
     for number, text in body.lines.items():
         if whole or number in ran or (text.strip() == "else:" and number + 1 in ran):
@@ -198,8 +202,8 @@ def _listed(call: Call, shown: list[Call], whole: bool = False) -> Iterator[Trac
                 shown.append(helper)
                 times = f" (call {helper.times})" if helper.times > 1 else ""
                 yield TraceLine(f"╭ {helper.name}{times}", False)
-                for each in _listed(helper, shown):
-                    yield each._replace(text=NESTED + each.text)
+                for each in _list_call(helper, shown):
+                    yield each._replace(text=NESTING_PREFIX + each.text)
     if call.truncated:
         yield TraceLine("(further calls are not traced)", False)
 
@@ -209,7 +213,7 @@ def last_condition(call: Call) -> GuardResult:
 
     This is the condition that explains why a message was ignored.
     """
-    body = source(call.code)
+    body = parse_source(call.code)
     ran = [n for n in call.lines if body.lines.get(n, "").strip() != "return"]
     at = next((i for i, n in reversed([*enumerate(ran)]) if call.lines[n].explanation), None)
     if at is None or any(n >= ran[at] + body.guards[ran[at]].rows for n in ran[at + 1 :]):

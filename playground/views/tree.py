@@ -6,47 +6,47 @@ from collections.abc import Iterator
 from typing import Any
 
 from playground.protocol import Signed
-from playground.text.signatures import brief
+from playground.text.signatures import format_compact
 from playground.values import Map, naturally, parts_of
 
-GLANCE = 56
+MAX_SHORT_LENGTH = 56
 """The length up to which a value stays on one line."""
 
 
-def branches_of(value: Any, before: Any) -> Iterator[tuple[str, bool]]:
+def tree_lines(value: Any, before: Any) -> Iterator[tuple[str, bool]]:
     """Yield a line for each part of a long value, and whether that part is new since `before`."""
-    parts, old = _parts(value), _parts(before, whole=True)
+    parts, old = _named_parts(value), _named_parts(before, whole=True)
     for number, (name, part) in enumerate(parts, start=1):
         fork, stem = ("└ ", "  ") if number == len(parts) else ("├ ", "│ ")
         new = value is not before and (name, part) not in old
-        below = [text for text, _ in branches_of(part, part)]
-        yield f"{fork}{name}{summary(part) if below else brief(part)}", new
+        below = [text for text, _ in tree_lines(part, part)]
+        yield f"{fork}{name}{summary(part) if below else format_compact(part)}", new
         yield from ((stem + text, new) for text in below)
 
 
 def summary(value: Any) -> str:
     """Return the heading above a value's parts."""
     if isinstance(value, Signed):
-        return brief(value)
+        return format_compact(value)
     if parts_of(value) is not None:
         return type(value).__name__
     return "1 entry" if len(value) == 1 else f"{len(value)} entries"
 
 
-def _parts(value: Any, whole: bool = False) -> list[tuple[str, Any]]:
+def _named_parts(value: Any, whole: bool = False) -> list[tuple[str, Any]]:
     """Return the named parts of a value.
 
     A short value has none, unless it contains nested signatures, which its brief form omits.
     """
-    if not (whole or len(brief(value)) > GLANCE or _nested(value)):
+    if not (whole or len(format_compact(value)) > MAX_SHORT_LENGTH or _has_nested_signature(value)):
         return []
     if isinstance(value, Signed):
-        return _parts(value.body, whole=True)
+        return _named_parts(value.body, whole=True)
     if (fields := parts_of(value)) is not None:
         return [(f"{name}: ", part) for name, part in fields.items()]
     match value:
         case Map():
-            return [(f"{brief(key)}: ", part) for key, part in value.items()]
+            return [(f"{format_compact(key)}: ", part) for key, part in value.items()]
         case frozenset():
             return [("", part) for part in naturally(value)]
         case tuple():
@@ -54,7 +54,7 @@ def _parts(value: Any, whole: bool = False) -> list[tuple[str, Any]]:
     return []
 
 
-def _nested(value: Any, signed: bool = False) -> bool:
+def _has_nested_signature(value: Any, signed: bool = False) -> bool:
     here = isinstance(value, Signed)
-    inside = (part for _, part in _parts(value, whole=True))
-    return (here and signed) or any(_nested(part, signed or here) for part in inside)
+    inside = (part for _, part in _named_parts(value, whole=True))
+    return (here and signed) or any(_has_nested_signature(part, signed or here) for part in inside)

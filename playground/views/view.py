@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from operator import is_
 
 from playground.core import Crash, Envelope, World
-from playground.core.assumptions import counted, tolerated_traitors
+from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.clocks import Time
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Model, Pid, Role, Timer
@@ -16,15 +16,15 @@ from playground.protocol.display import Pane, describe, pane_of
 from playground.protocol.roles import kinds, one_of_many
 from playground.session.events import StepRecord
 from playground.session.history import History
-from playground.session.schedule import OUT_OF_ORDER, why_not
+from playground.session.schedule import FIFO_REASON, why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
-from playground.session.verdicts import Blame, Word, blame
+from playground.session.verdicts import Blame, Status, blame
 from playground.text.delta import change_label
-from playground.text.notation import link_text, snake
+from playground.text.notation import link_text, to_snake_case
 from playground.text.property_names import full_title
-from playground.text.signatures import brief
-from playground.text.styled_text import Cell, Line, short, visible
+from playground.text.signatures import format_compact
+from playground.text.styled_text import Cell, Line, format_short, make_visible
 from playground.values import Record, replace
 from playground.views.node_rows import (
     VariableRow,
@@ -113,7 +113,7 @@ def node_view(pid: Pid, before: State | None, now: State, moved: bool = False) -
         since=event_text(last.output) if decision and last and last.step > decision.step else "",
         crash_after=now.world.crash_points.get(pid),
         corrupt=pid in now.world.corrupt,
-        clock=_clock(now.world.time, pid) if now.world.time else "",
+        clock=_format_clock(now.world.time, pid) if now.world.time else "",
         moved=moved,
         cut=partition_of(now.world).labels.get(pid, ""),
         # A crash resets the volatile fields, so the status would describe a node that is not there.
@@ -136,15 +136,17 @@ def status_summary(views: Sequence[NodeView]) -> Line:
     facts += [(view.pid, "☠ corrupt") for view in views if view.corrupt]
     facts += [(view.pid, view.outcome) for view in views if view.decision]
     cells: list[Cell] = []
-    for who, fact in at_once(facts):
+    for who, fact in group_by_fact(facts):
         cells += [(f"{who} ", "name"), (fact, "good" if fact[0] == "★" else "bad"), ("   ", "")]
     return tuple(cells[:-1])
 
 
-def _clock(time: Time, pid: Pid) -> str:
+def _format_clock(time: Time, pid: Pid) -> str:
     """Return the node's clock reading, with its rate if that is not 1."""
     rate = time.clocks[pid].rate
-    return f"clock {short(time.local(pid))}" + (f" ×{short(rate)}" if rate != 1 else "")
+    return f"clock {format_short(time.local(pid))}" + (
+        f" ×{format_short(rate)}" if rate != 1 else ""
+    )
 
 
 class NodeViews:
@@ -166,11 +168,11 @@ class NodeViews:
             *(now.told, new.crash_points, new.corrupt, new.time, now.clock, new.cuts),
         )
         last = session.history.at(max(now.step - 1, 0)).world
-        moved = _moved(last, new)
-        views = [self._view(pid, before, now, pid in moved, rest) for pid in new.rules.pids]
-        return views, {pid: down_since(session.history, pid) for pid in sorted(new.down)}
+        moved = _affected_nodes(last, new)
+        views = [self._build_view(pid, before, now, pid in moved, rest) for pid in new.rules.pids]
+        return views, {pid: crash_step(session.history, pid) for pid in sorted(new.down)}
 
-    def _view(
+    def _build_view(
         self, pid: Pid, before: State, now: State, moved: bool, rest: tuple[object, ...]
     ) -> NodeView:
         old, new = before.world.nodes[pid], now.world.nodes[pid]
@@ -182,7 +184,7 @@ class NodeViews:
         return known[1]
 
 
-def _moved(last: World, now: World) -> set[Pid]:
+def _affected_nodes(last: World, now: World) -> set[Pid]:
     """Return the nodes that a step affected. The end of a round affects none in particular."""
     changed = {pid for pid in now.rules.pids if last.nodes[pid] is not now.nodes[pid]}
     return (changed if len(changed) <= 2 else set()) | (last.down ^ now.down)
@@ -192,46 +194,46 @@ def role_name(node: Role) -> str:
     """Return a node's role in words, such as "acceptor" or "acceptor, bug StalePromise"."""
     kind = type(node)
     if "__breaks__" in vars(kind):
-        return f"{_words(kind.__mro__[1])}, bug {kind.__name__}"
-    return _words(kind)
+        return f"{_class_words(kind.__mro__[1])}, bug {kind.__name__}"
+    return _class_words(kind)
 
 
-def _words(kind: type[Role]) -> str:
-    return snake(kind.__name__).replace("_", " ")
+def _class_words(kind: type[Role]) -> str:
+    return to_snake_case(kind.__name__).replace("_", " ")
 
 
 def event_text(event: ProtocolEvent) -> str:
     """Return the name and label of an event: "Vote term 7 · granted"."""
-    return visible(describe(event))
+    return make_visible(describe(event))
 
 
-def positional(event: ProtocolEvent) -> str:
+def format_positional(event: ProtocolEvent) -> str:
     """Return an event's name and field values for machine-readable output: "Vote 7 true"."""
-    return " ".join([type(event).__name__, *map(brief, event)])
+    return " ".join([type(event).__name__, *map(format_compact, event)])
 
 
-def spelled(event: ProtocolEvent) -> str:
+def spell_event(event: ProtocolEvent) -> str:
     """Return an event in command syntax, with field names: "Accept n=(1,p1) value=A"."""
-    pairs = (f"{name}={short(getattr(event, name))}" for name in event.names())
+    pairs = (f"{name}={format_short(getattr(event, name))}" for name in event.names())
     return " ".join([type(event).__name__, *pairs])
 
 
-def addressed(envelope: Envelope) -> str:
+def spell_envelope(envelope: Envelope) -> str:
     """Return a message and its link in command syntax: "Accept p1>a2 n=(1,p1) value=A"."""
-    kind, _, fields = spelled(envelope.message).partition(" ")
+    kind, _, fields = spell_event(envelope.message).partition(" ")
     return f"{kind} {link_text(envelope.src, envelope.dst)} {fields}".rstrip()
 
 
-REFUSALS = ("refused", "refuse", "rejected", "reject", "denied", "deny", "nack", "abort", "no")
+REFUSAL_WORDS = ("refused", "refuse", "rejected", "reject", "denied", "deny", "nack", "abort", "no")
 """The last words of message names that denote a negative reply."""
 
 
-def refuses(event: ProtocolEvent) -> bool:
+def is_refusal(event: ProtocolEvent) -> bool:
     """Return whether an event is a negative reply."""
-    return snake(type(event).__name__).rpartition("_")[2] in REFUSALS
+    return to_snake_case(type(event).__name__).rpartition("_")[2] in REFUSAL_WORDS
 
 
-def label(event: ProtocolEvent | type[ProtocolEvent]) -> str:
+def paper_label(event: ProtocolEvent | type[ProtocolEvent]) -> str:
     """Return an event's name in the paper, or "" if that only repeats its class name.
 
     Prepare gives "1a". Labels such as PREPARE, LEASE_REQ (for LeaseReq) and SORDER (for Order) give
@@ -274,7 +276,7 @@ def queue_row(state: State, flight: InFlightMessage) -> QueueRow:
     auth = state.world.rules.model.auth
     if not envelope.genuine or unproved(envelope.message, auth, envelope.dst) is not None:
         flags.append("bad tag")
-    why = why_not(state, flight) or ""
+    why = why_not_deliverable(state, flight) or ""
     if envelope.dst in state.world.choosing:
         why = why.partition(": ")[0]  # its pane lists the options
     message = envelope.message
@@ -283,18 +285,18 @@ def queue_row(state: State, flight: InFlightMessage) -> QueueRow:
         flight.name,
         envelope.src,
         envelope.dst,
-        label(message),
+        paper_label(message),
         event_text(message),
         flight.step,
         tuple(flags),
         "" if flight.held else why,
-        refuses(message),
+        is_refusal(message),
     )
 
 
-def in_brief(why: str) -> str:
+def shorten_reason(why: str) -> str:
     """Shorten the reason why a message cannot be delivered. The preview shows it in full."""
-    if why.startswith(OUT_OF_ORDER):
+    if why.startswith(FIFO_REASON):
         return "not first"
     if why.endswith(" is full"):
         return why.rpartition(": ")[2].replace(" is full", " full")
@@ -303,7 +305,7 @@ def in_brief(why: str) -> str:
     return "cut" if why.endswith(" is cut") else why.replace(" is down", " down")
 
 
-def origin(flight: InFlightMessage) -> str:
+def describe_origin(flight: InFlightMessage) -> str:
     """Describe where a message comes from: "copy of m7 · sent at step 4"."""
     sent = f"sent at step {flight.step}" if flight.step else "sent at startup"
     return f"{flight.origin} · {sent}" if flight.origin else sent
@@ -312,7 +314,7 @@ def origin(flight: InFlightMessage) -> str:
 # ---- properties
 
 
-SIGNS: dict[Word, str] = {
+VERDICT_SYMBOLS: dict[Status, str] = {
     "holds": "✓",
     "reached": "✓",
     "violated": "✗",
@@ -332,7 +334,7 @@ class PropertyRow(Record):
     name: str
     ids: tuple[str, ...]
     goal: bool
-    word: Word
+    word: Status
     doc: str
     step: int = 0
     why: str = ""
@@ -341,7 +343,7 @@ class PropertyRow(Record):
 
     @property
     def sign(self) -> str:
-        return SIGNS[self.word]
+        return VERDICT_SYMBOLS[self.word]
 
     @property
     def title(self) -> str:
@@ -349,7 +351,7 @@ class PropertyRow(Record):
         return full_title(self.name, self.label)
 
 
-def property_rows(session: Session, words: dict[str, Word]) -> list[PropertyRow]:
+def property_rows(session: Session, words: dict[str, Status]) -> list[PropertyRow]:
     """Return a row for every property, in the protocol's order."""
     state = session.state
     broken = {b.property: b for b in state.broken}
@@ -363,7 +365,7 @@ def property_rows(session: Session, words: dict[str, Word]) -> list[PropertyRow]
     return found
 
 
-def badges(possible: Sequence[str]) -> Line:
+def detector_badges(possible: Sequence[str]) -> Line:
     """Show which failure detector classes are consistent with the outputs so far: "✓P ✗S"."""
     cells: list[Cell] = [("detector so far ", "dim")]
     for name, letter in LETTERS.items():
@@ -375,17 +377,17 @@ def badges(possible: Sequence[str]) -> Line:
 # ---- the model, and descriptions of steps
 
 
-def assumptions(world: World) -> str:
+def describe_assumptions(world: World) -> str:
     """Summarize the model and the faults used so far: "async · lossy dup reorder · crashes 0/1"."""
     model = world.rules.model
     brief = {"duplicating": "dup", "reordering": "reorder"}
     links = " ".join(brief.get(link, link) for link in model.links) or "reliable links"
-    down = len(world.down.intersection(counted(world)))
+    down = len(world.down.intersection(counted_nodes(world)))
     crashes = f"crashes {down}/{model.crashes}"
     if model.byzantine and down > model.crashes:  # extra crashes count as Byzantine
-        faulty = len((world.down | world.corrupt).intersection(counted(world)))
+        faulty = len((world.down | world.corrupt).intersection(counted_nodes(world)))
         crashes = f"faulty {faulty}/{model.crashes + tolerated_traitors(world)}"
-    parts = [model.timing, links, crashes, *spent(world)]
+    parts = [model.timing, links, crashes, *status_texts(world)]
     if model.auth != "channel":
         parts.append(f"auth {model.auth}")
     if model.partitions != "hold":
@@ -393,40 +395,43 @@ def assumptions(world: World) -> str:
     return " · ".join(parts)
 
 
-def spent(world: World) -> list[str]:
+def status_texts(world: World) -> list[str]:
     """Return status texts for the Byzantine nodes ("byzantine 1/1") and the elapsed time."""
-    model, traitors = world.rules.model, len(world.corrupt.intersection(counted(world)))
+    model, traitors = world.rules.model, len(world.corrupt.intersection(counted_nodes(world)))
     parts = []
     if model.byzantine or traitors:
         parts.append(
-            f"byzantine {traitors}/{tolerated_traitors(world)}{_enough(model, world, traitors)}"
+            f"byzantine {traitors}/{tolerated_traitors(world)}"
+            f"{_describe_resilience(model, world, traitors)}"
         )
     if world.time is not None:
-        parts.append(f"time {short(world.time.now)}")
+        parts.append(f"time {format_short(world.time.now)}")
     return parts
 
 
-def _enough(model: Model, world: World, traitors: int) -> str:
+def _describe_resilience(model: Model, world: World, traitors: int) -> str:
     """Compare the node count with the resilience bound: ", n=4 > 3f"."""
     if not model.resilience:
         return ""
-    n = len(counted(world))
+    n = len(counted_nodes(world))
     sign = ">" if n > model.resilience * max(traitors, model.byzantine) else "≤"
     return f", n={n} {sign} {model.resilience}f"
 
 
-def happened(event: StepRecord) -> str:
+def summarize_step(event: StepRecord) -> str:
     """Summarize the effects of a step in one line."""
     parts = [event.note] if event.discarded else []  # first, so that a narrow line shows it
     if event.what is not None and event.src:
         parts.append(f"{event_text(event.what)} {event.src}>{event.dst}")
     changes = ((c.pid, f"{c.field} {change_label(c.old, c.new)}") for c in event.changes)
-    parts += [f"{who}.{change}" for who, change in at_once(changes)]
+    parts += [f"{who}.{change}" for who, change in group_by_fact(changes)]
     if event.sent and event.action not in ("forge", "replay", "duplicate", "edit"):
         parts.append(event.sends)
     elif event.sent:
         parts.append(f"{' '.join(f.name for f in event.sent)} is now in flight")
-    parts += [f"{who}: {text}" for who, text in at_once((p, event_text(o)) for p, o in event.told)]
+    parts += [
+        f"{who}: {text}" for who, text in group_by_fact((p, event_text(o)) for p, o in event.told)
+    ]
     parts += [event.note] if event.note and not event.discarded else []
     if isinstance(event.done, Crash) and event.done.after is not None:
         parts.append(f"{event.pid} will crash during its next step")
@@ -435,7 +440,7 @@ def happened(event: StepRecord) -> str:
     return " · ".join(parts)
 
 
-def at_once(facts: Iterable[tuple[Pid, str]]) -> list[tuple[str, str]]:
+def group_by_fact(facts: Iterable[tuple[Pid, str]]) -> list[tuple[str, str]]:
     """Group the nodes that share a fact: ("l1,l2", "r 1 → 2")."""
     nodes: dict[str, list[Pid]] = {}
     for pid, fact in facts:
@@ -443,7 +448,7 @@ def at_once(facts: Iterable[tuple[Pid, str]]) -> list[tuple[str, str]]:
     return [(",".join(pids), fact) for fact, pids in nodes.items()]
 
 
-def down_since(history: History, pid: Pid) -> int | None:
+def crash_step(history: History, pid: Pid) -> int | None:
     """Return the step at which a node crashed, or None if it has been down from the start."""
     since: int | None = None
     for step, down in history.branch.downs_until(history.step):

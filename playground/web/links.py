@@ -9,13 +9,13 @@ from dataclasses import dataclass, fields, replace
 from typing import Any
 from urllib.parse import parse_qsl, urlencode
 
-from playground.text.errors import BadInput, nearest
+from playground.text.errors import BadInput, nearest_name
 
 MAX_COMMANDS = 2000
 MAX_LENGTH = 200_000
 """Characters of a link's parameters, after decompression."""
 
-MAX_READABLE = 400
+MAX_READABLE_LENGTH = 400
 """A longer link has its commands compressed, since mail and chat programs cut long links."""
 
 
@@ -42,7 +42,7 @@ class Link:
 
     def suffix(self) -> str:
         """Return what follows the address of the page."""
-        if len(whole := self.query()) <= MAX_READABLE or not self.do:
+        if len(whole := self.query()) <= MAX_READABLE_LENGTH or not self.do:
             return f"?{whole}" if whole else ""
         # Web servers limit the length of a query, but never see a fragment.
         packed = urlsafe_b64encode(zlib.compress(Link(do=self.do).query().encode(), 9))
@@ -54,45 +54,45 @@ class Link:
 
 
 KEYS = tuple(field.name for field in fields(Link))
-_NUMBERS = ("part", "until", "lecture")
-_LISTS = ("set", "model", "do")
+_NUMBER_KEYS = ("part", "until", "lecture")
+_LIST_KEYS = ("set", "model", "do")
 
 
 def parse(suffix: str) -> Link:
     """Read the query and the fragment of an address.  Raises BadInput."""
     found: dict[str, Any] = {}
-    for key, value in _pairs(suffix):
-        if key in _LISTS:
+    for key, value in _parse_pairs(suffix):
+        if key in _LIST_KEYS:
             found.setdefault(key, []).append(value)
         elif key in found:
             raise BadInput(f"{key} is given twice")
-        elif key in _NUMBERS:
+        elif key in _NUMBER_KEYS:
             if not re.fullmatch("[0-9]{1,6}", value):
                 raise BadInput(f"{key} must be a whole number, not {value[:20]!r}")
             found[key] = int(value)
         elif key == "open":
             found[key] = value.strip()
-        elif near := nearest(key[:20].lower(), KEYS):  # mail programs add keys of their own
+        elif near := nearest_name(key[:20].lower(), KEYS):  # mail programs add keys of their own
             raise BadInput(f"unknown parameter {key[:20]!r}; did you mean {near}?")
     if len(found.get("do", ())) > MAX_COMMANDS:
         raise BadInput(f"a link may hold at most {MAX_COMMANDS:,} commands")
     if found and not found.get("open"):
         raise BadInput("it does not say what to open; add one such as open=px_duel")
-    return Link(**found | {key: tuple(found.get(key, ())) for key in _LISTS})
+    return Link(**found | {key: tuple(found.get(key, ())) for key in _LIST_KEYS})
 
 
-def _pairs(suffix: str) -> list[tuple[str, str]]:
+def _parse_pairs(suffix: str) -> list[tuple[str, str]]:
     if len(suffix) > MAX_LENGTH:
         raise BadInput("it is too long")
     pairs = []
     for key, value in parse_qsl(suffix.removeprefix("?").replace("#", "&"), keep_blank_values=True):
-        pairs += parse_qsl(_unpacked(value)) if key == "run" else [(key, value)]
+        pairs += parse_qsl(_unpack(value)) if key == "run" else [(key, value)]
         if len(pairs) > 2 * MAX_COMMANDS:
             raise BadInput("it is too long")
     return pairs
 
 
-def _unpacked(packed: str) -> str:
+def _unpack(packed: str) -> str:
     inflater = zlib.decompressobj()
     try:
         text = inflater.decompress(urlsafe_b64decode(f"{packed}=="), MAX_LENGTH).decode()

@@ -16,17 +16,17 @@ from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.grading.challenge import Task
-from playground.text.encodings import text_of
+from playground.text.encodings import read_text
 from playground.text.errors import BadInput
 
 SUFFIXES = (".toml", ".py")
-SIBLINGS = ("_wrong", "_traitor")
-NAMING = ("protocol", "setup", "play", "beside")
+SIBLING_SUFFIXES = ("_wrong", "_traitor")
+FILE_KEYS = ("protocol", "setup", "play", "beside")
 """The keys of a TOML file whose values may name other files."""
 
 
 @dataclass(frozen=True)
-class Shared:
+class SharedFiles:
     """`files` by their path in a visitor's folder; `listed` are those that the menu shows."""
 
     listed: tuple[str, ...] = ()
@@ -38,28 +38,28 @@ class Shared:
             (folder / name).write_bytes(source.read_bytes())
 
 
-def collect(names: Sequence[str]) -> Shared:
+def collect(names: Sequence[str]) -> SharedFiles:
     """Check the named files, and add those that they name or import.  Raises BadInput."""
-    given = list(dict.fromkeys(map(_file, names)))
+    given = list(dict.fromkeys(map(_resolve_file, names)))
     # `*.py` also matches known bugs, traitors and helper modules, which are no protocols.
     modules = [path for path in given if path.suffix.lower() == ".py"]
-    needed = {other for path in modules for other in _needs(path)}
+    needed = {other for path in modules for other in _find_dependencies(path)}
     listed = [path for path in given if path not in needed or not _is_helper(path)]
     for path in listed:
         check(str(path))
     found, waiting = dict.fromkeys(given), list(given)
     while waiting:
-        new = [other for other in _needs(waiting.pop()) if other not in found]
+        new = [other for other in _find_dependencies(waiting.pop()) if other not in found]
         found |= dict.fromkeys(new)
         waiting += new
     if not found:
-        return Shared()
+        return SharedFiles()
     try:
         root = os.path.commonpath([path.parent for path in found])
     except ValueError:
         raise BadInput("the files are on different drives; put them into one folder") from None
     inside = {path: path.relative_to(root).as_posix() for path in found}
-    return Shared(tuple(inside[path] for path in listed), {n: p for p, n in inside.items()})
+    return SharedFiles(tuple(inside[path] for path in listed), {n: p for p, n in inside.items()})
 
 
 def check(name: str) -> None:
@@ -88,7 +88,7 @@ def check_settings() -> None:
     BaseApp(config.load())
 
 
-def _file(name: str) -> Path:
+def _resolve_file(name: str) -> Path:
     path = Path(name)
     if path.is_dir():
         raise BadInput(f"{name} is a folder; name the files to share, as in {path / '*.toml'}")
@@ -96,27 +96,27 @@ def _file(name: str) -> Path:
         raise BadInput(f"{name} is not a .toml or .py file; what is included is shared anyway")
     if not path.is_file():
         raise BadInput(f"there is no file {name}")
-    return _absolute(path)
+    return _make_absolute(path)
 
 
-def _absolute(path: Path) -> Path:
+def _make_absolute(path: Path) -> Path:
     """Unlike `resolve`, keep symbolic links, by whose names other files refer to them."""
     return Path(os.path.normpath(path.absolute()))
 
 
 def _is_helper(path: Path) -> bool:
     return path.suffix.lower() == ".py" and (
-        path.stem.endswith(SIBLINGS) or "def workload" not in text_of(path)
+        path.stem.endswith(SIBLING_SUFFIXES) or "def workload" not in read_text(path)
     )
 
 
-def _needs(path: Path) -> Iterator[Path]:
+def _find_dependencies(path: Path) -> Iterator[Path]:
     """Yield the files that this one names or imports.  Raises BadInput."""
     python = path.suffix.lower() == ".py"
     for name in _python_names(path) if python else _toml_names(path):
         if not name.lower().endswith(SUFFIXES):
             continue
-        beside = _absolute(path.parent / name)
+        beside = _make_absolute(path.parent / name)
         if not os.path.isfile(beside) or Path(name).is_absolute():  # noqa: PTH113 - never raises
             if not python and os.path.isfile(name):  # noqa: PTH113
                 raise BadInput(f"{path.name} names {name}; give that path relative to {path.name}")
@@ -125,9 +125,9 @@ def _needs(path: Path) -> Iterator[Path]:
 
 
 def _python_names(path: Path) -> Iterator[str]:
-    yield from (f"{path.stem}{ending}.py" for ending in SIBLINGS)
+    yield from (f"{path.stem}{ending}.py" for ending in SIBLING_SUFFIXES)
     try:
-        tree = ast.parse(text_of(path))
+        tree = ast.parse(read_text(path))
     except (SyntaxError, ValueError):  # `check` reports it, with its line
         return
     for node in ast.walk(tree):
@@ -143,17 +143,17 @@ def _python_names(path: Path) -> Iterator[str]:
 
 def _toml_names(path: Path) -> Iterator[str]:
     try:
-        return _named(tomllib.loads(text_of(path)), False)
+        return _find_names(tomllib.loads(read_text(path)), False)
     except (ValueError, RecursionError):  # `check` reports it, with its line
         return iter(())
 
 
-def _named(value: Any, names: bool) -> Iterator[str]:
+def _find_names(value: Any, names: bool) -> Iterator[str]:
     if isinstance(value, dict):
         for key, inner in value.items():
-            yield from _named(inner, names or key in NAMING)
+            yield from _find_names(inner, names or key in FILE_KEYS)
     elif isinstance(value, list):
         for inner in value:
-            yield from _named(inner, names)
+            yield from _find_names(inner, names)
     elif names and isinstance(value, str):
         yield value

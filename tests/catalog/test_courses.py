@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import courses
-from playground.catalog.course import after, load
+from playground.catalog.course import find_next_part, load
 from playground.catalog.scenarios import find
 from playground.text.errors import BadInput
 
@@ -24,11 +24,11 @@ def test_all_parts_of_the_courses_are_there_and_their_pages_short() -> None:
 
 
 def test_a_scenario_is_followed_by_the_next_part_of_a_course_that_has_it() -> None:
-    following = after(find("px_duel"), None)
+    following = find_next_part(find("px_duel"), None)
     assert following is not None and following.title == "Paxos: backoff ends the duel"
-    neighbour = after(find("px_forge_3"), None)  # which is in no course
+    neighbour = find_next_part(find("px_forge_3"), None)  # which is in no course
     assert neighbour is not None and neighbour.part.play == "consensus/px_forge_3_mac"
-    assert after(Path("mine.toml"), None) is None
+    assert find_next_part(Path("mine.toml"), None) is None
 
 
 @pytest.mark.parametrize(

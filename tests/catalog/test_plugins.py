@@ -15,7 +15,7 @@ from playground.catalog.scenario import load as load_scenario
 from playground.cli.scaffold import echo
 from playground.session.playback.playback import Playback
 from playground.text.errors import BadInput
-from playground.views.explain.page import page
+from playground.views.explain.page import build_page
 
 ENTRIES = """
 [playground.protocols]
@@ -79,10 +79,10 @@ def test_files_that_are_not_utf_8_spoil_no_list_and_no_page(package: Path) -> No
     (package / "lessons" / "shouting.toml").write_text(LESSON, encoding="utf-16")
     assert protocol_index.titles()["rings/broken"] == "broken"
     assert scenarios.titles()["rings/shouting"] == "A shout"
-    assert "rings/shouting" in page(load("shout")).scenarios
+    assert "rings/shouting" in build_page(load("shout")).scenarios
 
 
 def test_a_broken_file_of_known_bugs_is_reported(package: Path) -> None:
     (package / "shout_wrong.py").write_text("import nowhere")
     with pytest.raises(BadInput, match="shout_wrong can't be imported"):
-        page(load("shout"))
+        build_page(load("shout"))

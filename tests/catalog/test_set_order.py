@@ -7,7 +7,7 @@ from string import ascii_lowercase
 
 import pytest
 
-from playground.catalog.modules import from_file
+from playground.catalog.modules import import_file
 
 
 @pytest.mark.parametrize(
@@ -25,11 +25,11 @@ from playground.catalog.modules import from_file
 def test_a_set_is_iterated_in_the_order_of_its_members(code: str, tmp_path: Path) -> None:
     file = tmp_path / "letters.py"
     file.write_text(f"NAMES = frozenset({ascii_lowercase!r})\n{code}")
-    assert "".join(from_file(file).found) == ascii_lowercase
+    assert "".join(import_file(file).found) == ascii_lowercase
 
 
 def test_other_values_and_sets_that_are_only_passed_on_stay_as_they_are(tmp_path: Path) -> None:
     file = tmp_path / "others.py"
     file.write_text("big = {1, 2}\nmax(big, {1}, key=len).add(3)\nrows = [*zip(*['ba', 'dc'])]")
-    module = from_file(file)
+    module = import_file(file)
     assert module.big == {1, 2, 3} and module.rows == [("b", "d"), ("a", "c")]

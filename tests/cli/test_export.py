@@ -6,22 +6,22 @@ from pathlib import Path
 
 import pytest
 
-from playground.cli.export import Exported, as_itf, as_svg, as_text, as_tla
+from playground.cli.export import ExportSubject, as_itf, as_svg, as_text, as_tla
 from playground.text.errors import BadInput
 from tests.cli.conftest import Cli
 
 
 def test_a_comparison_is_drawn_run_by_run() -> None:
-    told = as_text(Exported("cap_tour", until=2))
+    told = as_text(ExportSubject("cap_tour", until=2))
     assert told.startswith("ABD (CP)\n") and "\n\nCausal store (AP)\n" in told
-    drawn = as_svg(Exported("cap_tour", until=2))
+    drawn = as_svg(ExportSubject("cap_tour", until=2))
     assert drawn.count("<svg") == 1 and drawn.count('class="title"') == 4
     with pytest.raises(BadInput, match="export it as svg, text or json"):
-        as_itf(Exported("cap_tour"))
+        as_itf(ExportSubject("cap_tour"))
 
 
 def test_a_part_of_a_script_is_exported_as_a_module_named_as_its_file() -> None:
-    module = as_tla(Exported("px_duel", until=1, output=Path("my duel.tla")))
+    module = as_tla(ExportSubject("px_duel", until=1, output=Path("my duel.tla")))
     assert module.startswith("---- MODULE my_duel ----") and "ask p2" not in module
 
 
@@ -42,6 +42,6 @@ def test_a_name_with_a_prefix_that_tla_reserves_gets_another(cli: Cli, echo: Pat
 
 
 def test_a_trace_that_gets_too_large_is_refused(cli: Cli, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("playground.formats.export.states.LARGEST", 1_000)
+    monkeypatch.setattr("playground.formats.export.states.MAX_EXPORT_SIZE", 1_000)
     ran = cli("export", "px_duel", "--to", "itf")
     assert ran.status == 2 and "export a part with --until" in ran.err

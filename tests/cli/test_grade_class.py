@@ -12,7 +12,7 @@ import pytest
 from playground.catalog import scenarios
 from playground.catalog.scenario import load
 from playground.teaching.grading.rows import Row, as_csv
-from playground.teaching.grading.submissions import collect, student
+from playground.teaching.grading.submissions import collect, student_name
 from playground.teaching.grading.worker import Limits, Worker
 from playground.text.errors import BadInput
 from tests.cli.test_grade import BEGIN, WIN, solution
@@ -94,8 +94,8 @@ def test_nobody_is_missing_from_a_nested_download(names):
 
 @pytest.mark.parametrize("course", ["cs_451_2026_fall", "2026-27 - Systems - Lab 1"])
 def test_a_course_folder_is_not_a_student(course):
-    assert student(f"{course}/student1_111_222_s.toml") == "student1"
-    assert student(f"{course}/task.toml") == student(f"{course}.toml") == ""
+    assert student_name(f"{course}/student1_111_222_s.toml") == "student1"
+    assert student_name(f"{course}/task.toml") == student_name(f"{course}.toml") == ""
 
 
 def test_the_time_limit_must_be_a_number(cli):

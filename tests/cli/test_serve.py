@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from playground.cli.opening import terminal
+from playground.cli.opening import has_terminal
 
 
 def test_a_browser_can_show_the_screen(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert not terminal()
+    assert not has_terminal()
     monkeypatch.setenv("TEXTUAL_DRIVER", "textual.drivers.web_driver:WebDriver")
-    assert terminal()
+    assert has_terminal()

@@ -27,7 +27,7 @@ from playground.core import (
     begin,
     step,
 )
-from playground.core.assumptions import breaches
+from playground.core.assumptions import find_breaches
 from playground.core.step import perform
 from playground.protocol import Input, Message, Model, Pid, Role, pids, upon
 
@@ -76,7 +76,7 @@ def left(world: World, *actions: Action) -> list[str]:
     said = []
     for action in actions:
         result = perform(world, action)
-        said += [f"{b.assumption}: {b.what}" for b in breaches(world, action, result)]
+        said += [f"{b.assumption}: {b.what}" for b in find_breaches(world, action, result)]
         world = result.world
     return said
 

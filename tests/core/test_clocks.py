@@ -18,15 +18,15 @@ from playground.core import (
     SetClock,
     World,
     begin,
-    enabled,
+    enabled_actions,
     perform,
     step,
 )
-from playground.core.assumptions import breaches
-from playground.core.clocks import PERFECT, Clock
-from playground.core.enabled import until_due
+from playground.core.assumptions import find_breaches
+from playground.core.clocks import PERFECT_CLOCK, Clock
+from playground.core.enabled import time_until_due
 from playground.core.monitor import Monitor
-from playground.core.ranks import canonical
+from playground.core.ranks import canonical_key
 from playground.core.step import Step
 from playground.protocol import (
     Deadline,
@@ -88,7 +88,7 @@ def elapsed(world: World, *spans: int | str) -> World:
 
 
 def outside(world: World, action: Elapse | Fire | SetClock) -> list[str]:
-    return [b.what for b in breaches(world, action, perform(world, action))]
+    return [b.what for b in find_breaches(world, action, perform(world, action))]
 
 
 def fire(pid: Pid) -> Fire:
@@ -122,9 +122,11 @@ def test_when_is_the_inverse_of_shows(
 @given(now=times)
 def test_the_perfect_clock_agrees_with_an_equal_computed_clock(now: Instant) -> None:
     other = Clock()
-    assert other == PERFECT and other is not PERFECT
+    assert other == PERFECT_CLOCK and other is not PERFECT_CLOCK
     assert (
-        (PERFECT.shows(now), PERFECT.when(now)) == (other.shows(now), other.when(now)) == (now, now)
+        (PERFECT_CLOCK.shows(now), PERFECT_CLOCK.when(now))
+        == (other.shows(now), other.when(now))
+        == (now, now)
     )
 
 
@@ -154,27 +156,27 @@ def test_only_timed_models_have_clocks() -> None:
 
 def test_a_timer_can_fire_once_it_is_due() -> None:
     world = hearts()
-    assert list(enabled(world)) == [Elapse(Instant(10))]
-    assert list(enabled(elapsed(world, 10)))[:2] == [fire("p1"), fire("p2")]
+    assert list(enabled_actions(world)) == [Elapse(Instant(10))]
+    assert list(enabled_actions(elapsed(world, 10)))[:2] == [fire("p1"), fire("p2")]
 
 
 def test_a_slow_clock_makes_a_timer_late_by_real_time() -> None:
     world = step(hearts(), SetClock("p1", rate=Fraction(1, 2)))
-    assert list(enabled(elapsed(world, 10))) == [fire("p2"), Elapse(Instant(10))]
+    assert list(enabled_actions(elapsed(world, 10))) == [fire("p2"), Elapse(Instant(10))]
 
 
 def test_without_a_delay_bound_messages_and_timers_may_take_any_time() -> None:
     world = step(elapsed(hearts(), 10), fire("p1"))
-    assert until_due(world) == 10
+    assert time_until_due(world) == 10
     assert outside(world, Elapse(Instant(1_000))) == []
 
 
 def test_with_bounded_delays_a_due_event_blocks_time() -> None:
     world = elapsed(hearts(BOUND), 10)
-    assert until_due(world) == 0
+    assert time_until_due(world) == 0
     world = step(step(world, fire("p1")), fire("p2"))
-    assert until_due(world) == 2
-    assert until_due(elapsed(world, 2)) == 0
+    assert time_until_due(world) == 2
+    assert time_until_due(elapsed(world, 2)) == 0
 
 
 def test_a_message_is_reported_late_once_when_its_bound_passes() -> None:
@@ -195,7 +197,7 @@ def test_a_message_to_a_crashed_node_is_lost_when_its_bound_passes() -> None:
     assert len(elapsed(world, 2).network) == 1
     late = perform(world, Elapse(Instant(3)))
     assert [e.dst for e in late.lost] == ["p2"] and not late.world.network
-    assert breaches(world, Elapse(Instant(3)), late) == []
+    assert find_breaches(world, Elapse(Instant(3)), late) == []
 
 
 def test_without_a_delay_bound_a_message_waits_for_a_crashed_node() -> None:
@@ -237,12 +239,12 @@ def test_a_clock_jump_by_offset_or_strobe_is_outside() -> None:
 def test_a_run_of_heartbeats_repeats_up_to_a_time_shift() -> None:
     once = period(hearts())
     assert once != period(once)
-    assert canonical(once) == canonical(period(once))
+    assert canonical_key(once) == canonical_key(period(once))
 
 
 def test_a_moment_is_compared_by_its_distance_from_now() -> None:
     once = period(hearts())
-    assert canonical(once) != canonical(elapsed(once, 5)) != canonical(elapsed(once, 6))
+    assert canonical_key(once) != canonical_key(elapsed(once, 5)) != canonical_key(elapsed(once, 6))
 
 
 class Waiter(Role):
@@ -253,7 +255,7 @@ class Waiter(Role):
 
 def test_all_past_deadlines_are_equivalent() -> None:
     world = begin([Waiter("p1", Instant(10))], TIMED)
-    forms = [canonical(elapsed(world, by)) for by in (0, 9, 10, 99)]
+    forms = [canonical_key(elapsed(world, by)) for by in (0, 9, 10, 99)]
     assert forms[0] != forms[1] != forms[2] == forms[3]
 
 

@@ -18,7 +18,7 @@ from playground.core import (
     begin,
     step,
 )
-from playground.core.ranks import canonical
+from playground.core.ranks import canonical_key
 from playground.core.step import perform
 from playground.protocol import (
     Input,
@@ -236,7 +236,7 @@ def test_observers_and_properties_see_into_the_layers() -> None:
 
 
 def test_worlds_of_stacks_have_a_canonical_form() -> None:
-    assert canonical(pinged()) == canonical(pinged()) != canonical(stacked())
+    assert canonical_key(pinged()) == canonical_key(pinged()) != canonical_key(stacked())
 
 
 def test_an_input_that_no_layer_handles_is_refused() -> None:

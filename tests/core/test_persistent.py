@@ -9,12 +9,12 @@ import sys
 from hypothesis import given
 from hypothesis import strategies as st
 
-from playground.core.persistent import SMALL, CopiedMap, PersistentMap
+from playground.core.persistent import MAX_COPIED_SIZE, CopiedMap, PersistentMap
 
 Changes = st.lists(st.tuples(st.booleans(), st.integers(0, 5), st.integers(0, 2)))
 
 
-@given(st.sampled_from([0, SMALL - 1, 3 * SMALL]), Changes)
+@given(st.sampled_from([0, MAX_COPIED_SIZE - 1, 3 * MAX_COPIED_SIZE]), Changes)
 def test_copied_maps_behave_like_the_c_implementation(
     size: int, changes: list[tuple[bool, int, int]]
 ) -> None:

@@ -18,11 +18,11 @@ from playground.core import (
     Tick,
     World,
     begin,
-    enabled,
+    enabled_actions,
     step,
 )
 from playground.core import actions as core
-from playground.core.assumptions import breaches
+from playground.core.assumptions import find_breaches
 from playground.core.step import perform
 from playground.protocol import Message, Model, Pid, Role, pids, upon
 from playground.protocol import Tick as TickEvent
@@ -62,14 +62,14 @@ def after(world: World, *actions: core.Action) -> World:
 
 
 def delivered(world: World) -> World:
-    while arriving := [a for a in enabled(world) if isinstance(a, Deliver)]:
+    while arriving := [a for a in enabled_actions(world) if isinstance(a, Deliver)]:
         world = step(world, arriving[0])
     return world
 
 
 def left(world: World, action: core.Action) -> list[str]:
     """Return the assumptions that the action violates, with their descriptions."""
-    found = breaches(world, action, perform(world, action))
+    found = find_breaches(world, action, perform(world, action))
     return [f"{b.assumption}: {b.what}" for b in found]
 
 
@@ -85,10 +85,10 @@ def heard(world: World, pid: Pid) -> frozenset[tuple[Pid, int]]:
 
 def test_a_round_ends_when_its_messages_have_arrived_or_are_lost() -> None:
     world = started()
-    assert list(enabled(world)) == [Tick()]
+    assert list(enabled_actions(world)) == [Tick()]
     world = after(world, Tick())
-    assert len(list(enabled(world))) == 6 and Tick() not in enabled(world)
-    assert list(enabled(delivered(after(world, Drop(hello("p1", "p2")))))) == [Tick()]
+    assert len(list(enabled_actions(world))) == 6 and Tick() not in enabled_actions(world)
+    assert list(enabled_actions(delivered(after(world, Drop(hello("p1", "p2")))))) == [Tick()]
 
 
 def test_all_running_nodes_tick_at_once_and_send_into_the_new_round() -> None:
@@ -100,7 +100,7 @@ def test_all_running_nodes_tick_at_once_and_send_into_the_new_round() -> None:
 
 def test_without_rounds_there_is_no_tick() -> None:
     world = started(Model())
-    assert list(enabled(world)) == []
+    assert list(enabled_actions(world)) == []
     with pytest.raises(NotEnabled, match="timing is async"):
         step(world, Tick())
 

@@ -32,9 +32,9 @@ from playground.core import (
     Replay,
     World,
     begin,
-    enabled,
+    enabled_actions,
     step,
-    undeliverable,
+    why_undeliverable,
 )
 from playground.core.step import perform
 from playground.protocol import (
@@ -260,7 +260,7 @@ FIFO = Model(links=("fifo",))
 
 def test_on_a_fifo_link_only_the_oldest_message_is_next() -> None:
     world = after(started(FIFO), Ask("p1", Go(1)), Ask("p1", Go(2)))
-    delivered = [a.envelope for a in enabled(world) if isinstance(a, Deliver)]
+    delivered = [a.envelope for a in enabled_actions(world) if isinstance(a, Deliver)]
     assert delivered == [ping(), ping(dst="p3")]
     assert world.network.is_next(ping()) and not world.network.is_next(ping(n=2))
 
@@ -367,7 +367,7 @@ def test_a_crash_forgets_volatile_fields_and_timers_and_keeps_the_disk() -> None
 
 def test_messages_to_a_node_that_is_down_stay_in_flight() -> None:
     world = step(ASKED, Crash("p2"))
-    assert undeliverable(world, ping()) == "p2 is down"
+    assert why_undeliverable(world, ping()) == "p2 is down"
     with pytest.raises(NotEnabled, match=r"Ping\(1\) p1>p2 can't arrive: p2 is down"):
         step(world, Deliver(ping()))
     assert node(after(world, Recover("p2"), Deliver(ping())), "p2").log == (1,)
@@ -434,7 +434,7 @@ def test_only_a_node_that_is_down_recovers() -> None:
 
 def test_a_cut_works_in_one_direction() -> None:
     world = after(ASKED, Cut(link("p2", "p1")), Deliver(ping()))
-    assert undeliverable(world, Envelope("p2", "p1", Pong(1))) == "the link p2>p1 is cut"
+    assert why_undeliverable(world, Envelope("p2", "p1", Pong(1))) == "the link p2>p1 is cut"
 
 
 def test_a_message_held_at_a_partition_arrives_after_healing() -> None:
@@ -498,14 +498,14 @@ def test_the_same_actions_lead_to_equal_worlds(
 ) -> None:
     one, two = meddled(started(model), choices), meddled(started(model), choices)
     assert one == two and hash(one) == hash(two)
-    assert list(enabled(one)) == list(enabled(two))
+    assert list(enabled_actions(one)) == list(enabled_actions(two))
 
 
 @given(ACTIONS)
 def test_a_step_does_not_mutate_earlier_worlds(choices: list[tuple[str, int]]) -> None:
     before = meddled(started(), choices)
     shown, value = repr(before), hash(before)
-    for action in enabled(before):
+    for action in enabled_actions(before):
         step(before, action)
     assert (repr(before), hash(before)) == (shown, value)
 
@@ -513,7 +513,7 @@ def test_a_step_does_not_mutate_earlier_worlds(choices: list[tuple[str, int]]) -
 @given(ACTIONS)
 def test_every_enabled_action_can_be_applied(choices: list[tuple[str, int]]) -> None:
     world = meddled(started(), choices)
-    for action in enabled(world):
+    for action in enabled_actions(world):
         step(world, action)
 
 
@@ -521,14 +521,14 @@ def test_worlds_are_equal_whatever_the_order_in_which_messages_were_sent() -> No
     one = after(started(), Ask("p1", Go(1)), Ask("p2", Go(2)))
     two = after(started(), Ask("p2", Go(2)), Ask("p1", Go(1)))
     assert one == two and hash(one) == hash(two)
-    assert list(enabled(one)) == list(enabled(two))
+    assert list(enabled_actions(one)) == list(enabled_actions(two))
 
 
 def test_runs_do_not_depend_on_the_hash_seed() -> None:
     program = (
         "from tests.core.test_step import *\n"
         "world = after(started(), Ask('p1', Go(1)), Ask('p2', Go(2)), Ask('p3', Talk(1)))\n"
-        "while actions := list(enabled(world)):\n"
+        "while actions := list(enabled_actions(world)):\n"
         "    print(actions)\n"
         "    world = step(world, actions[len(actions) // 2])\n"
         "    if len(world.network) > 20: break\n"

@@ -20,7 +20,7 @@ from playground.core import (
     begin,
     step,
 )
-from playground.core.assumptions import breaches
+from playground.core.assumptions import find_breaches
 from playground.core.step import perform
 from playground.protocol import Input, Message, Model, Pid, Role, Signed, Tagged, pids, upon
 from playground.protocol.model import Auth
@@ -91,7 +91,9 @@ def after(world: World, *actions: Action) -> World:
 
 
 def left(world: World, action: Action) -> list[str]:
-    return [f"{b.assumption}: {b.what}" for b in breaches(world, action, perform(world, action))]
+    return [
+        f"{b.assumption}: {b.what}" for b in find_breaches(world, action, perform(world, action))
+    ]
 
 
 def said(word: str, by: Pid, src: Pid = "", dst: Pid = "p2") -> Envelope:

@@ -16,11 +16,11 @@ from playground import protocol
 from playground.catalog import comparisons, courses, scenarios
 from playground.search import request as search_request
 from playground.session.playback import conditions
-from playground.text.command_help import NOTATION, SCREEN
+from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.text.grammar import parse
-from playground.tui.dialogs.pages import SIGNS
-from playground.tui.keys.actions import COMPARE, LECTURE, MENU, PLAY
-from playground.tui.keys.keynames import printed
+from playground.tui.dialogs.pages import SYMBOL_HELP
+from playground.tui.keys.actions import COMPARE_ACTIONS, LECTURE_ACTIONS, MENU_ACTIONS, PLAY_ACTIONS
+from playground.tui.keys.keynames import format_key
 from tests.helpers import ROOT, session
 
 
@@ -61,12 +61,12 @@ def test_the_catalog_lists_everything_once_wherever_it_is_written(
 
 
 def test_each_line_of_the_notation_is_one_and_prints_as_it_stands_there() -> None:
-    assert [line for line, _ in NOTATION if str(parse(line)) != line] == []
+    assert [line for line, _ in NOTATION_HELP if str(parse(line)) != line] == []
 
 
 def test_each_search_and_condition_of_the_reference_can_be_typed() -> None:
     assert all(conditions.read(session(), condition) for condition in CONDITIONS)
-    searches = [line for line, _ in SCREEN if line.split()[0] in search_request.VERBS]
+    searches = [line for line, _ in SCREEN_HELP if line.split()[0] in search_request.VERBS]
     assert [str(search_request.read(session(), line)) for line in searches] == searches
 
 
@@ -83,9 +83,13 @@ def test_the_vocabulary_of_protocols_is_explained() -> None:
 
 @pytest.mark.parametrize("page", ["README.md", "docs/screen.md"])
 def test_each_key_that_a_page_names_is_one(page: str) -> None:
-    actions = PLAY if page == "README.md" else (*PLAY, *MENU, *LECTURE, *COMPARE)
-    known = {name for a in actions for key in a.keys.split(",") for name in (key, printed(key))}
-    known |= {sign for signs, _ in SIGNS for sign in signs.split()}
+    actions = (
+        PLAY_ACTIONS
+        if page == "README.md"
+        else (*PLAY_ACTIONS, *MENU_ACTIONS, *LECTURE_ACTIONS, *COMPARE_ACTIONS)
+    )
+    known = {name for a in actions for key in a.keys.split(",") for name in (key, format_key(key))}
+    known |= {sign for signs, _ in SYMBOL_HELP for sign in signs.split()}
     text = (ROOT / page).read_text(encoding="utf-8")
     named = set(re.findall(r"`([^`\s\w]|\w|space|enter|tab|esc|pg\w\w|ctrl\+\w)`", text))
     assert len(named) > 3 and named <= known

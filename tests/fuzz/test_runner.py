@@ -7,13 +7,13 @@ import pytest
 
 from playground.catalog.catalog import names
 from playground.core import perform
-from playground.core.assumptions import breaches
+from playground.core.assumptions import find_breaches
 from playground.fuzz.batches import fuzzer_for
 from playground.fuzz.planning import Scope
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.fuzzer import PORTFOLIO
 from playground.fuzz.runs.strategies import Strategy
-from playground.fuzz.runs.traitors import corruptions
+from playground.fuzz.runs.traitors import pick_corruptions
 from playground.model_checker.walks.runner import Run
 from playground.model_checker.walks.safety import Checker
 from playground.model_checker.walks.walk import walk
@@ -41,7 +41,7 @@ def test_the_core_reaches_the_same_world_without_leaving_the_model(name):
         random, run = Random(seed), Run(runner, Checker(runner.behaviour, ()))
         adversary = Adversary(run, fuzzer.limits, random)
         adversary.requests, adversary.quota = fuzzer.plan.inputs.select(random), 3
-        for corruption in corruptions(fuzzer.limits, random):
+        for corruption in pick_corruptions(fuzzer.limits, random):
             adversary.attempt(corruption)
         adversary.ask_workload()
         strategy = Strategy(adversary)
@@ -51,7 +51,7 @@ def test_the_core_reaches_the_same_world_without_leaving_the_model(name):
         world = runner.start
         for action in run.log:
             step = perform(world, action)
-            left = {breach.assumption for breach in breaches(world, action, step)}
+            left = {breach.assumption for breach in find_breaches(world, action, step)}
             assert left <= ({"crash bound"} if fuzzer.limits.crashes > run.model.crashes else set())
             world = step.world
         assert runner.behaviour.split(world) == [run.body(pid) for pid in run.pids]

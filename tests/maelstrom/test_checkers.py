@@ -8,8 +8,13 @@ import pytest
 
 from playground.cli import node as node_command
 from playground.core import Ask, Deliver, Envelope, Replay, begin, step
-from playground.maelstrom.clients import GiveUp, Request, client_role, history
-from playground.maelstrom.definition import availability, misbehaviour, neighbours, well_behaved
+from playground.maelstrom.clients import GiveUp, Request, history, make_client_role
+from playground.maelstrom.definition import (
+    availability_property,
+    misbehaviour,
+    neighbours,
+    well_behaved,
+)
 from playground.maelstrom.messages import from_body
 from playground.maelstrom.workloads import WORKLOADS, counters, kafka, lin_kv, sets
 from playground.maelstrom.workloads.echo import Echo
@@ -24,7 +29,7 @@ def violated(name: str, *events: Any) -> dict[str, str]:
     """Check a history of events (client, request), (client, request, reply), (client, reply) and
     (client, FINAL).  A reply is the fields of a success, or an error code."""
     workload = WORKLOADS[name]
-    role = client_role(workload.requests)
+    role = make_client_role(workload.requests)
     nodes = [Role("n1"), role("c1", "n1"), role("c2", "n1")]
     world = begin(nodes, observed=[history, misbehaviour])
     for pid, *parts in events:
@@ -38,7 +43,8 @@ def violated(name: str, *events: Any) -> dict[str, str]:
             envelope = Envelope("n1", pid, from_body(body))
             world = step(step(world, Replay(envelope)), Deliver(envelope))
     verdicts = {
-        p.name: p(world) for p in (*workload.properties, availability(workload), well_behaved)
+        p.name: p(world)
+        for p in (*workload.properties, availability_property(workload), well_behaved)
     }
     return {name: str(verdict) for name, verdict in verdicts.items() if not verdict}
 

@@ -110,7 +110,7 @@ def test_the_process_of_a_visitor_refuses_a_listed_scenario() -> None:
 
 
 def test_a_journal_and_a_menu_preview_start_nothing() -> None:
-    with consent.policy():
+    with consent.set_policy():
         session = opened(Path("node.py").resolve(), nodes=1)
         journal = Journal.begin(session, None)
         session.say("ask c0 echo echo=1")
@@ -120,7 +120,7 @@ def test_a_journal_and_a_menu_preview_start_nothing() -> None:
         resume(journal.path)
     assert first_screen(str(Path("run.toml").resolve())) == ()
     assert not STARTED.exists()
-    with consent.policy(everything=True):
+    with consent.set_policy(everything=True):
         assert resume(journal.path).session.state.step == 1
 
 

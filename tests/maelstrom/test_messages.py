@@ -17,7 +17,7 @@ from playground.maelstrom.messages import (
     line_of,
     parse_line,
 )
-from playground.text.notation import value
+from playground.text.notation import parse_value
 from playground.values import text
 
 scalars = st.none() | st.booleans() | st.integers() | st.floats(-1e30, 1e30) | st.text(max_size=5)
@@ -45,7 +45,7 @@ def test_the_receiver_reads_what_the_sender_wrote(body: dict[str, Any], src: str
 @given(values)
 def test_a_printed_field_can_be_typed_again(payload: Any) -> None:
     [held] = from_body({"type": "x", "payload": payload})
-    assert encode(value(text(held), Any)) == encode(held)
+    assert encode(parse_value(text(held), Any)) == encode(held)
 
 
 def test_numbers_and_booleans_that_python_confuses_are_different_messages() -> None:

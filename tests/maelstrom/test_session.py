@@ -35,7 +35,7 @@ def test_messages_can_be_selected_edited_and_forged_by_type_and_field() -> None:
     assert pane(session, "n1")["log"] == "has [8, 9]"
     with pytest.raises(BadInput, match="no gosip n0>n2 is in flight; there are m2 broadcast_ok"):
         session.say("deliver gosip n0>n2")
-    form = message_forms.forge(session, {}, session.state.flight("m4").envelope)
+    form = message_forms.forge_form(session, {}, session.state.flight("m4").envelope)
     assert form.spell(form.values()) == "forge gossip n0>n2 message=7 msg_id=2"
 
 

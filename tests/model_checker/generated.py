@@ -8,7 +8,7 @@ from random import Random
 from typing import Any, NamedTuple
 
 from playground.core import Ask, Corrupt, Cut, Envelope, begin, step
-from playground.model_checker.faults import EVERY_POINT
+from playground.model_checker.faults import ALL_CRASH_POINTS
 from playground.protocol import (
     Choice,
     Crashed,
@@ -221,7 +221,7 @@ def generate(seed):
     faults = Faults(
         **budget,
         timers=pick([1, None]),
-        crash_points=EVERY_POINT,
+        crash_points=ALL_CRASH_POINTS,
         forgeable=(Envelope("a", "b", Note(1)),),
         until=Instant(2),
         grain=pick([None, Instant(1)]) if timed else None,

@@ -18,11 +18,11 @@ from playground.core import (
     Recover,
     SetClock,
     World,
-    enabled,
+    enabled_actions,
     step,
 )
-from playground.core.assumptions import unsent
-from playground.core.enabled import until_due
+from playground.core.assumptions import may_be_unsent
+from playground.core.enabled import time_until_due
 from playground.model_checker.faults import Faults as Faults
 from playground.protocol import Choice, Instant, Property, Verdict
 from playground.values import replace
@@ -124,7 +124,7 @@ def _moves(place: _Place) -> Iterator[tuple[Action, Faults]]:
     world, left = place
     for by in _spans(world, left):
         yield Elapse(by), left
-    for action in enabled(world):
+    for action in enabled_actions(world):
         if isinstance(action, Elapse):
             continue
         if not _spends_a_timer(action) or left.timers is None:
@@ -133,7 +133,7 @@ def _moves(place: _Place) -> Iterator[tuple[Action, Faults]]:
             yield action, _spend(left, timers=left.timers - 1)
     if left.drops or left.duplicates or world.down:
         for envelope in world.network.heads():
-            if unsent(world, envelope):
+            if may_be_unsent(world, envelope):
                 yield Drop(envelope), left
             if left.drops:
                 yield Drop(envelope), _spend(left, drops=left.drops - 1)
@@ -166,7 +166,7 @@ def _spans(world: World, left: Faults) -> list[Instant]:
     """Return the enabled time steps: up to the next deadline, or one grain."""
     if world.time is None:
         return []
-    due, bounded = until_due(world), world.rules.model.delay is not None
+    due, bounded = time_until_due(world), world.rules.model.delay is not None
     spans = {
         by for by in (due, left.grain) if by and not (bounded and due is not None and by > due)
     }

@@ -10,18 +10,28 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
-from playground.core import Action, Ask, Deliver, Drop, Duplicate, World, begin, enabled, step
+from playground.core import (
+    Action,
+    Ask,
+    Deliver,
+    Drop,
+    Duplicate,
+    World,
+    begin,
+    enabled_actions,
+    step,
+)
 from playground.model_checker.engine import run
 from playground.model_checker.faults import Faults
 from playground.model_checker.result import Result, Violation
-from playground.model_checker.traces.causality import causes, reordered
-from playground.model_checker.traces.minimise import breaking, shrinking
+from playground.model_checker.traces.causality import find_causes, reorder
+from playground.model_checker.traces.minimise import replay_to_violation, shrink_trace
 from playground.model_checker.walks.walk import walk
 from playground.protocol import System, Verdict, always
 from playground.protocol.consensus import Propose
 from playground.protocol.registers import Read, Write
 from playground.search.find import find_violation
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from tests.helpers import session
 from tests.model_checker.models import Proposer, agreement, paxos
@@ -35,7 +45,7 @@ def violation(result: Result) -> Violation:
 def a_random_run(start: World, seed: int, steps: int) -> list[Action]:
     random, world, actions = Random(seed), start, list[Action]()
     for _ in range(steps):
-        possible: list[Action] = list(enabled(world))
+        possible: list[Action] = list(enabled_actions(world))
         possible += [Duplicate(e) for e in world.network.heads()]
         possible += [Drop(e) for e in world.network.heads()]
         if not possible:
@@ -57,7 +67,7 @@ def end(start: World, actions: tuple[Action, ...]) -> World:
 def test_another_order_of_the_same_causes_leads_to_the_same_world(seed: int, fifo: bool) -> None:
     start = paxos(K=2, fifo=fifo)
     actions = a_random_run(start, seed, 40)
-    order = reordered(start, actions)
+    order = reorder(start, actions)
     assert sorted(order, key=repr) == sorted(actions, key=repr)
     assert end(start, order) == end(start, tuple(actions))
 
@@ -65,7 +75,7 @@ def test_another_order_of_the_same_causes_leads_to_the_same_world(seed: int, fif
 def test_an_effect_follows_its_cause_where_it_can() -> None:
     start = paxos(bug=True)
     found = violation(run(start, [agreement]))
-    needs = causes(start, found.trace)
+    needs = find_causes(start, found.trace)
     beside = sum(n - 1 in needs[n] for n in range(1, len(found.trace)))
     assert beside >= 10
     arrivals = [a.envelope.message for a in found.trace if isinstance(a, Deliver)]
@@ -80,7 +90,7 @@ def test_a_random_walks_counterexample_is_1_minimal(seed: int) -> None:
     assert not agreement(found.world)
     for n in range(len(found.trace)):
         rest = found.trace[:n] + found.trace[n + 1 :]
-        shorter = breaking(start, rest, agreement)
+        shorter = replay_to_violation(start, rest, agreement)
         assert shorter is None or len(shorter) >= len(found.trace)
 
 
@@ -110,7 +120,7 @@ def test_a_run_inside_the_model_is_made_shorter_inside_it() -> None:
     generals = session("synchronous/om", {"n": 5, "m": 1, "bug": "tie_own"})
     quarry = SearchOptions(
         properties=["IC1"],
-        asks=asks(generals),
+        asks=parse_inputs(generals),
         corrupt=("c",),
         forgeries=2,
         walks=20_000,
@@ -140,14 +150,14 @@ def test_minimising_removes_irrelevant_actions() -> None:
 
     start = paxos()
     run_of_50 = a_random_run(start, 4, 200)
-    *longer, short = shrinking(start, run_of_50, nobody_leads)
+    *longer, short = shrink_trace(start, run_of_50, nobody_leads)
     assert all(not nobody_leads(end(start, each)) for each in longer)
     assert len(short) == 5  # a ballot, two arrivals, two promises
     assert not nobody_leads(end(start, short))
 
 
 def test_a_trace_without_a_violation_is_not_shrunk() -> None:
-    assert not list(shrinking(paxos(), [], agreement))
+    assert not list(shrink_trace(paxos(), [], agreement))
 
 
 def test_a_message_delivered_twice_is_duplicated_first() -> None:
@@ -185,7 +195,7 @@ def test_reordering_does_not_remove_a_history_violation() -> None:
         actions.append(action)
         world = step(world, action)
     start, trace = system.world, tuple(actions)
-    assert regular(end(start, reordered(start, trace))) and not regular(world)
+    assert regular(end(start, reorder(start, trace))) and not regular(world)
     assert Violation.of(start, regular, trace, "shortest").trace == trace
 
 
@@ -193,6 +203,6 @@ def test_reordering_violates_no_further_assumption() -> None:
     """A message from the round of a crash may be lost after the crash, but not before."""
     asked = [f"p{n} Propose value={value}" for n, value in enumerate("CBA", 1)]
     flood = session("synchronous/flood_set", {"bug": "first_two", "opt": True})
-    quarry = SearchOptions(properties=["agreement"], asks=asks(flood, asked), crashes=1)
+    quarry = SearchOptions(properties=["agreement"], asks=parse_inputs(flood, asked), crashes=1)
     found = find_violation(flood, quarry)
     assert found.bug and found.outside == ()

@@ -21,10 +21,10 @@ from playground.core import (
     NotEnabled,
     Recover,
     SetClock,
-    enabled,
+    enabled_actions,
     step,
 )
-from playground.core.assumptions import unsent
+from playground.core.assumptions import may_be_unsent
 from playground.protocol import Choice, Property
 from playground.protocol.observations import InFlight, Trace
 from playground.search import Bounds, search
@@ -34,7 +34,7 @@ from tests.model_checker.plain import _spans
 
 def candidates(world, left, copies, random):
     """Yield actions, each with the budget that it spends."""
-    for action in enabled(world):
+    for action in enabled_actions(world):
         if not isinstance(action, Elapse):
             timeout = isinstance(action, Fire) and not isinstance(action.timer.bare, Choice)
             yield action, "timers" if timeout else ""
@@ -43,7 +43,7 @@ def candidates(world, left, copies, random):
     yield from ((Forge(e), "forgeries") for e in left.forgeable)
     if messages := [e for e in world.network if not world.rules.accesses(e)]:
         e = random.choice(messages)
-        yield Drop(e), "" if unsent(world, e) else "drops"
+        yield Drop(e), "" if may_be_unsent(world, e) else "drops"
         yield Duplicate(e), "" if copies else "duplicates"
     pid = random.choice(world.rules.pids)
     if pid not in world.rules.memory and pid not in world.crash_points:

@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 
 from playground.catalog.catalog import ProtocolFile, load, names
 from playground.core import Action, Ask, Crash, Envelope, World, begin, step
-from playground.core.client_programs import client
+from playground.core.client_programs import start_client
 from playground.model_checker.engine import run
 from playground.model_checker.faults import Faults
 from playground.model_checker.packed import behaviour
@@ -327,7 +327,7 @@ def test_for_every_protocol_each_packed_step_matches_the_core(
     """Each protocol runs with its own workload and timing, and with every kind of fault."""
     file = load(name)
     nodes = file.setup({})
-    asks = tuple(client(*ask) for ask in file.workload(nodes))
+    asks = tuple(start_client(*ask) for ask in file.workload(nodes))
     drift = file.model(nodes).drift
     model = file.model(nodes)
     faults = replace(EVERYTHING, drifts=1 if drift else 0)

@@ -7,15 +7,15 @@ from typing import Any
 import pytest
 
 from playground.core import World, step
-from playground.core.ranks import canonical
+from playground.core.ranks import canonical_key
 from playground.model_checker.faults import Faults
-from playground.model_checker.liveness.goals import dead_end, liveness_violation
-from playground.model_checker.liveness.livelock import livelock
+from playground.model_checker.liveness.goals import find_dead_end, find_liveness_violation
+from playground.model_checker.liveness.livelock import find_livelock
 from playground.model_checker.result import Bounds
-from playground.model_checker.valency import valency
+from playground.model_checker.valency import find_valence
 from playground.protocol import Instant, System, Verdict, eventually
-from playground.search.find import find_violation, path_to, valence
-from playground.search.inputs import asks
+from playground.search.find import compute_valence, find_path, find_violation
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.session import Session
 from tests.helpers import played, session
@@ -34,12 +34,14 @@ def pair(**setup: Any) -> Session:
 
 @pytest.mark.slow
 def test_two_phase_commit_terminates_without_crashes() -> None:
-    found = find_violation(pair(), SearchOptions(properties=["decided"], asks=asks(pair())))
+    found = find_violation(pair(), SearchOptions(properties=["decided"], asks=parse_inputs(pair())))
     assert found.result.complete and found.result.violation is None
 
 
 def test_two_phase_commit_blocks_when_its_coordinator_is_gone() -> None:
-    quarry = SearchOptions(properties=["decided"], asks=asks(pair()), crashes=1, recoveries=0)
+    quarry = SearchOptions(
+        properties=["decided"], asks=parse_inputs(pair()), crashes=1, recoveries=0
+    )
     found = find_violation(pair(), quarry)
     assert found.result.outcome == "violation"
     assert found.trace[0] == "ask c Begin" and found.trace[-1].startswith("crash c")
@@ -48,14 +50,16 @@ def test_two_phase_commit_blocks_when_its_coordinator_is_gone() -> None:
 
 @pytest.mark.slow
 def test_two_phase_commit_does_not_block_with_a_recovery() -> None:
-    quarry = SearchOptions(properties=["decided"], asks=asks(pair()), crashes=1, recoveries=1)
+    quarry = SearchOptions(
+        properties=["decided"], asks=parse_inputs(pair()), crashes=1, recoveries=1
+    )
     assert find_violation(pair(), quarry).result.complete
 
 
 def test_of_several_goals_none_is_forgotten() -> None:
     """The statistics and the incompleteness of each goal's search are kept."""
     alone = session("consensus/paxos", {"proposers": 1, "acceptors": 1})
-    asked, brief = asks(alone), Bounds(states=12)
+    asked, brief = parse_inputs(alone), Bounds(states=12)
     each = [
         find_violation(alone, SearchOptions(properties=goals, asks=asked, bounds=brief)).result
         for goals in (["chosen"], ["decided"], ["chosen", "decided"])
@@ -66,11 +70,13 @@ def test_of_several_goals_none_is_forgotten() -> None:
 
 def test_a_traitor_cannot_block_generals_in_rounds() -> None:
     generals = session("synchronous/om", {"n": 3})
-    quarry = SearchOptions(properties=["decided"], asks=asks(generals), corrupt=1, forgeries=1)
+    quarry = SearchOptions(
+        properties=["decided"], asks=parse_inputs(generals), corrupt=1, forgeries=1
+    )
     result = find_violation(generals, quarry).result
     assert result.complete and result.violation is None
     honest = find_violation(
-        generals, SearchOptions(properties=["decided"], asks=asks(generals))
+        generals, SearchOptions(properties=["decided"], asks=parse_inputs(generals))
     ).result
     assert result.states > 4 * honest.states  # each of four may be the traitor
 
@@ -79,11 +85,13 @@ def test_a_traitor_cannot_block_generals_in_rounds() -> None:
 def test_a_reported_dead_end_is_one_but_its_predecessor_is_not() -> None:
     asked = played("commit/two_phase_commit", "ask c Begin", setup={"participants": 2})
     goal = asked.protocol.property("decided")
-    result = dead_end(asked.world, goal, Faults(crashes=1), copies=True)
+    result = find_dead_end(asked.world, goal, Faults(crashes=1), copies=True)
     assert result.violation is not None
     trace = result.violation.trace
-    assert dead_end(walked(asked.world, trace), goal, copies=True).never_reached == ("decided",)
-    before = dead_end(walked(asked.world, trace[:-1]), goal, copies=True)
+    assert find_dead_end(walked(asked.world, trace), goal, copies=True).never_reached == (
+        "decided",
+    )
+    before = find_dead_end(walked(asked.world, trace[:-1]), goal, copies=True)
     assert before.complete and before.never_reached == ()
 
 
@@ -101,13 +109,13 @@ def test_ctrl_c_during_the_livelock_search_reports_the_progress() -> None:
             raise KeyboardInterrupt
         return success(system)
 
-    result = liveness_violation(paxos(), interrupted, bounds=Bounds(states=50))
+    result = find_liveness_violation(paxos(), interrupted, bounds=Bounds(states=50))
     assert (result.outcome, result.stopped) == ("bounded", "interrupt")
     assert result.states >= 50 and result.violation is None
 
 
 def test_unexplored_states_are_assumed_to_reach_the_goal() -> None:
-    result = dead_end(paxos(), success, bounds=Bounds(states=3_000))
+    result = find_dead_end(paxos(), success, bounds=Bounds(states=3_000))
     assert (result.outcome, result.stopped) == ("bounded", "states")
 
 
@@ -118,16 +126,16 @@ def test_two_leaders_starve_each_other_for_ever() -> None:
         "ask p2 Propose value=B",
         setup={"acceptors": 1},
     )
-    found = livelock(duel.world, duel.protocol.property("chosen"), Bounds(seconds=1))
+    found = find_livelock(duel.world, duel.protocol.property("chosen"), Bounds(seconds=1))
     assert found is not None and found.minimal == "circle"
     length = int(found.why().split("last ")[1].split()[0])
     begins = walked(duel.world, found.trace[:-length])
-    assert canonical(begins) == canonical(found.world) and begins != found.world
+    assert canonical_key(begins) == canonical_key(found.world) and begins != found.world
 
 
 def test_a_session_that_replays_the_cycle_reports_a_livelock() -> None:
     duel = session("consensus/paxos", {"acceptors": 1})
-    asked = asks(duel, ["p1 Propose value=A", "p2 Propose value=B"])
+    asked = parse_inputs(duel, ["p1 Propose value=A", "p2 Propose value=B"])
     found = find_violation(
         duel, SearchOptions(properties=["chosen"], asks=asked, bounds=Bounds(states=2_000))
     )
@@ -139,55 +147,55 @@ def test_a_session_that_replays_the_cycle_reports_a_livelock() -> None:
 def test_a_single_leader_has_no_livelock() -> None:
     alone = played("consensus/paxos", "ask p1 Propose value=A", setup={"proposers": 1})
     chosen = alone.protocol.property("chosen")
-    assert livelock(alone.world, chosen, Bounds(), walks=10) is None
+    assert find_livelock(alone.world, chosen, Bounds(), walks=10) is None
 
 
 def test_two_proposals_are_bivalent_until_a_majority_has_accepted() -> None:
     asked = ("ask p1 Propose value=A", "ask p2 Propose value=B")
     open_ = played("consensus/paxos", *asked, setup={"acceptors": 2})
-    assert valence(open_).word == "bivalent"
+    assert compute_valence(open_).word == "bivalent"
     for line in ("deliver Prepare p1>*", "deliver Promise *>p1", "deliver Accept p1>a1,a2"):
         open_.say(line)
-    assert valence(open_).word == "A-valent"
+    assert compute_valence(open_).word == "A-valent"
 
 
 def test_one_proposal_is_univalent_and_none_gives_no_decision() -> None:
-    assert valence(played("consensus/paxos", "ask p1 Propose value=A")).word == "A-valent"
-    assert valence(session("consensus/paxos")).word == "no decision"
+    assert compute_valence(played("consensus/paxos", "ask p1 Propose value=A")).word == "A-valent"
+    assert compute_valence(session("consensus/paxos")).word == "no decision"
 
 
 def test_a_leader_that_was_overtaken_can_still_win_by_trying_again() -> None:
     """The messages in flight alone would decide B."""
     asked = ("ask p1 Propose value=A", "deliver Prepare p1>*", "ask p2 Propose value=B")
     overtaken = played("consensus/paxos", *asked, "deliver Prepare p2>*", "deliver Promise *>*")
-    assert valence(overtaken).word == "bivalent"
+    assert compute_valence(overtaken).word == "bivalent"
 
 
 def test_valence_is_unknown_where_the_bound_is_too_narrow() -> None:
     asked = played("consensus/paxos", "ask p1 Propose value=A")
-    assert valency(asked.world, Faults(timers=0), Bounds(states=10)).word == "unknown"
+    assert find_valence(asked.world, Faults(timers=0), Bounds(states=10)).word == "unknown"
 
 
 def test_a_traitors_decision_does_not_count_for_valence() -> None:
     lied_to = played("synchronous/om", "corrupt l3 turncoat", "ask c Command value=ATTACK")
-    assert valency(lied_to.world, Faults(timers=1)).word == "ATTACK-valent"
+    assert find_valence(lied_to.world, Faults(timers=1)).word == "ATTACK-valent"
 
 
 def test_a_traitorous_commander_keeps_the_run_bivalent() -> None:
     told = played("synchronous/om", "ask c Command value=ATTACK", "corrupt c")
-    assert valence(told).word == "bivalent"
+    assert compute_valence(told).word == "bivalent"
 
 
 def test_valence_is_unknown_without_a_list_of_forgeries() -> None:
     asked = ("ask c Begin", "corrupt p1")
     told = played("commit/two_phase_commit", *asked, setup={"participants": 1})
     assert not hasattr(told.protocol.module, "forgeries")
-    assert valence(told).word in ("bivalent", "unknown")
+    assert compute_valence(told).word in ("bivalent", "unknown")
 
 
 def test_the_shortest_path_to_a_goal_is_reported() -> None:
     happy = played("consensus/paxos", "ask p1 Propose value=A")
-    found = path_to(happy, happy.protocol.property("chosen"), SearchOptions(timers=0))
+    found = find_path(happy, happy.protocol.property("chosen"), SearchOptions(timers=0))
     assert found.result.violation is not None
     assert found.trace[-1].startswith("deliver Accept p1>a") and len(found.trace) == 6
     assert happy.state.step == 1  # the session has not moved
@@ -195,7 +203,7 @@ def test_the_shortest_path_to_a_goal_is_reported() -> None:
 
 def test_an_unreachable_goal_has_no_path() -> None:
     down = played("consensus/paxos", "ask p1 Propose value=A", "crash p1")
-    found = path_to(down, down.protocol.property("chosen"))
+    found = find_path(down, down.protocol.property("chosen"))
     assert found.result.complete and found.trace == ()
 
 
@@ -203,7 +211,8 @@ def test_an_unreachable_goal_has_no_path() -> None:
 def test_paxos_never_comes_to_a_dead_end_while_a_majority_can_work(goal: str) -> None:
     start = session("consensus/paxos", {"proposers": 1, "acceptors": 2})
     found = find_violation(
-        start, SearchOptions(properties=[goal], asks=asks(start), bounds=Bounds(states=3_000))
+        start,
+        SearchOptions(properties=[goal], asks=parse_inputs(start), bounds=Bounds(states=3_000)),
     )
     assert found.result.violation is None
 
@@ -212,7 +221,11 @@ def test_paxos_never_comes_to_a_dead_end_while_a_majority_can_work(goal: str) ->
 def test_a_detector_eventually_suspects_crashed_nodes(protocol: str) -> None:
     start = session(protocol, {"n": 2})
     quarry = SearchOptions(
-        properties=["completeness"], asks=asks(start), crashes=1, recoveries=0, horizon=Instant(30)
+        properties=["completeness"],
+        asks=parse_inputs(start),
+        crashes=1,
+        recoveries=0,
+        horizon=Instant(30),
     )
     assert find_violation(start, quarry).result.complete
 
@@ -221,7 +234,7 @@ def test_a_detector_eventually_suspects_crashed_nodes(protocol: str) -> None:
 def test_messages_lost_in_a_crash_can_make_a_goal_unreachable() -> None:
     """Synod does not retransmit, so two crashes during a reply suffice, as a replay confirms."""
     start = session("consensus/synod_ofcons")
-    quarry = SearchOptions(properties=["returns"], asks=asks(start), crashes=2)
+    quarry = SearchOptions(properties=["returns"], asks=parse_inputs(start), crashes=2)
     found = find_violation(start, quarry)
     assert found.result.violation is not None and found.outside == ()
     for line in found.trace:
@@ -232,7 +245,9 @@ def test_messages_lost_in_a_crash_can_make_a_goal_unreachable() -> None:
 def test_a_failure_detector_is_eventually_accurate_in_a_goal_search() -> None:
     """With Omega, a proposer learns the leader without any input from the workload."""
     start = session("consensus/omega_consensus", {"n": 2})
-    quarry = SearchOptions(properties=["decided"], asks=asks(start), bounds=Bounds(states=3_000))
+    quarry = SearchOptions(
+        properties=["decided"], asks=parse_inputs(start), bounds=Bounds(states=3_000)
+    )
     assert find_violation(start, quarry).result.violation is None
 
 
@@ -240,7 +255,7 @@ def test_a_failure_detector_is_eventually_accurate_in_a_goal_search() -> None:
 def test_rounds_that_repeat_are_searched_once_unless_they_near_a_limit():
     def tossing(**setup):
         run = session("impossibility/ben_or", {"n": 2, "f": 0, **setup})
-        return find_violation(run, SearchOptions(["decided"], asks=asks(run))).result
+        return find_violation(run, SearchOptions(["decided"], asks=parse_inputs(run))).result
 
     endless = tossing()
     assert endless.complete and endless.cycle == 12  # two rounds of four messages and two coins

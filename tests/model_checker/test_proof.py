@@ -8,7 +8,7 @@ from random import Random
 import pytest
 
 from docs.generate import bugs
-from playground.catalog.searched import searched
+from playground.catalog.searched import load_searches
 from playground.model_checker import driver
 from playground.model_checker.exhaustive import breadth_first
 from playground.model_checker.packed.behaviour import Behaviour
@@ -18,7 +18,7 @@ from playground.model_checker.proof import effort, prover
 from playground.model_checker.proof.prover import Prover
 from playground.protocol import Instant, Property, Role
 from playground.search import Bounds, Faults, find, search
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from protocols.consensus import paxos
 from tests.helpers import session
@@ -44,7 +44,7 @@ def space_of(monkeypatch, name, setup, options):
         return real(world, (), faults, Bounds(depth=0))
 
     monkeypatch.setattr(driver, "run", note)
-    find.find_violation(run, replace(options, asks=asks(run)))
+    find.find_violation(run, replace(options, asks=parse_inputs(run)))
     return spaces[0]
 
 
@@ -108,7 +108,7 @@ def test_a_repeatedly_paused_proof_gives_the_same_result(monkeypatch):
 )
 def test_a_search_that_is_cut_off_says_why_there_is_no_proof(name, memory, why):
     run = session(name)
-    options = SearchOptions(asks=asks(run), bounds=Bounds(states=20, memory=memory))
+    options = SearchOptions(asks=parse_inputs(run), bounds=Bounds(states=20, memory=memory))
     result = find.find_violation(run, options).result
     assert (result.outcome, result.no_proof) == ("bounded", why)
 
@@ -119,7 +119,7 @@ def test_a_proof_is_given_up_at_once_if_a_node_counts_copies():
     assert attempt.obstacle == "each duplicate of Number changes log again"
 
 
-SMALL = {name: row for name, row in searched().items() if row.states < 3_000}
+SMALL = {name: row for name, row in load_searches().items() if row.states < 3_000}
 
 
 @pytest.mark.usefixtures("at_once")

@@ -51,7 +51,7 @@ def test_the_time_limit_applies_while_images_are_checked() -> None:
 
 
 def test_a_large_group_is_only_sampled(monkeypatch) -> None:
-    monkeypatch.setattr("playground.model_checker.symmetry.canonical.SAMPLES", 100)
+    monkeypatch.setattr("playground.model_checker.symmetry.canonical.MAX_SAMPLES", 100)
     asked = []
     p = always()(lambda system: not asked.append(consistent(system)))
     result = run(two_phase(5), [p], copies=True, symmetry="ResourceManager")

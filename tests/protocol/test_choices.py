@@ -15,20 +15,20 @@ from playground.core import (
     Tick,
     World,
     begin,
-    enabled,
+    enabled_actions,
     perform,
     step,
 )
 from playground.model_checker.engine import run
 from playground.model_checker.faults import Faults
-from playground.model_checker.liveness.livelock import livelock
+from playground.model_checker.liveness.livelock import find_livelock
 from playground.model_checker.result import Bounds
 from playground.protocol import Choice, Input, Instant, Model, Nodes, Output, Role, layer, upon
 from playground.protocol.events import Emit
-from playground.search.find import path_to, valence
-from playground.search.inputs import asks
+from playground.search.find import compute_valence, find_path
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
-from playground.session.playback.save import script
+from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.simulate import Plan, simulate
 from playground.text.errors import BadInput
@@ -60,7 +60,7 @@ def test_choosing_an_option_removes_the_others() -> None:
     run = tossing("choose p2 Coin side=1")
     assert (run.world.choosing, run.world.timers) == (frozenset(), frozenset())
     assert run.world.nodes["p2"].x == 1  # type: ignore[attr-defined]
-    assert str(parse("choose p2 Coin side=1")) == script(run)[-1] == "choose p2 Coin side=1"
+    assert str(parse("choose p2 Coin side=1")) == script_lines(run)[-1] == "choose p2 Coin side=1"
 
 
 def test_a_choice_can_be_undone_and_made_differently() -> None:
@@ -114,14 +114,16 @@ def test_a_search_tries_every_side_and_spends_no_timers(faults: Faults) -> None:
 
 def test_a_coin_can_still_decide_otherwise() -> None:
     run = played(BEN_OR, *DIFFERENT, "deliver Proposal *", "choose p2 Coin side=1")
-    assert valence(run).word == "bivalent"
+    assert compute_valence(run).word == "bivalent"
     run.say("choose p1 Coin side=1")
-    assert valence(run).word == "1-valent"
+    assert compute_valence(run).word == "1-valent"
 
 
 def test_a_search_finds_the_tosses_that_lead_to_a_goal() -> None:
     run = played(BEN_OR)
-    found = path_to(run, run.protocol.property("decided"), SearchOptions(asks=asks(run), timers=0))
+    found = find_path(
+        run, run.protocol.property("decided"), SearchOptions(asks=parse_inputs(run), timers=0)
+    )
     assert [line for line in found.trace if line.startswith("choose")] in (
         ["choose p1 Coin side=0", "choose p2 Coin side=0"],
         ["choose p2 Coin side=0", "choose p1 Coin side=0"],
@@ -129,7 +131,7 @@ def test_a_search_finds_the_tosses_that_lead_to_a_goal() -> None:
 
 
 def test_coins_do_not_cause_a_livelock() -> None:
-    assert livelock(started(100), FILE.property("decided"), Bounds(), walks=10) is None
+    assert find_livelock(started(100), FILE.property("decided"), Bounds(), walks=10) is None
     unlucky = played(BEN_OR, *DIFFERENT, "deliver Proposal *", "choose p1 Coin side=1")
     unlucky.say("choose p2 Coin side=0")
     assert unlucky.verdicts()["decided"] == "open"
@@ -171,10 +173,12 @@ class Above(Role):
 
 def test_each_layer_has_its_own_choices() -> None:
     world = step(begin([Above("p", below=Below("p"))], Model()), Ask("p", Go()))
-    assert len(list(enabled(world))) == 4
-    world = step(world, next(a for a in enabled(world) if isinstance(a, Fire) and a.timer.path))
-    assert world.choosing == {"p"} and len(list(enabled(world))) == 2
-    world = step(world, next(enabled(world)))
+    assert len(list(enabled_actions(world))) == 4
+    world = step(
+        world, next(a for a in enabled_actions(world) if isinstance(a, Fire) and a.timer.path)
+    )
+    assert world.choosing == {"p"} and len(list(enabled_actions(world))) == 2
+    world = step(world, next(enabled_actions(world)))
     [node] = world.nodes.values()
     assert (node.n, node.below.n) == (3, 1)  # type: ignore[attr-defined]
 
@@ -206,7 +210,7 @@ def test_a_pending_choice_blocks_rounds_and_time(timing: str) -> None:
     world = step(begin([Below("p")], Model(timing=timing)), Ask("p", Go()))  # type: ignore[arg-type]
     with pytest.raises(NotEnabled, match="p has to choose first"):
         step(world, Tick() if timing == "rounds" else Elapse(Instant(1)))
-    assert {type(action) for action in enabled(world)} == {Fire}
+    assert {type(action) for action in enabled_actions(world)} == {Fire}
     assert step(world, Crash("p")).choosing == frozenset()
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from playground.catalog.catalog import load
-from playground.session.playback.save import script
+from playground.session.playback.save import script_lines
 from playground.text.errors import BadInput
 from tests.helpers import played
 
@@ -24,7 +24,7 @@ def test_a_forgery_may_hold_records() -> None:
     )
     log, note = run.world.nodes["b"].log, run.world.nodes["b"].note  # type: ignore[attr-defined]
     assert (log[0].entry.kind.name, log[0].place.row, note.entry.text) == ("DELETE", 3, "y")
-    assert str(played(ENTRIES, *script(run)).world.nodes) == str(run.world.nodes)
+    assert str(played(ENTRIES, *script_lines(run)).world.nodes) == str(run.world.nodes)
 
 
 @pytest.mark.parametrize(

@@ -13,10 +13,10 @@ from playground.catalog.scenario import load
 from playground.formats.export.mermaid import as_mermaid
 from playground.formats.export.states import as_itf, as_tla
 from playground.session.playback.playback import Playback
-from playground.session.playback.save import saving, script
+from playground.session.playback.save import save_in_slices, script_lines
 from playground.session.session import Session
 from playground.text.notation import name_text
-from playground.tui.forms.suggest import possible
+from playground.tui.forms.suggest import possible_commands
 from playground.tui.forms.templates import templates
 from tests.helpers import played
 
@@ -47,7 +47,7 @@ def test_every_offered_command_can_be_executed(names: tuple[str, ...]) -> None:
     run = greeted(names)
     here = run.state.step
     begun = chain.from_iterable(templates(run, f"{verb} ") for verb in FAULTS)
-    offered = [line for line, _ in possible(run) if line.split()[0] not in SEARCHES]
+    offered = [line for line, _ in possible_commands(run) if line.split()[0] not in SEARCHES]
     assert offered
     for line in [*offered, *begun]:
         run.say(line)
@@ -60,12 +60,12 @@ def test_a_saved_run_plays_again(names: tuple[str, ...], tmp_path: Path) -> None
     run.say(f"recover {name_text(names[-1])}")
     run.say("heal")
     run.say("finish")
-    for _ in saving(run, tmp_path / "saved.toml", "Saved"):
+    for _ in save_in_slices(run, tmp_path / "saved.toml", "Saved"):
         pass
     again = Playback(load(tmp_path / "saved.toml"))
     for _ in again.play():
         pass
-    assert script(again.session) == script(run)
+    assert script_lines(again.session) == script_lines(run)
     assert {e.ok for e in again.end()} == {True} and len(again.end()) > len(names)
 
 

@@ -6,17 +6,17 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.core import Ask, World, begin, step
-from playground.core.client_programs import client
+from playground.core.client_programs import start_client
 from playground.model_checker.engine import run
 from playground.model_checker.errors import SearchError
 from playground.model_checker.faults import Faults
 from playground.protocol import Model
 from playground.protocol.registers import Read, Write
 from playground.search.find import find_violation
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.playback.outline import outline
-from playground.session.playback.save import script
+from playground.session.playback.save import script_lines
 from playground.session.simulate import Plan, simulate
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
@@ -36,19 +36,19 @@ def test_the_next_input_comes_after_the_answer() -> None:
     run.say("deliver Done *")
     assert not run.world.programs["c1"].busy
     run.say("step")
-    assert script(run)[-1] == "ask c1 Read" and run.world.programs == {}
+    assert script_lines(run)[-1] == "ask c1 Read" and run.world.programs == {}
 
 
 def test_a_program_is_a_line_of_the_notation() -> None:
     for line in (PROGRAM, 'ask c1 Write value="now then" then Write value=B then Read'):
-        assert str(parse(line)) == script(played(PLACE, line))[0] == line
+        assert str(parse(line)) == script_lines(played(PLACE, line))[0] == line
     with pytest.raises(BadInput, match="unknown input 'Reed'"):
         played(PLACE, "ask c1 Read then Reed")
 
 
 def test_a_crashed_client_continues_with_its_next_input() -> None:
     run = played(PLACE, PROGRAM, "crash c1", "recover c1", "step")
-    assert script(run)[-1] == "ask c1 Read"
+    assert script_lines(run)[-1] == "ask c1 Read"
 
 
 def test_a_workload_runs_to_its_end_on_every_schedule() -> None:
@@ -67,8 +67,8 @@ def begun(*programs: Ask) -> World:
     return world
 
 
-WRITE_READ = client("c1", Write("A"), Read())
-READ_READ = client("c2", Read(), Read())
+WRITE_READ = start_client("c1", Write("A"), Read())
+READ_READ = start_client("c2", Read(), Read())
 
 
 @pytest.mark.parametrize("faults", [Faults(), Faults(crashes=1, recoveries=1)])
@@ -89,7 +89,7 @@ def test_a_busy_client_gets_no_input_which_saves_most_states() -> None:
 
 def test_the_workload_of_a_search_is_the_programs() -> None:
     run = session(PLACE)
-    found = find_violation(run, SearchOptions(asks=asks(run)))
+    found = find_violation(run, SearchOptions(asks=parse_inputs(run)))
     assert found.result.complete and found.result.violation is None
     assert "Client.read on Read" not in found.never_taken()
 

@@ -13,7 +13,7 @@ from playground.model_checker.faults import Faults
 from playground.protocol import Crashed, Input, Map, Role, Timer, layer, layers, trace, upon
 from playground.protocol.consensus import Decided, Propose
 from playground.protocol.roles import variables
-from playground.session.playback.save import script
+from playground.session.playback.save import script_lines
 from playground.session.schedule import Odds
 from playground.session.session import Session
 from playground.session.simulate import Plan, simulate
@@ -109,7 +109,7 @@ def test_a_crash_in_mid_step_keeps_what_a_new_layer_had_written(
 
 def test_a_saved_run_of_a_tower_plays_again() -> None:
     session = played(SLOTS, "ask p1 Append slot=3 value=a", "run fifo 100", "crash p2")
-    again = played(SLOTS, *script(session))
+    again = played(SLOTS, *script_lines(session))
     assert str(again.world.nodes) == str(session.world.nodes)
 
 

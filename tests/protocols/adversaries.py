@@ -18,9 +18,9 @@ from playground.core import (
     Tick,
     World,
     begin,
-    enabled,
+    enabled_actions,
 )
-from playground.core.assumptions import breaches
+from playground.core.assumptions import find_breaches
 from playground.core.step import perform
 from playground.protocol import Input, Message, Pid, Role
 
@@ -39,14 +39,14 @@ def done(world: World, *actions: Action) -> World:
     """The world after these actions, none of which leaves the model."""
     for action in actions:
         step = perform(world, action)
-        assert breaches(world, action, step) == []
+        assert find_breaches(world, action, step) == []
         world = step.world
     return world
 
 
 def delivered(world: World) -> World:
     """Everything has arrived that can."""
-    while arriving := [a for a in enabled(world) if isinstance(a, Deliver)]:
+    while arriving := [a for a in enabled_actions(world) if isinstance(a, Deliver)]:
         world = done(world, *arriving)
     return world
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from playground.core import Deliver, Drop, Fire, World, enabled, step
+from playground.core import Deliver, Drop, Fire, World, enabled_actions, step
 from playground.protocol import Pid, Property
 
 
@@ -25,8 +25,9 @@ class Run(NamedTuple):
 
 def chain_view(start: World, properties: Iterable[Property] = (), limit: int = 10_000) -> list[Run]:
     """R_0, R_1, ... up to the run in which nothing is lost, each played until every timer has
-    fired once.  Of several messages in flight the first in the order of `enabled` arrives next.
-    `start` must observe what the properties see.  Raises ValueError after `limit` messages."""
+    fired once.  Of several messages in flight the first in the order of `enabled_actions` arrives
+    next. `start` must observe what the properties see.  Raises ValueError after `limit`
+    messages."""
     safe = [p for p in properties if p.kind == "always"]
     runs: list[Run] = []
     world: World | None = start
@@ -45,7 +46,7 @@ def chain_view(start: World, properties: Iterable[Property] = (), limit: int = 1
 
 def _next(world: World) -> World | None:
     """One more message arrives; None if there is none."""
-    deliveries = (action for action in enabled(world) if isinstance(action, Deliver))
+    deliveries = (action for action in enabled_actions(world) if isinstance(action, Deliver))
     delivery = next(deliveries, None)
     return None if delivery is None else step(world, delivery)
 

@@ -7,7 +7,7 @@ from itertools import product
 import pytest
 
 from playground.core import World
-from playground.session.bivalence import bivalent
+from playground.session.bivalence import is_bivalent
 from playground.session.state import cost
 from playground.testing import BadInput, Faults, load, replay, simulate
 from tests.helpers import played, session
@@ -66,11 +66,11 @@ def begun(values: str, coin: str) -> World:
 
 def test_only_those_who_agree_know_the_outcome_from_the_beginning() -> None:
     for values in map("".join, product("01", repeat=3)):
-        assert bivalent(begun(values, "other")) == (len(set(values)) > 1)
+        assert is_bivalent(begun(values, "other")) == (len(set(values)) > 1)
 
 
 def test_if_nobody_changes_its_mind_the_majority_wins_or_nobody() -> None:
-    assert not any(bivalent(begun(values, "keep")) for values in ("001", "010", "011", "110"))
+    assert not any(is_bivalent(begun(values, "keep")) for values in ("001", "010", "011", "110"))
 
 
 # ---- rules

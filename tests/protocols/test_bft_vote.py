@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from playground.search.find import find_violation
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.state import cost
 from playground.text.errors import BadInput
@@ -23,7 +23,7 @@ def test_it_costs_2n_messages_and_2_delays(f: int) -> None:
 
 def test_no_lies_of_one_replica_fool_the_client() -> None:
     run = session(NAME)
-    quarry = SearchOptions(asks=asks(run), corrupt=("p1",), forgeries=3, duplicates=2)
+    quarry = SearchOptions(asks=parse_inputs(run), corrupt=("p1",), forgeries=3, duplicates=2)
     result = find_violation(run, quarry).result
     assert (result.complete, result.violation) == (True, None)
 

@@ -13,7 +13,7 @@ from playground.core import Envelope, Forge
 from playground.model_checker.result import Result
 from playground.protocol.events import Message
 from playground.search.find import find_violation
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.session import Session
 from playground.session.state import cost
@@ -39,7 +39,7 @@ def test_it_costs_n_less_1_times_2n_plus_1_messages_and_3_delays(n: int, f: int)
 def searched(corrupt: int | tuple[str, ...], forgeries: int) -> Result:
     run = session(NAME)
     return find_violation(
-        run, SearchOptions(asks=asks(run), corrupt=corrupt, forgeries=forgeries)
+        run, SearchOptions(asks=parse_inputs(run), corrupt=corrupt, forgeries=forgeries)
     ).result
 
 

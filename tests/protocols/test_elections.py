@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from playground.model_checker.result import Bounds
 from playground.search.find import find_violation
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.state import cost
 from playground.text.errors import BadInput
@@ -82,7 +82,7 @@ def test_there_is_never_more_than_one_leader(
     run = session(protocol, setup)
     depth = options.pop("depth", None)
     found = find_violation(
-        run, SearchOptions(asks=asks(run, lines), bounds=Bounds(depth=depth), **options)
+        run, SearchOptions(asks=parse_inputs(run, lines), bounds=Bounds(depth=depth), **options)
     ).result
     assert found.violation is None and found.states == states
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from playground.session.bivalence import bivalent
+from playground.session.bivalence import is_bivalent
 from playground.session.state import cost
 from playground.testing import BadInput, Faults, load
 from tests.helpers import played, session
@@ -29,10 +29,10 @@ def test_nothing_breaks_whoever_crashes() -> None:
 
 def test_the_first_vote_that_arrives_is_the_critical_step() -> None:
     run = played(NAME, *VOTES)
-    assert bivalent(run.world)
+    assert is_bivalent(run.world)
     for vote, outcome in (("q1", "0"), ("q2", "1")):
         after = played(NAME, *VOTES, f"deliver Vote {vote}>judge")
-        assert not bivalent(after.world)
+        assert not is_bivalent(after.world)
         after.say("finish")
         assert {told.output.value for told in after.state.told.values()} == {outcome}  # type: ignore[attr-defined]
 

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from playground.catalog import scenarios
 from playground.catalog.scenario import load as load_scenario
 from playground.search.find import find_violation
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.state import cost
@@ -32,7 +32,7 @@ def test_no_three_lies_of_the_leader_break_a_property() -> None:
     run = session(NAME, {"clients": 2})
     properties = ["HS.S1", "HS.S2", "HS.S3"]
     quarry = SearchOptions(
-        properties=properties, asks=asks(run), corrupt=("r1",), forgeries=3, timers=0
+        properties=properties, asks=parse_inputs(run), corrupt=("r1",), forgeries=3, timers=0
     )
     result = find_violation(run, quarry).result
     assert (result.complete, result.violation) == (True, None)

@@ -8,7 +8,7 @@ from itertools import combinations
 import pytest
 
 from playground.search.find import find_violation
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.state import cost
 from protocols.coordination.maekawa_mutex import LINES
@@ -74,7 +74,7 @@ def test_whatever_happens_one_after_the_other_enters(
     protocol: str, who: Sequence[str], setup: dict[str, int], states: int
 ) -> None:
     run = session(protocol, setup)
-    options = SearchOptions(asks=asks(run, [f"{pid} {VISIT}" for pid in who]), timers=3)
+    options = SearchOptions(asks=parse_inputs(run, [f"{pid} {VISIT}" for pid in who]), timers=3)
     result = find_violation(run, options).result
     assert (result.complete, result.violation) == (True, None)
     assert result.states == states
@@ -93,5 +93,5 @@ def test_a_new_ring_has_one_token_whether_the_old_one_is_lost_or_not() -> None:
     """p4 crashes while the token is under way, p3 is inside, or nobody knows."""
     run = played(TOKEN, "ask p2 Enter", "fire p1 Pass", "crash p4", setup={"n": 4})
     said = ["p2 NewView members=(p1, p2, p3)", "p2 Leave", f"p3 {VISIT}", f"p1 {VISIT}"]
-    result = find_violation(run, SearchOptions(asks=asks(run, said), timers=1)).result
+    result = find_violation(run, SearchOptions(asks=parse_inputs(run, said), timers=1)).result
     assert (result.complete, result.violation) == (True, None)

@@ -11,13 +11,13 @@ from playground.core import Envelope, Forge, NotEnabled
 from playground.model_checker.result import Bounds, Result
 from playground.protocol import Map, Signed
 from playground.search.find import find_violation
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.text.errors import BadInput
-from playground.text.signatures import brief
+from playground.text.signatures import format_compact
 from protocols.byzantine.pbft import Operation, Prepare, PrePrepare, Replica, forgeries, named
 from tests.helpers import played, session
 
@@ -49,7 +49,7 @@ def test_a_view_change_costs_n_less_1_messages_for_each_replica_and_a_new_view()
 
 def test_signed_messages_are_short_on_the_screen() -> None:
     run = played(NAME, WRITE, "deliver Request c1>r0", "deliver PrePrepare r0>r1")
-    said = [brief(signed) for signed in run.world.all(Replica)[1].log]
+    said = [format_compact(signed) for signed in run.world.all(Replica)[1].log]
     assert sorted(said) == [
         "PRE-PREPARE 0.1 write_A.c1.1, signed r0",
         "PREPARE 0.1 write_A.c1.1, signed r1",
@@ -63,7 +63,7 @@ def searched(properties: list[str], lies: int, liar: str, **setup: int) -> Resul
     run = session(NAME, setup)
     quarry = SearchOptions(
         properties=properties,
-        asks=asks(run),
+        asks=parse_inputs(run),
         corrupt=(liar,),
         forgeries=lies,
         timers=0,
@@ -92,7 +92,7 @@ def test_no_lies_of_one_replica_make_others_disagree(liar: str, lies: int) -> No
 def test_no_traitor_breaks_a_property(liar: str, lies: int | None, timers: int) -> None:
     """After two timeouts the other honest replica follows into the next view."""
     run = session(NAME)
-    options = SearchOptions(asks=asks(run), corrupt=(liar,), forgeries=lies, timers=timers)
+    options = SearchOptions(asks=parse_inputs(run), corrupt=(liar,), forgeries=lies, timers=timers)
     result = find_violation(run, options).result
     assert (result.complete, result.violation) == (True, None)
 

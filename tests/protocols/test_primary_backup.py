@@ -12,7 +12,7 @@ from playground.protocol.logs import Submit
 from playground.search import Faults
 from playground.session.schedule import FairSchedule
 from playground.session.state import cost
-from playground.session.verdicts import promised
+from playground.session.verdicts import is_guaranteed
 from playground.text.errors import BadInput
 from protocols.replication import primary_backup
 from tests.helpers import played, session
@@ -110,7 +110,7 @@ def test_with_a_lease_a_crash_of_the_backup_stops_the_primary_as_the_model_admit
     stopped = "crash p2", "ask p1 Submit command=A", "run live 100"
     leased = played(NAME, *stopped, setup={"n": 2, "lease": 10})
     assert vars(leased.world.nodes["p1"])["done"] == 0 and leased.outside() == []
-    assert not promised(leased.world.rules.model, primary_backup.committed)
+    assert not is_guaranteed(leased.world.rules.model, primary_backup.committed)
     plain = played(NAME, *stopped, setup={"n": 2})
     assert vars(plain.world.nodes["p1"])["done"] == 1
-    assert promised(plain.world.rules.model, primary_backup.committed)
+    assert is_guaranteed(plain.world.rules.model, primary_backup.committed)

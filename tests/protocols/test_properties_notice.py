@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from playground.catalog.catalog import load
-from playground.session.verdicts import bugs, promised
+from playground.session.verdicts import bugs, is_guaranteed
 from tests.helpers import played
 
 RUNS = tomllib.loads(Path(__file__).with_name("failing_runs.toml").read_text("utf-8"))["run"]
@@ -73,7 +73,7 @@ def test_a_documented_limit_is_not_a_bug(protocol, setup, name, script):
 def test_a_goal_that_the_page_excludes_is_not_promised(protocol, goal, script):
     run = played(protocol, *script.split("; "), "finish")
     assert (run.verdicts()[goal], run.outside()) == ("blocked", [])
-    assert not promised(run.world.rules.model, load(protocol).property(goal))
+    assert not is_guaranteed(run.world.rules.model, load(protocol).property(goal))
 
 
 @pytest.mark.parametrize("run", RUNS, ids=lambda run: "-".join([run["protocol"], *run["verdicts"]]))

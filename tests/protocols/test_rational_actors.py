@@ -8,8 +8,8 @@ import pytest
 
 from playground.core import World
 from playground.text.errors import BadInput
-from playground.text.styled_text import plain
-from playground.views.pictures import drawings, stacked
+from playground.text.styled_text import plain_text
+from playground.views.pictures import drawings, stack_pictures
 from protocols.incentives.rational_actors import Actor, payoffs
 from tests.helpers import played, session
 
@@ -65,5 +65,8 @@ def test_impossible_sizes_are_refused(sizes: dict[str, int]) -> None:
 
 def test_the_picture_does_not_call_a_traitor_faithful() -> None:
     run = played("incentives/rational_actors", "corrupt p3 spiteful")
-    rows = [plain(row).split()[:2] for row in stacked(drawings(run, run.state, run.state), 80)]
+    rows = [
+        plain_text(row).split()[:2]
+        for row in stack_pictures(drawings(run, run.state, run.state), 80)
+    ]
     assert ["p2", "faithful"] in rows and ["p3", "faulty"] in rows

@@ -14,7 +14,7 @@ from playground.catalog.catalog import load
 from playground.core import Corrupt, Deliver, Edit, Tick, World
 from playground.protocol.byzantine import ATTACK, RETREAT
 from playground.search.find import find_violation
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.state import cost
 from playground.session.transitions import EditInFlight
@@ -126,7 +126,7 @@ def test_no_way_in_which_one_of_four_may_lie_breaks_a_reduction(
 def test_no_lies_in_any_order_and_round_break_interactive_consistency() -> None:
     run = session("synchronous/ic_from_bg")
     assert find_violation(
-        run, SearchOptions(asks=asks(run), corrupt=("p1",), forgeries=None)
+        run, SearchOptions(asks=parse_inputs(run), corrupt=("p1",), forgeries=None)
     ).result.complete
 
 
@@ -154,5 +154,5 @@ def test_everybody_learns_what_the_loyal_ones_propose(values: tuple[str, ...]) -
 def test_two_loyal_generals_keep_all_promises_whenever_they_are_asked(name: str) -> None:
     """A proposal that comes after the first round counts for nothing."""
     run = session(f"synchronous/{name}", {"n": 2, "m": 0})
-    result = find_violation(run, SearchOptions(asks=asks(run))).result
+    result = find_violation(run, SearchOptions(asks=parse_inputs(run))).result
     assert (result.complete, result.violation) == (True, None)

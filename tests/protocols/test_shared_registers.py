@@ -6,7 +6,7 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.core import Ask, begin
-from playground.core.client_programs import client
+from playground.core.client_programs import start_client
 from playground.model_checker.engine import run
 from playground.model_checker.faults import Faults
 from playground.protocol.registers import Read, Returned, Write
@@ -15,7 +15,7 @@ from tests.helpers import played, session
 
 NAME = "registers/shared_registers"
 FILE = load(NAME)
-ASKS = client("w1", Write("A"), Write("B")), client("r1", Read(), Read())
+ASKS = start_client("w1", Write("A"), Write("B")), start_client("r1", Read(), Read())
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
-from playground.catalog.silence import silent
+from playground.catalog.silence import make_silent
 from playground.core import Action, Ask, Corrupt, Envelope, Forge, NotEnabled, Tick, World, step
 from playground.protocol import Pid, Signed
 from playground.protocol.byzantine import Command, Decided, Value
@@ -77,7 +77,7 @@ def outcome(
     world = ordered(order, n, m, **setup)
     for traitor in traitors:
         role: Any = type(world.nodes[traitor])
-        world = step(world, Corrupt(traitor, silent(role)))
+        world = step(world, Corrupt(traitor, make_silent(role)))
     worlds = {world}
     for r in range(1, m + 2):
         begun = {done(world, Tick()) for world in worlds}

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from playground.core.perfect_detector import beliefs
+from playground.core.perfect_detector import detector_inputs
 from playground.protocol import Input
 from playground.protocol.detector import Appoint
 from playground.protocol.services import Call
@@ -93,7 +93,7 @@ def test_clients_can_not_tell_the_logs_apart(order: str) -> None:
         loss=0.1 if "lossy" in model.links else 0,
         duplicate=0.1 if "duplicating" in model.links else 0,
     )
-    named = any("leader" in beliefs(node) for node in run.nodes)
+    named = any("leader" in detector_inputs(node) for node in run.nodes)
     for i in range(4):
         if named and i % 2 == 0:
             run.say(f"leader * p{i // 2 + 1}")

@@ -13,12 +13,17 @@ import pytest
 
 from playground.catalog.catalog import load, names
 from playground.core import Ask, Fire, NotEnabled, Recover
-from playground.core.client_programs import client
+from playground.core.client_programs import start_client
 from playground.core.enabled import next_inputs
-from playground.core.perfect_detector import beliefs
+from playground.core.perfect_detector import detector_inputs
 from playground.protocol import Pid
-from playground.session.playback.save import script
-from playground.session.schedule import drawn, enabled_timers, when_idle, why_not
+from playground.session.playback.save import script_lines
+from playground.session.schedule import (
+    enabled_timers,
+    idle_action,
+    pick_option,
+    why_not_deliverable,
+)
 from playground.session.session import Session
 from playground.session.transitions import CrashInStep, MessageAction, SessionAction, Verb
 from playground.session.verdicts import bugs
@@ -69,14 +74,14 @@ class Storm:
     def action(self) -> SessionAction | None:
         world, draw = self.run.world, self.random.random
         if world.choosing:
-            return drawn(world, draw())
+            return pick_option(world, draw())
         if draw() < 0.2:
             return self.fault()
         own: list[SessionAction] = [Fire(*timer) for timer in enabled_timers(self.run.state)]
         own += next_inputs(world)
         if draw() > self.impatience and (message := self.message()):
             return message
-        return self.random.choice(own) if own else when_idle(self.run.state)
+        return self.random.choice(own) if own else idle_action(self.run.state)
 
     def fault(self) -> SessionAction | None:
         world, choice = self.run.world, self.random.choice
@@ -85,13 +90,15 @@ class Storm:
             return Recover(pid)
         if self.run.just_ran(pid):
             return CrashInStep(pid, self.random.randint(1, 4))
-        opinions = [*beliefs(world.nodes[pid]).values()]
-        peers = [node.pid for node in self.run.nodes if beliefs(node)]
+        opinions = [*detector_inputs(world.nodes[pid]).values()]
+        peers = [node.pid for node in self.run.nodes if detector_inputs(node)]
         return Ask(pid, choice(opinions)(choice(peers))) if opinions else None
 
     def message(self) -> MessageAction | None:
         state = self.run.state
-        ready = [flight for flight in state.in_flight() if why_not(state, flight) is None]
+        ready = [
+            flight for flight in state.in_flight() if why_not_deliverable(state, flight) is None
+        ]
         if not ready:
             return None
         speeds = [self.speeds[flight.envelope.src, flight.envelope.dst] for flight in ready]
@@ -106,7 +113,7 @@ def storms(name: str, setup: dict[str, Any], seeds: range) -> Iterator[Session]:
     for seed in seeds:
         run = session(name, setup)
         for ask in run.protocol.workload(run.nodes):
-            run.history.do(client(*ask))
+            run.history.do(start_client(*ask))
         storm = Storm(run, seed)
         for _ in range(STEPS):
             storm.step()
@@ -127,4 +134,4 @@ def test_no_storm_breaks_a_property_with_any_option(name: str) -> None:
     assert {} in setups
     for i, setup in enumerate(setups):  # most code is shared, so each set-up takes other seeds
         for run in storms(name, setup, range(RUNS * i, RUNS * (i + 1))):
-            assert bugs(run.state, run.properties) == [], (setup, script(run))
+            assert bugs(run.state, run.properties) == [], (setup, script_lines(run))

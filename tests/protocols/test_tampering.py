@@ -4,16 +4,16 @@ import pytest
 
 from playground.catalog.catalog import load, names
 from playground.core import Envelope, Forge
-from playground.formats.export.playback_json import event
+from playground.formats.export.playback_json import event_json
 from playground.search import Bounds, Faults, search
 from playground.search.find import find_violation
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.testing import fuzz
 from playground.text.errors import BadInput
 from playground.views.picture_export import as_json
-from playground.views.preview import arrival
-from playground.views.requests import outcome
+from playground.views.preview import preview_arrival
+from playground.views.requests import request_outcome
 from tests.helpers import played, session
 from tests.tampering import faults
 
@@ -38,7 +38,7 @@ def test_a_failing_delivery_is_discarded_whole_and_can_be_undone():
     run.say("deliver m1")
     assert run.world.nodes == before.nodes and not run.state.flights
     reason = "b cannot handle Use after tampering: there is no entry for 7 (fragile.py:"
-    assert event(run.last())["discarded"].startswith(reason)
+    assert event_json(run.last())["discarded"].startswith(reason)
     run.say("undo")
     assert run.world == before
 
@@ -53,13 +53,15 @@ def test_a_later_failure_is_discarded_too(lines):
 
 def test_a_discarded_request_is_not_pending():
     state = played(FRAGILE, *POISON, "ask b Look").state
-    assert "discarded: b cannot handle it" in outcome(state.requests[-1], state)
+    assert "discarded: b cannot handle it" in request_outcome(state.requests[-1], state)
 
 
 @pytest.mark.parametrize(("n", "reason"), [(7, "no entry for 7"), (-5000, "would take too long")])
 def test_the_preview_predicts_the_failure(n, reason):
     run = session(FRAGILE)
-    _, preview = arrival(run, run.state, Forge(Envelope("a", "b", run.protocol.module.Use(n))))
+    _, preview = preview_arrival(
+        run, run.state, Forge(Envelope("a", "b", run.protocol.module.Use(n)))
+    )
     assert reason in preview.effects[0]
 
 
@@ -86,7 +88,7 @@ def test_properties_and_pictures_say_that_they_cannot_read_a_state():
 @pytest.mark.parametrize("how", [{}, {"walks": 100}, {"exact": True}, {"corrupt": ("a",)}])
 def test_a_search_agrees_with_play_and_goes_beyond_the_listed_forgeries(how):
     run = session(FRAGILE)
-    options = {"asks": asks(run), "forgeries": 1, **how}
+    options = {"asks": parse_inputs(run), "forgeries": 1, **how}
     assert find_violation(run, SearchOptions(["atomic"], **options)).result.violation is None
     trace = find_violation(run, SearchOptions(**options)).trace
     assert played(FRAGILE, *trace).verdicts() == {"atomic": "holds", "named": "violated"}
@@ -104,7 +106,7 @@ def test_the_library_and_the_fuzzer_agree_with_play():
 def test_forgeries_do_not_hide_the_authors_exception_from_a_search():
     run = session(FRAGILE, {"honest": 9})
     with pytest.raises(BadInput, match="KeyError: 9"):
-        find_violation(run, SearchOptions(["atomic"], asks=asks(run), forgeries=1))
+        find_violation(run, SearchOptions(["atomic"], asks=parse_inputs(run), forgeries=1))
 
 
 def test_a_distant_slot_is_drawn_and_the_gap_is_not_filled():

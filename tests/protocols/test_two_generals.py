@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from playground.core import Ask, Deliver, Drop, Fire, World, begin, enabled, step
+from playground.core import Ask, Deliver, Drop, Fire, World, begin, enabled_actions, step
 from playground.protocol.observations import Observation
 from playground.session.state import cost
 from playground.session.verdicts import bugs
@@ -176,7 +176,7 @@ def test_a_chain_without_messages_is_refused(sizes: dict[str, int]) -> None:
 def by_chance(random: Random, p: float, K: int, copies: int = 1) -> World:
     """The end of a run in which each message is lost with probability p."""
     world = planned(K, copies=copies)
-    while deliveries := [a for a in enabled(world) if isinstance(a, Deliver)]:
+    while deliveries := [a for a in enabled_actions(world) if isinstance(a, Deliver)]:
         lost = random.random() < p
         world = step(world, Drop(deliveries[0].envelope) if lost else deliveries[0])
     for pid, timer in sorted(world.timers):

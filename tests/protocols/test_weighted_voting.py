@@ -7,7 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.search.find import find_violation
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.state import cost
 from playground.text.errors import BadInput
@@ -50,7 +50,7 @@ def test_a_read_returns_the_last_write_or_one_that_is_under_way(
     votes: tuple[int, ...], states: int
 ) -> None:
     run = session(NAME, {"votes": votes})
-    options = SearchOptions(asks=asks(run, ["w1 Write value=A", "r1 Read"]), timers=0)
+    options = SearchOptions(asks=parse_inputs(run, ["w1 Write value=A", "r1 Read"]), timers=0)
     result = find_violation(run, options).result
     assert (result.complete, result.violation, result.states) == (True, None, states)
 

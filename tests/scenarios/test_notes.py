@@ -16,7 +16,7 @@ from playground.session.playback.expectations import compare
 from playground.session.playback.playback import Playback
 from playground.teaching.lecture.notes import notes_at
 from playground.teaching.lecture.place import LecturePlace
-from playground.text.styled_text import plain
+from playground.text.styled_text import plain_text
 from playground.text.terms import TERMS
 from playground.tui.screens.menu_entries import all_entries
 
@@ -93,7 +93,7 @@ def shown(step: int, told: bool = False) -> tuple[str, str]:
     """Both panes of the notes, in the second part of the course on CAP."""
     script, course = str(scenarios.find("abd_basic")), str(courses.find("cap"))
     notes = notes_at(LecturePlace(script, step, course, 1, told))
-    return " ".join(map(plain, notes.now)), " ".join(map(plain, notes.following))
+    return " ".join(map(plain_text, notes.now)), " ".join(map(plain_text, notes.following))
 
 
 def test_the_lecturer_knows_of_a_vote_before_it_comes_and_before_it_ends() -> None:
@@ -107,4 +107,7 @@ def test_a_step_without_notes_or_narration_shows_what_it_does(tmp_path: Path) ->
     path = tmp_path / "bare.toml"
     path.write_text('title = "Bare"\nprotocol = "paxos"\n[[step]]\ndo = ["crash a1"]\n')
     notes = notes_at(LecturePlace(str(path), 1))
-    assert [*map(plain, notes.now), *map(plain, notes.following)] == ["crash a1", "the end"]
+    assert [*map(plain_text, notes.now), *map(plain_text, notes.following)] == [
+        "crash a1",
+        "the end",
+    ]

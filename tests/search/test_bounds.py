@@ -6,7 +6,7 @@ import pytest
 
 from docs.generate import bounds
 from playground.catalog.catalog import load, names
-from playground.catalog.searched import FILE, searched
+from playground.catalog.searched import FILE, load_searches
 from tests.model_checker.sweeps import is_core, slow_unless
 
 QUICK_STATES = 200
@@ -14,11 +14,11 @@ QUICK_STATES = 200
 
 
 def test_every_protocol_is_searched() -> None:
-    assert set(searched()) == set(names())
+    assert set(load_searches()) == set(names())
 
 
 def test_a_search_has_a_fault_if_the_model_allows_one() -> None:
-    for name, row in searched().items():
+    for name, row in load_searches().items():
         file = load(name)
         model = file.model(file.setup())
         fault = "--corrupt" if model.byzantine else "--crashes" if model.crashes else "--timers"
@@ -26,19 +26,19 @@ def test_a_search_has_a_fault_if_the_model_allows_one() -> None:
 
 
 @pytest.mark.parametrize(
-    "name", [slow_unless(row.states <= QUICK_STATES, name) for name, row in searched().items()]
+    "name", [slow_unless(row.states <= QUICK_STATES, name) for name, row in load_searches().items()]
 )
 def test_a_search_is_clean_and_has_the_recorded_states(name: str) -> None:
-    assert bounds.again(name, searched()[name].options) == searched()[name]
+    assert bounds.again(name, load_searches()[name].options) == load_searches()[name]
 
 
 @pytest.mark.parametrize("name", filter(is_core, names()))
 def test_the_search_of_a_core_protocol_begins_without_a_violation(name: str) -> None:
     """The whole searches are too long for every test run."""
-    report = bounds.found(name, searched()[name].options, f"--states {QUICK_STATES}")
+    report = bounds.found(name, load_searches()[name].options, f"--states {QUICK_STATES}")
     assert report["stopped"] == "states"
 
 
 def test_the_generator_writes_the_file_from_these_results(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(bounds, "again", lambda name, _: searched()[name])
+    monkeypatch.setattr(bounds, "again", lambda name, _: load_searches()[name])
     assert bounds.text() == FILE.read_text(encoding="utf-8")

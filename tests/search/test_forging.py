@@ -10,8 +10,8 @@ from playground.core import Envelope
 from playground.protocol import Signed
 from playground.search import Bounds
 from playground.search.find import find_violation
-from playground.search.forging import forged
-from playground.search.inputs import asks
+from playground.search.forging import derive_forgeries
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.session import Session
 from playground.text.errors import BadInput
@@ -21,7 +21,7 @@ NOTARY = "tests/protocol/examples/certificates.py"
 
 
 def forgeries_of(run: Session, *corrupt: str) -> set[tuple[str, str, object]]:
-    return {(e.src, e.dst, e.message) for e in forged(run, corrupt)}
+    return {(e.src, e.dst, e.message) for e in derive_forgeries(run, corrupt)}
 
 
 @pytest.mark.parametrize(
@@ -36,7 +36,7 @@ def test_they_contain_all_that_a_careful_author_has_listed(protocol: str, sender
 
 
 def test_the_same_ones_are_made_each_time() -> None:
-    first, again = (list(forged(session(), ())) for _ in range(2))
+    first, again = (list(derive_forgeries(session(), ())) for _ in range(2))
     assert first == again and len(set(first)) == len(first)
 
 
@@ -48,13 +48,13 @@ def test_a_traitor_signs_for_itself_alone_and_shows_what_others_signed() -> None
 
 def test_an_external_attacker_breaks_an_unauthenticated_register() -> None:
     run = session("registers/abd_atomic")
-    found = find_violation(run, SearchOptions(asks=asks(run), timers=0, forgeries=1))
+    found = find_violation(run, SearchOptions(asks=parse_inputs(run), timers=0, forgeries=1))
     assert found.outside == ("forged Stored",)
 
 
 def test_a_search_reports_what_was_never_forged() -> None:
     run = session(NOTARY)
-    few = SearchOptions(asks=asks(run), timers=0, corrupt=("n",), forgeries=1)
+    few = SearchOptions(asks=parse_inputs(run), timers=0, corrupt=("n",), forgeries=1)
     assert (
         find_violation(run, few).report()["never_forged"] == []
     )  # although its own list lacks two kinds
@@ -65,7 +65,7 @@ def test_a_search_reports_what_was_never_forged() -> None:
 
 def test_envelopes_name_nodes_that_there_are() -> None:
     run = session("commit/two_phase_commit")
-    for forgery in forged(run, ()):
+    for forgery in derive_forgeries(run, ()):
         assert (
             isinstance(forgery, Envelope) and {forgery.src, forgery.dst} <= run.world.nodes.keys()
         )
@@ -94,5 +94,5 @@ def test_a_traitor_that_the_list_leaves_out_still_forges():
 
 def test_nobody_forges_in_the_name_of_shared_memory():
     run = session("consensus/ofcons_registers")
-    assert not any(map(run.world.rules.accesses, forged(run, ())))
-    assert {e.src for e in forged(run, ["p2"])} == {"p2"}
+    assert not any(map(run.world.rules.accesses, derive_forgeries(run, ())))
+    assert {e.src for e in derive_forgeries(run, ["p2"])} == {"p2"}

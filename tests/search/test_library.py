@@ -107,7 +107,7 @@ def test_a_progress_callback_may_stop_a_search() -> None:
 def test_the_time_limit_is_checked_more_often_with_many_nodes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(breadth_first, "CHUNK", 32)
+    monkeypatch.setattr(breadth_first, "CHUNK_SIZE", 32)
     told: list[Progress] = []
     search(echo, bounds=Bounds(depth=2), setup={"clients": 20}, progress=told.append)
     assert [p.depth for p in told] == [0, 1, 1]  # twice within a level of 20 states

@@ -9,7 +9,7 @@ import pytest
 
 from playground.protocol import Map
 from playground.search import Bounds, Faults, search
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.option_table import OPTIONS
 from playground.search.options import SearchOptions
 from playground.search.report import answer
@@ -60,7 +60,7 @@ def test_the_screen_and_the_command_report_in_the_same_words(cli: Cli, bug: dict
     printed = cli("search", "paxos", *sets, "--timers", "0").out
     run = played("paxos", setup=setup)
     request = read(run, "search crashes=0 timers=0")
-    report = answer(run, request, run_request(run, request, asks(run)))
+    report = answer(run, request, run_request(run, request, parse_inputs(run)))
     own = ("Bounds: ", "For longer runs", "Shortest counterexample: ")
     shared = [each.text for each in report.grounds[:-1] if not each.text.startswith(own)]
     assert shared and [text for text in (report.head, *shared) if text not in printed] == []

@@ -6,7 +6,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
-from playground.session.causality import EVERYBODY, Vectors, places
+from playground.session.causality import GLOBAL_ACTIONS, VectorClocks, involved_nodes
 from playground.session.session import Session
 from playground.views.diagram import StepLog
 from tests.helpers import played
@@ -46,8 +46,8 @@ def test_copies_and_old_messages_that_come_again_have_the_cause_of_the_first() -
 
 def test_arrows_are_walked_in_both_directions() -> None:
     chronicle = StepLog(paxos("ask p1 Propose value=A", "ask p2 Propose value=B", "deliver m2"))
-    assert (chronicle.along(3, -1), chronicle.along(1, 1)) == (1, 3)
-    assert (chronicle.along(1, -1), chronicle.along(2, 1)) == (None, None)
+    assert (chronicle.other_end(3, -1), chronicle.other_end(1, 1)) == (1, 3)
+    assert (chronicle.other_end(1, -1), chronicle.other_end(2, 1)) == (None, None)
 
 
 def test_a_vector_clock_counts_the_steps_of_each_node() -> None:
@@ -63,7 +63,7 @@ def test_a_tick_creates_no_causality_between_nodes(seed: int, here: int) -> None
         "synchronous/flood_set", "ask p1 Propose value=A", "tick", f"seed {seed} random 25"
     )
     pids = run.world.rules.pids
-    chronicle, vectors = StepLog(run), Vectors(pids)
+    chronicle, vectors = StepLog(run), VectorClocks(pids)
     steps = range(1, len(chronicle) + 1)
     for n in steps:
         vectors.add(chronicle[n].event, chronicle[n].cause)
@@ -73,12 +73,16 @@ def test_a_tick_creates_no_causality_between_nodes(seed: int, here: int) -> None
         return any(
             vectors.of(a, p)[i] <= vectors.of(b, q)[i]
             for i, p in enumerate(pids)
-            for q in places(chronicle[b].event, pids)
-            if p in places(chronicle[a].event, pids)
+            for q in involved_nodes(chronicle[b].event, pids)
+            if p in involved_nodes(chronicle[a].event, pids)
         )
 
     for n, order in chronicle.orders(here, steps).items():
-        if n != here and places(chronicle[n].event, pids) and places(chronicle[here].event, pids):
+        if (
+            n != here
+            and involved_nodes(chronicle[n].event, pids)
+            and involved_nodes(chronicle[here].event, pids)
+        ):
             known = before(n, here) if n < here else before(here, n)
             assert (order == ("past" if n < here else "future")) == known
 
@@ -96,9 +100,9 @@ def test_one_step_comes_after_another_just_when_its_vector_clock_is_greater(
     for n, order in orders.items():
         event, theirs = chronicle[n].event, chronicle.clock(n)
         assert theirs is not None
-        if n == here or not places(event, session.world.rules.pids):
+        if n == here or not involved_nodes(event, session.world.rules.pids):
             continue
-        assert event.action not in EVERYBODY
+        assert event.action not in GLOBAL_ACTIONS
         below = all(a <= b for a, b in zip(theirs, mine, strict=True))
         above = all(a >= b for a, b in zip(theirs, mine, strict=True))
         assert order == ("past" if below else "future" if above else "concurrent")

@@ -3,7 +3,7 @@
 import pytest
 
 from playground.catalog.catalog import load
-from playground.session.playback.save import script
+from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.simulate import Plan, simulate
 from playground.session.waiting import why_idle
@@ -76,7 +76,7 @@ def test_single_steps_undo_and_replay_continue_the_same_way(protocol):
     before = [SUBMIT + "A", "run live 30", "cut {p1} | {p2,p3}", "run live 60", "heal"]
     whole = played(protocol, *before, "run live 60")
     single = played(protocol, *before, *["run live 2", "undo"] * 60)
-    replayed = played(protocol, *script(played(protocol, *before)), "run live 60")
+    replayed = played(protocol, *script_lines(played(protocol, *before)), "run live 60")
     assert whole.state == single.state == replayed.state
 
 

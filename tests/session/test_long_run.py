@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from playground.catalog.catalog import load
-from playground.session.long_run import LongTask, run_in_parts
-from playground.session.playback.until import looking, until
+from playground.session.long_run import LongTask, run_in_slices
+from playground.session.playback.until import find_run_until, look_ahead
 from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput
@@ -18,7 +18,7 @@ from playground.views.overview import Overview
 
 
 def running(session: Session, command: c.RunCommand) -> LongTask[None]:
-    return LongTask(str(command), command.steps, run_in_parts(session, command))
+    return LongTask(str(command), command.steps, run_in_slices(session, command))
 
 
 def begun(line: str) -> tuple[Session, LongTask[None], list[str]]:
@@ -34,7 +34,7 @@ def begun(line: str) -> tuple[Session, LongTask[None], list[str]]:
 def test_it_comes_to_the_same_as_the_command(line: str) -> None:
     session, run, told = begun(line)
     while not run.over:
-        run.go_on(0.002)
+        run.run_for(0.002)
     assert run.done == 700
     whole = Session(load("detectors/heartbeat"))
     whole.say(line)
@@ -45,7 +45,7 @@ def test_it_comes_to_the_same_as_the_command(line: str) -> None:
 def test_stopped_it_is_the_same_run_of_fewer_steps() -> None:
     session, run, told = begun("seed 7 random 100000")
     while run.done < 50:
-        run.go_on(0.0001)
+        run.run_for(0.0001)
     run.stop()
     assert told == [f"seed 7 random {run.done}"] and session.state.step == run.done < 100_000
     whole = Session(load("detectors/heartbeat"))
@@ -92,7 +92,7 @@ def test_a_step_that_can_not_be_taken_takes_all_of_it_back(tmp_path: Path) -> No
 
     def to_the_end() -> None:
         while not run.over:
-            run.go_on(0.002)
+            run.run_for(0.002)
 
     with pytest.raises(BadInput, match="ZeroDivisionError"):
         to_the_end()
@@ -109,7 +109,7 @@ def test_records_of_rolled_back_steps_are_forgotten(tmp_path: Path) -> None:
     def told() -> tuple[str, object, object, object]:
         return log[2].event.action, log.clock(2), overview.span(1, 2), overview.landmarks()
 
-    run = run_in_parts(session, c.RunCommand("fifo", 9_000))
+    run = run_in_slices(session, c.RunCommand("fifo", 9_000))
     assert next(run) == 16
     assert told()[0] == "deliver"
     with pytest.raises(BadInput, match="ZeroDivisionError"):
@@ -128,14 +128,14 @@ def test_what_is_looked_for_is_found_in_parts_or_given_up() -> None:
     session = Session(load("detectors/heartbeat"))
 
     def begun() -> LongTask[c.RunCommand]:
-        return LongTask("until", 5_000, looking(session, "p1.seq == 40"))
+        return LongTask("until", 5_000, look_ahead(session, "p1.seq == 40"))
 
     whole, given_up = begun(), begun()
     while not given_up.done:
-        given_up.go_on(0.0001)
+        given_up.run_for(0.0001)
     assert (given_up.done < 5_000, given_up.over) == (True, False)
     given_up.stop()
     assert (given_up.over, given_up.result) == (True, None)
     while not whole.over:
-        whole.go_on(0.001)
-    assert whole.result == until(session, "p1.seq == 40") and session.state.step == 0
+        whole.run_for(0.001)
+    assert whole.result == find_run_until(session, "p1.seq == 40") and session.state.step == 0

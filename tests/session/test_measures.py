@@ -12,12 +12,12 @@ from hypothesis import strategies as st
 from playground.catalog.catalog import load
 from playground.core import begin
 from playground.core.errors import MeasureFailed
-from playground.core.monitor import measured
+from playground.core.monitor import evaluate_measure
 from playground.protocol import measure, outputs
 from playground.protocol.consensus import Decided
 from playground.session.simulate import Plan, simulate
 from playground.session.simulate_setups import variations
-from playground.session.statistics import ROWS, histogram
+from playground.session.statistics import MAX_BINS, histogram
 from playground.text.errors import BadInput
 from tests.cli.conftest import Cli, cli  # noqa: F401
 
@@ -41,15 +41,15 @@ def test_costs_can_be_looked_at_like_measures() -> None:
 def test_a_measure_may_return_nothing_or_several_numbers_but_no_text() -> None:
     world = begin(PAXOS.setup())
     for told, numbers in ((None, ()), (3, (3,)), ([1, Fraction(1, 2)], (1, Fraction(1, 2)))):
-        assert measured(measure()(lambda _, told=told: told), world) == numbers
+        assert evaluate_measure(measure()(lambda _, told=told: told), world) == numbers
     with pytest.raises(MeasureFailed, match="'many', which is not a number"):
-        measured(measure()(lambda _: ["many"]), world)
+        evaluate_measure(measure()(lambda _: ["many"]), world)
 
 
 def test_a_measure_sees_only_what_it_names() -> None:
     world = begin(PAXOS.setup(), observed=[outputs(Decided)])
     with pytest.raises(MeasureFailed, match="not in its `sees`"):
-        measured(measure()(lambda system: len(system.seen(outputs(Decided)))), world)
+        evaluate_measure(measure()(lambda system: len(system.seen(outputs(Decided)))), world)
 
 
 numbers = st.lists(st.integers(-99, 9999) | st.fractions(0, 50), max_size=40)
@@ -60,7 +60,7 @@ numbers = st.lists(st.integers(-99, 9999) | st.fractions(0, 50), max_size=40)
 def test_each_number_is_in_one_bar(series: list[list[Fraction | int]]) -> None:
     bars = histogram(series)
     assert [sum(bar.counts[i] for bar in bars) for i in range(len(series))] == [*map(len, series)]
-    assert len(bars) <= ROWS + 1
+    assert len(bars) <= MAX_BINS + 1
 
 
 def test_what_varies_is_listed_or_all_that_there_is() -> None:

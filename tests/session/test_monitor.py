@@ -9,7 +9,7 @@ import pytest
 
 from playground.catalog.catalog import load, names
 from playground.core import Ask, Crash, World, begin, step
-from playground.core.client_programs import client
+from playground.core.client_programs import start_client
 from playground.core.errors import PropertyFailed
 from playground.core.monitor import Monitor
 from playground.core.step import perform
@@ -58,7 +58,7 @@ def test_a_monitor_agrees_with_checking_every_property(name: str) -> None:
         monitor = Monitor(session.properties, session.world.rules.observed)
         before = state.world
         known = {p.name: bool(v) for p, v in monitor.first(before)}
-        asks = [client(*ask) for ask in session.protocol.workload(session.nodes)]
+        asks = [start_client(*ask) for ask in session.protocol.workload(session.nodes)]
         for _ in range(len(asks) + 40):
             if (action := asks.pop(0) if asks else schedule.next(state)) is None:
                 break

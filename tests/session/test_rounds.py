@@ -11,7 +11,7 @@ from playground.catalog.catalog import load
 from playground.catalog.scenario import parse
 from playground.protocol import Model, Signed
 from playground.search.find import find_violation
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.search.report import answer
 from playground.search.request import read, run_request
@@ -21,7 +21,7 @@ from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
-from playground.views.view import assumptions
+from playground.views.view import describe_assumptions
 from protocols.byzantine.pbft import Prepare
 from tests.helpers import played, session
 
@@ -76,11 +76,11 @@ def test_random_runs_have_no_recoveries_in_a_crash_stop_model() -> None:
 
 def test_the_budget_of_faults_reports_how_much_of_it_is_spent() -> None:
     run = played("synchronous/om", "corrupt c")
-    assert "byzantine 1/1, n=4 > 3f" in assumptions(run.world)
+    assert "byzantine 1/1, n=4 > 3f" in describe_assumptions(run.world)
     run.say("undo")
-    assert "byzantine 0/1" in assumptions(run.world)
+    assert "byzantine 0/1" in describe_assumptions(run.world)
     three = played("synchronous/om", "corrupt c", setup={"n": 3})
-    assert "byzantine 1/0" in assumptions(three.world)
+    assert "byzantine 1/0" in describe_assumptions(three.world)
 
 
 def test_a_strategy_is_one_of_the_sibling_module_or_silence() -> None:
@@ -232,7 +232,7 @@ def test_a_search_asks_in_any_round(tmp_path: Path) -> None:
     (tmp_path / "late.py").write_text(LATE)
     late = session(f"{tmp_path}/late.py")
     way = ("tick", "tick", "ask a Begin")
-    assert find_violation(late, SearchOptions(asks=asks(late))).trace == way
+    assert find_violation(late, SearchOptions(asks=parse_inputs(late))).trace == way
     assert run_request(late, read(late, "show sorry")).trace == way
 
 

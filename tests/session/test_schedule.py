@@ -12,7 +12,7 @@ import pytest
 
 from playground.catalog.catalog import load, names
 from playground.core import CannotStep, Crash, Cut, Fire, begin
-from playground.core.client_programs import client
+from playground.core.client_programs import start_client
 from playground.core.enabled import next_inputs
 from playground.core.monitor import Monitor
 from playground.protocol import Decision, Input, Message, Model, Pid, Role, upon
@@ -24,10 +24,10 @@ from playground.session.schedule import (
     Odds,
     RandomSchedule,
     Schedule,
-    drawn,
     enabled_timers,
-    when_idle,
-    why_not,
+    idle_action,
+    pick_option,
+    why_not_deliverable,
 )
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction, start
@@ -49,16 +49,22 @@ class Plain:
     def next(self, state: State) -> SessionAction | None:
         source, world = self.source, state.world
         if world.choosing:
-            return drawn(world, source.draw())
-        if source.odds.crashes and (action := source.of_node(state)):
+            return pick_option(world, source.draw())
+        if source.odds.crashes and (action := source.draw_node_fault(state)):
             return action
-        if world.time is not None and (action := source.of_time(state)):
+        if world.time is not None and (action := source.draw_time_fault(state)):
             return action
         self.drawn = self.draw(state)
         own = [*(Fire(*timer) for timer in enabled_timers(state)), *next_inputs(world)]
-        if own and (self.drawn is None or source.below(len(self.keys) + 1 + len(own)) < len(own)):
-            return own[source.below(len(own))]
-        return when_idle(state) if self.drawn is None else source.of_message(state, self.drawn)
+        if own and (
+            self.drawn is None or source.draw_below(len(self.keys) + 1 + len(own)) < len(own)
+        ):
+            return own[source.draw_below(len(own))]
+        return (
+            idle_action(state)
+            if self.drawn is None
+            else source.draw_message_fate(state, self.drawn)
+        )
 
     def draw(self, state: State) -> int | None:
         if self.drawn is not None and self.drawn in state.flights:
@@ -68,10 +74,10 @@ class Plain:
         found: int | None = None
         back: list[int] = []
         while self.keys and found is None:
-            i = self.source.below(len(self.keys))
+            i = self.source.draw_below(len(self.keys))
             self.keys[i], self.keys[-1] = self.keys[-1], self.keys[i]
             key = self.keys.pop()
-            if key in state.flights and why_not(state, state.flights[key]) is None:
+            if key in state.flights and why_not_deliverable(state, state.flights[key]) is None:
                 found = key
             elif key in state.flights:
                 back.append(key)
@@ -84,13 +90,13 @@ class Oldest:
 
     def next(self, state: State) -> SessionAction | None:
         if state.world.choosing:
-            return drawn(state.world, Random(f"0 {state.step}").random())
+            return pick_option(state.world, Random(f"0 {state.step}").random())
         if asks := next_inputs(state.world):
             return asks[0]
         for flight in state.in_flight():
-            if why_not(state, flight) is None:
+            if why_not_deliverable(state, flight) is None:
                 return MessageAction("deliver", flight.key)
-        return when_idle(state)
+        return idle_action(state)
 
 
 def troubled(name: str, random: Random, fifo: bool) -> History:
@@ -104,7 +110,7 @@ def troubled(name: str, random: Random, fifo: bool) -> History:
     for _ in range(random.randrange(3)):
         for ask in given.workload(nodes):
             with suppress(CannotStep):
-                history.do(client(*ask))
+                history.do(start_client(*ask))
     pairs = [(a, b) for a in pids for b in pids if a != b]
     troubles: list[SessionAction] = [Crash(random.choice(pids)), Crash(random.choice(pids), 1)]
     troubles += [Cut(frozenset(random.sample(pairs, random.randrange(1, len(pairs)))))]
@@ -183,6 +189,6 @@ def test_a_client_waits_until_there_is_room_for_what_it_wants(
     monitor = Monitor((), ())
     world = begin([Writer("p", "q"), Writer("q", "p")], Model(capacity=1))
     history = History(start(world, monitor), monitor)
-    history.do(client("p", Post(), Post(), Post()))
+    history.do(start_client("p", Post(), Post(), Post()))
     assert history.run(schedule, 100) == 5  # two more letters are posted, and three arrive
     assert [vars(node)["letters"] for node in history.state.world.nodes.values()] == [0, 3]

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from playground.catalog.scenario import load
 from playground.session.playback.playback import Playback
-from playground.session.playback.save import saving
+from playground.session.playback.save import save_in_slices
 from playground.session.schedule import FairSchedule
 from playground.session.state import cost
 from playground.text.errors import BadInput
@@ -215,8 +215,10 @@ def test_a_saved_session_replays_to_the_same_state(tmp_path: Path) -> None:
     one.say("heal")
     one.say("run fifo 10")
     path = tmp_path / "saved.toml"
-    assert [*saving(one, path, "Saved")][: one.state.step] == [*range(1, one.state.step + 1)]
-    given_up = saving(one, tmp_path / "given_up.toml", "Given up")
+    assert [*save_in_slices(one, path, "Saved")][: one.state.step] == [
+        *range(1, one.state.step + 1)
+    ]
+    given_up = save_in_slices(one, tmp_path / "given_up.toml", "Given up")
     assert next(given_up) == 1
     given_up.close()
     assert [*tmp_path.iterdir()] == [path]

@@ -11,7 +11,7 @@ from playground.catalog.scenarios import find
 from playground.protocol import Model
 from playground.protocol.model import TRUST, Assumption
 from playground.search.find import find_violation
-from playground.search.inputs import asks
+from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
@@ -165,7 +165,7 @@ def test_safety_that_breaks_by_a_loss_on_reliable_links_is_no_bug(tmp_path: Path
     """This holds although the property does not name the assumption, and all commands agree."""
     (tmp_path / "told.py").write_text(TOLD)
     told = session(f"{tmp_path}/told.py")
-    found = find_violation(told, SearchOptions(drops=1, exact=True, asks=asks(told)))
+    found = find_violation(told, SearchOptions(drops=1, exact=True, asks=parse_inputs(told)))
     assert not found.bug and found.blame.left == ("drop on a reliable link",)
     for line in found.trace:
         found.session.say(line)

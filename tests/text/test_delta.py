@@ -3,8 +3,8 @@
 import pytest
 
 from playground.protocol import Map
-from playground.text.delta import delta
-from playground.views.view import happened
+from playground.text.delta import format_delta
+from playground.views.view import summarize_step
 from tests.helpers import played
 
 VALUES = tuple(f"value{n}" for n in range(6))
@@ -26,10 +26,10 @@ PAIRS = Map(dict.fromkeys(VALUES, 1))
 def test_a_long_collection_shows_added_and_removed_entries(
     was: object, now: object, told: str
 ) -> None:
-    assert delta(was, now) == told
+    assert format_delta(was, now) == told
 
 
 def test_what_a_tick_does_to_all_nodes_alike_is_reported_once() -> None:
     session = played("synchronous/om", "ask c Command value=ATTACK", "tick", "deliver *", "tick")
     *_, tick = session.past()
-    assert happened(tick) == "l1,l2,l3.r 1 → 2 · sends m4…m9"
+    assert summarize_step(tick) == "l1,l2,l3.r 1 → 2 · sends m4…m9"

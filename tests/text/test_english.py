@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from playground.text.english import sentence
+from playground.text.english import add_full_stop
 
 
 def test_a_title_gets_a_full_stop_unless_it_is_a_question() -> None:
-    assert sentence("Dueling leaders") == "Dueling leaders."
-    assert sentence("Are you there?") == "Are you there?"
+    assert add_full_stop("Dueling leaders") == "Dueling leaders."
+    assert add_full_stop("Are you there?") == "Are you there?"

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from playground.text.markdown import paragraphs
-from playground.text.styled_text import plain
+from playground.text.markdown import parse_paragraphs
+from playground.text.styled_text import plain_text
 
 
 def told(text: str) -> list[str]:
-    return [plain(cells) for cells in paragraphs(text)]
+    return [plain_text(cells) for cells in parse_paragraphs(text)]
 
 
 def test_rows_of_a_paragraph_are_joined_and_blank_rows_end_it() -> None:
@@ -38,7 +38,7 @@ def test_a_sentence_that_is_broken_before_a_number_is_no_list() -> None:
 
 
 def test_a_heading_is_strong() -> None:
-    assert paragraphs("# Why `p1` *waits*\nBecause.") == [
+    assert parse_paragraphs("# Why `p1` *waits*\nBecause.") == [
         (("Why ", "strong"), ("p1", "code"), (" ", "strong"), ("waits", "strong")),
         (("Because.", ""),),
     ]
@@ -47,7 +47,7 @@ def test_a_heading_is_strong() -> None:
 
 @pytest.mark.parametrize("fence", ["```", "~~~"])
 def test_fenced_code_keeps_its_rows_and_blanks(fence: str) -> None:
-    said = paragraphs(f"Look:\n{fence}python\nif n:\n    # *no*\n\n    n += 1\n{fence}\nSo.")
+    said = parse_paragraphs(f"Look:\n{fence}python\nif n:\n    # *no*\n\n    n += 1\n{fence}\nSo.")
     assert said == [
         (("Look:", ""),),
         (("if n:", "code"),),

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from playground.protocol import Map
 from playground.protocol.consensus import Propose
-from playground.text.native import native
+from playground.text.native import to_json
 
 
 @pytest.mark.parametrize(
@@ -31,7 +31,7 @@ from playground.text.native import native
     ],
 )
 def test_a_value_is_the_nearest_that_json_has(value: Any, expected: Any) -> None:
-    assert native(value) == expected
+    assert to_json(value) == expected
 
 
 VALUES = st.recursive(
@@ -47,4 +47,4 @@ VALUES = st.recursive(
 
 @given(VALUES)
 def test_whatever_a_node_holds_is_json_and_always_the_same(value: Any) -> None:
-    assert json.loads(json.dumps(native(value))) == native(value)
+    assert json.loads(json.dumps(to_json(value))) == to_json(value)

@@ -17,13 +17,13 @@ from playground.text.grammar import parse
 from playground.text.notation import (
     ANY_NODE,
     BareWord,
-    Bracketed,
-    Quoted,
+    BracketedItems,
+    QuotedString,
     Tree,
     TypeMismatch,
-    parted,
+    parse_value,
     read,
-    value,
+    split_at_word,
 )
 from playground.values import text
 
@@ -93,7 +93,7 @@ SAMPLES: list[tuple[Any, st.SearchStrategy[Any]]] = [
 def test_every_printed_value_reads_back_as_itself(data: st.DataObject) -> None:
     kind, values = data.draw(st.sampled_from(SAMPLES))
     sample = data.draw(values)
-    assert value(text(sample), kind, Map({"Note": Note})) == sample
+    assert parse_value(text(sample), kind, Map({"Note": Note})) == sample
 
 
 @given(st.text())
@@ -120,21 +120,21 @@ def test_a_value_of_the_wrong_form_is_reported_in_a_sentence(
     line: str, kind: Any, sentence: str
 ) -> None:
     with pytest.raises(BadInput) as error:
-        value(line, kind, Map({"Note": Note}))
+        parse_value(line, kind, Map({"Note": Note}))
     assert sentence in str(error.value)
 
 
 def test_a_name_needs_no_quotes_even_if_it_looks_like_a_number() -> None:
-    assert value("1", str) == "1"
-    assert value('"1"', int | str) == "1"
-    assert value("1", int | str) == 1
+    assert parse_value("1", str) == "1"
+    assert parse_value('"1"', int | str) == "1"
+    assert parse_value("1", int | str) == 1
 
 
 def test_none_is_typed_as_a_dash_or_by_its_name() -> None:
-    assert value("-", int | None) is None
-    assert value("None", int | None) is None
+    assert parse_value("-", int | None) is None
+    assert parse_value("None", int | None) is None
     with pytest.raises(TypeMismatch):
-        value("-", int)
+        parse_value("-", int)
 
 
 # ---- commands
@@ -143,19 +143,21 @@ NAMES = st.from_regex(r"[a-z][a-z0-9]{0,3}", fullmatch=True)
 IDS = st.from_regex(r"m[1-9][0-9]{0,3}'{0,2}", fullmatch=True)
 KINDS = st.from_regex(r"[A-Z][a-zA-Z]{0,6}|1a|2bN", fullmatch=True)
 WORDS: st.SearchStrategy[Tree] = st.one_of(
-    st.from_regex(r"[A-Za-z0-9_.-]+", fullmatch=True).map(BareWord), st.text().map(Quoted)
+    st.from_regex(r"[A-Za-z0-9_.-]+", fullmatch=True).map(BareWord), st.text().map(QuotedString)
 )
 TREES: st.SearchStrategy[Tree] = st.recursive(
     WORDS,
     lambda inner: st.one_of(
-        st.builds(Bracketed, st.just("("), st.lists(inner, max_size=3).map(tuple)),
-        st.builds(Bracketed, st.just("("), st.lists(inner, max_size=3).map(tuple), KINDS),
-        st.builds(Bracketed, st.just("{"), st.lists(inner, max_size=3).map(tuple)),
+        st.builds(BracketedItems, st.just("("), st.lists(inner, max_size=3).map(tuple)),
+        st.builds(BracketedItems, st.just("("), st.lists(inner, max_size=3).map(tuple), KINDS),
+        st.builds(BracketedItems, st.just("{"), st.lists(inner, max_size=3).map(tuple)),
         st.builds(
-            Bracketed,
+            BracketedItems,
             st.just("{"),
             st.lists(
-                st.builds(Bracketed, st.just(":"), st.tuples(inner, inner)), min_size=1, max_size=3
+                st.builds(BracketedItems, st.just(":"), st.tuples(inner, inner)),
+                min_size=1,
+                max_size=3,
             ).map(tuple),
         ),
     ),
@@ -284,4 +286,4 @@ def test_a_line_that_is_no_command_is_reported_in_a_sentence(line: str, sentence
 
 def test_a_word_joins_only_where_it_stands_in_no_quotes() -> None:
     said = r"""Put v="a \" then \" b" then Put v='now then' then Get"""
-    assert parted(said, "then") == [r'Put v="a \" then \" b"', "Put v='now then'", "Get"]
+    assert split_at_word(said, "then") == [r'Put v="a \" then \" b"', "Put v='now then'", "Get"]

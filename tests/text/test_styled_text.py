@@ -8,21 +8,21 @@ from playground.text.styled_text import (
     Line,
     clip,
     clip_line,
-    length,
+    format_short,
+    justify,
     line,
+    line_width,
+    make_visible,
     pad,
-    plain,
-    prose,
-    short,
-    spread,
-    visible,
+    plain_text,
+    style_prose,
     width,
     wrap,
     wrap_value,
 )
 from playground.values import Map
 
-texts = st.text(st.characters(codec="utf-8"), max_size=60).map(visible)
+texts = st.text(st.characters(codec="utf-8"), max_size=60).map(make_visible)
 lines = st.lists(st.tuples(texts, st.sampled_from(["", "now", "dim"])), max_size=4).map(tuple)
 
 
@@ -48,11 +48,11 @@ def test_a_collection_is_broken_between_its_entries() -> None:
 
 @given(texts)
 def test_what_is_shown_can_be_printed_and_commands_no_terminal(text: str) -> None:
-    assert visible(text).isprintable()
+    assert make_visible(text).isprintable()
 
 
 def test_an_escape_is_shown_as_a_sign() -> None:
-    assert visible("\x1b[31mred\x07\u202e") == "␛[31mred␇\\u202e"
+    assert make_visible("\x1b[31mred\x07\u202e") == "␛[31mred␇\\u202e"
 
 
 @given(texts, st.integers(0, 40))
@@ -69,14 +69,14 @@ def test_no_number_is_cut_in_two() -> None:
 @given(lines, st.integers(1, 40))
 def test_a_clipped_line_fits_and_keeps_its_beginning(cells: Line, columns: int) -> None:
     clipped = clip_line(cells, columns)
-    assert length(clipped) <= columns
-    assert plain(cells).startswith(plain(clipped).removesuffix("…"))
+    assert line_width(clipped) <= columns
+    assert plain_text(cells).startswith(plain_text(clipped).removesuffix("…"))
 
 
 @given(lines, st.integers(8, 40), st.integers(0, 3))
 def test_wrapping_loses_nothing_but_blanks(cells: Line, columns: int, indent: int) -> None:
     wrapped = wrap(cells, columns, indent)
-    assert all(length(part) <= columns for part in wrapped)
+    assert all(line_width(part) <= columns for part in wrapped)
     assert _letters(wrapped) == _letters([cells])
 
 
@@ -85,11 +85,11 @@ def _letters(parts: list[Line]) -> list[tuple[str, str]]:
 
 
 def test_a_line_with_two_ends_keeps_the_right_one() -> None:
-    assert plain(spread(line("a long title"), line("end"), 10)) == "a lon… end"
+    assert plain_text(justify(line("a long title"), line("end"), 10)) == "a lon… end"
 
 
 def test_emphasis_and_code_are_marked_as_in_markdown_and_nothing_else_is() -> None:
-    said = prose("**Two** *leaders*, `m1`: 2*3*4 [red]no[/red]")
+    said = style_prose("**Two** *leaders*, `m1`: 2*3*4 [red]no[/red]")
     assert said == (
         ("Two", "strong"),
         (" ", ""),
@@ -102,5 +102,5 @@ def test_emphasis_and_code_are_marked_as_in_markdown_and_nothing_else_is() -> No
 
 def test_a_short_value_can_be_typed() -> None:
     value = Map({"a1": (1, "a, b: c"), "a2": None})
-    assert short(value) == '{a1:(1,"a, b: c"),a2:-}'
-    assert str(read(short(value))) == '{a1: (1, "a, b: c"), a2: -}'
+    assert format_short(value) == '{a1:(1,"a, b: c"),a2:-}'
+    assert str(read(format_short(value))) == '{a1: (1, "a, b: c"), a2: -}'

@@ -67,7 +67,7 @@ def simulate_work(monkeypatch: pytest.MonkeyPatch, seconds: float) -> None:
         clock.now += seconds * max(task.done - before, 1)
 
     monkeypatch.setattr(LongTask, "_advance", advance)
-    monkeypatch.setattr(long_run, "PART", 0)  # each part of a run has the fewest steps
+    monkeypatch.setattr(long_run, "SLICE_SECONDS", 0)  # each part of a run has the fewest steps
     monkeypatch.setattr(long_run, "perf_counter", clock)
     for name in ("perf_counter", "thread_time"):
         monkeypatch.setattr(long_run_screen, name, clock)

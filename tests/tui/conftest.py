@@ -17,7 +17,7 @@ def quick_apps(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) 
     """Run apps in simulated time, in which a run of 800 steps needs a progress dialog."""
     simulate_time(monkeypatch)
     short = "short_parts" in request.fixturenames
-    simulate_work(monkeypatch, long_run_screen.SHORT / (40 if short else 800))
+    simulate_work(monkeypatch, long_run_screen.QUICK_SECONDS / (40 if short else 800))
     share_start_up(monkeypatch)
     if "every_frame" not in request.fixturenames:
         paint_on_demand(monkeypatch)
@@ -36,14 +36,14 @@ def short_parts() -> None:
 @pytest.fixture
 def valence(monkeypatch: pytest.MonkeyPatch) -> None:
     """Enable the valence computation."""
-    monkeypatch.setattr(deciding, "LONGEST", 150)  # a busy machine finds the same answer
+    monkeypatch.setattr(deciding, "MAX_SECONDS", 150)  # a busy machine finds the same answer
 
 
 @pytest.fixture(autouse=True)
 def no_valence(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
     """Disable the valence by default, because its process would run throughout the test."""
     if "valence" not in request.fixturenames:
-        monkeypatch.setattr(deciding, "IDLE", 3600)
+        monkeypatch.setattr(deciding, "IDLE_SECONDS", 3600)
 
 
 @pytest.fixture(autouse=True)

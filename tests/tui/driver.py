@@ -117,10 +117,10 @@ class Driver:
 
     def log(self) -> list[str]:
         """Return the commands in the log."""
-        from playground.text.styled_text import plain
+        from playground.text.styled_text import plain_text
         from playground.tui.widgets.prose import Log
 
-        lines = [plain(cells) for cells in self.play.query_one(Log)._entries]
+        lines = [plain_text(cells) for cells in self.play.query_one(Log)._entries]
         return [text.removeprefix("> ") for text in lines if text.startswith("> ")]
 
 

@@ -18,8 +18,8 @@ def test_released_actions_keep_their_names_and_keys_and_later_ones_yield(screen)
 
 
 def test_a_relabelled_action_keeps_the_users_key(monkeypatch):
-    monkeypatch.setitem(actions.REMAPPED, "node.corrupt", "f7")
-    relabelled = actions.suited("async", scripted=False, byzantine=True)
+    monkeypatch.setitem(actions.REMAPPED_KEYS, "node.corrupt", "f7")
+    relabelled = actions.prioritise_actions("async", scripted=False, byzantine=True)
     assert [a.key for a in relabelled if a.label == "traitor"] == ["f7"]
 
 

@@ -8,7 +8,7 @@ from random import Random
 import pytest
 
 from playground.catalog.protocol_index import names
-from playground.tui.keys.actions import LECTURE, PLAY
+from playground.tui.keys.actions import LECTURE_ACTIONS, PLAY_ACTIONS
 from tests.conftest import CORE
 from tests.tui.driver import DUEL, Driver, on_screen, playing
 
@@ -20,7 +20,9 @@ LEAVING = {"q", "ctrl+q", "m", "N", "ctrl+s", "w", "ctrl+p"}
 MORE = ("up", "down", "left", "right", "tab", "shift+tab", "home", "end", "escape", "enter", "A",
         "1", "5", "comma", "equals_sign", "left_curly_bracket")  # fmt: skip
 
-KEYS = sorted({k for a in (*PLAY, *LECTURE) for k in a.keys.split(",")} - LEAVING | set(MORE))
+KEYS = sorted(
+    {k for a in (*PLAY_ACTIONS, *LECTURE_ACTIONS) for k in a.keys.split(",")} - LEAVING | set(MORE)
+)
 
 SIZES = ((120, 40), (80, 24), (200, 60), (40, 12))
 

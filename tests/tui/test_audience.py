@@ -63,4 +63,4 @@ def test_a_lecture_ends_with_its_process() -> None:
         lecturer.stdout.readline()
         assert lecture_place.read()[0].step == 2
         lecturer.kill()
-    assert lecture_place.file().exists() and lecture_place.read() is None
+    assert lecture_place.position_file().exists() and lecture_place.read() is None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from textual.events import Paste
 
-from playground.session.journal.command_history import path, typed
+from playground.session.journal.command_history import load_lines, path
 from tests.tui.driver import on_screen, playing
 
 
@@ -68,7 +68,7 @@ async def test_the_next_session_remembers_what_was_typed() -> None:
     async with playing("consensus/paxos") as d:
         await d.press("colon", "up", "up", "enter")
         assert d.log()[-1] == "run fifo 2"
-    assert typed() == ["crash a1", "run fifo 2"]
+    assert load_lines() == ["crash a1", "run fifo 2"]
     assert path().stat().st_mode & 0o077 == 0
 
 

@@ -12,7 +12,7 @@ from playground.session.journal import journal
 from playground.session.journal.last_session import folder
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground
-from playground.tui.keys.actions import COMPARE
+from playground.tui.keys.actions import COMPARE_ACTIONS
 from playground.tui.screens.compare import Compare
 from playground.tui.widgets.lane import LaneState
 from playground.tui.widgets.prose import Prose
@@ -297,7 +297,9 @@ async def test_all_of_the_narration_is_visible_or_a_key_away(name: str) -> None:
         assert "End of the script" in d.text()
 
 
-KEYS = sorted({k for a in COMPARE for k in a.keys.split(",")} - {"q", "ctrl+q", "m", "ctrl+p", "N"})
+KEYS = sorted(
+    {k for a in COMPARE_ACTIONS for k in a.keys.split(",")} - {"q", "ctrl+q", "m", "ctrl+p", "N"}
+)
 
 
 @settings(max_examples=3, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck))

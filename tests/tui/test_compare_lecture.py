@@ -21,7 +21,7 @@ from tests.tui.driver import contents, on_screen, starting
 async def test_verdicts_fill_the_screen_and_the_audience_votes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(long_run_screen, "soon", lambda _: False)  # as if steps were slow
+    monkeypatch.setattr(long_run_screen, "run_briefly", lambda _: False)  # as if steps were slow
     async with starting(Playground(lanes=SideBySide(find("cap_tour"))), (80, 24)) as d:
         await d.press("L")
         for number in (1, 2):

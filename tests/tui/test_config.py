@@ -10,11 +10,18 @@ from textual.binding import Binding
 from playground.config import Config, config_path, load
 from playground.text.errors import BadInput
 from playground.tui.app import Playground
-from playground.tui.keys.actions import COMPARE, COURSE, LECTURE, MENU, PLAY, REMAPPED
-from playground.tui.keys.keymap import MOVING, keymap
-from playground.tui.keys.keynames import named, printed
+from playground.tui.keys.actions import (
+    COMPARE_ACTIONS,
+    COURSE_ACTIONS,
+    LECTURE_ACTIONS,
+    MENU_ACTIONS,
+    PLAY_ACTIONS,
+    REMAPPED_KEYS,
+)
+from playground.tui.keys.keymap import NAVIGATION_KEYS, keymap
+from playground.tui.keys.keynames import format_key, parse_key
 from playground.tui.session.open_session import OpenSession
-from playground.tui.widgets.scrolling import Scrolling
+from playground.tui.widgets.scrolling import InstantScrollView
 from tests.tui.driver import DUEL, on_screen, starting
 
 
@@ -41,7 +48,7 @@ async def test_remapped_keys_appear_in_the_footer_and_the_help() -> None:
         assert "delete drop" in d.text().splitlines()[-1]
         await d.press("question_mark")
         assert "delete X" in d.text()
-    REMAPPED.clear()
+    REMAPPED_KEYS.clear()
 
 
 @on_screen
@@ -57,7 +64,7 @@ async def test_hints_name_the_remapped_keys() -> None:
             assert words in d.text()
         await d.press("N", "N", "N")
         assert "N shows the answer" in d.text()
-    REMAPPED.clear()
+    REMAPPED_KEYS.clear()
 
 
 @on_screen
@@ -73,7 +80,7 @@ async def test_keys_work_in_other_layouts_and_terminal_encodings() -> None:
         assert d.log()[-1] != "drop m7"
         await d.press("Ж", "ы")
         assert ":ы" in d.text()  # typed text is not translated
-    REMAPPED.clear()
+    REMAPPED_KEYS.clear()
 
 
 def test_without_a_file_the_config_is_empty() -> None:
@@ -104,8 +111,8 @@ def test_a_config_error_names_its_location(text: str, why: str) -> None:
 
 
 def test_the_reserved_keys_match_the_list_bindings() -> None:
-    bindings = [b for b in Scrolling.BINDINGS if isinstance(b, Binding)]
-    assert {key for b in bindings for key in b.key.split(",")} == MOVING
+    bindings = [b for b in InstantScrollView.BINDINGS if isinstance(b, Binding)]
+    assert {key for b in bindings for key in b.key.split(",")} == NAVIGATION_KEYS
 
 
 @pytest.mark.parametrize(
@@ -131,13 +138,13 @@ def test_the_reserved_keys_match_the_list_bindings() -> None:
     ],
 )
 def test_a_key_may_be_written_as_it_is_printed(written: str, name: str | None) -> None:
-    assert named(written) == name
+    assert parse_key(written) == name
 
 
 def test_every_key_that_is_printed_can_be_written_so() -> None:
-    for action in (*PLAY, *MENU, *LECTURE, *COMPARE):
+    for action in (*PLAY_ACTIONS, *MENU_ACTIONS, *LECTURE_ACTIONS, *COMPARE_ACTIONS):
         for key in action.keys.split(","):
-            assert named(key) == named(printed(key)) == key
+            assert parse_key(key) == parse_key(format_key(key)) == key
 
 
 @on_screen
@@ -148,7 +155,7 @@ async def test_keys_of_actions_need_no_quotation_marks_and_may_be_characters() -
         assert d.log()[-1].startswith("drop ") and "% drop" in d.text().splitlines()[-1]
         await d.press("ctrl+u", "E")
         assert d.log()[-2:] == ["undo", "undo"]
-    REMAPPED.clear()
+    REMAPPED_KEYS.clear()
 
 
 def test_a_letter_means_the_same_on_every_screen() -> None:
@@ -156,7 +163,7 @@ def test_a_letter_means_the_same_on_every_screen() -> None:
     alike = {"picture": "maximise", "narration": "maximise", "auto": "run", "back": "undo"}
     alike["leave"] = "lecture"
     meanings: dict[str, set[str]] = {}
-    for action in (*PLAY, *LECTURE, *COMPARE, *COURSE):
+    for action in (*PLAY_ACTIONS, *LECTURE_ACTIONS, *COMPARE_ACTIONS, *COURSE_ACTIONS):
         for key in action.keys.split(","):
             if len(key) == 1 and key.isalpha():
                 name = action.id.removeprefix("app.")

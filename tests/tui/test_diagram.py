@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from playground.text.styled_text import plain
+from playground.text.styled_text import plain_text
 from playground.tui.widgets.spacetime import SpaceTime
 from tests.tui.driver import Driver, on_screen, playing
 
 
 def sign(d: Driver, step: int) -> str:
     """Return the symbol beside a step's number."""
-    return plain(d.play.query_one(SpaceTime).line(step - 1))[5]
+    return plain_text(d.play.query_one(SpaceTime).line(step - 1))[5]
 
 
 @on_screen

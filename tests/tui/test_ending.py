@@ -12,7 +12,7 @@ import pexpect
 import pytest
 
 from playground.session.journal import journal
-from playground.session.journal.last_session import left
+from playground.session.journal.last_session import find_latest
 from tests.tui.driver import PATIENCE
 
 RUN = """
@@ -43,13 +43,13 @@ def write(self, text, write=WriterThread.write):
     write(self, text)
 WriterThread.write = write
 from playground.tui import signals
-signals.GRACE = 0.2
+signals.GRACE_SECONDS = 0.2
 """
 """Blocks the event loop at the third step, as the full queue of a closed terminal does."""
 
 PATIENT = """
 from playground.tui import signals
-signals.GRACE = 150
+signals.GRACE_SECONDS = 150
 """
 """Leaves a busy machine the time to exit cleanly."""
 
@@ -116,7 +116,7 @@ def test_a_signal_ends_an_app_that_is_blocked_on_a_closed_terminal(
     child.expect_exact("blocked")
     child.kill(number)
     assert ended(child)[1] == 128 + number
-    found = left()
+    found = find_latest()
     assert found is not None and found.steps == 3
 
 
@@ -161,7 +161,7 @@ def test_a_run_is_resumed_after_kill_9_and_q_then_exits_with_status_0() -> None:
     child.kill(signal.SIGKILL)
     child.wait()
     child.close()
-    found = left()
+    found = find_latest()
     assert found is not None and found.title == "Dueling leaders"
     again = start(None, resume=True)
     again.expect_exact("drop m7")

@@ -6,11 +6,11 @@ import pytest
 
 from playground.cli import listing
 from playground.search.request import VERBS
-from playground.text.grammar import WORDS
-from playground.text.styled_text import plain
-from playground.tui.app import Playground, last_left, side_by_side
+from playground.text.grammar import COMMAND_WORDS
+from playground.text.styled_text import plain_text
+from playground.tui.app import Playground, open_comparison, resume_latest
 from playground.tui.dialogs.pages import help_page
-from playground.tui.keys.actions import PLAY
+from playground.tui.keys.actions import PLAY_ACTIONS
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.tutorial import narrator_for
 from tests.tui.driver import on_screen, playing, starting
@@ -41,9 +41,9 @@ async def test_the_tutorial_waits_recovers_from_detours_and_resumes():
         assert "space starts the script" in d.text()
         await d.press("space", "x")
         assert "3 of 8" in d.text()
-    task = last_left()
+    task = resume_latest()
     task.finish()
-    resumed = OpenSession.resumed(task)
+    resumed = OpenSession.from_journal(task)
     resumed.close()
     assert narrator_for(resumed).heading == "tutorial · 3 of 8"
 
@@ -56,7 +56,7 @@ async def test_a_lesson_opens_at_step_1_from_the_menu_and_with_a_recap_by_name()
         assert "1 of 11" in d.text() and "So far" not in d.text()
     async with playing(size=(80, 24), until=None) as d:
         assert "4 of 11" in d.text() and "So far: p1 won" in d.text()
-    async with starting(Playground(lanes=side_by_side("cap_tour"))) as d:
+    async with starting(Playground(lanes=open_comparison("cap_tour"))) as d:
         assert "So far: Four stores" in d.text()
 
 
@@ -73,8 +73,10 @@ async def test_a_challenge_looks_solved_exactly_while_it_is():
 
 
 def test_help_has_every_command():
-    listed = {plain(item.text).split()[0] for item in help_page(PLAY) if item.text}
-    assert {f":{word}" for word in (*WORDS, *VERBS, "until", "save", "changed", "setup")} <= listed
+    listed = {plain_text(item.text).split()[0] for item in help_page(PLAY_ACTIONS) if item.text}
+    assert {
+        f":{word}" for word in (*COMMAND_WORDS, *VERBS, "until", "save", "changed", "setup")
+    } <= listed
 
 
 def test_the_list_includes_challenges(capsys):

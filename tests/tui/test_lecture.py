@@ -12,8 +12,8 @@ from playground.session.journal.last_session import folder
 from playground.teaching.lecture import place as lecture_place
 from playground.text.styled_text import line
 from playground.tui.screens.lecture import Lecture
-from playground.tui.session.pacing import LEAST
-from playground.tui.widgets.large import LARGE, MEDIUM, Font, large
+from playground.tui.session.pacing import MIN_SECONDS
+from playground.tui.widgets.large import LARGE_FONT, MEDIUM_FONT, Font, draw_large
 from playground.tui.widgets.narration import Narration
 from playground.tui.widgets.spacetime import SpaceTime
 from tests.tui.driver import Driver, contents, on_screen, playing, starting
@@ -28,9 +28,9 @@ def lecture(d: Driver) -> Lecture:
     return screen
 
 
-def written_large(d: Driver, text: str, font: Font = LARGE) -> bool:
+def written_large(d: Driver, text: str, font: Font = LARGE_FONT) -> bool:
     """Return whether the text appears in large letters."""
-    letters = large(line(text), 999, font)
+    letters = draw_large(line(text), 999, font)
     assert letters is not None
     return all("".join(t for t, _ in row).rstrip() in d.text() for row in letters)
 
@@ -85,7 +85,7 @@ async def test_a_question_is_large_also_above_choices_too_long_for_that() -> Non
         await d.press("L", "tab")
         while not lecture(d).narrator.open:
             await d.press("space")
-        assert written_large(d, "After which event", MEDIUM)
+        assert written_large(d, "After which event", MEDIUM_FONT)
         narration = d.app.screen.query_one(Narration)
         [(rows, columns, _), (below, _, number), *_] = narration.places()
         assert "when p1 has sent its Accepts" in d.text() and below[0] == rows[-1] + 1
@@ -112,10 +112,10 @@ async def test_auto_advance_waits_for_the_reading_time() -> None:
         await d.press("L", "r")
         assert "▶ auto" in d.text()
         usual = lecture(d).seconds
-        assert usual >= LEAST
+        assert usual >= MIN_SECONDS
         await d.press("plus")
         assert lecture(d).seconds < usual
-        lecture(d)._go_on()
+        lecture(d)._advance()
         await d.pilot.pause()
         assert "1 of 11" in d.text() and "▶ auto" in d.text()
         await d.press("r")
@@ -183,7 +183,7 @@ async def test_a_large_screen_has_large_letters_but_not_for_the_title(
 async def test_a_long_narration_has_only_its_start_in_large_letters() -> None:
     async with playing(size=(100, 30)) as d:
         await d.press("L", "space")
-        assert written_large(d, "p1 wants to propose A.", MEDIUM)
+        assert written_large(d, "p1 wants to propose A.", MEDIUM_FONT)
         assert "They are still in flight." in " ".join(d.text().split())
 
 
@@ -222,7 +222,7 @@ async def test_the_answer_shows_the_step_that_proves_it() -> None:
 async def test_auto_advance_waits_while_the_screen_is_blank() -> None:
     async with playing(size=SMALL) as d:
         await d.press("L", "r", "b")
-        lecture(d)._go_on()
+        lecture(d)._advance()
         await d.pilot.pause()
         assert not d.text().strip() and d.step == 0
         await d.press("b")
@@ -245,14 +245,14 @@ async def test_auto_advance_waits_under_a_dialog_and_ends_with_the_script() -> N
         await d.press("L", "r", "o")
         lecturing = d.app.screen_stack[-2]
         assert isinstance(lecturing, Lecture)
-        lecturing._go_on()
+        lecturing._advance()
         assert d.step == 0
         await d.press("escape")
         script = d.play.opened.playback
         assert script is not None
         for _ in range(11 + len([each for each in script.scenario.step if each.ask])):
             assert lecture(d)._auto is not None
-            lecture(d)._go_on()
+            lecture(d)._advance()
             await d.pilot.pause()
         assert "11 of 11" in d.text() and "▶ auto" not in d.text()
 
@@ -393,7 +393,7 @@ async def test_the_end_of_the_script_is_announced() -> None:
             await d.press("space")
         await d.press("space")
         await d.press("r")
-        lecture(d)._go_on()
+        lecture(d)._advance()
         await d.pilot.pause()
         assert "▶ auto" not in d.text()
         assert "end of the script; pgup goes back, esc leaves the lecture" in d.notices()

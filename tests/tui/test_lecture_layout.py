@@ -3,8 +3,8 @@
 import pytest
 
 from playground.catalog import comparisons, scenarios
-from playground.tui.app import Playground, side_by_side
-from playground.tui.screens.lecture_layout import EVENTS
+from playground.tui.app import Playground, open_comparison
+from playground.tui.screens.lecture_layout import EVENT_ROWS
 from tests.tui.driver import on_screen, playing, starting
 
 SIZES = [(100, 30), (120, 40)]
@@ -37,7 +37,7 @@ async def sweep(name, size):
                 == (plain["large-picture"], plain["nodes"])
                 != (0, 0)
             )
-            assert large["events"] >= min(plain["events"], EVENTS) > 0
+            assert large["events"] >= min(plain["events"], EVENT_ROWS) > 0
             assert large["total"] == size[1]
 
 
@@ -59,7 +59,7 @@ async def test_large_letters_take_only_spare_rows_in_every_scenario(name):
 @pytest.mark.parametrize("name", comparisons.names())
 @on_screen
 async def test_the_lanes_of_every_comparison_stay_visible(name, size):
-    lanes = side_by_side(name, 0)
+    lanes = open_comparison(name, 0)
     async with starting(Playground(lanes=lanes), size) as d:
         await d.press("L")
         board = d.app.screen.query_one("#board")

@@ -5,7 +5,7 @@ from textual import events
 
 from playground.catalog import courses
 from playground.config import Config
-from playground.tui.app import Playground, side_by_side
+from playground.tui.app import Playground, open_comparison
 from playground.tui.screens.audience import Audience
 from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import DUEL, contents, on_screen, playing, starting
@@ -87,7 +87,7 @@ async def test_the_cluster_view_serves_free_play_and_can_fill_the_screen():
 
 @on_screen
 async def test_a_comparison_leaves_its_script_in_all_lanes():
-    lanes = side_by_side("coordinator_dies", 1)
+    lanes = open_comparison("coordinator_dies", 1)
     async with starting(Playground(lanes=lanes), SIZE) as d:
         await d.press("L")
         before = d.text()
@@ -130,7 +130,7 @@ async def test_after_the_script_space_continues_a_run_that_has_left_it():
 @on_screen
 async def test_followers_see_the_detour_and_cannot_act(comparison):
     if comparison:
-        app = Playground(lanes=side_by_side("coordinator_dies", 1))
+        app = Playground(lanes=open_comparison("coordinator_dies", 1))
     else:
         app = Playground(OpenSession.open(DUEL, 3))
     async with starting(app, SIZE) as d:

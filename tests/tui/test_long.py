@@ -14,10 +14,10 @@ import pytest
 from playground.catalog.catalog import load
 from playground.catalog.scenario import load as load_scenario
 from playground.session.journal import journal
-from playground.session.journal.last_session import left
+from playground.session.journal.last_session import find_latest
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
-from playground.text.commands import AT_ONCE
+from playground.text.commands import MAX_INSTANT_STEPS
 from playground.text.styled_text import line
 from playground.tui.app import Playground
 from playground.tui.dialogs.long_run_screen import LongRunScreen
@@ -30,7 +30,7 @@ from tests.tui.driver import on_screen, playing, starting
 
 in_short_parts = pytest.mark.usefixtures("short_parts")
 
-STEPS = AT_ONCE + 1
+STEPS = MAX_INSTANT_STEPS + 1
 """The length of the shortest run that is executed in slices."""
 
 SCRIPT = """
@@ -104,7 +104,7 @@ def test_a_stopped_step_of_the_script_is_incomplete(tmp_path: Path) -> None:
             await d.press("ctrl+r")
 
     stop()
-    found = left()
+    found = find_latest()
     assert found is not None and journal.resume(found.path).session.state.step == 1
 
 

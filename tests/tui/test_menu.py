@@ -12,7 +12,7 @@ from playground.session.journal.last_session import folder
 from playground.tui.app import Playground
 from playground.tui.screens import menu_entries
 from playground.tui.screens.menu import EntryList
-from playground.tui.screens.menu_entries import FIRST, START, all_entries
+from playground.tui.screens.menu_entries import FIRST_LESSONS, START_FAMILY, all_entries
 from playground.tui.screens.menu_preview import first_screen
 from tests.tui.driver import on_screen, playing, starting
 
@@ -34,10 +34,10 @@ async def test_typing_filters_and_enter_opens() -> None:
 async def test_a_new_user_sees_where_to_start() -> None:
     async with starting(Playground()) as d:
         assert "▸   Tutorial" in d.text()
-        starts = [entry.name for entry in all_entries() if entry.family == START]
-        assert starts == list(FIRST)
+        starts = [entry.name for entry in all_entries() if entry.family == START_FAMILY]
+        assert starts == list(FIRST_LESSONS)
         await d.type("dueling")
-        assert START not in d.app.screen.query_one(EntryList)._rows  # nothing is found twice
+        assert START_FAMILY not in d.app.screen.query_one(EntryList)._rows  # nothing is found twice
 
 
 @on_screen
@@ -104,7 +104,7 @@ def test_the_menu_ignores_other_files_in_this_folder(home: Path) -> None:
     for promise in ("First.", "Second."):  # the preview must not be stale
         about = f'title = "Mine"\nprotocol = "consensus/paxos"\n[[step]]\nsay = "{promise}"\n'
         lesson.write_text(about)
-        [entry] = [entry for entry in all_entries() if entry.family == menu_entries.YOURS]
+        [entry] = [entry for entry in all_entries() if entry.family == menu_entries.LOCAL_FAMILY]
         assert entry.title == "Mine" and promise in str(menu_entries.preview(entry))
 
 

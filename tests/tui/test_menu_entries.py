@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import comparisons, courses, protocol_index, scenarios
-from playground.text.styled_text import plain
+from playground.text.styled_text import plain_text
 from playground.text.terms import TERMS
-from playground.tui.screens.menu_entries import START, MenuEntry, all_entries, preview
-from playground.tui.screens.menu_preview import MESSAGES, NODES, first_screen
+from playground.tui.screens.menu_entries import START_FAMILY, MenuEntry, all_entries, preview
+from playground.tui.screens.menu_preview import MAX_MESSAGES, MAX_NODES, first_screen
 from playground.tui.screens.menu_search import search
 from tests.conftest import CORE
 
@@ -22,7 +22,7 @@ def offered() -> list[MenuEntry]:
 
 
 def test_the_menu_offers_everything_once_in_its_family(offered: list[MenuEntry]) -> None:
-    found = sorted(entry.name for entry in offered if entry.family != START)
+    found = sorted(entry.name for entry in offered if entry.family != START_FAMILY)
     compared = [f"compare/{name}" for name in comparisons.names()]
     assert found == sorted(
         [
@@ -57,9 +57,9 @@ def test_every_scenario_has_a_first_screen(offered: list[MenuEntry], core: bool)
     chosen = [b for b in lessons if (b.protocol.split("/")[-1] in CORE) == core]
     assert chosen
     for entry in chosen:
-        seen = [plain(line) for line in first_screen(entry.name)]
+        seen = [plain_text(line) for line in first_screen(entry.name)]
         assert seen[:1] == ["The first screen:"] and len(seen) > 2, entry.name
-        assert len(seen) <= NODES + MESSAGES + 4, entry.name
+        assert len(seen) <= MAX_NODES + MAX_MESSAGES + 4, entry.name
 
 
 def test_a_scenario_that_cannot_be_opened_has_no_first_screen() -> None:
@@ -70,7 +70,7 @@ def test_a_protocol_preview_consists_of_wrappable_paragraphs(
     offered: list[MenuEntry],
 ) -> None:
     for entry in (b for b in offered if b.kind == "protocol"):
-        told = [plain(line) for line in preview(entry)]
+        told = [plain_text(line) for line in preview(entry)]
         assert any(line.startswith("Promise. ") for line in told), entry.name
         assert not any(re.search(r"\w\s{3,}", line) for line in told), entry.name
 
@@ -92,5 +92,5 @@ def test_a_protocols_preview_lists_its_properties_by_label_and_name(
     offered: list[MenuEntry],
 ) -> None:
     [paxos] = (entry for entry in offered if entry.name == "consensus/paxos")
-    listed = plain(preview(paxos)[-1])
+    listed = plain_text(preview(paxos)[-1])
     assert listed.startswith("Properties. ") and "Termination (decided)" in listed

@@ -26,7 +26,7 @@ def fitting(session: Session, words: str) -> list[str]:
 
 def again(message_filter: MessageFilter, session: Session) -> list[str]:
     flights = session.state.flights
-    return [flights[key].name for key in message_filter.among(sorted(flights), session.state)]
+    return [flights[key].name for key in message_filter.filter_keys(sorted(flights), session.state)]
 
 
 def receivers(session: Session, words: str) -> set[str]:

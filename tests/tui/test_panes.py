@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.text.styled_text import plain
+from playground.text.styled_text import plain_text
 from playground.tui.widgets.nodes import Nodes, pane_lines
 from playground.views.node_rows import VariableRow
 from playground.views.timers import TimerView
@@ -17,7 +17,7 @@ from tests.tui.driver import Driver, on_screen, playing
 
 def pane(*rows: VariableRow, columns: int = 24, lines: int = 3) -> list[str]:
     view = NodeView("p2", "proposer", True, rows, moved=True)
-    return [plain(cells) for cells in pane_lines(view, columns, lines)]
+    return [plain_text(cells) for cells in pane_lines(view, columns, lines)]
 
 
 PHASE = VariableRow("phase", "accept", stable=False, was="prepare-to-go")
@@ -48,14 +48,14 @@ def test_a_name_is_whole_where_its_value_leaves_room() -> None:
 
 def test_the_just_now_mark_fits_beside_a_long_decision() -> None:
     view = NodeView("c", "commander", True, (), moved=True, decision="Decided ATTACK")
-    edges = [plain(pane_lines(view, columns, 4)[-1]) for columns in (33, 30)]
+    edges = [plain_text(pane_lines(view, columns, 4)[-1]) for columns in (33, 30)]
     assert edges == ["╰─ just now ─ ★ Decided ATTACK ─╯", "╰─ now ─── ★ Decided ATTACK ─╯"]
 
 
 def test_the_edge_counts_hidden_rows_even_after_the_node_has_moved() -> None:
     rows = (VariableRow("a", "1", stable=True, was="0"), VariableRow("b", "2", stable=True))
     view = NodeView("p1", "proposer", True, rows, moved=True)
-    assert "╰─ just now · 1 more ─" in plain(pane_lines(view, 30, 3)[-1])
+    assert "╰─ just now · 1 more ─" in plain_text(pane_lines(view, 30, 3)[-1])
 
 
 def test_names_are_aligned_unless_that_truncates_a_value() -> None:
@@ -199,18 +199,18 @@ def test_a_one_line_pane_shows_its_change_and_its_timer() -> None:
     view = NodeView(
         "p2", "proposer", True, (row,), timers=(TimerView("Retry", new=True),), moved=True
     )
-    assert [plain(cells) for cells in pane_lines(view, 30, 3)][
+    assert [plain_text(cells) for cells in pane_lines(view, 30, 3)][
         1
     ] == "│■▸round 2 ← 1       ◷ Retry │"
-    assert [plain(cells) for cells in pane_lines(view, 20, 3)][1].endswith("← 1   ◷ │")
+    assert [plain_text(cells) for cells in pane_lines(view, 20, 3)][1].endswith("← 1   ◷ │")
     down = NodeView("p2", "process", False, (row,), clock="clock 10")
-    assert "◷" not in plain(pane_lines(down, 20, 3)[1])
+    assert "◷" not in plain_text(pane_lines(down, 20, 3)[1])
 
 
 def test_timers_take_the_lines_that_are_left_over() -> None:
     timers = (TimerView("Beat", when="at 10"), TimerView("Check p2", when="at 12"))
     view = NodeView("p1", "process", True, (), timers=timers, clock="clock 8")
-    low, high = ([plain(each) for each in pane_lines(view, 26, rows)[1:-1]] for rows in (3, 5))
+    low, high = ([plain_text(each) for each in pane_lines(view, 26, rows)[1:-1]] for rows in (3, 5))
     assert low == ["│◷ Beat at 10  +1        │"]
     assert high == [f"│{'':23} │", "│clock 8  ◷ Beat at 10   │", "│◷ Check p2 at 12        │"]
 
@@ -222,8 +222,8 @@ def test_a_small_pane_keeps_its_first_rows_whatever_has_changed() -> None:
 
 def test_a_narrow_pane_shows_a_pending_crash() -> None:
     view = NodeView("p6", "process", True, (), crash_after=1)
-    assert "✂ after 1 " in plain(pane_lines(view, 20, 3)[0])
-    assert "✂ crash after 1 " in plain(pane_lines(view, 30, 3)[0])
+    assert "✂ after 1 " in plain_text(pane_lines(view, 20, 3)[0])
+    assert "✂ crash after 1 " in plain_text(pane_lines(view, 30, 3)[0])
 
 
 @on_screen

@@ -22,7 +22,7 @@ from playground.config import Config
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground
 from playground.tui.screens import menu
-from playground.tui.search_job import SearchTask, SearchUpdate, framed
+from playground.tui.search_job import SearchTask, SearchUpdate, frame_message
 from playground.tui.session.open_session import OpenSession
 from playground.tui.worker import Worker
 from tests.tui.driver import DUEL, Driver
@@ -139,7 +139,7 @@ def found_out_once(valence: None, monkeypatch: pytest.MonkeyPatch) -> None:
     ask = Worker.ask
 
     async def remembered(worker: Worker, request: SearchTask) -> SearchUpdate:
-        question = framed(request)
+        question = frame_message(request)
         if question not in _answers:
             _answers[question] = await ask(worker, request)
         return _answers[question]

@@ -8,9 +8,9 @@ import pytest
 
 from playground.catalog import scenario
 from playground.session.playback.playback import Playback
-from playground.session.verdicts import Word
+from playground.session.verdicts import Status
 from playground.tui.dialogs.form_screen import FormScreen
-from playground.tui.keys.actions import PLAY
+from playground.tui.keys.actions import PLAY_ACTIONS
 from playground.tui.screens.play import Play
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.prose import Log
@@ -25,7 +25,7 @@ async def test_a_duel_is_played_undone_broken_by_a_forgery_and_saved(home: Path)
     async with playing() as d:
         while d.play.opened.scripted:
             d.play.action_next()
-        words: dict[str, Word] = d.session.verdicts()
+        words: dict[str, Status] = d.session.verdicts()
         assert (words["agreement"], words["chosen"]) == ("holds", "livelock")
         before = d.step
         await d.command("undo 10")
@@ -386,11 +386,11 @@ async def test_the_palette_finds_actions_and_commands() -> None:
 
 
 def test_every_action_is_in_the_registry_once() -> None:
-    keys = [key for action in PLAY for key in action.keys.split(",")]
+    keys = [key for action in PLAY_ACTIONS for key in action.keys.split(",")]
     assert len(keys) == len(set(keys))
-    assert len({a.id for a in PLAY}) == len(PLAY)
+    assert len({a.id for a in PLAY_ACTIONS}) == len(PLAY_ACTIONS)
     play = Play(OpenSession.open(DUEL))
-    methods = {a.id.partition("(")[0] for a in PLAY if "." not in a.id}
+    methods = {a.id.partition("(")[0] for a in PLAY_ACTIONS if "." not in a.id}
     assert all(hasattr(play, f"action_{name}") for name in methods)
 
 

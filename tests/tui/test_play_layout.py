@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from playground.tui.widgets.nodes import Nodes
-from playground.views.pictures import is_cut
+from playground.views.pictures import is_truncated
 from tests.tui.driver import DUEL, on_screen, playing
 
 HOSTILE = r"""
@@ -245,7 +245,7 @@ async def test_the_end_of_a_round_marks_no_node_and_a_forged_value_has_a_colour(
 async def test_a_truncated_picture_is_shown_in_full_by_its_key() -> None:
     async with playing("px_colo_happy", until=2) as d:
         await d.press("5")
-        assert not is_cut(d.play.query_one("#picture").whole) and "narration" in d.text()
+        assert not is_truncated(d.play.query_one("#picture").whole) and "narration" in d.text()
         await d.press("escape")
         assert d.play.query_one(Nodes).display
 

@@ -19,7 +19,7 @@ BUGGY = f"node:broadcast:{EXAMPLES / 'broadcast_no_retry.py'}"
 
 @pytest.fixture(autouse=True)
 def allowed() -> Iterator[None]:
-    with consent.policy(everything=True):
+    with consent.set_policy(everything=True):
         yield
     reactions.stop_all()
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from playground.text.styled_text import plain
+from playground.text.styled_text import plain_text
 from playground.tui.widgets.queue import Queue, queue_line
 from playground.views.view import QueueRow
 from tests.tui.driver import Driver, on_screen, playing
@@ -15,7 +15,7 @@ def shown(d: Driver) -> list[str]:
 
 def ages(d: Driver) -> list[str]:
     queue = d.play.query_one(Queue)
-    return [plain(queue.line(index)).split()[-1] for index in range(queue.count())]
+    return [plain_text(queue.line(index)).split()[-1] for index in range(queue.count())]
 
 
 async def both(d: Driver) -> None:
@@ -109,7 +109,7 @@ async def test_an_age_counts_the_steps_since_a_message_was_sent() -> None:
 
 def test_a_narrow_row_abbreviates_its_flags_and_keeps_its_count() -> None:
     row = QueueRow(1, "m7'", "p1", "a1", "2a", "Accept (1,p1) A", 3, ("copy of m7", "held"), "")
-    wide, narrow = (plain(queue_line(row, (5, 9), n, alike=12)) for n in (70, 50))
+    wide, narrow = (plain_text(queue_line(row, (5, 9), n, alike=12)) for n in (70, 50))
     assert wide.endswith(" ‶ copy of m7 ‖ held ×12")
     assert "Accept (1,p1) A" in narrow and narrow.endswith(" ‶ m7 ‖ held ×12")
 

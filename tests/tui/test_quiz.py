@@ -2,8 +2,8 @@
 
 import pytest
 
-from playground.text.styled_text import plain
-from playground.tui.app import Playground, side_by_side
+from playground.text.styled_text import plain_text
+from playground.tui.app import Playground, open_comparison
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import DUEL, on_screen, playing, starting
@@ -30,7 +30,7 @@ def lesson(home, phase="prepare"):
 
 
 def read(narrator):
-    return "\n".join(map(plain, narrator.lines()))
+    return "\n".join(map(plain_text, narrator.lines()))
 
 
 async def click(d, text, times=1):
@@ -60,7 +60,7 @@ async def test_a_double_click_on_a_wrapped_choice_answers_and_stays(home):
 
 @on_screen
 async def test_a_comparison_takes_answers_and_hides_its_narration_off_the_script():
-    async with starting(Playground(lanes=side_by_side("cap_tour", 0))) as d:
+    async with starting(Playground(lanes=open_comparison("cap_tour", 0))) as d:
         narrator = d.app.screen.narrator
         while not narrator.open:
             await d.press("space")
@@ -80,7 +80,7 @@ def test_a_fault_hides_this_question_and_later_narration(command):
     opened.session.say(command)
     assert DIVERGED in read(narrator) and "?" not in read(narrator) and not narrator.reveal()
     opened.playback.next()
-    assert [*map(plain, narrator.current_text())] == [DIVERGED]
+    assert [*map(plain_text, narrator.current_text())] == [DIVERGED]
     opened.session.say(f"goto {opened.playback.left}")
     assert narrator.open and DIVERGED not in read(narrator)
 

@@ -6,13 +6,13 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.protocol.pictures import Table
-from playground.text.styled_text import length, plain
+from playground.text.styled_text import line_width, plain_text
 from playground.text.terms import TERMS
 from playground.tui.app import Playground
 from playground.tui.dialogs.pages import node_page
 from playground.tui.gestures import step_show
-from playground.tui.session.narrator import sources
-from playground.tui.widgets.large_pictures import large_pictures
+from playground.tui.session.narrator import format_sources
+from playground.tui.widgets.large_pictures import draw_large_pictures
 from playground.tui.widgets.nodes import Nodes
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
@@ -59,7 +59,9 @@ async def test_a_full_link_leaves_room_for_the_message_and_a_long_reason_is_whol
 async def test_a_pane_counts_signatures_towards_a_quorum() -> None:
     async with playing("byzantine/pbft_equivocate", (200, 60), until=2) as d:
         panes = d.play.query_one(Nodes).panes
-        assert "prepares 1/2" in "".join(plain(panes[-1].line(y)) for y in range(panes[-1].count()))
+        assert "prepares 1/2" in "".join(
+            plain_text(panes[-1].line(y)) for y in range(panes[-1].count())
+        )
 
 
 @on_screen
@@ -80,7 +82,7 @@ async def test_a_lecture_has_the_picture_in_the_place_of_crowded_panes() -> None
 
 @on_screen
 async def test_a_lecture_shows_steps_one_after_another(monkeypatch: pytest.MonkeyPatch) -> None:
-    for name in ("LONGEST", "SLOWEST"):
+    for name in ("MAX_TOTAL_SECONDS", "MAX_STEP_SECONDS"):
         monkeypatch.setattr(step_show, name, 3600)
     async with playing() as d:
         d.app.animation_level = "full"
@@ -94,16 +96,16 @@ async def test_a_lecture_shows_steps_one_after_another(monkeypatch: pytest.Monke
 @pytest.mark.parametrize(("columns", "rows"), [(20, 2), (20, 3), (30, 12), (100, 20)])
 def test_a_large_picture_fits_its_area_and_colours_its_values(columns: int, rows: int) -> None:
     log = Table(["slot", "p1", "p2"], [[1, "A", "A"], [2, "A", ""]])
-    lines = large_pictures([(log, log)], columns, rows, Hues(["ask p1 Propose value=A"]))
+    lines = draw_large_pictures([(log, log)], columns, rows, Hues(["ask p1 Propose value=A"]))
     assert rows // 2 < len(lines) <= rows
-    assert all(length(row) <= columns for row in lines)
+    assert all(line_width(row) <= columns for row in lines)
     assert any(tag == "on hue1" for row in lines for _, tag in row) == (rows > 2)
-    assert any("█" in plain(row) for row in lines) == (columns == 100)
+    assert any("█" in plain_text(row) for row in lines) == (columns == 100)
 
 
 def test_a_certificate_opens_as_a_tree() -> None:
     run = played("byzantine/pbft", "ask c1 Call f=write value=A", "deliver *", "deliver *")
-    rows = [plain(item.text).strip(" ▸│├└") for item in node_page(run, "r1", 0)]
+    rows = [plain_text(item.text).strip(" ▸│├└") for item in node_page(run, "r1", 0)]
     assert "PREPARE 0.1 write_A.c1.1, signed r1" in rows
     assert "m: Operation write A 1, signed c1" in rows
 
@@ -128,7 +130,7 @@ async def test_the_menu_explains_a_term_and_offers_its_scenario_first() -> None:
 
 
 def test_only_sources_that_readers_can_find_are_shown() -> None:
-    assert plain(sources(["A:411-420", "Lamport 1998"])[-1]) == "From Lamport 1998."
+    assert plain_text(format_sources(["A:411-420", "Lamport 1998"])[-1]) == "From Lamport 1998."
 
 
 @on_screen

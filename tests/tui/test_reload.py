@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from playground.catalog.modules import reloading
+from playground.catalog.modules import reload_edited
 from playground.cli import scaffold
 from playground.session.journal.reload import moves_of, reload
-from playground.tui.app import last_left
+from playground.tui.app import resume_latest
 from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import on_screen, playing
 
@@ -39,7 +39,7 @@ def reloaded(old):
     moves = moves_of(old.session, old.playback)
     replay = reload(old.session, old.playback, moves).finish()
     old.close()
-    old.reloaded(replay, moves).close()
+    old.make_successor(replay, moves).close()
     return replay
 
 
@@ -47,7 +47,7 @@ def test_an_unedited_run_keeps_its_branches_bookmarks_and_script():
     lines = ["drop m7", "bookmark lost", "run fifo 9", "undo 4", "replay m1", "goto 14", "step"]
     old = played("px_duel", *lines, "undo 3")
     new = reloaded(old)
-    for each in (new, last_left().finish()):
+    for each in (new, resume_latest().finish()):
         assert each.session.world == old.session.world
         assert each.session.history.mark().tips == old.session.history.mark().tips
         assert each.session.history.bookmarks["lost"][1] == 15
@@ -95,7 +95,7 @@ def test_an_edited_package_is_imported_again(tmp_path, monkeypatch):
     monkeypatch.syspath_prepend(tmp_path)
     old = importlib.import_module("edited_package.ring")
     edit(path, "1", "2")
-    with pytest.raises(InterruptedError), reloading(old):  # noqa: PT012
+    with pytest.raises(InterruptedError), reload_edited(old):  # noqa: PT012
         assert importlib.import_module(old.__name__).SIZE == 2
         raise InterruptedError
     assert sys.modules[old.__name__] is old
@@ -121,6 +121,6 @@ async def test_a_run_that_stopped_replaying_returns_once_the_code_is_fixed(sourc
         await d.press("E")
         assert why in d.text() and d.step < 3
         edit(source, broken, "self.send(Answer(text.upper()), to=src)")
-        assert last_left().finish().session.state.step == 3
+        assert resume_latest().finish().session.state.step == 3
         await d.press("escape", "u", "f5")
         assert d.session.world.nodes["c1"].answer == "HELLO C1"

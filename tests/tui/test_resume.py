@@ -8,9 +8,9 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.session.journal import journal
-from playground.session.journal.journal import Journal, resuming
+from playground.session.journal.journal import Journal, begin_resume
 from playground.session.journal.last_session import LastSession
-from playground.session.journal.last_session import left as last_left
+from playground.session.journal.last_session import find_latest as last_left
 from playground.session.session import Session
 from playground.tui.app import Playground
 from tests.tui.driver import Driver, on_screen, starting
@@ -39,7 +39,7 @@ def test_esc_stops_resuming_at_the_steps_replayed_so_far(left: Path) -> None:
 
     @on_screen
     async def stop() -> None:
-        async with starting(Playground(resuming=resuming(left))) as d:
+        async with starting(Playground(resuming=begin_resume(left))) as d:
             await begun(d)
             await d.press("escape")
             await d.until(lambda: d.where == "Play")
@@ -58,7 +58,7 @@ def test_esc_stops_resuming_at_the_steps_replayed_so_far(left: Path) -> None:
 def test_leaving_without_a_new_step_keeps_the_whole_journal(left: Path) -> None:
     @on_screen
     async def look() -> None:
-        async with starting(Playground(resuming=resuming(left))) as d:
+        async with starting(Playground(resuming=begin_resume(left))) as d:
             await begun(d)
             await d.press("escape")
             await d.until(lambda: d.where == "Play")
@@ -100,7 +100,7 @@ def test_a_fully_resumed_session_has_its_former_state() -> None:
 
     @on_screen
     async def resume() -> None:
-        async with starting(Playground(resuming=resuming(log.path))) as d:
+        async with starting(Playground(resuming=begin_resume(log.path))) as d:
             await d.until(lambda: d.where == "Play")
             assert d.session.state == one.state
             assert len(d.session.history.branches) == 2

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from playground.cli.scaffold import echo
-from playground.text.styled_text import plain
+from playground.text.styled_text import plain_text
 from playground.tui.dialogs.pick_screen import PickList
-from playground.tui.gestures.valence import IDLE
+from playground.tui.gestures.valence import IDLE_SECONDS
 from playground.tui.widgets.bars import PropertyBar
 from playground.tui.widgets.prose import Log
 from tests.tui.driver import Driver, on_screen, playing
@@ -32,7 +32,7 @@ async def answered(d: Driver) -> None:
 
 
 def log(d: Driver) -> str:
-    return "\n".join(map(plain, d.play.query_one(Log)._entries))
+    return "\n".join(map(plain_text, d.play.query_one(Log)._entries))
 
 
 @on_screen
@@ -296,7 +296,7 @@ async def test_no_valence_is_computed_during_a_long_run() -> None:
         d.play.commands.act("crash a3")
         d.play.commands.act("seed 7 random 1000000")
         await d.until(lambda: d.where == "LongRunScreen")
-        await asyncio.sleep(3 * IDLE)
+        await asyncio.sleep(3 * IDLE_SECONDS)
         await d.press("escape")
         await d.until(lambda: d.where == "Play" and d.play.valence._here in d.play.valence._known)
         assert {step for _, step in d.play.valence._known} <= {began - 1, began, d.step}
@@ -306,7 +306,7 @@ async def test_no_valence_is_computed_during_a_long_run() -> None:
 @on_screen
 async def test_only_agreement_protocols_have_a_valence() -> None:
     async with playing(echo.__file__) as d:
-        await asyncio.sleep(3 * IDLE)
+        await asyncio.sleep(3 * IDLE_SECONDS)
         assert "valence" not in str(d.play.query_one(PropertyBar)._valence)
         assert d.play.valence._worker.pid is None
 
@@ -337,7 +337,7 @@ def alive(pid: int | None) -> bool:
 async def test_searches_cancelled_before_they_start_raise_no_warning() -> None:
     async with playing() as d:
         await d.press("space")
-        d.play.valence._compute_soon()
+        d.play.valence._schedule_computation()
         assert d.play.searching.search(LONG) is None
         d.app.workers.cancel_all()  # as on exit
     gc.collect()

@@ -5,7 +5,7 @@ import pytest
 from playground.catalog import catalog, scenario, scenarios
 from playground.cli.opening import open_screen
 from playground.text.errors import BadInput
-from playground.tui.app import Playground, last_left
+from playground.tui.app import Playground, resume_latest
 from playground.tui.forms.setup_form import read_setup, setup_form
 from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import on_screen, playing, starting
@@ -48,9 +48,9 @@ def test_settings_apply_without_a_terminal(capsys):
 def test_a_set_up_survives_saving_and_resuming(tmp_path):
     opened = OpenSession.open("raft", setup={"n": 5, "bug": "forget_vote", "noop": False})
     opened.session.say("run fifo 10")
-    path = opened.saving(str(tmp_path / "five")).finish()
+    path = opened.begin_save(str(tmp_path / "five")).finish()
     opened.close()
-    assert last_left().finish().session.world.nodes == opened.session.world.nodes
+    assert resume_latest().finish().session.world.nodes == opened.session.world.nodes
     assert scenario.load(path).scenario.setup == opened.session.setup
 
 
@@ -69,7 +69,7 @@ async def test_a_replaced_run_can_be_continued_from_the_menu():
         await d.type("earlier")
         await d.press("enter")
         assert d.session.world.down == {"p2"}
-    assert last_left().finish().session.world.down == {"p2"}
+    assert resume_latest().finish().session.world.down == {"p2"}
 
 
 @on_screen

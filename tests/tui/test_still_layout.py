@@ -9,7 +9,7 @@ from textual.geometry import Region
 from playground.catalog import comparisons, scenarios
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground
-from playground.tui.screens.play_plan import LayoutChoices, Needs, compact_plan, full_plan
+from playground.tui.screens.play_plan import LayoutChoices, SpaceNeeds, compact_plan, full_plan
 from tests.tui.driver import on_screen, playing, starting
 
 SIZES = [(120, 40), (80, 24)]
@@ -27,7 +27,10 @@ async def check_script(name, size):
             await d.press("space")
             await d.until(lambda: d.where == "Play")
             assert (queue.region.offset, queue.region.width) == place and queue.rows > 0
-            whole = narration.takes(d.play.narrator.needed(), narration.columns) <= narration.rows
+            whole = (
+                narration.count_lines(d.play.narrator.required_lines(), narration.columns)
+                <= narration.rows
+            )
             assert narration.display and (whole or (size[1] < 30 and "↓ more" in d.text()))
             if d.play.narrator.question and d.play.narrator.answered:
                 assert "✓ " in "".join(d.text().splitlines()[2 : narration.region.bottom])
@@ -52,7 +55,7 @@ def test_panes_tile_the_screen_and_no_tab_or_narration_moves_the_queue(columns, 
     area, planner = Region(0, 0, columns, rows), compact_plan if columns < 100 else full_plan
     tabs = ("nodes", "queue", "diagram", "story", "picture", "cluster")
     for nodes, longest in product((1, 5, 50), (None, lambda _: 9)):
-        needs = Needs(nodes, longest, lambda _, most, n=nodes: min(n + 3, most), 8, 55)
+        needs = SpaceNeeds(nodes, longest, lambda _, most, n=nodes: min(n + 3, most), 8, 55)
         queues = set()
         for tab, narration in product(tabs, (None, lambda _: 4, lambda _: 90)):
             companion = "cluster" if tab == "cluster" else "picture"
@@ -65,7 +68,7 @@ def test_panes_tile_the_screen_and_no_tab_or_narration_moves_the_queue(columns, 
 
 
 def test_nodes_that_scroll_anyway_leave_room_for_the_diagram():
-    needs = Needs(50, None, lambda _, most: min(25, most), 0, 55)
+    needs = SpaceNeeds(50, None, lambda _, most: min(25, most), 0, 55)
     plan = full_plan(Region(0, 0, 120, 35), needs, LayoutChoices("cluster", None, "cluster"))
     assert plan["diagram"].height >= 8 and plan["nodes"].height >= 4
 

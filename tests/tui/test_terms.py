@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from playground.session.journal.last_session import left
-from playground.text.styled_text import line, plain, word_at
-from playground.text.terms import linked, links
+from playground.session.journal.last_session import find_latest
+from playground.text.styled_text import line, plain_text, word_at
+from playground.text.terms import link_terms, linked_terms
 from playground.tui.app import Playground
 from playground.tui.screens.audience import Audience
 from tests.tui.driver import on_screen, playing, starting
@@ -13,8 +13,8 @@ from tests.tui.test_mouse import click_word
 
 def test_a_term_is_underlined_once_and_everyday_words_never() -> None:
     told = [line("Two Quorums, one quorum, an open ", ("lease", "strong")), line("release leases")]
-    assert links(linked(told)) == ["quorum", "lease"]
-    assert [*map(plain, linked(told))] == [*map(plain, told)]
+    assert linked_terms(link_terms(told)) == ["quorum", "lease"]
+    assert [*map(plain_text, link_terms(told))] == [*map(plain_text, told)]
 
 
 def test_words_are_found_by_their_columns() -> None:
@@ -67,7 +67,7 @@ async def test_the_session_below_an_example_waits_and_is_the_one_to_be_resumed()
         assert not d.play.auto.running
         await d.press("space", "N")
         assert "there is no next lesson" in d.notices()
-    found = left()
+    found = find_latest()
     assert found is not None and found.title == "Dueling leaders"
 
 

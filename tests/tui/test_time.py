@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from playground.session.journal import journal
-from playground.session.journal.last_session import left
+from playground.session.journal.last_session import find_latest
 from tests.tui.driver import on_screen, playing
 
 
@@ -127,7 +127,7 @@ async def test_a_long_run_that_is_left_is_not_lost() -> None:
         await d.pilot.resize_terminal(50, 12)
         session = d.session
         await d.press("ctrl+q")
-    found = left()
+    found = find_latest()
     assert found is not None
     assert journal.resume(found.path).session.state.step == session.history.step > 0
 

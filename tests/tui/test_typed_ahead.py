@@ -9,7 +9,7 @@ from textual.keys import _character_to_key
 from textual.widgets import Input, Static
 
 from playground.session.journal import journal
-from playground.session.journal.last_session import left
+from playground.session.journal.last_session import find_latest
 from playground.tui.app import Playground
 from playground.tui.widgets.queue import Queue
 from tests.tui.driver import Driver, on_screen, playing, starting
@@ -30,7 +30,7 @@ def test_a_command_that_arrives_in_one_burst_is_executed() -> None:
     child.expect_exact(" help")
     child.send(" :drop m8\r:deliver m7\rq")
     assert ended(child)[1] == 0
-    found = left()
+    found = find_latest()
     assert found is not None
     assert journal.resume(found.path).session.state.step == 9
     assert found.path.read_text(encoding="utf-8").splitlines()[-2:] == ["drop m8", "deliver m7"]

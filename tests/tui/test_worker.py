@@ -9,7 +9,7 @@ import pytest
 from playground.catalog.catalog import load
 from playground.session.session import Session
 from playground.tui.search_job import SearchTask, SessionSnapshot
-from playground.tui.worker import Lost, Worker
+from playground.tui.worker import Worker, WorkerLost
 from tests.tui.driver import on_screen
 
 
@@ -27,7 +27,7 @@ async def test_a_search_stopped_while_starting_does_not_affect_the_next() -> Non
     worker.kill()
     told = await worker.ask(request("reach chosen"))
     assert told.kind == "answer"
-    with pytest.raises(Lost):
+    with pytest.raises(WorkerLost):
         await first
     await worker.close()
     assert worker.pid is None

@@ -11,8 +11,8 @@ from playground.session import oracle
 from playground.session.oracle import DetectorChecker, scenes
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.text.styled_text import plain
-from playground.views.view import badges
+from playground.text.styled_text import plain_text
+from playground.views.view import detector_badges
 from tests.helpers import played
 
 LINES = (
@@ -41,11 +41,11 @@ def test_a_checker_follows_every_step_and_undo(lines: list[str]) -> None:
 def test_a_false_suspicion_leaves_only_the_classes_that_allow_it() -> None:
     run = played("detectors/scripted", "leader * p1")
     witness = DetectorChecker(run.history)
-    assert plain(badges(witness.classes() or ())).endswith("✓P ✓S ✓◇P ✓◇S ✓Ω ")
+    assert plain_text(detector_badges(witness.classes() or ())).endswith("✓P ✓S ✓◇P ✓◇S ✓Ω ")
     run.say("suspect p1 p2")
-    assert plain(badges(witness.classes() or ())).endswith("✗P ✓S ✗◇P ✓◇S ✓Ω ")
+    assert plain_text(detector_badges(witness.classes() or ())).endswith("✗P ✓S ✗◇P ✓◇S ✓Ω ")
     run.say("trust p1 p2")
-    assert plain(badges(witness.classes() or ())).endswith("✗P ✓S ✓◇P ✓◇S ✓Ω ")
+    assert plain_text(detector_badges(witness.classes() or ())).endswith("✗P ✓S ✓◇P ✓◇S ✓Ω ")
 
 
 def test_a_checker_gives_up_on_a_run_that_is_too_long(

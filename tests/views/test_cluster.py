@@ -5,12 +5,12 @@ import pytest
 from playground.catalog import catalog
 from playground.protocol import Decision, Input
 from playground.protocol.replies import answers
-from playground.session.requests import KEPT, after_input, after_output
+from playground.session.requests import MAX_REQUESTS, record_input, record_output
 from playground.session.session import Session
-from playground.text.styled_text import length, plain
-from playground.views.cluster import cluster
+from playground.text.styled_text import line_width, plain_text
+from playground.views.cluster import draw_cluster
 from playground.views.partitions import fault_summaries, partition_of
-from playground.views.requests import outcome
+from playground.views.requests import request_outcome
 from playground.views.view import node_view
 
 RUN = "run live 150"
@@ -26,12 +26,12 @@ def played(name, *commands, **setup):
 
 
 def outcomes(session):
-    return [outcome(request, session.state).text for request in session.state.requests]
+    return [request_outcome(request, session.state).text for request in session.state.requests]
 
 
 def drawn(session, columns, rows):
     views = [node_view(pid, None, session.state) for pid in session.world.rules.pids]
-    return [row.cells for row in cluster(session.state, views, columns, rows).rows]
+    return [row.cells for row in draw_cluster(session.state, views, columns, rows).rows]
 
 
 @pytest.mark.parametrize(
@@ -88,10 +88,10 @@ class Squared(Decision):
 
 
 def test_undeclared_replies_match_by_field_and_pending_requests_outlive_settled_ones():
-    requests = after_input((), "p1", Square(-1), ())
-    for x in range(2 * KEPT):
-        requests = after_output(after_input(requests, "p1", Square(x), ()), "p1", Squared(x))
-    assert len(requests) == KEPT
+    requests = record_input((), "p1", Square(-1), ())
+    for x in range(2 * MAX_REQUESTS):
+        requests = record_output(record_input(requests, "p1", Square(x), ()), "p1", Squared(x))
+    assert len(requests) == MAX_REQUESTS
     assert [request.input for request in requests if request.pending] == [Square(-1)]
 
 
@@ -123,7 +123,7 @@ def test_clients_that_reach_both_sides_do_not_hide_a_partition():
 
 def test_a_refused_request_is_marked():
     session = played("atm_bank", "ask atm Withdraw amount=9999", RUN)
-    assert outcome(session.state.requests[0], session.state)[:2] == ("✗", "declined")
+    assert request_outcome(session.state.requests[0], session.state)[:2] == ("✗", "declined")
 
 
 @pytest.mark.parametrize("n", [3, 7, 50])
@@ -133,6 +133,6 @@ def test_the_leader_the_partition_and_the_request_fit_in_any_room(n):
     session = played("raft", RUN, f"cut {{p1}} | {{{others}}}", "crash p2", request, n=n)
     for columns, rows in ((46, 5), (70, 10), (116, 30)):
         lines = drawn(session, columns, rows)
-        assert len(lines) <= rows and max(map(length, lines)) <= columns
-        text = "\n".join(map(plain, lines))
+        assert len(lines) <= rows and max(map(line_width, lines)) <= columns
+        text = "\n".join(map(plain_text, lines))
         assert all(part in text for part in ("★ p1", "✖ p2", "cut off", "pending"))

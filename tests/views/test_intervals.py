@@ -6,7 +6,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.protocol.consistency.history import History
-from playground.views.intervals import COLUMNS, drawn, relevant
+from playground.views.intervals import COLUMNS, draw_operations, select_operations
 from tests.protocol.consistency.histories import REGISTER, history, small
 
 
@@ -20,7 +20,7 @@ def test_each_line_says_in_words_what_it_shows() -> None:
         "1:    [write 2",
         "2:           [read =1]",
     )
-    assert drawn(ops, position, clash=ops[2], unit="step") == [
+    assert draw_operations(ops, position, clash=ops[2], unit="step") == [
         "0 wrote 1           [--------]             steps 3 to 11",
         "1 tried to write 2      [--------------->  step 6, no answer",
         "2 read 1                          [----]   steps 13 to 21, the conflict",
@@ -35,18 +35,18 @@ def test_operations_that_overlap_the_conflict_come_first_then_the_latest() -> No
         "d:                                 [read =1]",
     )
     clash = ops[-1]
-    near = relevant(ops, 4)
+    near = select_operations(ops, 4)
     assert [op.value for op in near] == [5, 3, 4, None]
     assert near[-1] is clash
-    assert relevant(ops, 100) == list(ops)
+    assert select_operations(ops, 100) == list(ops)
 
 
 @settings(max_examples=50)
 @given(small(REGISTER, most=10), st.integers(2, 8))
 def test_any_history_fits_and_every_bar_has_its_place(ops: History, most: int) -> None:
-    near = relevant(ops, most)
+    near = select_operations(ops, most)
     assert len(near) == min(most, len(ops))
-    lines = drawn(near, position)
+    lines = draw_operations(near, position)
     begins = [line.index("[") for line in lines]
     order = sorted(range(len(near)), key=lambda i: near[i].invoked)
     assert [begins[i] for i in order] == sorted(begins)

@@ -11,9 +11,9 @@ from hypothesis import strategies as st
 
 from playground.protocol import pids
 from playground.protocol.pictures import Arrow, Network
-from playground.text.styled_text import length, plain
+from playground.text.styled_text import line_width, plain_text
 from playground.views.network import network_lines
-from playground.views.picture_export import as_json, captioned
+from playground.views.picture_export import as_json, picture_lines
 from protocols.substrate.topology import SHAPES, Shape
 from tests.helpers import ROOT, played
 
@@ -26,13 +26,13 @@ def shaped(shape: Shape, n: int) -> Network:
 
 
 def text(graph: Network, columns: int, rows: int = 99, large: bool = False) -> str:
-    return "\n".join(map(plain, network_lines(graph, graph, columns, rows, large)))
+    return "\n".join(map(plain_text, network_lines(graph, graph, columns, rows, large)))
 
 
 def test_a_deadlock_is_a_marked_cycle_of_full_buffers() -> None:
     asked = [f"ask p{n + 1} Transmit to=p{(n + 2) % 4 + 1} body={b}" for n, b in enumerate("abcd")]
     run = played("substrate/routing", *asked, setup={"rule": "ring"})
-    assert [*map(plain, captioned(run, 100, plainly=True))][1:] == [
+    assert [*map(plain_text, picture_lines(run, 100, plainly=True))][1:] == [
         "p1 == ! [a to p3] => p2",
         "^ ! [d to p2]        |",
         "|                    v ! [b to p4]",
@@ -82,8 +82,8 @@ def test_any_graph_fits_and_loses_no_label(
 ) -> None:
     graph = Network({}, [Arrow(a, b, f"<{n}>") for n, (a, b) in enumerate(ends)])
     lines = network_lines(graph, graph, columns, large=large)
-    assert max(map(length, lines)) <= columns
-    assert all(arrow.text in "".join(map(plain, lines)) for arrow in graph.arrows)
+    assert max(map(line_width, lines)) <= columns
+    assert all(arrow.text in "".join(map(plain_text, lines)) for arrow in graph.arrows)
 
 
 @pytest.mark.slow

@@ -7,10 +7,10 @@ from collections import Counter
 import pytest
 
 from playground.session.session import Session
-from playground.text.styled_text import length, plain
+from playground.text.styled_text import line_width, plain_text
 from playground.views.canvas import Lanes
 from playground.views.diagram import StepLog
-from playground.views.overview import ZOOMS, Overview, overview_line, step_at, time_bar
+from playground.views.overview import ZOOM_LEVELS, Overview, overview_line, step_at, time_bar
 from tests.helpers import played
 
 FAULTS = (
@@ -86,7 +86,7 @@ def test_landmarks_are_in_order_and_include_a_new_bookmark(session: Session) -> 
     assert [m.sign for m in overview.landmarks()] == ["┴", "✖"]
 
 
-@pytest.mark.parametrize("size", ZOOMS[1:])
+@pytest.mark.parametrize("size", ZOOM_LEVELS[1:])
 @pytest.mark.parametrize("columns", [40, 80, 200])
 def test_a_row_of_any_size_has_the_width_of_its_lanes(
     session: Session, size: int, columns: int
@@ -94,8 +94,8 @@ def test_a_row_of_any_size_has_the_width_of_its_lanes(
     overview = Overview(session)
     lanes = Lanes.fit(session.world.rules.pids, columns, len(overview))
     line = overview_line(lanes, overview.span(1, min(size, len(overview))), size, 0)
-    assert plain(line)[lanes.left + lanes.x("p2")] in "│┊!█▏▎▍▌▋▊▉"
-    assert "delivered" in plain(line)
+    assert plain_text(line)[lanes.left + lanes.x("p2")] in "│┊!█▏▎▍▌▋▊▉"
+    assert "delivered" in plain_text(line)
 
 
 @pytest.mark.parametrize("columns", [8, 20, 77])
@@ -106,6 +106,8 @@ def test_the_bar_of_a_run_shows_now_and_leads_where_it_is_clicked(
     tip = len(overview)
     for now in (0, 3, tip):
         bar = time_bar(overview, now, now, columns)
-        assert length(bar) == columns
-        assert step_at(plain(bar).index("●"), tip, columns) == pytest.approx(now, abs=tip / columns)
+        assert line_width(bar) == columns
+        assert step_at(plain_text(bar).index("●"), tip, columns) == pytest.approx(
+            now, abs=tip / columns
+        )
     assert (step_at(0, tip, columns), step_at(columns - 1, tip, columns)) == (0, tip)

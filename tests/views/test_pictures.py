@@ -12,16 +12,19 @@ from playground.protocol.pictures import Bar, Cell, Table, Timeline
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.simulate import workload
-from playground.text.styled_text import length, plain
-from playground.views.picture_export import as_json, captioned
-from playground.views.pictures import drawings, drawn, fitted, stacked
+from playground.text.styled_text import line_width, plain_text
+from playground.views.picture_export import as_json, picture_lines
+from playground.views.pictures import draw_picture, drawings, fit_pictures, stack_pictures
 from tests.helpers import played, session
 
 NOTHING = Timeline([])
 
 
 def rows(run: Session, columns: int = 80) -> list[str]:
-    return [plain(row).rstrip() for row in stacked(drawings(run, run.state, run.state), columns)]
+    return [
+        plain_text(row).rstrip()
+        for row in stack_pictures(drawings(run, run.state, run.state), columns)
+    ]
 
 
 def test_paxos_is_ballots_against_acceptors() -> None:
@@ -113,22 +116,22 @@ def test_the_culprit_pair_stays_visible_however_much_follows(columns: int) -> No
     for value in "CDEFG":
         run.say("finish")
         run.say(f"ask w1 Write value={value}")
-    lines, _ = fitted(drawings(run, run.state, run.state), columns, 2)
-    assert "├ read → B ┤" in plain(lines[0]) and "├ ✗ read → A ┤" in plain(lines[1])
+    lines, _ = fit_pictures(drawings(run, run.state, run.state), columns, 2)
+    assert "├ read → B ┤" in plain_text(lines[0]) and "├ ✗ read → A ┤" in plain_text(lines[1])
 
 
 def test_a_long_log_shows_where_it_diverges_and_its_end() -> None:
     log = ["p1", Cell("x ✗", "bad"), *["y ✓"] * 49]
     table = Table(["slot", *map(str, range(1, 51))], [log])
-    assert plain(drawn(table, table, 32)[0]) == "slot  1    49   50  … 47 more"
+    assert plain_text(draw_picture(table, table, 32)[0]) == "slot  1    49   50  … 47 more"
 
 
 def test_bars_that_overlap_in_one_lane_stand_below_each_other() -> None:
     both = Timeline([("p", [Bar(0, 2, "a"), Bar(1, 3, "b")])])
-    assert [*map(plain, drawn(both, both, 80))] == ["p ├ a ┤", "p   ├ b ┤"]
+    assert [*map(plain_text, draw_picture(both, both, 80))] == ["p ├ a ┤", "p   ├ b ┤"]
 
 
-@pytest.mark.parametrize("name", protocol_index.packaged())
+@pytest.mark.parametrize("name", protocol_index.bundled_files())
 def test_every_picture_can_be_drawn_and_fits(name: str) -> None:
     run = session(name)
     if not run.protocol.pictures:
@@ -140,20 +143,22 @@ def test_every_picture_can_be_drawn_and_fits(name: str) -> None:
     assert all(len(row) <= 60 for row in rows(run, 60))
     assert json.dumps(as_json(run))
     assert all(
-        plain(row).isascii() for row in captioned(run, 60, plainly=True) if "…" not in plain(row)
+        plain_text(row).isascii()
+        for row in picture_lines(run, 60, plainly=True)
+        if "…" not in plain_text(row)
     )
 
 
 def test_what_was_not_there_before_is_marked() -> None:
     before = Table(["", "a", "b"], [["x", 1, ""]])
     now = Table(["", "a", "b"], [["x", 1, 2], ["y", Cell("no", "bad"), None]])
-    tags = [{word.strip(): tag for word, tag in row} for row in drawn(now, before, 80)[1:]]
+    tags = [{word.strip(): tag for word, tag in row} for row in draw_picture(now, before, 80)[1:]]
     assert tags == [{"x": "", "1": "", "▸2": "now"}, {"y": "now", "▸no": "bad", "▸-": "now"}]
 
 
 def test_a_long_timeline_shows_its_end() -> None:
     bars = [Bar(2 * n, 2 * n + 1, f"write {n}") for n in range(20)]
-    [row] = drawn(
+    [row] = draw_picture(
         Timeline(
             [
                 ("w1", bars),
@@ -162,8 +167,8 @@ def test_a_long_timeline_shows_its_end() -> None:
         NOTHING,
         60,
     )
-    assert length(row) <= 60 and plain(row).endswith("├ write 18 ┤ ├ write 19 ┤")
-    assert "write 1 " not in plain(row)
+    assert line_width(row) <= 60 and plain_text(row).endswith("├ write 18 ┤ ├ write 19 ┤")
+    assert "write 1 " not in plain_text(row)
 
 
 def test_the_picture_follows_the_diagram_in_text_and_svg() -> None:

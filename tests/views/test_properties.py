@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from playground.text.property_names import full_title
-from playground.text.styled_text import plain
+from playground.text.styled_text import plain_text
 from playground.tui.dialogs.pages import verdict_page
 from playground.tui.forms.search_form import search_form, search_preview
 from playground.tui.widgets.bars import PropertyBar
@@ -20,7 +20,7 @@ GOAL = PropertyRow("done", (), True, "open", "", label="Obstruction-free Termina
 def bar(columns: int, *rows: PropertyRow) -> str:
     widget = PropertyBar()
     widget._rows = rows
-    return " ".join(" ".join(map(plain, widget.draw(columns))).split())
+    return " ".join(" ".join(map(plain_text, widget.draw(columns))).split())
 
 
 @pytest.mark.parametrize(
@@ -52,9 +52,9 @@ def test_a_negative_title_is_quoted_in_a_violation() -> None:
 
 def test_the_verdict_page_and_the_search_form_give_the_label_and_the_name() -> None:
     session = played("consensus/paxos")
-    page = [plain(item.text) for item in verdict_page(session, session.verdicts())]
+    page = [plain_text(item.text) for item in verdict_page(session, session.verdicts())]
     assert any("Termination (decided)" in row for row in page)
     form = search_form(session, {"kind": "a path to a goal", "what": "decided"})
     [note] = search_preview(session, form, form.values())
-    assert plain(note).startswith("Termination (decided)  ")
+    assert plain_text(note).startswith("Termination (decided)  ")
     assert form.spell(form.values()) == "reach decided"

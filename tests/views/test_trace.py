@@ -3,9 +3,9 @@
 import pytest
 
 from playground.catalog.catalog import load
-from playground.session.history import RECENT
+from playground.session.history import MAX_CACHED_STATES
 from playground.session.session import Session
-from playground.text.styled_text import plain
+from playground.text.styled_text import plain_text
 from playground.views.diagram import StepLog
 from playground.views.preview import past_lines, preview, preview_lines
 
@@ -79,13 +79,13 @@ def session(tmp_path):
 
 def previewed(session, message):
     session.say(f"forge {message}")
-    return [*map(plain, preview_lines(preview(session, session.state.in_flight()[0])))]
+    return [*map(plain_text, preview_lines(preview(session, session.state.in_flight()[0])))]
 
 
 def past(session, step):
     log = StepLog(session)
     lines = past_lines(log[step].event, log.state(step - 1), session.history.action(step), 80)
-    return [*map(plain, lines[2:])]
+    return [*map(plain_text, lines[2:])]
 
 
 def test_the_trace_follows_super_methods_and_functions(session):
@@ -104,7 +104,7 @@ def test_a_step_far_back_in_a_long_run_is_traced_as_it_was_then():
     raft = Session(load("raft"))
     raft.say("run fifo 5")
     then = past(raft, 5)
-    raft.say(f"run live {RECENT}")  # so that the early states leave the cache
+    raft.say(f"run live {MAX_CACHED_STATES}")  # so that the early states leave the cache
     assert raft.history.at_hand(4) is None and past(raft, 5) == then != []
 
 

@@ -7,23 +7,23 @@ from playground.catalog.catalog import load
 from playground.search import request as search_request
 from playground.search.request import VERBS
 from playground.session.playback.playback import Playback
-from playground.session.playback.until import until
+from playground.session.playback.until import find_run_until
 from playground.session.session import Session
-from playground.session.verdicts import quick_words
+from playground.session.verdicts import quick_verdicts
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.text.styled_text import plain
+from playground.text.styled_text import plain_text
 from playground.tui.forms import fault_forms
-from playground.tui.forms.suggest import completions, possible
+from playground.tui.forms.suggest import completions, possible_commands
 from playground.views.canvas import Lanes
 from playground.views.diagram import StepLog, diagram_line
-from playground.views.preview import arrivals, preview, preview_lines
+from playground.views.preview import preview, preview_arrivals, preview_lines
 from playground.views.view import (
-    down_since,
-    happened,
+    crash_step,
     node_view,
     property_rows,
     queue_row,
+    summarize_step,
 )
 from tests.helpers import played
 
@@ -60,7 +60,7 @@ def test_a_timer_of_a_layer_shows_its_deadline_and_its_command_fires_it() -> Non
     first, second, _ = node_view("p1", None, session.state).timers
     assert (str(first), first.brief) == ("omega.Beat at 10", "Beat at 10")
     assert str(second) == "omega.Check p2 at 12"
-    form = fault_forms.fire(session, {"timer": second.command.removeprefix("fire ")})
+    form = fault_forms.fire_form(session, {"timer": second.command.removeprefix("fire ")})
     assert form.spell(form.values()) == second.command == "fire p1 omega.Check of=p2"
     assert second.command in completions(session, "fire p1")
     session.say("advance 10")
@@ -88,7 +88,7 @@ def test_a_role_is_shown_in_words_and_its_bug_by_name() -> None:
 def test_a_crashed_node_shows_when_it_crashed() -> None:
     session = paxos("ask p1 Propose value=A", "crash a1", "deliver Prepare p1>a2", "step")
     assert not node_view("a1", None, session.state).up
-    assert down_since(session.history, "a1") == 2
+    assert crash_step(session.history, "a1") == 2
 
 
 def test_a_message_shows_its_age_its_origin_and_why_it_is_blocked() -> None:
@@ -116,7 +116,7 @@ def test_a_violation_outside_the_model_is_not_a_bug() -> None:
         "ask p1 Propose value=A", "run fifo 15", "forge Accept p2>a1,a2 n=(9,p2) value=X",
         "deliver Accept p2>*",
     )  # fmt: skip
-    words = quick_words(session.state, session.properties)
+    words = quick_verdicts(session.state, session.properties)
     agreement = next(r for r in property_rows(session, words) if r.name == "agreement")
     assert agreement.word == "violated" and not agreement.blame.bug
     assert "ballot 9 of p2 chose X" in agreement.why
@@ -133,7 +133,7 @@ def test_a_violation_within_the_model_is_a_bug() -> None:
     session = Session(load("consensus/paxos"), {"bug": "decide_on_accept"})
     for command in ("ask p1 Propose value=A", "deliver *", "deliver *", "deliver Accept p1>a1"):
         session.say(command)
-    rows = property_rows(session, quick_words(session.state, session.properties))
+    rows = property_rows(session, quick_verdicts(session.state, session.properties))
     assert [(r.name, r.blame.bug) for r in rows if r.word == "violated"] == [("only_chosen", True)]
 
 
@@ -161,7 +161,7 @@ def test_a_preview_shows_the_change_and_marks_the_lines_that_would_run() -> None
 def test_a_refusal_runs_the_other_branch() -> None:
     session = paxos("ask p1 Propose value=A", "ask p2 Propose value=B", "deliver Prepare p2>a1")
     [m1, *_] = session.state.in_flight()
-    text = "\n".join(map(plain, preview_lines(preview(session, m1))))
+    text = "\n".join(map(plain_text, preview_lines(preview(session, m1))))
     assert "→ refuses: sends PrepareRefused (1,p1) · seen (1,p2) to p1" in text
     assert "▸     self.send(PrepareRefused(n, self.promised), to=src)" in text
     assert "▸     self.promised = n" not in text
@@ -170,7 +170,7 @@ def test_a_refusal_runs_the_other_branch() -> None:
 def test_a_preview_shows_each_conditions_values_and_result() -> None:
     session = paxos("ask p1 Propose value=A", "deliver Prepare p1>*", "deliver Promise a1>p1")
     promise = next(f for f in session.state.in_flight() if f.envelope.src == "a2")
-    told = [plain(each).strip() for each in preview_lines(preview(session, promise))]
+    told = [plain_text(each).strip() for each in preview_lines(preview(session, promise))]
     at = told.index('▸ if n != self.n or self.phase != "prepare":')
     assert told[at + 1] == "(1,p1) != (1,p1) or prepare != prepare  is false"
     at = told.index("▸ if len(self.promises) >= majority(self.acceptors):")
@@ -183,8 +183,8 @@ def test_a_conditions_result_is_beside_it_if_it_fits() -> None:
     [m1, *_] = session.state.in_flight()
     found = preview(session, m1)
     whole = "▸ if n >= self.promised:   (1,p1) >= (0,none)  is true"
-    assert whole in map(plain, preview_lines(found, len(whole)))
-    told = [plain(each) for each in preview_lines(found, len(whole) - 1)]
+    assert whole in map(plain_text, preview_lines(found, len(whole)))
+    told = [plain_text(each) for each in preview_lines(found, len(whole) - 1)]
     at = told.index("▸ if n >= self.promised:")
     assert told[at + 1] == "      (1,p1) >= (0,none)  is true"
 
@@ -223,7 +223,7 @@ def test_a_preview_warns_of_a_violation() -> None:
 def test_a_forgery_is_previewed_at_each_receiver() -> None:
     session = paxos("ask p1 Propose value=A")
     command = parse("forge Accept p2>a1,a2 n=(9,p2) value=X")
-    found = arrivals(session, command)
+    found = preview_arrivals(session, command)
     assert [dst for dst, _ in found] == ["a1", "a2"]
     assert "sends Accepted (9,p2) X to p2" in found[0][1].effects
     assert len(session.state.flights) == 3
@@ -233,10 +233,10 @@ def test_a_forgerys_preview_names_the_assumptions_it_breaks() -> None:
     generals = Session(load("synchronous/om"), {"n": 4})
     generals.say("tick")
     lie = parse("forge Order c>l2 path=(c,) value=ATTACK")
-    [(_, told)] = arrivals(generals, lie)
+    [(_, told)] = preview_arrivals(generals, lie)
     assert told.alarms[0].startswith("outside the model: forged Order")
     generals.say("corrupt c")
-    [(_, told)] = arrivals(generals, lie)
+    [(_, told)] = preview_arrivals(generals, lie)
     assert not told.alarms
 
 
@@ -248,7 +248,7 @@ def test_the_diagram_draws_arrivals_losses_crashes_and_cuts() -> None:
         "ask p1 Propose value=A", "deliver m1", "drop m2", "crash a2", "cut {p1,a1} | {p2,a2,a3}"
     )
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    drawn = [plain(diagram_line(lanes, step_log[n], 5)) for n in range(1, 6)]
+    drawn = [plain_text(diagram_line(lanes, step_log[n], 5)) for n in range(1, 6)]
     assert drawn[0].split() == ["1", "●", "Propose", "A", *"││││", "sends", "m1", "m2", "m3"]
     assert "├─────────────┼────────m1──▶●" in drawn[1] and drawn[1].endswith("sends m4")
     assert "m2──× │" in drawn[2]
@@ -259,7 +259,7 @@ def test_the_diagram_draws_arrivals_losses_crashes_and_cuts() -> None:
 def test_a_cut_in_one_direction_is_drawn_from_lane_to_lane() -> None:
     session = paxos("cut a2>p2", "cut p1>a1", "heal p1>a1")
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    rows = [plain(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3)]
+    rows = [plain_text(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3)]
     assert f"│             │◀{'═' * 12}╪{'═' * 13}│             │" in rows[0]
     assert f"│{'═' * 13}╪{'═' * 12}▶│             │" in rows[1]
     assert f"│{'─' * 13}┼{'─' * 12}▶│             │" in rows[2]
@@ -268,13 +268,13 @@ def test_a_cut_in_one_direction_is_drawn_from_lane_to_lane() -> None:
 def test_the_lane_of_a_node_that_is_down_is_broken() -> None:
     session = paxos("crash a1", "ask p1 Propose value=A")
     lanes = Lanes.fit(session.world.rules.pids, 120)
-    assert "┊" in plain(diagram_line(lanes, StepLog(session)[2], 2))
+    assert "┊" in plain_text(diagram_line(lanes, StepLog(session)[2], 2))
 
 
 def test_message_actions_keep_the_lane_of_a_crashed_node_dashed() -> None:
     session = paxos("ask p1 Propose value=A", "crash p1", "crash a1", "hold m1", "drop m1")
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    hold, drop = (plain(diagram_line(lanes, step_log[n], 0)) for n in (4, 5))
+    hold, drop = (plain_text(diagram_line(lanes, step_log[n], 0)) for n in (4, 5))
     assert hold.split()[1:4] == ["┊", "hold", "m1"]
     assert drop.split()[1].startswith("├") and "m1──× ┊" in drop
 
@@ -282,9 +282,9 @@ def test_message_actions_keep_the_lane_of_a_crashed_node_dashed() -> None:
 def test_a_crash_during_a_step_is_drawn_where_it_happens() -> None:
     session = paxos("crash a1 after=1", "ask p1 Propose value=A", "deliver m1")
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    planned, _, crashed = (plain(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3))
+    planned, _, crashed = (plain_text(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3))
     assert "✂ crash" in planned and "✖" not in planned
-    assert happened(step_log[1].event) == "a1 will crash during its next step"
+    assert summarize_step(step_log[1].event) == "a1 will crash during its next step"
     assert "m1──▶✖" in crashed and "a1 crashed in the middle of this step" in crashed
 
 
@@ -301,8 +301,8 @@ def test_in_a_narrow_diagram_a_note_follows_the_last_symbol() -> None:
     step_log, pids = StepLog(session), session.world.rules.pids
     wide, narrow = (Lanes.fit(pids, columns) for columns in (120, 80))
     for n, ends in ((1, "│  ask p1 "), (2, "▶●  Prepare "), (3, "✖ crash  crash a3")):
-        assert ends in plain(diagram_line(narrow, step_log[n], 0))
-    rows = [plain(diagram_line(wide, step_log[n], 0)) for n in (1, 2, 3)]
+        assert ends in plain_text(diagram_line(narrow, step_log[n], 0))
+    rows = [plain_text(diagram_line(wide, step_log[n], 0)) for n in (1, 2, 3)]
     notes = zip(rows, ("sends m1", "Prepare", "crash a3"), strict=True)
     assert len({row.index(note) for row, note in notes}) == 1  # all in one column
 
@@ -310,7 +310,7 @@ def test_in_a_narrow_diagram_a_note_follows_the_last_symbol() -> None:
 def test_text_too_long_for_its_lane_appears_in_full_in_the_note() -> None:
     session = paxos("ask p1 Propose value=something_long", "ask p2 Propose value=B")
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    long, short = (plain(diagram_line(lanes, step_log[n], 0, columns=119)) for n in (1, 2))
+    long, short = (plain_text(diagram_line(lanes, step_log[n], 0, columns=119)) for n in (1, 2))
     assert "● Propose     │" in long and " ask p1 Propose value=somethin" in long
     assert long.endswith("value=something_long") and short.endswith("sends m4 m5 m6")
     assert "● Propose B   │" in short and "ask p2" not in short
@@ -319,7 +319,7 @@ def test_text_too_long_for_its_lane_appears_in_full_in_the_note() -> None:
 def test_the_now_marker_is_dropped_before_a_steps_note() -> None:
     session = paxos("ask p1 Propose value=A")
     lanes, step = Lanes.fit(session.world.rules.pids, 80), StepLog(session)[1]
-    roomy, tight = (plain(diagram_line(lanes, step, 1, columns=n)) for n in (80, 72))
+    roomy, tight = (plain_text(diagram_line(lanes, step, 1, columns=n)) for n in (80, 72))
     assert roomy.endswith("value=A  ◀ now")
     assert tight.startswith("▸") and tight.endswith("value=A")
 
@@ -339,20 +339,25 @@ def test_the_step_log_follows_the_current_branch() -> None:
 def test_a_step_is_summarized_in_one_line() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m1")
     [event] = session.past(range(2, 3))
-    assert happened(event) == "Prepare (1,p1) p1>a1 · a1.promised (0,none) → (1,p1) · sends m4"
+    assert (
+        summarize_step(event) == "Prepare (1,p1) p1>a1 · a1.promised (0,none) → (1,p1) · sends m4"
+    )
 
 
 # ---- suggested commands
 
 
 def test_everything_that_is_suggested_can_be_done() -> None:
-    lines = [line for line, _ in possible(paxos("ask p1 Propose value=A", "crash a3", "cut p1>a2"))]
+    lines = [
+        line
+        for line, _ in possible_commands(paxos("ask p1 Propose value=A", "crash a3", "cut p1>a2"))
+    ]
     for line in lines:
         session = paxos("ask p1 Propose value=A", "crash a3", "cut p1>a2")
         verb, _, rest = line.partition(" ")
         if verb == "until":  # searched for before it is executed
             with suppress(BadInput):  # the condition may never hold
-                session.do(until(session, rest))
+                session.do(find_run_until(session, rest))
         elif verb in VERBS:
             assert str(search_request.read(session, line)) == line
         else:

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from playground.text.errors import BadInput
-from playground.web.shared import Shared, collect
+from playground.web.shared import SharedFiles, collect
 from playground.web.site import runtime
 from playground.web.site.build import _write, build
 from playground.web.wasm.storage import Storage
@@ -54,9 +54,9 @@ def test_a_file_that_would_not_open_is_named(home: Path, name: str, why: str) ->
 def test_another_page_is_never_replaced() -> None:
     Path("index.html").write_text("my home page")
     with pytest.raises(BadInput, match="not the page of a playground"):
-        build(Path(), Shared(), print)
+        build(Path(), SharedFiles(), print)
     with pytest.raises(BadInput, match="folder first"):
-        build(Path("lesson.toml"), Shared(), print)
+        build(Path("lesson.toml"), SharedFiles(), print)
 
 
 def test_building_again_deletes_only_assets_of_the_replaced_page() -> None:
@@ -75,15 +75,15 @@ def test_building_again_deletes_only_assets_of_the_replaced_page() -> None:
 
 
 def test_a_missing_npm_is_named(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(runtime, "cache", lambda: home / "cache")
+    monkeypatch.setattr(runtime, "cache_folder", lambda: home / "cache")
     monkeypatch.setenv("PATH", str(home))
     with pytest.raises(BadInput, match="needs npm"):
-        build(Path("site"), Shared(), print)
+        build(Path("site"), SharedFiles(), print)
     assert not Path("site").exists()
 
 
 def test_only_a_file_with_its_checksum_is_cached(home: Path, monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(runtime, "cache", lambda: home / "cache")
+    monkeypatch.setattr(runtime, "cache_folder", lambda: home / "cache")
     pin = runtime.Pin("thing@1", "thing.tgz", hashlib.sha256(b"right").hexdigest())
 
     def download(program: str) -> None:
@@ -95,9 +95,9 @@ def test_only_a_file_with_its_checksum_is_cached(home: Path, monkeypatch: pytest
         download("raise SystemExit('npm error E404')")
     with pytest.raises(BadInput, match="checksum"):
         download("open('thing.tgz', 'w').write('wrong')")
-    assert not [*runtime.cache().iterdir()]
+    assert not [*runtime.cache_folder().iterdir()]
     download("open('thing.tgz', 'w').write('right')")
-    assert (runtime.cache() / pin.file).read_bytes() == b"right"
+    assert (runtime.cache_folder() / pin.file).read_bytes() == b"right"
 
 
 def test_the_storage_gets_a_visitors_changes_but_not_the_lecturers_files(home: Path) -> None:

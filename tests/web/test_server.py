@@ -20,7 +20,7 @@ from playground.session.journal import last_session
 from playground.text.errors import BadInput
 from playground.web.server import child
 from playground.web.server.access import Address
-from playground.web.shared import Shared
+from playground.web.shared import SharedFiles
 from tests.tui.driver import on_screen, playing
 
 pytest.importorskip("textual_serve")
@@ -161,7 +161,7 @@ async def test_an_app_that_fails_to_start_closes_its_tab_and_frees_its_place(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(child, "COMMAND", "raise SystemExit(7)")
-    async with serving(Visitors("", Shared()), limit=1) as served:
+    async with serving(Visitors("", SharedFiles()), limit=1) as served:
         for _ in range(2):
             tab = await served.tab()
             assert "ended unexpectedly" in await tab.gets("ended")
@@ -171,7 +171,7 @@ async def test_an_app_that_fails_to_start_closes_its_tab_and_frees_its_place(
 
 @on_screen
 async def test_a_visitor_downloads_a_run_while_the_next_one_is_refused(home: Path) -> None:
-    async with serving(Visitors("ricart_agrawala", Shared()), limit=1) as served:
+    async with serving(Visitors("ricart_agrawala", SharedFiles()), limit=1) as served:
         tab = await served.tab(visitor="secret")
         await tab.sees("in flight")
         assert "full" in await (await served.tab()).gets("ended")
@@ -182,14 +182,14 @@ async def test_a_visitor_downloads_a_run_while_the_next_one_is_refused(home: Pat
         assert "my%20run.toml" in download.headers["Content-Disposition"]
         assert "drop " in await download.text()
         await tab.socket.close()
-    assert not [*home.glob("*.toml")] and last_session.left() is None
+    assert not [*home.glob("*.toml")] and last_session.find_latest() is None
     assert len([*home.glob("playground/visitors/*/data/journals/*.journal")]) == 1
 
 
 @pytest.mark.slow
 @on_screen
 async def test_a_reload_resumes_a_visitors_run_which_nobody_else_gets() -> None:
-    async with serving(Visitors("px_duel", Shared())) as served:
+    async with serving(Visitors("px_duel", SharedFiles())) as served:
         tab = await served.tab(visitor="ann")
         await tab.sees("in flight")
         await tab.type("x")

@@ -14,7 +14,7 @@ from playground import consent
 from playground.catalog import modules, scenarios
 from playground.cli.run import run
 from playground.config import Config
-from playground.session.playback.save import as_scenario, script
+from playground.session.playback.save import as_scenario, script_lines
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.tui import host as hosts
@@ -65,13 +65,13 @@ def browser(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Browser:
     monkeypatch.chdir(tmp_path / "visitor")
     made = Browser(write_class(tmp_path / "lecturer"))
     monkeypatch.setattr(hosts, "current", made.host)
-    monkeypatch.setattr(modules, "_confinement", [Path.cwd()])
+    monkeypatch.setattr(modules, "_allowed_folders", [Path.cwd()])
     return made
 
 
 def state(session: Session) -> object:
     """The run, its model and its nodes; comparable even if a protocol file was imported twice."""
-    return as_scenario(session, "").end, script(session), session.world.rules.model
+    return as_scenario(session, "").end, script_lines(session), session.world.rules.model
 
 
 async def from_page(d: Driver, kind: str, value: Any) -> None:
@@ -159,7 +159,10 @@ def test_python_files_outside_the_visitors_folder_never_run(browser: Browser) ->
 
 def test_a_program_never_starts_even_with_the_owners_consent(browser: Browser) -> None:
     Path("mine.toml").write_text('title = "x"\nprotocol = "node:echo:relay_words.py"')
-    with consent.policy(everything=True), pytest.raises(BadInput, match="never starts a program"):
+    with (
+        consent.set_policy(everything=True),
+        pytest.raises(BadInput, match="never starts a program"),
+    ):
         browser.open("?open=mine.toml")
 
 
@@ -185,7 +188,7 @@ async def test_a_solution_is_downloaded_and_graded_and_nothing_else_is_written(
         await from_page(d, "action", "save")
         await d.press("enter")
     assert not [*browser.lecturer.parent.rglob("out.toml")]
-    monkeypatch.setattr(modules, "_confinement", [])
+    monkeypatch.setattr(modules, "_allowed_folders", [])
     handed_in = browser.lecturer / browser.sent["download"]["name"]
     handed_in.write_text(browser.sent["download"]["text"], encoding="utf-8")
     assert (

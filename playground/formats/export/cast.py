@@ -10,30 +10,38 @@ from collections.abc import Iterator
 
 from playground.catalog.scenario import Question
 from playground.session.playback.playback import Playback
-from playground.text.markdown import BULLET, paragraphs
-from playground.text.styled_text import Line, clip_line, line, plain, prose, visible, wrap
+from playground.text.markdown import BULLET, parse_paragraphs
+from playground.text.styled_text import (
+    Line,
+    clip_line,
+    line,
+    make_visible,
+    plain_text,
+    style_prose,
+    wrap,
+)
 from playground.views.canvas import Lanes
 from playground.views.diagram import StepLog, diagram_line
 
 COLUMNS, ROWS = 120, 40
 
-STEP, WORD = 0.8, 0.3
+STEP_SECONDS, WORD_SECONDS = 0.8, 0.3
 """The seconds between two steps, and the seconds to read one word."""
 
 
 def as_cast(playback: Playback, until: int | None = None) -> str:
     """Play the rest of the script, or up to `until`, and return the recording. Raises BadInput."""
     now, frames = 0.0, []
-    for wait, row in _rows(playback, until):
-        frames.append([round(now, 1), "o", f"{visible(plain(row)).rstrip()}\r\n"])
+    for wait, row in _timed_rows(playback, until):
+        frames.append([round(now, 1), "o", f"{make_visible(plain_text(row)).rstrip()}\r\n"])
         now += wait
     frames.append([round(now, 1), "o", ""])  # the last row stays as long as it takes to read
-    title = visible(playback.scenario.title)  # a player may put it into the title bar
+    title = make_visible(playback.scenario.title)  # a player may put it into the title bar
     head = {"version": 2, "width": COLUMNS, "height": ROWS, "title": title}
     return "".join(f"{json.dumps(part)}\n" for part in (head, *frames))
 
 
-def _rows(playback: Playback, until: int | None) -> Iterator[tuple[float, Line]]:
+def _timed_rows(playback: Playback, until: int | None) -> Iterator[tuple[float, Line]]:
     """Yield each row with the pause that follows it, in seconds."""
     session = playback.session
     log = StepLog(session)
@@ -42,13 +50,13 @@ def _rows(playback: Playback, until: int | None) -> Iterator[tuple[float, Line]]
     last = max((played.taken.stop - 1 for played, _ in script), default=0)
     lanes = Lanes.fit(session.world.rules.pids, COLUMNS, last)
     for played, steps in script:
-        for paragraph in paragraphs(played.step.say):
+        for paragraph in parse_paragraphs(played.step.say):
             yield from _paragraph_rows(paragraph)
         if played.taken:
             yield 0, lanes.head()
         for step in steps:
-            yield STEP, clip_line(diagram_line(lanes, step, 0), COLUMNS)
-        for paragraph in _question(played.step.ask):
+            yield STEP_SECONDS, clip_line(diagram_line(lanes, step, 0), COLUMNS)
+        for paragraph in _question_lines(played.step.ask):
             yield from _paragraph_rows(paragraph)
         yield 0, line("")
 
@@ -57,11 +65,11 @@ def _paragraph_rows(paragraph: Line) -> Iterator[tuple[float, Line]]:
     """Yield a paragraph's rows at once, followed by a pause long enough to read it."""
     *rows, last = wrap(paragraph, COLUMNS)
     yield from ((0, row) for row in rows)
-    yield WORD * len(plain(paragraph).split()), last
+    yield WORD_SECONDS * len(plain_text(paragraph).split()), last
 
 
-def _question(asked: Question | None) -> list[Line]:
+def _question_lines(asked: Question | None) -> list[Line]:
     if asked is None:
         return []
     choices = [line(f"{BULLET} {choice}") for choice in asked.choices]
-    return [prose(asked.question), *choices, line(f"The answer: {asked.answer}.")]
+    return [style_prose(asked.question), *choices, line(f"The answer: {asked.answer}.")]

@@ -12,11 +12,11 @@ import json
 import re
 from collections.abc import Iterator, Mapping
 
-from playground.formats.export.identifiers import identifiers
+from playground.formats.export.identifiers import assign_identifiers
 from playground.protocol import Pid
 from playground.session.events import StepRecord
 from playground.session.session import Session
-from playground.text.styled_text import visible
+from playground.text.styled_text import make_visible
 from playground.views.diagram import StepLog
 from playground.views.view import event_text
 
@@ -32,34 +32,36 @@ def as_mermaid(session: Session, title: str) -> str:
     """Return the diagram of the steps so far."""
     pids = session.world.rules.pids
     log = StepLog(session)
-    names = identifiers(pids, _KEYWORDS.fullmatch)
+    names = assign_identifiers(pids, _KEYWORDS.fullmatch)
     lines = [
-        f"participant {name}" + (f" as {_escaped(pid)}" if name != pid else "")
+        f"participant {name}" + (f" as {_escape(pid)}" if name != pid else "")
         for pid, name in names.items()
     ]
     for n in range(1, session.state.step + 1):
-        lines += _lines(log[n].event, names)
-    head = f"---\ntitle: {json.dumps(visible(title), ensure_ascii=False)}\n---\nsequenceDiagram\n"
+        lines += _event_lines(log[n].event, names)
+    head = (
+        f"---\ntitle: {json.dumps(make_visible(title), ensure_ascii=False)}\n---\nsequenceDiagram\n"
+    )
     return head + "".join(f"    {line}\n" for line in lines)
 
 
-def _lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
+def _event_lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
     first, *_, last = (*names.values(), *names.values())
     all_nodes = ",".join(dict.fromkeys((first, last)))
     note = f" · {event.note}" if event.note else ""
     src, dst = names.get(event.src or ""), names.get(event.dst or "")
     if event.action in ("deliver", "drop") and event.what is not None:
         arrow = "-x" if event.action == "drop" else "--)" if event.unheard else "->>"
-        yield f"{src}{arrow}{dst}: {_escaped(f'{event.id} {event_text(event.what)}{note}')}"
+        yield f"{src}{arrow}{dst}: {_escape(f'{event.id} {event_text(event.what)}{note}')}"
     else:
         over = names.get(event.pid or "", src or all_nodes)
-        yield f"Note over {over}: {_escaped(event.command + note)}"
+        yield f"Note over {over}: {_escape(event.command + note)}"
     for pid, output in event.told:
-        yield f"Note over {names[pid]}: {_escaped(event_text(output))}"
+        yield f"Note over {names[pid]}: {_escape(event_text(output))}"
     for name, why in event.broken:
-        yield f"Note over {all_nodes}: {_escaped(f'{name} is violated: {why}')}"
+        yield f"Note over {all_nodes}: {_escape(f'{name} is violated: {why}')}"
 
 
-def _escaped(text: str) -> str:
+def _escape(text: str) -> str:
     """Escape the characters that would end the line or begin an entity, tag, comment or formula."""
-    return "".join(f"#{ord(c)};" if c in "#;&<%$" else c for c in visible(text))
+    return "".join(f"#{ord(c)};" if c in "#;&<%$" else c for c in make_visible(text))

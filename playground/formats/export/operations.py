@@ -18,12 +18,14 @@ from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.values import quoted, text
 
-KEYED = "; each value includes its key, as in jepsen.independent; Knossos checks a single key\n"
+KEYED_NOTE = (
+    "; each value includes its key, as in jepsen.independent; Knossos checks a single key\n"
+)
 
 
 def as_jepsen(session: Session) -> str:
     """Return the history as EDN, one entry per line. Raises BadInput if it would be empty."""
-    entries = [*_entries(session)]
+    entries = [*_history_entries(session)]
     if not entries:
         raise BadInput(
             f"{session.protocol.name} has no reads and writes to export; use a register, such as "
@@ -31,22 +33,22 @@ def as_jepsen(session: Session) -> str:
         )
     rows = "".join(f"{{:index {i}, {entry}}}\n" for i, entry in enumerate(entries))
     keyed = any(isinstance(event, Get | Put) for _, event in _client_events(session))
-    return (KEYED if keyed else "") + rows
+    return (KEYED_NOTE if keyed else "") + rows
 
 
-def _entries(session: Session) -> Iterator[str]:
+def _history_entries(session: Session) -> Iterator[str]:
     pids = session.world.rules.pids
     number = {pid: i for i, pid in enumerate(pids)}
     asked: dict[Pid, Read | Write] = {}
     for pid, event in _client_events(session):
         if isinstance(event, Read | Write):
             if pid in asked:
-                yield _entry(number[pid], "info", asked[pid], None)
+                yield _format_entry(number[pid], "info", asked[pid], None)
                 number[pid] += len(pids)
             asked[pid] = event
-            yield _entry(number[pid], "invoke", event, getattr(event, "value", None))
+            yield _format_entry(number[pid], "invoke", event, getattr(event, "value", None))
         elif isinstance(event, Returned | Written) and pid in asked:
-            yield _entry(number[pid], "ok", asked.pop(pid), event.value)
+            yield _format_entry(number[pid], "ok", asked.pop(pid), event.value)
 
 
 def _client_events(session: Session) -> Iterator[tuple[Pid, Event]]:
@@ -57,7 +59,7 @@ def _client_events(session: Session) -> Iterator[tuple[Pid, Event]]:
         yield from event.told
 
 
-def _entry(process: int, kind: str, asked: Read | Write, value: Value | None) -> str:
+def _format_entry(process: int, kind: str, asked: Read | Write, value: Value | None) -> str:
     shown = value if isinstance(value, str) else text(value)
     literal = "nil" if value is None else quoted(shown)
     if isinstance(asked, Get | Put):

@@ -13,7 +13,7 @@ from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.state import cost
-from playground.text.native import fields, native
+from playground.text.native import json_fields, to_json
 from playground.views.picture_export import as_json
 
 
@@ -25,18 +25,18 @@ def report(name: str, playback: Playback, expectations: Iterable[Expectation]) -
         "scenario": name,
         "protocol": session.protocol.name,
         "verdict": "pass" if all(e["ok"] for e in compared) else "fail",
-        "events": [event(e) for e in session.past()],
+        "events": [event_json(e) for e in session.past()],
         "properties": session.verdicts(),
         "outside": session.outside(),
         "cost": cost(session.state),
-        "state": state(session),
+        "state": state_json(session),
         "expectations": compared,
         "pictures": as_json(session),
         "warnings": playback.warnings(),
     }
 
 
-def event(e: StepRecord) -> dict[str, Any]:
+def event_json(e: StepRecord) -> dict[str, Any]:
     """Convert a step to JSON. `src` is null for a local event or a fault of a node."""
     return {
         "n": e.n,
@@ -45,12 +45,12 @@ def event(e: StepRecord) -> dict[str, Any]:
         "kind": e.kind,
         "src": e.src,
         "dst": e.dst or e.pid,
-        "fields": fields(e.what) if e.what else {},
+        "fields": json_fields(e.what) if e.what else {},
         **({"discarded": e.note.removeprefix("discarded: ")} if e.discarded else {}),
     }
 
 
-def state(session: Session) -> dict[str, Any]:
+def state_json(session: Session) -> dict[str, Any]:
     """Return the variables of every node, in set-up order."""
     nodes = ((pid, session.world.nodes[pid]) for pid in session.world.rules.pids)
-    return {pid: {name: native(v) for name, v, _ in variables(node)} for pid, node in nodes}
+    return {pid: {name: to_json(v) for name, v, _ in variables(node)} for pid, node in nodes}

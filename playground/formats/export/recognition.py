@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-_BEGINNINGS = {
+_HEADER_PATTERNS = {
     "svg": r'<svg .* role="img">\n  <title>.*\n  <style>',
     "text": r"(.+\n)? {5,}\S.*\n( .*[\u2500-\u25ff]|\n|$)",
     "mermaid": r'---\ntitle: ".*\n---\nsequenceDiagram\n',
@@ -18,4 +18,4 @@ _BEGINNINGS = {
 
 
 def is_export(source: str) -> bool:
-    return any(re.match(beginning, source) for beginning in _BEGINNINGS.values())
+    return any(re.match(beginning, source) for beginning in _HEADER_PATTERNS.values())

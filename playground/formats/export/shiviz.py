@@ -11,32 +11,33 @@ import json
 from collections.abc import Iterator
 
 from playground.protocol import Pid
-from playground.session.causality import Vectors, places
+from playground.session.causality import VectorClocks, involved_nodes
 from playground.session.events import StepRecord
 from playground.session.session import Session
-from playground.text.styled_text import visible
+from playground.text.styled_text import make_visible
 from playground.values import replace
 from playground.views.diagram import StepLog
-from playground.views.view import positional
+from playground.views.view import format_positional
 
-HEAD = r"(?<host>.*?) (?<clock>{.*})\n(?<event>.*)" + "\n\n"
+LOG_HEADER = r"(?<host>.*?) (?<clock>{.*})\n(?<event>.*)" + "\n\n"
 """The header: ShiViz's regular expression for events, and an empty delimiter between runs."""
 
 
 def as_shiviz(session: Session) -> str:
     """Return the log of the steps so far, omitting those that no node took."""
-    return HEAD + "".join(_entries(session))
+    return LOG_HEADER + "".join(_log_entries(session))
 
 
-def _entries(session: Session) -> Iterator[str]:
+def _log_entries(session: Session) -> Iterator[str]:
     pids = session.world.rules.pids
-    log, vectors = StepLog(session), Vectors(pids)
+    log, vectors = StepLog(session), VectorClocks(pids)
     for n in range(1, session.state.step + 1):
         event, cause = log[n].event, log[n].cause
         vectors.add(event, cause)
-        for pid in places(event, pids):
-            clock = {visible(p): n for p, n in zip(pids, vectors.of(n, pid), strict=True) if n}
-            yield f"{visible(pid)} {json.dumps(clock)}\n{visible(_describe(event, pid))}\n"
+        for pid in involved_nodes(event, pids):
+            clock = {make_visible(p): n for p, n in zip(pids, vectors.of(n, pid), strict=True) if n}
+            description = make_visible(_describe(event, pid))
+            yield f"{make_visible(pid)} {json.dumps(clock)}\n{description}\n"
 
 
 def _describe(event: StepRecord, pid: Pid) -> str:
@@ -44,7 +45,7 @@ def _describe(event: StepRecord, pid: Pid) -> str:
     came = event.what if event.action == "deliver" else None
     outputs = [output for source, output in event.told if source == pid]
     own = replace(event, sent=tuple(f for f in event.sent if f.envelope.src == pid))
-    parts = [f"{event.id} {positional(came)}" if came else event.command]
+    parts = [f"{event.id} {format_positional(came)}" if came else event.command]
     parts += [event.note] if event.note else []
     parts += [own.sends] if own.sent else []
-    return " · ".join([*parts, *(f"outputs {positional(output)}" for output in outputs)])
+    return " · ".join([*parts, *(f"outputs {format_positional(output)}" for output in outputs)])

@@ -16,7 +16,7 @@ from fractions import Fraction
 from functools import cache
 from typing import Any
 
-from playground.formats.export.identifiers import identifiers
+from playground.formats.export.identifiers import assign_identifiers
 from playground.protocol import Map
 from playground.protocol.roles import variables
 from playground.session.events import spell
@@ -25,17 +25,17 @@ from playground.session.state import InFlightMessage, State
 from playground.text.errors import BadInput
 from playground.values import naturally, parts_of, text
 
-_RESERVED = re.compile(
+_RESERVED_WORDS = re.compile(
     "ACTION|ASSUME|ASSUMPTION|AXIOM|BOOLEAN|BY|CASE|CHOOSE|CONSTANTS?|COROLLARY|DEFINE|DEFS?|DOMAIN|"
     "ELSE|ENABLED|EXCEPT|EXTENDS|FALSE|HAVE|HIDE|IF|IN|INSTANCE|LAMBDA|LEMMA|LET|LOCAL|MODULE|NEW|"
     "OBVIOUS|OMITTED|ONLY|OTHER|PICK|PROOF|PROPOSITION|PROVE|QED|RECURSIVE|STATE|STRING|SUBSET|"
     "SUFFICES|TAKE|TEMPORAL|THEN|THEOREM|TRUE|UNCHANGED|UNION|USE|VARIABLES?|WITH|WITNESS|[SW]F_.*"
 )
 
-LARGEST = 500_000_000
+MAX_EXPORT_SIZE = 500_000_000
 """The limit on the characters taken by messages in flight, summed over all states."""
 
-_NOTHING = "<<>>"
+_EMPTY_SEQUENCE = "<<>>"
 """The empty record or function."""
 
 
@@ -43,30 +43,30 @@ class Fields(dict[str, Any]):
     """A TLA+ record, as opposed to a function."""
 
 
-def _named(parts: Mapping[str, Any], *taken: str) -> Iterator[tuple[str, Any]]:
+def _with_identifiers(parts: Mapping[str, Any], *taken: str) -> Iterator[tuple[str, Any]]:
     """Yield the items of `parts` with each name converted to a valid TLA+ identifier that is not in
     `taken`.
     """
-    names = identifiers(parts, lambda name: name in taken or _RESERVED.fullmatch(name))
+    names = assign_identifiers(parts, lambda name: name in taken or _RESERVED_WORDS.fullmatch(name))
     return ((names[name], value) for name, value in parts.items())
 
 
 def as_itf(session: Session, title: str) -> str:
     """Return the run so far as an ITF object with one state per line. Raises BadInput."""
     rows = []
-    for n, (state, flying) in enumerate(_states(session, lambda m: json.dumps(_itf(m)))):
-        fields = json.dumps({"#meta": {"index": n}, **_itf(state)}).removesuffix("}")
+    for n, (state, flying) in enumerate(_format_states(session, lambda m: json.dumps(_to_itf(m)))):
+        fields = json.dumps({"#meta": {"index": n}, **_to_itf(state)}).removesuffix("}")
         rows.append(f'{fields}, "in_flight": [{flying}]}}')
     about = json.dumps({"format": "ITF", "description": title, "source": session.protocol.name})
-    names, states = json.dumps([*_state("", session.state), "in_flight"]), ",\n  ".join(rows)
+    names, states = json.dumps([*_state_fields("", session.state), "in_flight"]), ",\n  ".join(rows)
     return f'{{\n "#meta": {about},\n "vars": {names},\n "states": [\n  {states}\n ]\n}}\n'
 
 
 def as_tla(session: Session, name: str) -> str:
     """Return the run so far as a TLA+ module that defines the sequence `Trace`."""
     states = ",\n  ".join(
-        f"{_tla(state).removesuffix(']')}, in_flight |-> <<{flying}>>]"
-        for state, flying in _states(session, _tla)
+        f"{_to_tla(state).removesuffix(']')}, in_flight |-> <<{flying}>>]"
+        for state, flying in _format_states(session, _to_tla)
     )
     return (
         f"---- MODULE {name} ----\nEXTENDS Integers, Sequences, TLC\n\n"
@@ -74,21 +74,24 @@ def as_tla(session: Session, name: str) -> str:
     )
 
 
-def _states(session: Session, write: Callable[[Fields], str]) -> Iterator[tuple[Fields, str]]:
+def _format_states(
+    session: Session, write: Callable[[Fields], str]
+) -> Iterator[tuple[Fields, str]]:
     """Yield each state with its messages in flight as text. Each message is formatted once."""
-    written, size = cache(lambda flight: write(_message(flight))), 0
-    for action, state in _run(session):
+    written, size = cache(lambda flight: write(_message_fields(flight))), 0
+    for action, state in _walk_states(session):
         flying = ", ".join(map(written, state.in_flight()))
         size += len(flying)
-        if size > LARGEST:
+        if size > MAX_EXPORT_SIZE:
             raise BadInput(
-                f"this trace exceeds {LARGEST // 1_000_000} MB at event {state.step:,}, as each "
+                f"this trace exceeds {MAX_EXPORT_SIZE // 1_000_000} MB at event "
+                f"{state.step:,}, as each "
                 "state lists all messages in flight; export a part with --until, or use --to json"
             )
-        yield _state(action, state), flying
+        yield _state_fields(action, state), flying
 
 
-def _run(session: Session) -> Iterator[tuple[str, State]]:
+def _walk_states(session: Session) -> Iterator[tuple[str, State]]:
     """Yield each state with the command that led to it."""
     history = session.history
     state = history.at(0)
@@ -98,74 +101,74 @@ def _run(session: Session) -> Iterator[tuple[str, State]]:
         state = after.state
 
 
-def _state(action: str, state: State) -> Fields:
+def _state_fields(action: str, state: State) -> Fields:
     """Return all variables of a state except `in_flight`."""
     world = state.world
     nodes = {
-        pid: Fields(_named({name: v for name, v, _ in variables(world.nodes[pid])}))
+        pid: Fields(_with_identifiers({name: v for name, v, _ in variables(world.nodes[pid])}))
         for pid in world.rules.pids
     }
-    named = dict(_named(nodes, "action", "down", "in_flight"))
+    named = dict(_with_identifiers(nodes, "action", "down", "in_flight"))
     return Fields({"action": action, **named, "down": frozenset(world.down)})
 
 
-def _message(flight: InFlightMessage) -> Fields:
+def _message_fields(flight: InFlightMessage) -> Fields:
     sent = flight.envelope
     return Fields(id=flight.name, src=sent.src, dst=sent.dst, message=sent.message)
 
 
-def _record(value: Any) -> Fields | None:
+def _record_fields(value: Any) -> Fields | None:
     """Convert a message or record to fields that include its `kind`; None for other values."""
     parts = parts_of(value)
     if parts is None:
         return None
-    return Fields({"kind": type(value).__name__, **dict(_named(parts, "kind"))})
+    return Fields({"kind": type(value).__name__, **dict(_with_identifiers(parts, "kind"))})
 
 
-def _itf(value: Any) -> Any:
+def _to_itf(value: Any) -> Any:
     match value:
         case bool() | str():
             return value
         case int():
             return {"#bigint": str(value)}
         case Fraction(denominator=1):
-            return _itf(int(value))
+            return _to_itf(int(value))
         case Fields():
-            return {name: _itf(v) for name, v in value.items()}
+            return {name: _to_itf(v) for name, v in value.items()}
         case tuple():
-            return {"#tup": [*map(_itf, value)]}
+            return {"#tup": [*map(_to_itf, value)]}
         case frozenset():
-            return {"#set": [*map(_itf, naturally(value))]}
+            return {"#set": [*map(_to_itf, naturally(value))]}
         case Map():
-            return {"#map": [[_itf(k), _itf(v)] for k, v in value.items()]}
-    record = _record(value)
-    return text(value) if record is None else _itf(record)
+            return {"#map": [[_to_itf(k), _to_itf(v)] for k, v in value.items()]}
+    record = _record_fields(value)
+    return text(value) if record is None else _to_itf(record)
 
 
-def _tla(value: Any) -> str:
+def _to_tla(value: Any) -> str:
     match value:
         case bool():
             return str(value).upper()
         case int() | Fraction(denominator=1):
             return str(value)
         case Fields() if not value:
-            return _NOTHING
+            return _EMPTY_SEQUENCE
         case Fields():
-            return f"[{', '.join(f'{name} |-> {_tla(v)}' for name, v in value.items())}]"
+            return f"[{', '.join(f'{name} |-> {_to_tla(v)}' for name, v in value.items())}]"
         case tuple():
-            return f"<<{', '.join(map(_tla, value))}>>"
+            return f"<<{', '.join(map(_to_tla, value))}>>"
         case frozenset():
-            return f"{{{', '.join(map(_tla, naturally(value)))}}}"
+            return f"{{{', '.join(map(_to_tla, naturally(value)))}}}"
         case Map() if value:
-            return f"({' @@ '.join(f'{_tla(k)} :> {_tla(v)}' for k, v in value.items())})"
+            return f"({' @@ '.join(f'{_to_tla(k)} :> {_to_tla(v)}' for k, v in value.items())})"
         case Map():
-            return _NOTHING
-    if (record := _record(value)) is not None:
-        return _tla(record)
-    return _quoted(value if isinstance(value, str) else text(value))
+            return _EMPTY_SEQUENCE
+    if (record := _record_fields(value)) is not None:
+        return _to_tla(record)
+    return _quote(value if isinstance(value, str) else text(value))
 
 
-def _quoted(words: str) -> str:
+def _quote(words: str) -> str:
     r"""Quote a TLA+ string. These are ASCII and have fewer escapes than JSON, so any other escape
     is written literally, as in "\\u00e9".
     """

@@ -27,7 +27,7 @@ class SetModel(HistoryModel):
     calls = ("add", "read")
 
     def start(self, init: Hashable) -> GrowingSet:
-        return self._empty.holding(_elements(init))
+        return self._empty.holding(_parse_elements(init))
 
     @cached_property
     def _empty(self) -> GrowingSet:
@@ -40,10 +40,10 @@ class SetModel(HistoryModel):
     def result(self, entry: Entry, op: Operation) -> Any:
         if entry.f != "read" or (entry.value is None and not self.strict):
             return UNKNOWN
-        return _elements(entry.value)
+        return _parse_elements(entry.value)
 
 
-def _elements(value: Hashable) -> frozenset[Hashable]:
+def _parse_elements(value: Hashable) -> frozenset[Hashable]:
     if value is None:
         return frozenset()
     if not isinstance(value, (tuple, frozenset)):
@@ -60,18 +60,18 @@ class CounterModel(HistoryModel):
     calls = ("add", "read")
 
     def start(self, init: Hashable) -> Counter:
-        return Counter(0 if init is None else _number(init))
+        return Counter(0 if init is None else _require_integer(init))
 
     def argument(self, entry: Entry) -> Hashable:
-        return None if entry.f == "read" or entry.value is None else _number(entry.value)
+        return None if entry.f == "read" or entry.value is None else _require_integer(entry.value)
 
     def result(self, entry: Entry, op: Operation) -> Any:
         if entry.f != "read" or (entry.value is None and not self.strict):
             return UNKNOWN
-        return 0 if entry.value is None else _number(entry.value)
+        return 0 if entry.value is None else _require_integer(entry.value)
 
 
-def _number(value: Hashable) -> int:
+def _require_integer(value: Hashable) -> int:
     if not isinstance(value, int):
         raise BadInput(f"a counter needs an integer, not {text(value)}")
     return value
@@ -84,7 +84,7 @@ class QueueModel(HistoryModel):
     calls = ("enqueue", "dequeue")
 
     def start(self, init: Hashable) -> FifoQueue:
-        return FifoQueue(_listed(init))
+        return FifoQueue(_parse_list(init))
 
     def argument(self, entry: Entry) -> Hashable:
         return None if entry.f == "dequeue" else entry.value
@@ -93,7 +93,7 @@ class QueueModel(HistoryModel):
         return entry.value if entry.f == "dequeue" else UNKNOWN
 
 
-def _listed(init: Hashable) -> tuple[Hashable, ...]:
+def _parse_list(init: Hashable) -> tuple[Hashable, ...]:
     if init is not None and not isinstance(init, tuple):
         raise BadInput(f"a queue holds a list of elements, as in [1 2], not {text(init)}")
     return init or ()
@@ -106,7 +106,7 @@ class UnorderedQueueModel(HistoryModel):
     calls = ("enqueue", "dequeue")
 
     def start(self, init: Hashable) -> UnorderedQueue:
-        return UnorderedQueue(Map(Counted(_listed(init))), self.strict)
+        return UnorderedQueue(Map(Counted(_parse_list(init))), self.strict)
 
     def argument(self, entry: Entry) -> Hashable:
         return None if entry.f == "dequeue" and entry.type != "ok" else entry.value

@@ -6,13 +6,13 @@ import sys
 from pathlib import Path
 
 from playground.formats.jepsen.places import Source
-from playground.text.encodings import decoded
+from playground.text.encodings import decode
 from playground.text.errors import BadInput, Place
 
 MAX_BYTES = 100_000_000
 """The maximum file size in bytes: about 700,000 operations, which need 1.5 GB of memory."""
 
-BINARY = {
+BINARY_SIGNATURES = {
     b"JEPSEN": "this is a .jepsen file, which only Jepsen reads; give the history.edn beside it",
     b"\x1f\x8b": "this file is compressed; unpack it with gunzip first",
     b"PK\x03\x04": "this file is a zip archive; unpack it first",
@@ -22,19 +22,19 @@ BINARY = {
 
 def open_source(path: Path) -> Source:
     """Read a file, or standard input for "-", and normalise its line endings. Raises BadInput."""
-    content = _content(path)
+    content = _read_content(path)
     if len(content) > MAX_BYTES:
         raise BadInput(
             f"{path} has more than {MAX_BYTES // 1_000_000} MB; check a part of it, or key by key"
         )
-    for begin, sentence in BINARY.items():
+    for begin, sentence in BINARY_SIGNATURES.items():
         if content.startswith(begin):
             raise BadInput(sentence, Place(str(path)))
-    text = decoded(content, str(path))
+    text = decode(content, str(path))
     return Source(text.replace("\r\n", "\n").replace("\r", "\n"), str(path))
 
 
-def _content(path: Path) -> bytes:
+def _read_content(path: Path) -> bytes:
     """Read at most one byte beyond the limit, since a device or pipe may never end."""
     try:
         if str(path) == "-":

@@ -76,11 +76,11 @@ def read(source: Source, begin: int = 0, end: int | None = None) -> list[Element
     return _Reader(source).read(begin, len(source.text) if end is None else end)
 
 
-def first_form(source: Source, begin: int, end: int) -> tuple[Hashable, int]:
+def read_first_form(source: Source, begin: int, end: int) -> tuple[Hashable, int]:
     """Parse the first form in a range, and return its value (or None) and its end offset. The
     remaining text is ignored. Raises BadInput with the position.
     """
-    return _Reader(source).first(begin, end)
+    return _Reader(source).read_first(begin, end)
 
 
 _TOKEN = re.compile(
@@ -114,8 +114,8 @@ _CHARACTERS = {
     "backspace": "\b",
     "formfeed": "\f",
 }
-_CLOSING = {"[": "]", "(": ")", "{": "}", "#{": "}"}
-_CALLED = {"[": "vector", "(": "list", "{": "map", "#{": "set"}
+_CLOSING_BRACKETS = {"[": "]", "(": ")", "{": "}", "#{": "}"}
+_COLLECTION_NAMES = {"[": "vector", "(": "list", "{": "map", "#{": "set"}
 
 
 @dataclass(slots=True)
@@ -135,63 +135,64 @@ class _Reader:
 
     def read(self, at: int, end: int) -> list[Element]:
         while at < end:
-            at = self._token(at, end)
-        self._all_closed()
+            at = self._read_token(at, end)
+        self._require_closed()
         return self.frames[0].forms
 
-    def first(self, at: int, end: int) -> tuple[Hashable, int]:
+    def read_first(self, at: int, end: int) -> tuple[Hashable, int]:
         found = self.frames[0].forms
         while at < end and not found:
-            at = self._token(at, end)
-        self._all_closed()
+            at = self._read_token(at, end)
+        self._require_closed()
         return (found[0].value if found else None), at
 
-    def _token(self, at: int, end: int) -> int:
+    def _read_token(self, at: int, end: int) -> int:
         """Consume one token and return its end offset."""
         token = _TOKEN.match(self.source.text, at, end)
         if token is None:
-            raise self._strange(at)
+            raise self._token_error(at)
         kind = str(token.lastgroup)
         at, found = token.start(kind), token[kind]
         if kind == "word":
             if found not in self.words:
-                self.words[found] = self._word(found, at)
+                self.words[found] = self._parse_word(found, at)
             self._add(Element(self.words[found], at))
         elif kind == "open" or kind in ("skip", "tag"):
             self._open(found, at)
         elif kind == "close":
             self._close(found, at)
         elif kind != "blank":
-            self._add(Element(self._atom(kind, found, at), at))
+            self._add(Element(self._parse_atom(kind, found, at), at))
         return token.end()
 
-    def _all_closed(self) -> None:
+    def _require_closed(self) -> None:
         if len(self.frames) > 1:
             frame = self.frames[-1]
-            raise self.source.bad(
-                f"the {self._called(frame)} that begins here is never closed", frame.at
+            raise self.source.error_at(
+                f"the {self._frame_name(frame)} that begins here is never closed", frame.at
             )
 
     def _open(self, sign: str, at: int) -> None:
         if len(self.frames) > MAX_DEPTH:
-            raise self.source.bad(f"forms are nested more than {MAX_DEPTH} deep", at)
+            raise self.source.error_at(f"forms are nested more than {MAX_DEPTH} deep", at)
         self.frames.append(_Frame(sign, at, []))
 
     def _close(self, sign: str, at: int) -> None:
         frame = self.frames.pop()
-        wanted = _CLOSING.get(frame.sign)
+        wanted = _CLOSING_BRACKETS.get(frame.sign)
         if wanted is None and self.frames:
-            raise self.source.bad(f"{frame.sign} needs a form after it, not {sign}", frame.at)
+            raise self.source.error_at(f"{frame.sign} needs a form after it, not {sign}", frame.at)
         if wanted is None:
-            raise self.source.bad(f"this {sign} has no opening bracket", at)
+            raise self.source.error_at(f"this {sign} has no opening bracket", at)
         if sign != wanted:
-            raise self.source.bad(
-                f"found {sign}, but the {self._called(frame)} of line {self.source.line(frame.at)} "
+            raise self.source.error_at(
+                f"found {sign}, "
+                f"but the {self._frame_name(frame)} of line {self.source.line(frame.at)} "
                 f"ends with {wanted}",
                 at,
             )
         parts = tuple(frame.forms) if frame.sign in "[(" else None
-        self._add(Element(self._collection(frame), frame.at, parts))
+        self._add(Element(self._build_collection(frame), frame.at, parts))
 
     def _add(self, form: Element) -> None:
         """Add a form to the innermost open frame. Tags and `#_` close after one form."""
@@ -199,58 +200,62 @@ class _Reader:
             self.frames.pop()
             if frame.sign == "#_":
                 return
-            form = Element(self._tagged(frame, form), frame.at, form.parts)
+            form = Element(self._apply_tag(frame, form), frame.at, form.parts)
         frame.forms.append(form)
 
-    def _collection(self, frame: _Frame) -> Hashable:
+    def _build_collection(self, frame: _Frame) -> Hashable:
         values = [form.value for form in frame.forms]
         match frame.sign:
             case "#{":
-                self._all_different(frame.forms, "set")
+                self._require_distinct(frame.forms, "set")
                 return frozenset(values)
             case "{":
                 if len(values) % 2:
-                    raise self.source.bad("this map has a key without a value", frame.forms[-1].at)
-                self._all_different(frame.forms[::2], "map")
+                    raise self.source.error_at(
+                        "this map has a key without a value", frame.forms[-1].at
+                    )
+                self._require_distinct(frame.forms[::2], "map")
                 return Map(zip(values[::2], values[1::2], strict=True))
         return tuple(values)
 
-    def _all_different(self, forms: list[Element], where: str) -> None:
+    def _require_distinct(self, forms: list[Element], where: str) -> None:
         seen: set[Hashable] = set()
         for form in forms:
             if form.value in seen:
-                raise self.source.bad(f"{text(form.value)} occurs twice in this {where}", form.at)
+                raise self.source.error_at(
+                    f"{text(form.value)} occurs twice in this {where}", form.at
+                )
             seen.add(form.value)
 
-    def _tagged(self, frame: _Frame, form: Element) -> Hashable:
+    def _apply_tag(self, frame: _Frame, form: Element) -> Hashable:
         name, value = frame.sign[1:], form.value
         if not name.startswith(":"):
             return TaggedValue(name, value)
         if not isinstance(value, Map):
-            raise self.source.bad(f"#{name} needs a map after it", frame.at)
-        return Map((_in_space(name[1:], key), held) for key, held in value.items())
+            raise self.source.error_at(f"#{name} needs a map after it", frame.at)
+        return Map((_add_namespace(name[1:], key), held) for key, held in value.items())
 
-    def _atom(self, kind: str, found: str, at: int) -> Hashable:
+    def _parse_atom(self, kind: str, found: str, at: int) -> Hashable:
         match kind:
             case "text":
-                return self._text(found, at)
+                return self._parse_string(found, at)
             case "char":
-                return self._character(found[1:], at)
+                return self._parse_character(found[1:], at)
         if found not in ("##NaN", "##Inf", "##-Inf"):
-            raise self.source.bad(f"{found} is not a number", at)
+            raise self.source.error_at(f"{found} is not a number", at)
         return Symbol(found)
 
-    def _word(self, word: str, at: int) -> Hashable:
+    def _parse_word(self, word: str, at: int) -> Hashable:
         if word == "nil":
             return None
         if _NUMBER.match(word):
-            return self._number(word, at)
+            return self._parse_number(word, at)
         name = word[1:] if word.startswith(":") else word
         if not _NAME.fullmatch(name) or name.startswith(":"):
-            raise self._strange(at)
+            raise self._token_error(at)
         return Keyword(name) if word.startswith(":") else Symbol(word)
 
-    def _number(self, word: str, at: int) -> Hashable:
+    def _parse_number(self, word: str, at: int) -> Hashable:
         try:
             if found := _INTEGER.fullmatch(word):
                 return int(found[1])
@@ -262,15 +267,15 @@ class _Reader:
                 return Decimal(found[1]) if found[2] else float(found[1])
         except (ValueError, ArithmeticError):  # thousands of digits, or a huge exponent
             pass
-        raise self.source.bad(f"{_clipped(word)} is not a number", at)
+        raise self.source.error_at(f"{_clip(word)} is not a number", at)
 
-    def _text(self, quoted: str, at: int) -> str:
+    def _parse_string(self, quoted: str, at: int) -> str:
         def meant(escape: re.Match[str]) -> str:
             sign = escape[1]
             if len(sign) == 5:
                 return chr(int(sign[1:], 16))
             if sign not in _ESCAPES:
-                raise self.source.bad(
+                raise self.source.error_at(
                     f"\\{sign} is not a valid escape in a string", at + escape.start()
                 )
             return _ESCAPES[sign]
@@ -278,40 +283,40 @@ class _Reader:
         plain = quoted[1:-1]
         return _ESCAPE.sub(meant, quoted)[1:-1] if "\\" in plain else plain
 
-    def _character(self, name: str, at: int) -> str:
+    def _parse_character(self, name: str, at: int) -> str:
         if name in _CHARACTERS:
             return _CHARACTERS[name]
         if len(name) == 1:
             return name
         if re.fullmatch(r"u[0-9a-fA-F]{4}", name):
             return chr(int(name[1:], 16))
-        raise self.source.bad(f"\\{_clipped(name)} is not a valid character", at)
+        raise self.source.error_at(f"\\{_clip(name)} is not a valid character", at)
 
-    def _strange(self, at: int) -> BadInput:
+    def _token_error(self, at: int) -> BadInput:
         while self.source.text[at].isspace() or self.source.text[at] == ",":
             at += 1
         if self.source.text[at] == '"':
-            return self.source.bad("the string that begins here is never closed", at)
+            return self.source.error_at("the string that begins here is never closed", at)
         word = re.compile(r"[^\s,()\[\]{}\";]*").match(self.source.text, at)
         found = word.group() if word and word.group() else self.source.text[at]
-        return self.source.bad(f"{json.dumps(_clipped(found))} is not valid EDN", at)
+        return self.source.error_at(f"{json.dumps(_clip(found))} is not valid EDN", at)
 
     @staticmethod
-    def _called(frame: _Frame) -> str:
-        return _CALLED.get(frame.sign, f"form {frame.sign}")
+    def _frame_name(frame: _Frame) -> str:
+        return _COLLECTION_NAMES.get(frame.sign, f"form {frame.sign}")
 
 
-def _in_space(space: str, key: Hashable) -> Hashable:
+def _add_namespace(space: str, key: Hashable) -> Hashable:
     if isinstance(key, Keyword) and "/" not in key.name:
         return Keyword(f"{space}/{key.name}")
     return key
 
 
-def _clipped(word: str) -> str:
+def _clip(word: str) -> str:
     return word if len(word) <= 40 else f"{word[:40]}..."
 
 
-def written(value: Hashable) -> str:
+def format_edn(value: Hashable) -> str:
     """Format a value as EDN; the inverse of `read`."""
     match value:
         case None:
@@ -321,11 +326,11 @@ def written(value: Hashable) -> str:
         case str():
             return json.dumps(value, ensure_ascii=False).replace("\\u007f", "\x7f")
         case tuple():
-            return f"[{' '.join(map(written, value))}]"
+            return f"[{' '.join(map(format_edn, value))}]"
         case frozenset():
-            return f"#{{{' '.join(sorted(map(written, value)))}}}"
+            return f"#{{{' '.join(sorted(map(format_edn, value)))}}}"
         case Map():
-            return f"{{{', '.join(f'{written(k)} {written(v)}' for k, v in value.items())}}}"
+            return f"{{{', '.join(f'{format_edn(k)} {format_edn(v)}' for k, v in value.items())}}}"
         case TaggedValue(tag, inner):
-            return f"#{tag} {written(inner)}"
+            return f"#{tag} {format_edn(inner)}"
     return repr(value)

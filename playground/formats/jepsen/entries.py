@@ -32,14 +32,14 @@ class Entry:
     error: bool = False
 
 
-def name(value: Hashable) -> str:
+def bare_name(value: Hashable) -> str:
     """Return the bare name of a keyword, symbol or string, without any leading colon."""
     if isinstance(value, (Keyword, Symbol)):
         return value.name
     return value.removeprefix(":") if isinstance(value, str) else text(value)
 
 
-def clipped(value: Hashable) -> str:
+def format_briefly(value: Hashable) -> str:
     """Format a value for an error message, shortened if necessary."""
     words = value if isinstance(value, str) else text(value)
     return words if len(words) <= 60 else f"{words[:60]}..."

@@ -9,13 +9,13 @@ from collections.abc import Hashable, Iterator
 from dataclasses import replace
 from typing import Any
 
-from playground.formats.jepsen.edn import written
+from playground.formats.jepsen.edn import format_edn
 from playground.formats.jepsen.loading import Recording
 from playground.protocol.consistency.errors import BadHistory
 from playground.protocol.consistency.history import CheckResult, Operation, format_process, until
 from playground.protocol.consistency.linear import LinearizabilityResult, linearizable
 from playground.protocol.consistency.objects import Sequential
-from playground.text.english import quantity
+from playground.text.english import format_count
 from playground.text.shell import quote
 from playground.values import Map
 
@@ -23,26 +23,28 @@ HINT_SECONDS = 1.0
 """The time limit for each hint, in seconds."""
 
 
-def hints(recording: Recording, judged: CheckResult, seconds: float) -> list[str]:
-    return [*_repairs(recording, judged, seconds), *_unchecked(recording)]
+def find_hints(recording: Recording, judged: CheckResult, seconds: float) -> list[str]:
+    return [*_suggest_repairs(recording, judged, seconds), *_hint_at_unchecked(recording)]
 
 
-def _unchecked(recording: Recording) -> Iterator[str]:
+def _hint_at_unchecked(recording: Recording) -> Iterator[str]:
     if lines := recording.unchecked:
         where = f"line {lines[0]}" if len(lines) == 1 else f"the first in line {lines[0]}"
         yield (
-            f"{quantity(len(lines), 'read')} went unchecked ({where}): a nil or missing :value "
+            f"{format_count(len(lines), 'read')} went unchecked ({where}): a nil or missing :value "
             "counts as unknown, as in Knossos. This can hide lost data; --strict checks such reads."
         )
 
 
-def _repairs(recording: Recording, result: CheckResult, seconds: float) -> list[str]:
+def _suggest_repairs(recording: Recording, result: CheckResult, seconds: float) -> list[str]:
     """Suggest changes that would make the history linearizable up to the violation."""
     if not isinstance(result, LinearizabilityResult) or result.holds is not False:
         return []
     seconds = min(seconds, HINT_SECONDS)
     try:
-        found = [*_failed(recording, result, seconds)] or [*_initial(recording, result, seconds)]
+        found = [*_hint_at_failed(recording, result, seconds)] or [
+            *_suggest_initial_state(recording, result, seconds)
+        ]
     except BadHistory:  # too large to be checked again
         found = []
     if recording.untimely:
@@ -55,7 +57,9 @@ def _repairs(recording: Recording, result: CheckResult, seconds: float) -> list[
     return found
 
 
-def _failed(recording: Recording, result: LinearizabilityResult, seconds: float) -> Iterator[str]:
+def _hint_at_failed(
+    recording: Recording, result: LinearizabilityResult, seconds: float
+) -> Iterator[str]:
     """Yield a hint about an operation that is marked as failed but must have taken effect."""
     clash = result.prefix[-1]
     part = [op for op in recording.operations if op.key == clash.key]
@@ -63,7 +67,7 @@ def _failed(recording: Recording, result: LinearizabilityResult, seconds: float)
     failed = {(op.process, op.invoked): op for op in known if op.outcome == "fail"}
     if not failed:
         return
-    doubtful = [_unknown(op) if op.outcome == "fail" else op for op in known]
+    doubtful = [_make_indeterminate(op) if op.outcome == "fail" else op for op in known]
     order = linearizable(doubtful, recording.obj.at(clash.key), seconds).order
     for op in order:
         if wrong := failed.get((op.process, op.invoked)):
@@ -75,24 +79,26 @@ def _failed(recording: Recording, result: LinearizabilityResult, seconds: float)
             return
 
 
-def _unknown(op: Operation) -> Operation:
+def _make_indeterminate(op: Operation) -> Operation:
     return replace(op, outcome="info", responded=None)
 
 
-def _initial(recording: Recording, result: LinearizabilityResult, seconds: float) -> Iterator[str]:
+def _suggest_initial_state(
+    recording: Recording, result: LinearizabilityResult, seconds: float
+) -> Iterator[str]:
     clash = result.prefix[-1]
     obj = recording.obj.at(clash.key)
     state = obj.needed(clash)
     if state is None or state == obj.initial:
         return
     if linearizable(result.prefix, replace(obj, initial=state), seconds):
-        yield f"If this was the initial state, pass {_option(obj, state, clash.key)}."
+        yield f"If this was the initial state, pass {_format_init_option(obj, state, clash.key)}."
 
 
-def _option(obj: Sequential[Any], state: Any, key: Hashable) -> str:
+def _format_init_option(obj: Sequential[Any], state: Any, key: Hashable) -> str:
     """Format the option for an initial state: "--init 0", and for a key also "--init '{5 0}'"."""
     value = obj.value(state)
-    plain = f"--init {quote('locked' if value is True else written(value))}"
+    plain = f"--init {quote('locked' if value is True else format_edn(value))}"
     if key is None:
         return plain
-    return f"--init {quote(written(Map({key: value})))}, or {plain} for all keys"
+    return f"--init {quote(format_edn(Map({key: value})))}, or {plain} for all keys"

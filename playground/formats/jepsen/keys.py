@@ -10,11 +10,11 @@ from dataclasses import replace
 
 from playground.formats.jepsen.entries import Entry
 
-ASKS = ("read", "dequeue", "acquire", "release")
+ARGUMENTLESS_CALLS = ("read", "dequeue", "acquire", "release")
 """The operations whose only argument is the key."""
 
 
-def by_key(found: list[Entry]) -> list[Entry]:
+def split_keys(found: list[Entry]) -> list[Entry]:
     """Return the entries with values of the form `[key value]` split into `key` and `value`.
 
     The form is recognised from operations that have no argument of their own, such as `:read`, or
@@ -23,27 +23,31 @@ def by_key(found: list[Entry]) -> list[Entry]:
     if any(e.key is not None for e in found):
         return found
     valued = [e for e in found if isinstance(e.value, tuple) or e.type in ("invoke", "ok")]
-    asked = [e for e in valued if e.f in ASKS and e.type == "invoke"]
+    asked = [e for e in valued if e.f in ARGUMENTLESS_CALLS and e.type == "invoke"]
     if not asked:
-        asked = [e for e in valued if e.f == "cas" and _parts(e) == 3]
-    if asked and all(map(_asks, asked)) and all(map(_has_key, valued)):
-        return list(map(_split, found))
+        asked = [e for e in valued if e.f == "cas" and _count_parts(e) == 3]
+    if asked and all(map(_suggests_key, asked)) and all(map(_has_key, valued)):
+        return list(map(_split_entry, found))
     return found
 
 
-def _parts(entry: Entry) -> int:
+def _count_parts(entry: Entry) -> int:
     return len(entry.value) if isinstance(entry.value, tuple) else 0
 
 
-def _asks(entry: Entry) -> bool:
+def _suggests_key(entry: Entry) -> bool:
     return entry.f == "cas" or (isinstance(entry.value, tuple) and entry.value[1:] == (None,))
 
 
 def _has_key(entry: Entry) -> bool:
-    return entry.value is None or _parts(entry) == 2 or (entry.f == "cas" and _parts(entry) == 3)
+    return (
+        entry.value is None
+        or _count_parts(entry) == 2
+        or (entry.f == "cas" and _count_parts(entry) == 3)
+    )
 
 
-def _split(entry: Entry) -> Entry:
+def _split_entry(entry: Entry) -> Entry:
     if not isinstance(entry.value, tuple):
         return entry
     key, *rest = entry.value

@@ -17,13 +17,13 @@ from typing import Any
 
 from playground.formats.jepsen.decoding import open_source
 from playground.formats.jepsen.entries import Entry
-from playground.formats.jepsen.keys import by_key
+from playground.formats.jepsen.keys import split_keys
 from playground.formats.jepsen.model import HistoryModel
-from playground.formats.jepsen.models import MODELS, guess
-from playground.formats.jepsen.notations import Notation, contents
-from playground.formats.jepsen.own_model import own_model
+from playground.formats.jepsen.models import MODELS, guess_model
+from playground.formats.jepsen.notations import Notation, parse_history
+from playground.formats.jepsen.own_model import load_model
 from playground.formats.jepsen.places import Source
-from playground.formats.jepsen.timing import Order, first_out_of_time, timed
+from playground.formats.jepsen.timing import Order, find_time_reversal, order_entries
 from playground.protocol.consistency.errors import BadHistory
 from playground.protocol.consistency.history import (
     Operation,
@@ -32,7 +32,7 @@ from playground.protocol.consistency.history import (
     format_value,
 )
 from playground.protocol.consistency.objects import Sequential
-from playground.text.errors import BadInput, unknown
+from playground.text.errors import BadInput, describe_unknown
 
 
 @dataclass(frozen=True)
@@ -75,23 +75,23 @@ def load(
     strict     always check reads that return nil
     """
     source = open_source(path)
-    notation, found, skipped = contents(source)
-    chosen = own_model(model) if model and model.lower().endswith(".py") else None
+    notation, found, skipped = parse_history(source)
+    chosen = load_model(model) if model and model.lower().endswith(".py") else None
     if chosen is None:
-        found = _spelled(found, [call for one in MODELS.values() for call in one.calls])
-        chosen = MODELS[_model(found, model, source)]
+        found = _normalise_calls(found, [call for one in MODELS.values() for call in one.calls])
+        chosen = MODELS[_choose_model(found, model, source)]
     else:
-        found = _spelled(found, chosen.calls)
+        found = _normalise_calls(found, chosen.calls)
         _check_calls(found, chosen, source)
-    found = by_key(found) if chosen.keyed else found
+    found = split_keys(found) if chosen.keyed else found
     reader = chosen(found, init, strict)
-    order, entries, positions = timed(found, source, coarse=notation == "log")
-    reading = _Reading(source, reader, order, porcupine)
-    operations = reading.all(entries, positions)
+    order, entries, positions = order_entries(found, source, coarse=notation == "log")
+    reading = _PairingPass(source, reader, order, porcupine)
+    operations = reading.pair_all(entries, positions)
     line_at = dict(zip(positions, (source.line(entry.at) for entry in entries), strict=True))
     lines = tuple(line_at[i] for i in range(len(entries)))
     guessed = model is None
-    early = first_out_of_time(entries)
+    early = find_time_reversal(entries)
     untimely = source.line(early.at) if early else None
     answered = (op for op in operations if op.outcome == "ok")
     unchecked = sorted(
@@ -111,28 +111,30 @@ def load(
     )
 
 
-def _spelled(found: list[Entry], calls: Sequence[str]) -> list[Entry]:
+def _normalise_calls(found: list[Entry], calls: Sequence[str]) -> list[Entry]:
     """Normalise operation names to the model's spelling, ignoring case and - versus _."""
-    right = {_folded(call): call for call in calls}
-    return [e if e.f in calls else replace(e, f=right.get(_folded(e.f), e.f)) for e in found]
+    right = {_fold_name(call): call for call in calls}
+    return [e if e.f in calls else replace(e, f=right.get(_fold_name(e.f), e.f)) for e in found]
 
 
-def _folded(call: str) -> str:
+def _fold_name(call: str) -> str:
     return call.casefold().replace("_", "-")
 
 
-def _model(found: Sequence[Entry], wanted: str | None, source: Source) -> str:
+def _choose_model(found: Sequence[Entry], wanted: str | None, source: Source) -> str:
     if wanted is not None and wanted not in MODELS:
-        raise BadInput(unknown("model", wanted, MODELS))
+        raise BadInput(describe_unknown("model", wanted, MODELS))
     every = dict.fromkeys(call for model in MODELS.values() for call in model.calls)
     for entry in found:
         if entry.f not in every:
-            sentence = unknown("operation", entry.f, every)
-            raise source.bad(f"{sentence}; for an object of your own see --model FILE.py", entry.at)
+            sentence = describe_unknown("operation", entry.f, every)
+            raise source.error_at(
+                f"{sentence}; for an object of your own see --model FILE.py", entry.at
+            )
     if wanted is not None:
         _check_calls(found, MODELS[wanted], source)
         return wanted
-    guessed = guess(found)
+    guessed = guess_model(found)
     if guessed is None:
         calls = dict.fromkeys(entry.f for entry in found)
         raise BadInput(f"{source.file}: no model has the operations {' and '.join(calls)} together")
@@ -142,12 +144,12 @@ def _model(found: Sequence[Entry], wanted: str | None, source: Source) -> str:
 def _check_calls(found: Sequence[Entry], model: type[HistoryModel], source: Source) -> None:
     for entry in found:
         if entry.f not in model.calls:
-            hint = unknown(f"operation of a {model.name}", entry.f, model.calls)
-            right = guess(found)
-            raise source.bad(hint + (f"; try --model {right}" if right else ""), entry.at)
+            hint = describe_unknown(f"operation of a {model.name}", entry.f, model.calls)
+            right = guess_model(found)
+            raise source.error_at(hint + (f"; try --model {right}" if right else ""), entry.at)
 
 
-class _Reading:
+class _PairingPass:
     """A single pass that pairs invocations with responses."""
 
     def __init__(self, source: Source, model: HistoryModel, order: Order, porcupine: bool) -> None:
@@ -158,20 +160,20 @@ class _Reading:
         self.recorder = Recorder()
         self.since: dict[Hashable, Entry] = {}
 
-    def all(self, found: Sequence[Entry], positions: Sequence[int]) -> tuple[Operation, ...]:
+    def pair_all(self, found: Sequence[Entry], positions: Sequence[int]) -> tuple[Operation, ...]:
         for entry, position in zip(found, positions, strict=True):
             try:
-                self._entry(entry, position)
+                self._add_entry(entry, position)
             except BadInput as bad:
                 raise bad.at(self.source.place(entry.at)) from None
             except BadHistory as bad:
-                raise BadInput(self._in_order(str(bad)), self.source.place(entry.at)) from None
+                raise BadInput(self._mention_order(str(bad)), self.source.place(entry.at)) from None
         return tuple(sorted(self.recorder.history(), key=lambda op: op.invoked))
 
-    def _in_order(self, sentence: str) -> str:
+    def _mention_order(self, sentence: str) -> str:
         return sentence if self.order == "lines" else f"{sentence}, in the order of :{self.order}"
 
-    def _entry(self, entry: Entry, position: int) -> None:
+    def _add_entry(self, entry: Entry, position: int) -> None:
         who = entry.process
         if entry.type == "invoke":
             if who in self.since:
@@ -184,10 +186,10 @@ class _Reading:
             value = self.model.argument(entry)
             self.recorder.invoke(who, entry.f, value, entry.key, position)
             return
-        op = self._called(entry)
+        op = self._find_invocation(entry)
         match self._outcome(entry):
             case "ok":
-                self._complete(entry, op)
+                self._merge_argument(entry, op)
                 self.recorder.ok(who, self.model.result(entry, op), position)
             case "no":
                 self.recorder.ok(who, False, position)
@@ -197,18 +199,18 @@ class _Reading:
                 self.recorder.info(who, position)
         del self.since[who]
 
-    def _called(self, entry: Entry) -> Operation:
+    def _find_invocation(self, entry: Entry) -> Operation:
         """Return the pending operation that this response belongs to."""
         op = self.recorder.pending(entry.process)
         if entry.f != op.f:
-            raise self._mismatch(entry, entry.f, op.f)
+            raise self._mismatch_error(entry, entry.f, op.f)
         if entry.key not in (None, op.key):
-            raise self._mismatch(
+            raise self._mismatch_error(
                 entry, f"key {format_value(entry.key)}", f"key {format_value(op.key)}"
             )
         return op
 
-    def _complete(self, entry: Entry, op: Operation) -> None:
+    def _merge_argument(self, entry: Entry, op: Operation) -> None:
         """Raise BadInput if a response's argument differs from its invocation's. If the invocation
         had no argument, record the response's.
         """
@@ -217,11 +219,11 @@ class _Reading:
         if value is not None and op.value is None:
             self.recorder.amend(op.process, value)
         elif value not in (None, op.value):
-            raise self._mismatch(
+            raise self._mismatch_error(
                 entry, f"{op.f} {format_value(value)}", f"{op.f} {format_value(op.value)}"
             )
 
-    def _mismatch(self, entry: Entry, answered: str, called: str) -> BadHistory:
+    def _mismatch_error(self, entry: Entry, answered: str, called: str) -> BadHistory:
         line = self.source.line(self.since[entry.process].at)
         return BadHistory(
             f"{format_process(entry.process)} gets a response to {answered}, "

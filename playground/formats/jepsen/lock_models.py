@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Hashable
 from typing import Any
 
-from playground.formats.jepsen.entries import Entry, name
+from playground.formats.jepsen.entries import Entry, bare_name
 from playground.formats.jepsen.model import HistoryModel
 from playground.protocol.consistency.history import Operation
 from playground.protocol.consistency.objects import Mutex, OwnedMutex
-from playground.text.errors import BadInput, unknown
+from playground.text.errors import BadInput, describe_unknown
 
 
 class MutexModel(HistoryModel):
@@ -20,9 +20,11 @@ class MutexModel(HistoryModel):
         words = {"locked": True, "true": True, "free": False, "false": False}
         if init is None:
             return Mutex()
-        if name(init) not in words:
-            raise BadInput(unknown("state of a mutex", name(init), ("free", "locked")))
-        return Mutex(words[name(init)])
+        if bare_name(init) not in words:
+            raise BadInput(
+                describe_unknown("state of a mutex", bare_name(init), ("free", "locked"))
+            )
+        return Mutex(words[bare_name(init)])
 
     def argument(self, entry: Entry) -> Hashable:
         return None
@@ -38,7 +40,7 @@ class OwnedMutexModel(HistoryModel):
     calls = ("acquire", "release")
 
     def start(self, init: Hashable) -> OwnedMutex:
-        return OwnedMutex(None if init is None or name(init) == "free" else init)
+        return OwnedMutex(None if init is None or bare_name(init) == "free" else init)
 
     def argument(self, entry: Entry) -> Hashable:
         return entry.process if entry.value is None else entry.value

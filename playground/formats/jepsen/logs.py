@@ -14,29 +14,29 @@ from __future__ import annotations
 import re
 from collections.abc import Hashable, Iterator
 
-from playground.formats.jepsen.edn import first_form
-from playground.formats.jepsen.entries import TYPES, Entry, clipped
+from playground.formats.jepsen.edn import read_first_form
+from playground.formats.jepsen.entries import TYPES, Entry, format_briefly
 from playground.formats.jepsen.places import Source
-from playground.text.errors import BadInput, nearest, unknown
+from playground.text.errors import BadInput, describe_unknown, nearest_name
 
 _PROCESS = r"(?<![^\s\])])(?!:type\b)([^\s{}()\[\]\"]+)[^\S\n]+"
 _OPERATION = re.compile(
     rf"{_PROCESS}:({'|'.join(TYPES)})[^\S\n]+:([^\s:,{{}}()\[\]\"]+)(?!\S)", re.I
 )
-_ALMOST = re.compile(r"(?:^[^\S\n]*|(?<!\S))(\d+|:nemesis)[^\S\n]+:([\w-]+)(?!\S)")
-_MAP = r"[\[({#]"
-_LOGGED = re.compile(rf"(?mi)^(?![^\S\n]*{_MAP}).*?{_OPERATION.pattern}")
-_BRACKETED = re.compile(rf"(?mi)^[^\S\n]*\[[^\[\]{{}}\n]*\].*?{_OPERATION.pattern}")
+_NEAR_MISS_PATTERN = re.compile(r"(?:^[^\S\n]*|(?<!\S))(\d+|:nemesis)[^\S\n]+:([\w-]+)(?!\S)")
+_MAP_START = r"[\[({#]"
+_LOG_LINE = re.compile(rf"(?mi)^(?![^\S\n]*{_MAP_START}).*?{_OPERATION.pattern}")
+_BRACKETED_LINE = re.compile(rf"(?mi)^[^\S\n]*\[[^\[\]{{}}\n]*\].*?{_OPERATION.pattern}")
 _FIRST_MAP = re.compile(
     r"(?mi)^[^\S\n]*[\[(]?\s*(?:#[\w.]+[^\S\n]*)?\{"
     rf"(?=[^{{}}]*?[:\"]type[\s:\"]+(?:{'|'.join(TYPES)})\b)"
 )
 _CALL_AS_MAP = re.compile(r'\{.*[:"]type[\s:"]+invoke\b.*\}\s*$')
-_STAMP = re.compile(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?")
+_TIMESTAMP = re.compile(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?")
 _COLOUR = re.compile(r"\x1b\[[\d;]*m")
 
 
-def without_colours(string: str) -> str:
+def strip_colours(string: str) -> str:
     """Replace terminal colour codes with spaces, so that offsets stay the same."""
     return _COLOUR.sub(lambda code: " " * len(code[0]), string)
 
@@ -46,29 +46,33 @@ def is_log(string: str) -> bool:
 
     A later map does not count, because logs also print the test's configuration as a map.
     """
-    logged = _LOGGED.search(string) or _BRACKETED.search(string) or _ALMOST.match(string)
+    logged = (
+        _LOG_LINE.search(string)
+        or _BRACKETED_LINE.search(string)
+        or _NEAR_MISS_PATTERN.match(string)
+    )
     first_map = _FIRST_MAP.search(string)
     return logged is not None and (first_map is None or logged.start() < first_map.start())
 
 
-def from_log(source: Source, skipped: list[int]) -> Iterator[Entry]:
+def read_log(source: Source, skipped: list[int]) -> Iterator[Entry]:
     """Yield the entries of a log, and append the offsets of other lines to `skipped`."""
     at = 0
     for line in source.text.split("\n"):
         found = _OPERATION.search(line)
         if found is not None:
             if found[1] not in (":nemesis", "nemesis"):
-                yield _entry(source, found, at)
+                yield _parse_entry(source, found, at)
         elif line.strip():
-            _no_operation(source, line, at)
+            _reject_malformed(source, line, at)
             skipped.append(at)
         at += len(line) + 1
 
 
-def _entry(source: Source, found: re.Match[str], at: int) -> Entry:
+def _parse_entry(source: Source, found: re.Match[str], at: int) -> Entry:
     process, kind, f = found[1], found[2].lower(), found[3]
-    value, end = _value(source, kind, at + found.end(), at + len(found.string))
-    stamp = _STAMP.search(found.string, 0, found.start())
+    value, end = _parse_value(source, kind, at + found.end(), at + len(found.string))
+    stamp = _TIMESTAMP.search(found.string, 0, found.start())
     return Entry(
         int(process) if process.isdecimal() and len(process) < 20 else process,
         kind,
@@ -81,28 +85,31 @@ def _entry(source: Source, found: re.Match[str], at: int) -> Entry:
     )
 
 
-def _value(source: Source, kind: str, at: int, end: int) -> tuple[Hashable, int]:
+def _parse_value(source: Source, kind: str, at: int, end: int) -> tuple[Hashable, int]:
     """Return the value and its end offset. After `:fail` or `:info` it may be free text."""
     try:
-        return first_form(source, at, end)
+        return read_first_form(source, at, end)
     except BadInput:
         if kind in ("invoke", "ok"):
             raise
         return None, at
 
 
-def _no_operation(source: Source, line: str, at: int) -> None:
+def _reject_malformed(source: Source, line: str, at: int) -> None:
     """Raise BadInput if the line looks like a malformed operation."""
     if _CALL_AS_MAP.match(line):
-        raise source.bad("this operation is a map, but others are log lines; use one notation", at)
-    found = _ALMOST.search(line)
+        raise source.error_at(
+            "this operation is a map, but others are log lines; use one notation", at
+        )
+    found = _NEAR_MISS_PATTERN.search(line)
     if found is None:
         return
     kind = found[2].lower()
     if kind in TYPES:
-        raise source.bad(
-            f"expected an operation such as `0 :{kind} :read nil`, not {clipped(line.strip())}",
+        raise source.error_at(
+            f"expected an operation such as `0 :{kind} :read nil`, "
+            f"not {format_briefly(line.strip())}",
             at + found.start(1),
         )
-    if found.start() == 0 or nearest(kind, TYPES):
-        raise source.bad(unknown("type", kind, TYPES), at + found.start(2))
+    if found.start() == 0 or nearest_name(kind, TYPES):
+        raise source.error_at(describe_unknown("type", kind, TYPES), at + found.start(2))

@@ -15,18 +15,18 @@ from collections.abc import Hashable, Iterator
 from typing import Any
 
 from playground.formats.jepsen.edn import Symbol, TaggedValue, read
-from playground.formats.jepsen.entries import EXAMPLE, TYPES, Entry, clipped, name
+from playground.formats.jepsen.entries import EXAMPLE, TYPES, Entry, bare_name, format_briefly
 from playground.formats.jepsen.places import Source
-from playground.text.errors import nearest, unknown
+from playground.text.errors import describe_unknown, nearest_name
 from playground.values import Map
 
 _REMARK = re.compile(r"[^\S\n]*[^\s\[\](){}#;:,\"][^\[\](){}\"\n]*(?:\n|\Z)|[^\S\n]*\n")
 """A line that is empty or cannot be part of an operation."""
 
 
-def from_edn(source: Source, skipped: list[int]) -> Iterator[Entry]:
+def read_edn(source: Source, skipped: list[int]) -> Iterator[Entry]:
     """Yield the entries of an EDN history, and append the offsets of other forms to `skipped`."""
-    forms = read(source, _after_remarks(source, 0, skipped))
+    forms = read(source, _skip_remarks(source, 0, skipped))
     if len(forms) == 1 and forms[0].parts is not None:
         forms = list(forms[0].parts)
     for form in forms:
@@ -34,15 +34,15 @@ def from_edn(source: Source, skipped: list[int]) -> Iterator[Entry]:
         if isinstance(value, (Symbol, str, int)):
             skipped.append(form.at)
         else:
-            yield from _from_map(source, value, form.at)
+            yield from _parse_map(source, value, form.at)
 
 
-def from_json(source: Source, skipped: list[int]) -> Iterator[Entry]:
-    for value, at in _json_values(source, skipped):
-        yield from _from_map(source, value, at)
+def read_json(source: Source, skipped: list[int]) -> Iterator[Entry]:
+    for value, at in _read_json_values(source, skipped):
+        yield from _parse_map(source, value, at)
 
 
-def _after_remarks(source: Source, at: int, skipped: list[int]) -> int:
+def _skip_remarks(source: Source, at: int, skipped: list[int]) -> int:
     """Skip titles, code fences and other prose, and return the offset after them."""
     while at < len(source.text) and (line := _REMARK.match(source.text, at)):
         if line.group().strip():
@@ -51,82 +51,84 @@ def _after_remarks(source: Source, at: int, skipped: list[int]) -> int:
     return at
 
 
-def _json_values(source: Source, skipped: list[int]) -> Iterator[tuple[Hashable, int]]:
+def _read_json_values(source: Source, skipped: list[int]) -> Iterator[tuple[Hashable, int]]:
     """Yield the elements of a JSON array, or of a sequence of JSON values, with their offsets."""
     string = source.text
-    at = opening = _next(string, _after_remarks(source, 0, skipped))
+    at = opening = _skip_spaces(string, _skip_remarks(source, 0, skipped))
     array = string.startswith("[", at)
-    at = _next(string, at + array)
+    at = _skip_spaces(string, at + array)
     while at < len(string) and not (array and string[at] == "]"):
-        value, end = _json_value(source, at)
-        yield frozen(value), at
-        at = _next(string, end)
+        value, end = _read_json_value(source, at)
+        yield freeze(value), at
+        at = _skip_spaces(string, end)
         if array and string.startswith(",", at):
-            at = _next(string, at + 1)
+            at = _skip_spaces(string, at + 1)
         elif array and at < len(string) and string[at] != "]":
-            raise source.bad("this is not valid JSON: expecting ',' or ']'", at)
+            raise source.error_at("this is not valid JSON: expecting ',' or ']'", at)
         elif not array:
-            at = _next(string, _after_remarks(source, at, skipped))
+            at = _skip_spaces(string, _skip_remarks(source, at, skipped))
     if array and at == len(string):
-        raise source.bad("the array that begins here is never closed", opening)
-    end = _next(string, _after_remarks(source, _next(string, at + 1), skipped))
+        raise source.error_at("the array that begins here is never closed", opening)
+    end = _skip_spaces(string, _skip_remarks(source, _skip_spaces(string, at + 1), skipped))
     if array and end < len(string):
-        raise source.bad("unexpected text after the end of the array", end)
+        raise source.error_at("unexpected text after the end of the array", end)
 
 
-def _json_value(source: Source, at: int) -> tuple[Any, int]:
+def _read_json_value(source: Source, at: int) -> tuple[Any, int]:
     try:
         return _DECODER.raw_decode(source.text, at)
     except json.JSONDecodeError as bad:
-        raise source.bad(
+        raise source.error_at(
             f"this is not valid JSON: {bad.msg[:1].lower()}{bad.msg[1:]}", bad.pos
         ) from None
     except RecursionError:
-        raise source.bad("this value is nested too deep", at) from None
+        raise source.error_at("this value is nested too deep", at) from None
     except ValueError:  # Python refuses to read thousands of digits
-        raise source.bad("a number here is too long", at) from None
+        raise source.error_at("a number here is too long", at) from None
 
 
 _DECODER = json.JSONDecoder()
 
 
-def _next(string: str, at: int) -> int:
+def _skip_spaces(string: str, at: int) -> int:
     while at < len(string) and string[at].isspace():
         at += 1
     return at
 
 
-def frozen(value: Any) -> Hashable:
+def freeze(value: Any) -> Hashable:
     """Convert a JSON value to its EDN equivalent, which is immutable, with true unequal to 1."""
     match value:
         case bool():
             return Symbol("true" if value else "false")
         case list():
-            return tuple(map(frozen, value))
+            return tuple(map(freeze, value))
         case dict():
-            return Map((key, frozen(held)) for key, held in value.items())
+            return Map((key, freeze(held)) for key, held in value.items())
     return value  # type: ignore[no-any-return]
 
 
-def _from_map(source: Source, value: Hashable, at: int) -> Iterator[Entry]:
+def _parse_map(source: Source, value: Hashable, at: int) -> Iterator[Entry]:
     if not isinstance(value, Map):
-        raise source.bad(f"expected an operation such as {EXAMPLE}, not {clipped(value)}", at)
-    fields = {name(key).strip().casefold(): held for key, held in value.items()}
+        raise source.error_at(
+            f"expected an operation such as {EXAMPLE}, not {format_briefly(value)}", at
+        )
+    fields = {bare_name(key).strip().casefold(): held for key, held in value.items()}
     for wanted in ("process", "type", "f"):
         if fields.get(wanted) is None:
-            near = nearest(wanted, [f for f in fields if f not in ("process", "type", "f")])
+            near = nearest_name(wanted, [f for f in fields if f not in ("process", "type", "f")])
             hint = f"; it has {near!r}, did you mean that?" if near else f", as {EXAMPLE} has"
-            raise source.bad(f"this operation has no {wanted!r}{hint}", at)
-    if name(fields["process"]) == "nemesis":
+            raise source.error_at(f"this operation has no {wanted!r}{hint}", at)
+    if bare_name(fields["process"]) == "nemesis":
         return
-    kind = name(fields["type"]).strip().casefold()
+    kind = bare_name(fields["type"]).strip().casefold()
     if kind not in TYPES:
-        raise source.bad(unknown("type", kind, TYPES), at)
+        raise source.error_at(describe_unknown("type", kind, TYPES), at)
     process = fields["process"]
     yield Entry(
-        process if isinstance(process, int) else name(process),
+        process if isinstance(process, int) else bare_name(process),
         kind,
-        name(fields["f"]).strip(),
+        bare_name(fields["f"]).strip(),
         fields.get("value"),
         fields.get("key"),
         at,

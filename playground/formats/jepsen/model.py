@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
 from playground.formats.jepsen.edn import Symbol, read
-from playground.formats.jepsen.entries import Entry, name
-from playground.formats.jepsen.maps import frozen
+from playground.formats.jepsen.entries import Entry, bare_name
+from playground.formats.jepsen.maps import freeze
 from playground.formats.jepsen.places import Source
 from playground.protocol.consistency.history import UNKNOWN, Operation
 from playground.protocol.consistency.objects import Keyed, Sequential
@@ -36,10 +36,12 @@ class HistoryModel:
     """Whether values may begin with a key."""
 
     def __post_init__(self) -> None:
-        given = None if self.init is None else first_state(self.init)
-        keys = {name(e.key): e.key for e in self.entries if e.key is not None}
-        if isinstance(given, Map) and any(name(key) in keys for key in given):
-            states = ((keys.get(name(k), k), self.start(held).initial) for k, held in given.items())
+        given = None if self.init is None else parse_initial_state(self.init)
+        keys = {bare_name(e.key): e.key for e in self.entries if e.key is not None}
+        if isinstance(given, Map) and any(bare_name(key) in keys for key in given):
+            states = (
+                (keys.get(bare_name(k), k), self.start(held).initial) for k, held in given.items()
+            )
             self.obj = Keyed(Map(states), self.start(None))
         else:
             self.obj = self.start(given)
@@ -61,10 +63,10 @@ class HistoryModel:
         return int(op.f == "read" and op.result is UNKNOWN)
 
 
-def first_state(words: str) -> Hashable:
+def parse_initial_state(words: str) -> Hashable:
     """Parse `--init` as EDN, JSON or a bare word, which is a string. Raises BadInput."""
     try:
-        return frozen(json.loads(words))
+        return freeze(json.loads(words))
     except (ValueError, RecursionError):
         pass
     forms = read(Source(words, "--init"))

@@ -11,7 +11,7 @@ from playground.formats.jepsen.container_models import (
     UnorderedQueueModel,
 )
 from playground.formats.jepsen.entries import Entry
-from playground.formats.jepsen.keys import by_key
+from playground.formats.jepsen.keys import split_keys
 from playground.formats.jepsen.lock_models import MutexModel, OwnedMutexModel
 from playground.formats.jepsen.model import HistoryModel
 from playground.formats.jepsen.register_models import (
@@ -38,7 +38,7 @@ MODELS: dict[str, type[HistoryModel]] = {
 }
 
 
-def guess(found: Sequence[Entry]) -> str | None:
+def guess_model(found: Sequence[Entry]) -> str | None:
     """Return the name of the first model that supports all operations in the history, or None.
 
     A counter and a set have the same operations, so the results of reads decide between them.
@@ -46,6 +46,6 @@ def guess(found: Sequence[Entry]) -> str | None:
     calls = {entry.f for entry in found}
     possible = [name for name, model in MODELS.items() if calls <= set(model.calls)]
     if possible[:1] == ["set"]:
-        results = (entry.value for entry in by_key(list(found)) if entry.f == "read")
+        results = (entry.value for entry in split_keys(list(found)) if entry.f == "read")
         return "counter" if any(isinstance(result, int) for result in results) else "set"
     return possible[0] if possible else None

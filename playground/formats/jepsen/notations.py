@@ -6,17 +6,17 @@ import re
 from collections.abc import Callable, Iterator
 from typing import Literal, NamedTuple
 
-from playground.formats.jepsen.entries import EXAMPLE, Entry, clipped
-from playground.formats.jepsen.logs import from_log, is_log, without_colours
-from playground.formats.jepsen.maps import from_edn, from_json
+from playground.formats.jepsen.entries import EXAMPLE, Entry, format_briefly
+from playground.formats.jepsen.logs import is_log, read_log, strip_colours
+from playground.formats.jepsen.maps import read_edn, read_json
 from playground.formats.jepsen.places import Source
 from playground.text.errors import BadInput
 
 Notation = Literal["EDN", "JSON", "log"]
 READERS: dict[Notation, Callable[[Source, list[int]], Iterator[Entry]]] = {
-    "EDN": from_edn,
-    "JSON": from_json,
-    "log": from_log,
+    "EDN": read_edn,
+    "JSON": read_json,
+    "log": read_log,
 }
 
 
@@ -28,25 +28,25 @@ class ParsedHistory(NamedTuple):
     skipped: tuple[int, ...]
 
 
-def contents(source: Source) -> ParsedHistory:
+def parse_history(source: Source) -> ParsedHistory:
     """Parse a history in any supported format. Raises BadInput with the position."""
-    plain = without_colours(source.text)
-    notation = _notation(plain)
+    plain = strip_colours(source.text)
+    notation = _detect_notation(plain)
     if notation == "log":
         source = Source(plain, source.file)
     skipped: list[int] = []
     found = list(READERS[notation](source, skipped))
     if not found and skipped:
         line = source.text[skipped[0] :].partition("\n")[0]
-        raise source.bad(
-            f"expected an operation such as {EXAMPLE}, not {clipped(line)}", skipped[0]
+        raise source.error_at(
+            f"expected an operation such as {EXAMPLE}, not {format_briefly(line)}", skipped[0]
         )
     if not found:
         raise BadInput(f"{source.file} contains no operations")
     return ParsedHistory(notation, found, tuple(dict.fromkeys(map(source.line, skipped))))
 
 
-def _notation(string: str) -> Notation:
+def _detect_notation(string: str) -> Notation:
     if is_log(string):
         return "log"
     return "JSON" if re.search(r'(?m)^\s*\[?\s*\{\s*"', string) else "EDN"

@@ -23,19 +23,19 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
-from playground.catalog.modules import calling, from_file
+from playground.catalog.modules import import_file, report_errors
 from playground.formats.jepsen.edn import Keyword, Symbol
 from playground.formats.jepsen.entries import Entry
-from playground.formats.jepsen.model import HistoryModel, first_state
+from playground.formats.jepsen.model import HistoryModel, parse_initial_state
 from playground.protocol.consistency.history import UNKNOWN, Invocation, Operation
 from playground.protocol.consistency.objects import Sequential
 from playground.text.errors import BadInput
 from playground.values import Map, text
 
 
-def own_model(path: str) -> type[HistoryModel]:
+def load_model(path: str) -> type[HistoryModel]:
     """Load a model from a Python file. Raises BadInput if the file does not define one."""
-    module = from_file(Path(path))
+    module = import_file(Path(path))
     functions = {
         name: function
         for name, function in vars(module).items()
@@ -48,7 +48,7 @@ def own_model(path: str) -> type[HistoryModel]:
             f"{path} needs `initial`, the first state, and a function for each operation, such as "
             "`def pop(state): return state[1:], state[0]`"
         )
-    _hashable(module.initial, path, "initial")
+    _require_hashable(module.initial, path, "initial")
     passed = {name: len(inspect.signature(f).parameters) > 1 for name, f in functions.items()}
 
     class OwnModel(HistoryModel):
@@ -56,23 +56,25 @@ def own_model(path: str) -> type[HistoryModel]:
         calls = tuple(call.replace("_", "-") for call in functions)
 
         def start(self, init: Hashable) -> Sequential[Any]:
-            first = module.initial if init is None and not self._starts_with_nil() else plain(init)
-            return OwnObject(first, module, functions, passed)
+            first = (
+                module.initial if init is None and not self._starts_with_nil() else to_python(init)
+            )
+            return UserObject(first, module, functions, passed)
 
         def _starts_with_nil(self) -> bool:
             """Return whether `--init` is nil itself. Keys that are missing from an `--init` map
             start with the model's `initial` instead.
             """
-            return self.init is not None and first_state(self.init) is None
+            return self.init is not None and parse_initial_state(self.init) is None
 
         def argument(self, entry: Entry) -> Hashable:
-            return plain(entry.value) if entry.type == "invoke" else None
+            return to_python(entry.value) if entry.type == "invoke" else None
 
         def result(self, entry: Entry, op: Operation) -> Any:
             silent = entry.value is None and op.value is not None
             if silent:  # a function that returns None answers with the call's value
                 return op.value if self.strict else UNKNOWN
-            return plain(entry.value)
+            return to_python(entry.value)
 
         def unchecked_reads(self, op: Operation) -> int:
             return int(op.result is UNKNOWN and op.f in self._queries)
@@ -90,7 +92,7 @@ def own_model(path: str) -> type[HistoryModel]:
 
 
 @dataclass(frozen=True)
-class OwnObject(Sequential[Hashable]):
+class UserObject(Sequential[Hashable]):
     module: ModuleType
     functions: Mapping[str, Callable[..., Any]]
     passed: Mapping[str, bool]
@@ -99,7 +101,7 @@ class OwnObject(Sequential[Hashable]):
     def apply(self, state: Hashable, call: Invocation) -> tuple[Hashable, Any]:
         name = call.f.replace("-", "_")
         arguments = (state, call.value) if self.passed[name] else (state,)
-        with calling(self.module, name):
+        with report_errors(self.module, name):
             found = self.functions[name](*arguments)
         if not isinstance(found, tuple) or len(found) != 2:
             raise BadInput(
@@ -107,11 +109,11 @@ class OwnObject(Sequential[Hashable]):
                 f"not {text(found)}"
             )
         after, answer = found
-        _hashable(after, str(self.module.__file__), f"the state after {name}()")
+        _require_hashable(after, str(self.module.__file__), f"the state after {name}()")
         return after, call.value if answer is None else answer
 
 
-def _hashable(state: Any, file: str, what: str) -> None:
+def _require_hashable(state: Any, file: str, what: str) -> None:
     try:
         hash(state)
     except TypeError:
@@ -121,7 +123,7 @@ def _hashable(state: Any, file: str, what: str) -> None:
         ) from None
 
 
-def plain(value: Hashable) -> Any:
+def to_python(value: Hashable) -> Any:
     """Convert an EDN value to plain Python. A keyword becomes its name."""
     match value:
         case Symbol("true") | Symbol("false"):
@@ -129,9 +131,9 @@ def plain(value: Hashable) -> Any:
         case Keyword(name) | Symbol(name):
             return name
         case tuple():
-            return tuple(map(plain, value))
+            return tuple(map(to_python, value))
         case frozenset():
-            return frozenset(map(plain, value))
+            return frozenset(map(to_python, value))
         case Map():
-            return Map((plain(key), plain(held)) for key, held in value.items())
+            return Map((to_python(key), to_python(held)) for key, held in value.items())
     return value

@@ -32,5 +32,5 @@ class Source:
         line = self.line(at)
         return Place(self.file, line, at - self._lines[line - 1] + 1)
 
-    def bad(self, sentence: str, at: int) -> BadInput:
+    def error_at(self, sentence: str, at: int) -> BadInput:
         return BadInput(sentence, self.place(at))

@@ -10,11 +10,11 @@ from collections.abc import Hashable
 from functools import cached_property
 from typing import Any, ClassVar, TypeGuard
 
-from playground.formats.jepsen.entries import Entry, name
+from playground.formats.jepsen.entries import Entry, bare_name
 from playground.formats.jepsen.model import HistoryModel
 from playground.protocol.consistency.history import READS, UNKNOWN, WRITES, Operation
 from playground.protocol.consistency.objects import CasRegister, KeyValue, MultiRegister, Register
-from playground.text.errors import BadInput, unknown
+from playground.text.errors import BadInput, describe_unknown
 from playground.values import Map, text
 
 
@@ -39,10 +39,11 @@ class RegisterModel(HistoryModel):
     @cached_property
     def _nil_written(self) -> bool:
         return any(
-            e.type == "invoke" and e.f != "read" and self._written(e) is None for e in self.entries
+            e.type == "invoke" and e.f != "read" and self._written_value(e) is None
+            for e in self.entries
         )
 
-    def _written(self, entry: Entry) -> Hashable:
+    def _written_value(self, entry: Entry) -> Hashable:
         return entry.value
 
 
@@ -62,7 +63,7 @@ class CasRegisterModel(RegisterModel):
     def result(self, entry: Entry, op: Operation) -> Any:
         return True if entry.f == "cas" else super().result(entry, op)
 
-    def _written(self, entry: Entry) -> Hashable:
+    def _written_value(self, entry: Entry) -> Hashable:
         return entry.value[-1] if entry.f == "cas" and _is_pair(entry.value) else entry.value
 
 
@@ -100,18 +101,22 @@ class MultiRegisterModel(HistoryModel):
     def start(self, init: Hashable) -> MultiRegister:
         if not isinstance(init, Map):
             return MultiRegister(default=init)
-        known = {name(key): key for e in self.entries for _, key, _ in _sound_parts(e)}
-        return MultiRegister(Map((known.get(name(key), key), v) for key, v in init.items()))
+        known = {
+            bare_name(key): key for e in self.entries for _, key, _ in _try_parse_transaction(e)
+        }
+        return MultiRegister(Map((known.get(bare_name(key), key), v) for key, v in init.items()))
 
     def argument(self, entry: Entry) -> Hashable:
         if entry.value is None:
             return None
-        return tuple((f, key, v if f in WRITES else None) for f, key, v in _parts(entry))
+        return tuple(
+            (f, key, v if f in WRITES else None) for f, key, v in _parse_transaction(entry)
+        )
 
     def result(self, entry: Entry, op: Operation) -> Any:
         return tuple(
             UNKNOWN if f in WRITES or (value is None and not self._may_hold_nil(key)) else value
-            for f, key, value in _parts(entry)
+            for f, key, value in _parse_transaction(entry)
         )
 
     def unchecked_reads(self, op: Operation) -> int:
@@ -127,7 +132,7 @@ class MultiRegisterModel(HistoryModel):
         return {
             key
             for e in self.entries
-            for f, key, value in _sound_parts(e)
+            for f, key, value in _try_parse_transaction(e)
             if e.type == "invoke" and f in WRITES and value is None
         }
 
@@ -136,7 +141,7 @@ def _is_pair(value: Hashable) -> TypeGuard[tuple[Hashable, Hashable]]:
     return isinstance(value, tuple) and len(value) == 2
 
 
-def _parts(entry: Entry) -> list[tuple[str, Hashable, Hashable]]:
+def _parse_transaction(entry: Entry) -> list[tuple[str, Hashable, Hashable]]:
     """Return the reads and writes of a transaction. Raises BadInput if it is malformed."""
     parts = []
     for part in entry.value if isinstance(entry.value, tuple) else (entry.value,):
@@ -145,16 +150,18 @@ def _parts(entry: Entry) -> list[tuple[str, Hashable, Hashable]]:
                 "txn needs a list of reads and writes, as in [[:read :x nil] [:write :y 1]], "
                 f"not {text(entry.value)}"
             )
-        f = name(part[0])
+        f = bare_name(part[0])
         if f not in READS | WRITES:
-            raise BadInput(unknown("part of a transaction", f, ("read", "write", "r", "w")))
+            raise BadInput(
+                describe_unknown("part of a transaction", f, ("read", "write", "r", "w"))
+            )
         parts.append((f, part[1], part[2]))
     return parts
 
 
-def _sound_parts(entry: Entry) -> list[tuple[str, Hashable, Hashable]]:
+def _try_parse_transaction(entry: Entry) -> list[tuple[str, Hashable, Hashable]]:
     """Return a transaction's parts, or [] if it is malformed; that error is reported later."""
     try:
-        return _parts(entry)
+        return _parse_transaction(entry)
     except BadInput:
         return []

@@ -21,7 +21,7 @@ Order = Literal["lines", "index", "time"]
 Moment = int | float | Decimal | Fraction
 
 
-class Timed(NamedTuple):
+class TimedEntries(NamedTuple):
     """The entries, in program order for each process, with their positions in time."""
 
     by: Order
@@ -29,55 +29,57 @@ class Timed(NamedTuple):
     positions: Sequence[int]
 
 
-def timed(entries: Sequence[Entry], source: Source, coarse: bool) -> Timed:
+def order_entries(entries: Sequence[Entry], source: Source, coarse: bool) -> TimedEntries:
     """Order the entries in time. Raises BadInput if the order cannot be determined.
 
     coarse  the times come from a logger and are often equal, so line order breaks ties
     """
     indexes = [e.index for e in entries if isinstance(e.index, int)]
     if len(set(indexes)) == len(entries):
-        if _rising(indexes):
-            return Timed("lines", entries, range(len(entries)))
+        if _is_sorted(indexes):
+            return TimedEntries("lines", entries, range(len(entries)))
         order = sorted(range(len(entries)), key=indexes.__getitem__)
-        return Timed("index", [entries[i] for i in order], range(len(entries)))
-    moments = [_moment(e.time) for e in entries]
+        return TimedEntries("index", [entries[i] for i in order], range(len(entries)))
+    moments = [_parse_time(e.time) for e in entries]
     known = [m for m in moments if m is not None]
-    if _rising(known):
-        return Timed("lines", entries, range(len(entries)))
+    if _is_sorted(known):
+        return TimedEntries("lines", entries, range(len(entries)))
     if len(known) < len(entries):
         lost = entries[moments.index(None)]
-        raise source.bad(
+        raise source.error_at(
             "the lines of this history are not in the order of their :time, and this one has none; "
             "add it, or sort the lines",
             lost.at,
         )
-    return _by_time(entries, known, coarse)
+    return _order_by_time(entries, known, coarse)
 
 
-def first_out_of_time(entries: Sequence[Entry]) -> Entry | None:
+def find_time_reversal(entries: Sequence[Entry]) -> Entry | None:
     """Return the first entry whose time is earlier than its predecessor's."""
-    known = [(moment, e) for e in entries if (moment := _moment(e.time)) is not None]
+    known = [(moment, e) for e in entries if (moment := _parse_time(e.time)) is not None]
     return next((entry for (a, _), (b, entry) in pairwise(known) if b < a), None)
 
 
-def _rising(numbers: Sequence[Moment]) -> bool:
+def _is_sorted(numbers: Sequence[Moment]) -> bool:
     return all(a <= b for a, b in pairwise(numbers))
 
 
-def _by_time(entries: Sequence[Entry], moments: Sequence[Moment], coarse: bool) -> Timed:
+def _order_by_time(
+    entries: Sequence[Entry], moments: Sequence[Moment], coarse: bool
+) -> TimedEntries:
     """Order by `:time`. At equal times invocations precede responses, so the operations overlap."""
     order = sorted(range(len(entries)), key=moments.__getitem__)
     if coarse:
-        return Timed("time", [entries[i] for i in order], range(len(entries)))
+        return TimedEntries("time", [entries[i] for i in order], range(len(entries)))
     ranked = sorted(order, key=lambda i: (moments[i], entries[i].type != "invoke"))
     position = {i: rank for rank, i in enumerate(ranked)}
-    return Timed("time", [entries[i] for i in order], [position[i] for i in order])
+    return TimedEntries("time", [entries[i] for i in order], [position[i] for i in order])
 
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
-def _moment(time: Hashable) -> Moment | None:
+def _parse_time(time: Hashable) -> Moment | None:
     """Return a numeric time unchanged, a date as microseconds, and None for anything else."""
     if isinstance(time, TaggedValue):  # #inst "2026-01-02T03:04:05Z"
         time = time.value

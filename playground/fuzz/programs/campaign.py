@@ -10,13 +10,13 @@ from typing import TYPE_CHECKING
 from playground.catalog.program_file import ProgramFile
 from playground.core import CannotStep, Heal
 from playground.fuzz.campaign import FuzzProgress
-from playground.fuzz.finding import Finding, scratch
+from playground.fuzz.finding import Finding, copy_session
 from playground.fuzz.programs.fuzzer import Failure, Fuzzer
 from playground.fuzz.result import FuzzResult, Reason
 from playground.fuzz.runs.fuzzer import Effort
 from playground.maelstrom.node import Node
 from playground.model_checker.errors import Stopped
-from playground.search.counterexample import follow, lines, narration
+from playground.search.counterexample import narrate_steps, replay_actions, trace_lines
 from playground.session.session import Session
 from playground.session.verdicts import blame
 from playground.text.errors import BadInput
@@ -27,10 +27,12 @@ if TYPE_CHECKING:
 
 SHRINK_SECONDS = 120
 
-ENOUGH = 10
+MIN_REQUESTS = 10
 """Requests of one type, of which at least one should succeed."""
 
-FINISH = "The faults stop, the cluster gets up to 10 seconds to settle, and each node is asked."
+FINISH_NARRATION = (
+    "The faults stop, the cluster gets up to 10 seconds to settle, and each node is asked."
+)
 
 
 def fuzz_program(
@@ -41,7 +43,7 @@ def fuzz_program(
         raise BadInput("programs only run on this machine; leave out --cluster")
     assert isinstance(session.protocol, ProgramFile)
     try:
-        with session.protocol.module.program.prefetching():
+        with session.protocol.module.program.prefetch_processes():
             return _Campaign(session, scope, budget, progress).run()
     except CannotStep as error:
         raise BadInput(str(error)) from error
@@ -57,7 +59,7 @@ class _Campaign:
     ) -> None:
         assert isinstance(session.protocol, ProgramFile)
         self._session, self._scope, self._budget, self._progress = session, scope, budget, progress
-        self._start = scratch(session)
+        self._start = copy_session(session)
         if session.world.cuts:
             self._start.history.do(Heal())
         if session.state.broken:
@@ -81,7 +83,7 @@ class _Campaign:
     def run(self) -> FuzzResult:
         failure = self._search()
         effort, seconds = self._effort, self._seconds
-        finding = self._confirmed(*self._shrunk(failure)) if failure else None
+        finding = self._confirm(*self._shrink(failure)) if failure else None
         model, fuzzer = self._start.world.rules.model, self._fuzzer
         faults = {
             "delays": True,
@@ -91,7 +93,7 @@ class _Campaign:
             "restarts": model.crashes > 0,
         }
         return FuzzResult(
-            session=scratch(self._session),
+            session=copy_session(self._session),
             violation=finding,
             stopped=None if finding else self._stopped,
             seed=self._scope.seed,
@@ -104,7 +106,7 @@ class _Campaign:
             complaints=tuple(
                 f"None of the {count:,} {kind} requests succeeded; Maelstrom would fail this."
                 for kind, count in fuzzer.requested.items()
-                if count >= ENOUGH and not fuzzer.answered[kind]
+                if count >= MIN_REQUESTS and not fuzzer.answered[kind]
             ),
         )
 
@@ -123,7 +125,7 @@ class _Campaign:
             self._stopped = "seconds" if seconds >= self._budget.seconds else "steps"
             raise Stopped
 
-    def _shrunk(self, failure: Failure) -> tuple[Failure, bool]:
+    def _shrink(self, failure: Failure) -> tuple[Failure, bool]:
         """Return the shortest failure found, and whether shrinking ran to its end."""
         if self._fuzzer.real_time:
             return failure, False
@@ -141,15 +143,15 @@ class _Campaign:
             return failure, True
         return failure, False
 
-    def _confirmed(self, failure: Failure, minimal: bool) -> Finding:
+    def _confirm(self, failure: Failure, minimal: bool) -> Finding:
         self._fuzzer.verify(failure)
-        session = scratch(self._start)
-        last = follow(session, failure.actions).stop
+        session = copy_session(self._start)
+        last = replay_actions(session, failure.actions).stop
         steps = range(self._session.state.step + 1, last)
-        trace, sentences = lines(session, steps), narration(session, steps)
+        trace, sentences = trace_lines(session, steps), narrate_steps(session, steps)
         if failure.finish:
             session.say("finish")
-            trace, sentences = [*trace, "finish"], [*sentences, FINISH]
+            trace, sentences = [*trace, "finish"], [*sentences, FINISH_NARRATION]
         broken = next(
             (b for b in session.state.broken if b.property == failure.property.name), None
         )

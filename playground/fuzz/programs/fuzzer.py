@@ -11,11 +11,11 @@ from playground.core import Action, Ask, Deliver, Drop, Duplicate, Envelope, Not
 from playground.fuzz.programs.strategy import Strategy
 from playground.maelstrom.definition import ProgramProtocol
 from playground.maelstrom.errors import CannotRun
-from playground.maelstrom.messages import IDS
+from playground.maelstrom.messages import ID_KEYS
 from playground.maelstrom.node import Node
 from playground.maelstrom.run import Run, Violated
 from playground.maelstrom.settling import MAX_STEPS, settle
-from playground.model_checker.traces.minimise import reductions
+from playground.model_checker.traces.minimise import delta_debug
 from playground.protocol import Property
 from playground.values import Record
 
@@ -85,13 +85,13 @@ class Fuzzer:
             return Failure(violated.property, actions, length is not None, run.world)
         finally:
             self._steps, self._run = self.steps, None
-            self._count(run)
+            self._count_operations(run)
         self._program.stop()
         for past, children in zip(pasts, known, strict=True):
             past.children = children  # frees the run's memory
         return None
 
-    def _count(self, run: Run) -> None:
+    def _count_operations(self, run: Run) -> None:
         for op in run.operations:
             self.requested[op.request.__type__] += 1
             self.answered[op.request.__type__] += self._workload.is_answered(op)
@@ -115,11 +115,11 @@ class Fuzzer:
 
         while True:
             length = len(best.actions)
-            for group in _groups(best.actions):
+            for group in _action_groups(best.actions):
                 rest = [action for action in best.actions if not group(action)]
                 if len(rest) < len(best.actions) and failing(rest) is not None:
                     yield best
-            for _ in reductions(best.actions, failing):
+            for _ in delta_debug(best.actions, failing):
                 yield best
             if any(failing(rest) is not None for rest in _without_one_request(best.actions)):
                 yield best
@@ -146,7 +146,7 @@ class Fuzzer:
                 node.past.verify()
 
 
-def _groups(actions: Actions) -> Iterator[Callable[[Action], bool]]:
+def _action_groups(actions: Actions) -> Iterator[Callable[[Action], bool]]:
     """Yield tests for related actions that are spread over a run, the largest groups first.  Every
     attempt starts processes, so it pays to remove much at once."""
 
@@ -177,7 +177,7 @@ def _without_one_request(actions: Actions) -> Iterator[Actions]:
 
 def _apply_if_possible(run: Run, action: Action) -> None:
     if isinstance(action, Deliver | Drop | Duplicate):
-        envelope = _most_similar(run, action.envelope)
+        envelope = _find_most_similar(run, action.envelope)
         if envelope is None:
             return
         action = type(action)(envelope)
@@ -189,13 +189,13 @@ def _apply_if_possible(run: Run, action: Action) -> None:
         return
 
 
-def _most_similar(run: Run, wanted: Envelope) -> Envelope | None:
+def _find_most_similar(run: Run, wanted: Envelope) -> Envelope | None:
     """Removing a step changes the ids and terms in later messages, so an exact match is rare."""
     like = wanted.src, wanted.dst, type(wanted.message)
     candidates = [e for e in run.in_flight if (e.src, e.dst, type(e.message)) == like]
 
     def similarity(envelope: Envelope) -> float:
         fields = zip(wanted.message.names(), wanted.message, envelope.message, strict=True)
-        return sum(0.1 if name in IDS else 1 for name, old, new in fields if old == new)
+        return sum(0.1 if name in ID_KEYS else 1 for name, old, new in fields if old == new)
 
     return max(reversed(candidates), key=similarity, default=None)

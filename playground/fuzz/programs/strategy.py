@@ -18,16 +18,16 @@ from playground.core import (
     Envelope,
     Fire,
     Recover,
-    undeliverable,
+    why_undeliverable,
 )
-from playground.core.choices import options
+from playground.core.choices import pending_options
 from playground.maelstrom.clients import Client
 from playground.maelstrom.node import Node, Wake
 from playground.maelstrom.run import Run
 from playground.maelstrom.workloads.base import Workload
 from playground.protocol import Pid
 
-BURST = 60
+BURST_STEPS = 60
 """Deliveries in a row, at most."""
 
 
@@ -63,12 +63,12 @@ class Strategy:
         for _ in range(phases):
             previous = focus
             focus = self._random.choice([n for n in self._nodes if n != focus] or self._nodes)
-            self._phase(focus, previous)
+            self._play_phase(focus, previous)
         while self._asks:
-            self._request(focus)
-            self._burst()
+            self._send_request(focus)
+            self._deliver_burst()
 
-    def _phase(self, focus: Pid, previous: Pid) -> None:
+    def _play_phase(self, focus: Pid, previous: Pid) -> None:
         random, others = self._random, [pid for pid in self._nodes if pid != focus]
         self._isolated = set()
         if others and random.random() < self._partitions:
@@ -80,38 +80,38 @@ class Strategy:
         if self._model.crashes and random.random() < 0.4:
             self._restart(random.choice(self._nodes))
         if self._asks is None and self._run.world.timers and random.random() < 0.8:
-            self._establish(focus)
+            self._make_leader(focus)
         for _ in range(random.randint(0, 2)):
             self._wake(focus)
-            self._burst()
+            self._deliver_burst()
         for _ in range(random.randint(1, 3)):
-            self._request(focus if random.random() < 0.8 else random.choice(self._nodes))
+            self._send_request(focus if random.random() < 0.8 else random.choice(self._nodes))
             while random.random() < self._concurrency * 0.7:
-                self._burst(random.randint(0, 3))
-                self._request(random.choice(self._nodes))
-            self._burst()
+                self._deliver_burst(random.randint(0, 3))
+                self._send_request(random.choice(self._nodes))
+            self._deliver_burst()
             for _ in range(3):
                 if self._is_waiting(focus) or random.random() < 0.2:
                     self._wake(focus if random.random() < 0.9 else random.choice(self._nodes))
-                    self._burst()
+                    self._deliver_burst()
         self._delayed = {e for e in self._run.in_flight if self._is_still_delayed(e)}
-        self._burst()
+        self._deliver_burst()
 
-    def _establish(self, node: Pid) -> None:
+    def _make_leader(self, node: Pid) -> None:
         """Time a node out until it answers a probe, without delays.  That makes it the leader, if
         there are leaders, and shows what it has lost."""
         run, delay, self._delay = self._run, self._delay, 0
         for _ in range(3):
             self._wake(node)
-            self._burst()
+            self._deliver_burst()
             if self._clients[node] in run.world.down:
                 break
-            self._choose()
+            self._resolve_choices()
             run.apply(Ask(self._clients[node], self._workload.probe))
-            self._burst()
+            self._deliver_burst()
             if self._is_waiting(node):
                 self._wake(node)
-                self._burst()
+                self._deliver_burst()
             if self._workload.is_answered(run.operations[-1]):
                 break
         self._delay = delay
@@ -122,9 +122,9 @@ class Strategy:
     def _is_waiting(self, node: Pid) -> bool:
         return self._run.client(self._clients[node]).waiting
 
-    def _request(self, node: Pid) -> None:
+    def _send_request(self, node: Pid) -> None:
         run = self._run
-        self._choose()
+        self._resolve_choices()
         if self._asks is None:
             ops = run.operations
             request = self._workload.generate(self._random, len(ops) + 1, ops)
@@ -145,21 +145,21 @@ class Strategy:
             self._run.apply(Crash(node))
             self._run.apply(Recover(node, False))
 
-    def _choose(self) -> None:
+    def _resolve_choices(self) -> None:
         while self._run.world.choosing:
-            self._run.apply(Fire(*self._random.choice(options(self._run.world))))
+            self._run.apply(Fire(*self._random.choice(pending_options(self._run.world))))
 
-    def _burst(self, steps: int = BURST) -> None:
+    def _deliver_burst(self, steps: int = BURST_STEPS) -> None:
         """Deliver what is not delayed, mostly oldest first."""
         run, random = self._run, self._random
         for _ in range(steps):
-            self._choose()
+            self._resolve_choices()
             for envelope in [e for e in run.in_flight if e not in self._sorted]:
                 self._draw_fate(envelope)
             ready = [
                 envelope
                 for envelope in run.in_flight
-                if envelope not in self._delayed and undeliverable(run.world, envelope) is None
+                if envelope not in self._delayed and why_undeliverable(run.world, envelope) is None
             ]
             if not ready:
                 return
@@ -167,7 +167,7 @@ class Strategy:
             if run.world.network.count(envelope) == 1:  # an equal message may be sent again
                 self._sorted.discard(envelope)
             run.apply(Deliver(envelope))
-        self._choose()
+        self._resolve_choices()
 
     def _draw_fate(self, envelope: Envelope) -> None:
         run, lot = self._run, self._random.random

@@ -27,17 +27,17 @@ from playground.core import (
 )
 from playground.fuzz.runs.inputs import Request
 from playground.fuzz.runs.limits import Limits
-from playground.fuzz.runs.traitors import improvised
+from playground.fuzz.runs.traitors import derive_forgery
 from playground.model_checker.errors import Raised
 from playground.model_checker.walks.runner import Run, node_of
 from playground.protocol import Instant, Pid
 from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.protocol.membership import NewView
 
-PROBES = 4
+MAX_PROBES = 4
 """The number of candidates that a move tries in order to find one with an effect."""
 
-ENDLESS = 300
+MAX_REPETITIONS = 300
 """The limit on consecutive choices, and on batches of messages in one round."""
 
 
@@ -101,22 +101,24 @@ class Adversary:
             self.fresh += self.run.apply(action)
         return allowed
 
-    def event(self, action: Action) -> bool:
+    def handle_event(self, action: Action) -> bool:
         """Let a node handle an event, and perhaps crash in the middle of it."""
         if not self.limits.allows(self.run, action):
             return False
         pid = node_of(action)
-        crashes = self.random.random() < self.rates.crash_point and self._cut_short(pid, action)
+        crashes = self.random.random() < self.rates.crash_point and self._crash_mid_step(
+            pid, action
+        )
         sent = self.run.apply(action)
         self.fresh += sent
         if crashes:
-            self._after_crash(pid)
+            self._maybe_reboot(pid)
         self.choose(pid)
         if self.run.corrupt and self.random.random() < self.rates.second:
-            self._second(sent)
+            self._echo_votes(sent)
         return True
 
-    def _cut_short(self, pid: Pid, action: Action) -> bool:
+    def _crash_mid_step(self, pid: Pid, action: Action) -> bool:
         effects = self.run.reaction(pid, action).effects
         if not effects:
             return False
@@ -126,7 +128,7 @@ class Adversary:
 
     def choose(self, pid: Pid) -> None:
         """Resolve a node's pending choices at random."""
-        for _ in range(ENDLESS):
+        for _ in range(MAX_REPETITIONS):
             options = self.run.agenda(pid).options
             if not (options and self.attempt(self.random.choice(options))):
                 return
@@ -145,17 +147,19 @@ class Adversary:
         duplicate = self.random.random() < self.rates.duplicate
         if duplicate and self.attempt(Duplicate(envelope)) and self.random.random() < 0.7:
             self.fresh.pop()
-        return self.event(Deliver(envelope))
+        return self.handle_event(Deliver(envelope))
 
     def deliver_stale(self, side: Sequence[Pid], kind: type | None = None) -> bool:
         """Deliver a delayed message, or an earlier one again.  Nodes ignore most of these, so a few
         are tried for one that changes its receiver; the others stay for later."""
         run = self.run
-        old = dict.fromkeys(run.network + (run.delivered() if self.limits.replays else []))
+        old = dict.fromkeys(
+            run.network + (run.delivered_envelopes() if self.limits.replays else [])
+        )
         for envelope in self.fresh:
             old.pop(envelope, None)
         fitting = [e for e in old if e.dst in side and kind in (None, type(e.message))]
-        for envelope in self.random.sample(fitting, min(len(fitting), PROBES)):
+        for envelope in self.random.sample(fitting, min(len(fitting), MAX_PROBES)):
             if run.model.fifo or run.would_change_receiver(envelope):
                 if envelope not in run.network:
                     run.duplicate_earlier(envelope)
@@ -173,29 +177,29 @@ class Adversary:
 
     def _deliver_or_lose(self, envelope: Envelope) -> bool:
         lost = self.random.random() < self.rates.loss and self.attempt(Drop(envelope))
-        return lost or self.event(Deliver(envelope))
+        return lost or self.handle_event(Deliver(envelope))
 
     def _flush(self, sent_by: Instant | None = None) -> None:
         """Deliver or lose the messages that were sent by this time, or all."""
-        for _ in range(ENDLESS):
+        for _ in range(MAX_REPETITIONS):
             due = [
                 e for e in self.run.network if sent_by is None or e.at is None or e.at <= sent_by
             ]
             self.random.shuffle(due)
-            if not sum(map(self._deliver_or_lose, due[:ENDLESS])):
+            if not sum(map(self._deliver_or_lose, due[:MAX_REPETITIONS])):
                 return
 
-    def lie(self, side: Sequence[Pid]) -> None:
+    def send_forgery(self, side: Sequence[Pid]) -> None:
         run, random = self.run, self.random
         if not run.corrupt:
             return
         prepared = self.limits.plan.forgeries(run.corrupt)
         improvise = not prepared or random.random() < self.rates.improvise
-        forgery = improvised(run, side, random) if improvise else random.choice(prepared)
+        forgery = derive_forgery(run, side, random) if improvise else random.choice(prepared)
         if forgery and forgery.dst in side:
             self._forge(forgery)
 
-    def _second(self, sent: Sequence[Envelope]) -> None:
+    def _echo_votes(self, sent: Sequence[Envelope]) -> None:
         """Let the traitors send a node its own messages: they vote for whatever it votes for."""
         for pid, message, path in dict.fromkeys((e.src, e.message, e.path) for e in sent):
             for traitor in sorted(self.run.corrupt):
@@ -205,7 +209,7 @@ class Adversary:
         """Forge and deliver a message, unless its receiver would ignore it."""
         run, forge = self.run, Forge(forgery)
         deaf = forgery.dst in run.down | run.corrupt or run.agenda(forgery.dst).options
-        if deaf or self._nesting > PROBES or not self.limits.allows(run, forge):
+        if deaf or self._nesting > MAX_PROBES or not self.limits.allows(run, forge):
             return
         if run.has_effect(Deliver(run.runner.forgery(forgery, run.corrupt).made), forge):
             self._nesting += 1  # the reply to a forgery may be echoed in turn
@@ -214,7 +218,7 @@ class Adversary:
 
     # ---- time
 
-    def timeout(self, side: Sequence[Pid]) -> None:
+    def trigger_timeout(self, side: Sequence[Pid]) -> None:
         """Fire a timer, end the round, or let time pass."""
         run = self.run
         if run.now is not None:
@@ -224,7 +228,7 @@ class Adversary:
         if run.model.timing == "rounds" and (not timers or self.random.random() < 0.5):
             self._end_round()
         elif timers:
-            self.event(self.random.choice(timers))
+            self.handle_event(self.random.choice(timers))
 
     def suspect(self, side: Sequence[Pid]) -> None:
         """Prefer a timer that changes its node, such as an election timeout, to a retransmission.
@@ -235,22 +239,22 @@ class Adversary:
         fire = next(filter(run.changes_node, timers), None)
         fire = fire or next((t for t in timers if run.reaction(t.pid, t).sent), None)
         if fire is None or run.model.timing != "async":
-            self.timeout(side)
+            self.trigger_timeout(side)
             return
         everywhere = self.random.random() < (0.8 if self.limits.byzantine else 0.1)
         for each in [t for t in timers if t.timer == fire.timer] if everywhere else [fire]:
-            self.event(each)
+            self.handle_event(each)
 
     def _end_round(self) -> None:
         self._flush()
-        if not self.run.enabled(Tick()):
+        if not self.run.is_enabled(Tick()):
             return
         pid = self.random.choice(self.run.pids)
         unlucky = pid not in self.run.down and self.random.random() < 3 * self.rates.crash_point
-        crashes = unlucky and self._cut_short(pid, Tick())
+        crashes = unlucky and self._crash_mid_step(pid, Tick())
         self.fresh = list(self.run.apply(Tick()))
         if crashes:
-            self._after_crash(pid)
+            self._maybe_reboot(pid)
         for pid in self.run.pids:
             self.choose(pid)
 
@@ -276,7 +280,7 @@ class Adversary:
         timers = [fire for pid in side for fire in run.timers(pid)]
         self.random.shuffle(timers)
         for fire in timers:
-            self.event(fire)
+            self.handle_event(fire)
 
     def drift(self, side: Sequence[Pid]) -> None:
         if self.run.now is not None and (drift := self.run.model.drift):
@@ -290,9 +294,9 @@ class Adversary:
         if self.run.down and self.run.model.recovery and self.random.random() < 0.7:
             self.recover(self.random.choice(sorted(self.run.down)))
         elif self.attempt(Crash(pid := self.random.choice(side))):
-            self._after_crash(pid)
+            self._maybe_reboot(pid)
 
-    def _after_crash(self, pid: Pid) -> None:
+    def _maybe_reboot(self, pid: Pid) -> None:
         if self.random.random() < self.rates.reboot:
             self.recover(pid)
 
@@ -300,7 +304,7 @@ class Adversary:
         if self.attempt(Recover(pid)):
             self.choose(pid)
 
-    def oracle(self, side: Sequence[Pid]) -> None:
+    def report_oracle(self, side: Sequence[Pid]) -> None:
         """Report a leader, a suspicion or a new view to one node or to all of a side."""
         run, random = self.run, self.random
         kinds = list(self.limits.takers.items())  # the first is the most disruptive
@@ -310,12 +314,12 @@ class Adversary:
             return
         missing = [pid for pid in takers if pid in run.down or pid not in side]
         who = random.choice(missing or takers) if kind is Accuse else random.choice(informed)
-        reports = Appoint(who), Accuse(who), Clear(who), NewView(tuple(run.up()))
+        reports = Appoint(who), Accuse(who), Clear(who), NewView(tuple(run.running_nodes()))
         report = next(each for each in reports if type(each) is kind)
         if kind is not NewView and random.random() < 0.5:
             informed = [who if kind is Appoint else random.choice(informed)]
         for pid in informed:
-            self.event(Ask(pid, report))
+            self.handle_event(Ask(pid, report))
 
     # ---- inputs
 
@@ -331,21 +335,21 @@ class Adversary:
         asks = [self._invent(each) if isinstance(each, Request) else each for each in tried]
         possible = [ask for ask in asks if ask and self.limits.allows(run, ask)]
         if possible:  # a leader sends more on a request than a node that only queues it
-            self._give(max(possible, key=lambda ask: len(run.reaction(ask.pid, ask).sent)))
+            self._submit(max(possible, key=lambda ask: len(run.reaction(ask.pid, ask).sent)))
 
-    def _give(self, ask: Ask) -> None:
+    def _submit(self, ask: Ask) -> None:
         if ask in self.unasked:
             self.unasked.remove(ask)
         elif ask != self.run.next_input(ask.pid):
             self.serial += 1 + len(ask.then)
-        self.event(ask)
+        self.handle_event(ask)
 
     def ask_workload(self) -> None:
-        self.unasked = [ask for ask in self.unasked if not self.event(ask)]
+        self.unasked = [ask for ask in self.unasked if not self.handle_event(ask)]
 
     def request(self, request: Request) -> None:
         if ask := self._invent(request):
-            self._give(ask)
+            self._submit(ask)
 
     def _invent(self, request: Request) -> Ask | None:
         """Make up an input.  Its class or its handler may refuse it with a ValueError."""

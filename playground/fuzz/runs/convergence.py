@@ -97,7 +97,7 @@ def stall(run: Run, limits: Limits) -> Stall | None:
         return None
     faulty = tuple(run.log)
     for report in _reports(run, limits):
-        adversary.event(report)
+        adversary.handle_event(report)
     missed = settle(adversary, owed)
     of_workload = limits.plan.workload_goals
     retested = [g for g in owed if g.property.name not in of_workload or g.property in missed]
@@ -123,7 +123,7 @@ def _owed_goals(run: Run, limits: Limits) -> list[Check]:
     """Return the goals that neither the run's faults nor its inputs excuse."""
     excuses, plan = _excuses(run), limits.plan
     goals = [goal for goal in run.checker.goals if not goal.property.excuses & excuses]
-    if plan.inputs.exceeded_by(run.log):
+    if plan.inputs.is_exceeded_by(run.log):
         return [goal for goal in goals if goal.property.name not in plan.workload_goals]
     return goals
 
@@ -233,7 +233,7 @@ def settle(adversary: Adversary, goals: list[Check]) -> list[Property]:
         _drain(adversary, min(end, len(run.log) + STEPS // 4))
         state = run.snapshot()
         if missed := [goal for goal in missed if not goal.holds(state)]:
-            adversary.timeout(run.pids)
+            adversary.trigger_timeout(run.pids)
         quiet = quiet + 1 if run.bodies == before else 0
     return [goal.property for goal in missed]
 
@@ -243,5 +243,5 @@ def _drain(adversary: Adversary, end: int) -> None:
     while len(run.log) < end:
         events: list[Action] = [ask for pid in run.pids if (ask := run.next_input(pid))]
         events += [Deliver(e) for e in run.network if e.dst not in run.down]
-        if not sum(map(adversary.event, events)):
+        if not sum(map(adversary.handle_event, events)):
             return

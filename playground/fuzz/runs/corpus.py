@@ -9,7 +9,7 @@ from random import Random
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.features import Features
 
-TOURNAMENT = 4
+TOURNAMENT_SIZE = 4
 """The number of entries that are compared to pick one."""
 
 STEPS_PER_VISIT = 20
@@ -59,19 +59,21 @@ class Corpus:
         """Record what a run has done since it was last added."""
         run = adversary.run
         if run.changes:
-            saved, shape = adversary.fork(), self._features.of_state(run)
+            saved, shape = adversary.fork(), self._features.state_feature(run)
             self._states.add(shape, saved)
-            for feature, change in {self._features.of_change(c): c for c in run.changes}.items():
+            for feature, change in {
+                self._features.change_feature(c): c for c in run.changes
+            }.items():
                 self._steps.add(feature, saved)
-                if self._features.truncates(change):
+                if self._features.is_truncation(change):
                     self._truncations.add((feature, shape), saved)
-            if (conflict := self._features.of_conflict(run)) is not None:
+            if (conflict := self._features.conflict_feature(run)) is not None:
                 self._conflicts.add(conflict, saved)
             run.changes.clear()
 
     def pick(self, random: Random) -> Adversary:
         pools = self._states, self._steps, self._truncations, self._conflicts, self._conflicts
         pool = random.choice([pool for pool in pools if pool.entries])
-        entry = min(random.choices(pool.entries, k=TOURNAMENT), key=_Entry.cost)
+        entry = min(random.choices(pool.entries, k=TOURNAMENT_SIZE), key=_Entry.cost)
         entry.visits += 1
         return entry.adversary.fork()

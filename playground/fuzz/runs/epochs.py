@@ -9,20 +9,20 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from playground.core import Ask, Deliver, Fire
-from playground.fuzz.runs.strategies import BURST, Strategy
+from playground.fuzz.runs.strategies import BURST_STEPS, Strategy
 from playground.model_checker.walks.runner import Run, node_of
 from playground.protocol import Pid
 
-HOPS = 10
+MAX_HOPS = 10
 """The number of message delays after which an exchange counts as finished."""
 
 
-def epoch(strategy: Strategy) -> None:
+def run_epoch(strategy: Strategy) -> None:
     """Connect a quorum, provoke a change of leader, and submit requests."""
     adversary, random = strategy.adversary, strategy.random
     adversary.rates = adversary.rates._replace(duplicate=0, crash_point=0)
-    previous = _recently_active(strategy.run)
-    side = strategy.side = _quorum(strategy)
+    previous = _recent_nodes(strategy.run)
+    side = strategy.side = _pick_quorum(strategy)
     if random.random() < strategy.crashes / 2:
         adversary.crash(previous or side)
     if random.random() < 0.8:
@@ -32,24 +32,26 @@ def epoch(strategy: Strategy) -> None:
         if not _exchange(strategy, interrupt=strategy.unfinished):
             break
     if random.random() < 0.3:
-        random.choice((adversary.timeout, adversary.deliver_delayed, adversary.deliver_stale))(side)
+        random.choice(
+            (adversary.trigger_timeout, adversary.deliver_delayed, adversary.deliver_stale)
+        )(side)
         _exchange(strategy, interrupt=0.3)
 
 
-def _quorum(strategy: Strategy) -> list[Pid]:
+def _pick_quorum(strategy: Strategy) -> list[Pid]:
     """Leave out as many honest servers as the model tolerates."""
     run, random, limits = strategy.run, strategy.random, strategy.adversary.limits
     honest = sorted(limits.counted - run.corrupt)
     tolerated = min(run.model.crashes + limits.byzantine, (len(limits.counted) - 1) // 2)
     count = min(max(tolerated, 1), len(honest) - 1) if honest and random.random() < 0.85 else 0
     isolated = random.sample(honest, count)
-    latest = next(iter(_recently_active(run)), None)  # it may hold state that no other node has
+    latest = next(iter(_recent_nodes(run)), None)  # it may hold state that no other node has
     if isolated and latest and latest in honest and random.random() < 0.5:
         isolated[0] = latest
     return [pid for pid in run.pids if pid not in isolated]
 
 
-def _recently_active(run: Run) -> list[Pid]:
+def _recent_nodes(run: Run) -> list[Pid]:
     """Return the nodes that took the last few steps, the latest first."""
     recent = reversed(run.log[-len(run.pids) - 1 :])
     return [node_of(action) for action in recent if isinstance(action, Deliver | Fire | Ask)]
@@ -62,9 +64,9 @@ def _elect(strategy: Strategy, returning: list[Pid]) -> None:
     candidates = returning if returning and random.random() < 0.6 else side
     if run.model.timing != "async":
         if limits.takers:
-            adversary.oracle(side)
+            adversary.report_oracle(side)
         for _ in range(random.choice((1, 3, 8))):
-            adversary.timeout(side)
+            adversary.trigger_timeout(side)
             _exchange(strategy, interrupt=0.1)
         return
     if limits.byzantine:  # no replica starts a view change alone, or without a pending request
@@ -72,10 +74,10 @@ def _elect(strategy: Strategy, returning: list[Pid]) -> None:
         if random.random() < 0.5:
             adversary.ask(clients)
             adversary.fresh.clear()
-        adversary.timeout(clients)
+        adversary.trigger_timeout(clients)
         _exchange(strategy, interrupt=0.5, hops=(1,))
     if limits.takers:
-        adversary.oracle(side)
+        adversary.report_oracle(side)
     else:
         adversary.suspect(candidates if any(map(run.timers, candidates)) else side)
     candidates = sorted({envelope.src for envelope in adversary.fresh})
@@ -94,10 +96,10 @@ def _exchange(strategy: Strategy, interrupt: float, hops: Sequence[int] = ()) ->
     hops = hops or (
         (0, 1, 2, 2, 3, 3, 5) if adversary.limits.byzantine else (0, 0, 0, 1, 2, 2, 3, 4)
     )
-    last = random.choice(hops) if random.random() < interrupt else HOPS
+    last = random.choice(hops) if random.random() < interrupt else MAX_HOPS
     for hop in range(last + 1):
         for _ in range(3):
-            strategy.lie()
+            strategy.send_forgeries()
         receivers = (
             strategy.side
             if hop < last
@@ -108,7 +110,7 @@ def _exchange(strategy: Strategy, interrupt: float, hops: Sequence[int] = ()) ->
         if not arriving:
             break
         random.shuffle(arriving)
-        for envelope in arriving[:BURST]:
+        for envelope in arriving[:BURST_STEPS]:
             strategy.deliver(envelope)
     adversary.fresh = []
-    return last == HOPS
+    return last == MAX_HOPS

@@ -14,12 +14,12 @@ from playground.core import Action, Drop
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.convergence import Stall, stall
 from playground.fuzz.runs.corpus import Corpus
-from playground.fuzz.runs.epochs import epoch
+from playground.fuzz.runs.epochs import run_epoch
 from playground.fuzz.runs.features import Features
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Plan
 from playground.fuzz.runs.strategies import Strategy
-from playground.fuzz.runs.traitors import corruptions
+from playground.fuzz.runs.traitors import pick_corruptions
 from playground.model_checker.errors import Raised
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.walks.runner import Run, Runner
@@ -33,18 +33,18 @@ PORTFOLIO: tuple[tuple[Callable[[Strategy], None], int], ...] = (
     (Strategy.race, 1),
     (Strategy.scatter, 6),
     (Strategy.partition, 6),
-    (Strategy.hold_kinds, 5),
-    *[(epoch, 3)] * 4,
+    (Strategy.hold_message_kinds, 5),
+    *[(run_epoch, 3)] * 4,
 )
 """The kinds of phase, each with the number of phases in a short run."""
 
-INPUTS = 8
+MAX_INPUTS = 8
 """The maximum number of inputs beyond the workload, because long histories are slow to check."""
 
-LONGEST_RUN = 600
+MAX_RUN_STEPS = 600
 """The number of steps after which a run starts no further phase."""
 
-RESUME = 0.45
+RESUME_PROBABILITY = 0.45
 """The share of runs that continue one from the corpus."""
 
 CHECK_COST = 10
@@ -94,7 +94,7 @@ class Tally:
         total.note(later.failure)
         return total
 
-    def found(self, kind: Kind) -> bool:
+    def has_found(self, kind: Kind) -> bool:
         return self.failure is not None and self.failure.kind == kind
 
 
@@ -118,7 +118,7 @@ class Fuzzer:
         self._features = Features(self.runner.behaviour)
         self._checker = Checker(self.runner.behaviour, self.plan.properties)
 
-    def batch(self, seed: int, number: int, tally: Tally, poll: Callable[[], None]) -> None:
+    def run_batch(self, seed: int, number: int, tally: Tally, poll: Callable[[], None]) -> None:
         """Run a batch up to its first safety violation.  `poll` may raise an exception to stop it;
         `tally` is up to date whenever it is called."""
         if self.runner.behaviour.calls > CACHED_REACTIONS:
@@ -136,11 +136,11 @@ class Fuzzer:
             report()
             effort.runs += 1
             liveness = bool(self._checker.goals) and on_liveness < share * runner.steps
-            resume = not liveness and bool(corpus) and random.random() < RESUME
-            adversary = corpus.pick(random) if resume else self._adversary(random)
+            resume = not liveness and bool(corpus) and random.random() < RESUME_PROBABILITY
+            adversary = corpus.pick(random) if resume else self._make_adversary(random)
             try:
                 if resume:
-                    adversary.quota = INPUTS
+                    adversary.quota = MAX_INPUTS
                 else:
                     self._begin(adversary, liveness)
                 lengths = (
@@ -163,21 +163,21 @@ class Fuzzer:
             finally:
                 effort.steps = runner.steps
 
-    def _adversary(self, random: Random) -> Adversary:
+    def _make_adversary(self, random: Random) -> Adversary:
         return Adversary(Run(self.runner, self._checker), self.limits, random)
 
     def _begin(self, adversary: Adversary, liveness: bool) -> None:
         """Choose the traitors, clock rates and inputs of a new run."""
         run, random, inputs = adversary.run, adversary.random, self.plan.inputs
         run.check()
-        for corruption in corruptions(self.limits, random):
+        for corruption in pick_corruptions(self.limits, random):
             adversary.attempt(corruption)
         for pid in run.pids:
             adversary.choose(pid)
             adversary.drift([pid])
         # Other inputs, such as removing a server, may rightly put a goal out of reach.
         adversary.requests = inputs.repeats if liveness else inputs.select(random)
-        adversary.quota = random.choice((0, 3, INPUTS, INPUTS, INPUTS))
+        adversary.quota = random.choice((0, 3, MAX_INPUTS, MAX_INPUTS, MAX_INPUTS))
         rounds = run.model.timing == "rounds"  # such protocols expect inputs before round 1
         if rounds:
             for _ in range(random.choice((0, len(run.pids)))):
@@ -194,7 +194,7 @@ class Fuzzer:
         if not length:
             phase = Strategy.race
         for _ in range(max(1, round(count * length))):
-            if len(run.log) > LONGEST_RUN:
+            if len(run.log) > MAX_RUN_STEPS:
                 break
             phase(strategy)
             corpus.add(adversary)

@@ -12,7 +12,7 @@ from playground.core import Action, Ask
 from playground.protocol import Input, Pid
 
 
-class Fresh(NamedTuple):
+class FreshValue(NamedTuple):
     """A placeholder for a value that no earlier input of the run had."""
 
     values: Sequence[Any]
@@ -27,7 +27,7 @@ class Template(NamedTuple):
     def draw(self, random: Random, serial: int) -> Input:
         values = {name: random.choice(options) for name, options in self.fields.items()}
         for name, value in values.items():
-            if isinstance(value, Fresh):
+            if isinstance(value, FreshValue):
                 values[name] = value.values[serial % len(value.values)]
         return self.kind(**values)
 
@@ -57,7 +57,7 @@ class Inputs:
     repeats: tuple[Request, ...] = ()
     others: tuple[Request, ...] = ()
 
-    def exceeded_by(self, actions: Iterable[Action]) -> bool:
+    def is_exceeded_by(self, actions: Iterable[Action]) -> bool:
         """Return whether these actions include a request beyond the workload."""
         kinds = {t.kind for request in (*self.repeats, *self.others) for t in request.templates}
         asks = (a for a in actions if isinstance(a, Ask) and type(a.input) in kinds)

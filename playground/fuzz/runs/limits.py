@@ -1,13 +1,13 @@
 """Decides which actions stay inside the model, for both the strategies and the shrinker.
 
-`core.assumptions.breaches` makes the same decision after the fact, and every counterexample is
+`core.assumptions.find_breaches` makes the same decision after the fact, and every counterexample is
 replayed against it. The core has no rules for oracles; those here match the live schedule.
 """
 
 from __future__ import annotations
 
 from playground.core import Action, Ask, Crash, Drop, Duplicate, Elapse, Envelope, Forge, Recover
-from playground.core.assumptions import counted, tolerated_traitors
+from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.world import in_flight_indices
 from playground.fuzz.runs.plan import Plan
 from playground.model_checker.walks.runner import Run
@@ -17,7 +17,7 @@ from playground.protocol.membership import NewView
 from playground.protocol.roles import stack, taker
 
 
-def _survives_reboots(plan: Plan) -> bool:
+def _is_reboot_safe(plan: Plan) -> bool:
     """Return whether the protocol should stay safe across a reboot, as stable fields indicate.
     Paxos with two acceptors tolerates no crash, but only its progress depends on that.
     """
@@ -45,9 +45,9 @@ class Limits:
         self.plan = plan
         self.model = start.rules.model
         self.processes = [pid for pid in start.rules.pids if pid not in start.rules.memory]
-        self.counted = frozenset(counted(start)).intersection(self.processes)
+        self.counted = frozenset(counted_nodes(start)).intersection(self.processes)
         self.byzantine = tolerated_traitors(start)
-        self.crashes = self.model.crashes or int(_survives_reboots(plan))
+        self.crashes = self.model.crashes or int(_is_reboot_safe(plan))
         model, rules = self.model, start.rules
         noticed = (
             model.fifo
@@ -63,9 +63,9 @@ class Limits:
         }
 
     def allows(self, run: Run, action: Action) -> bool:
-        return self._in_model(run, action) and run.enabled(action)
+        return self._is_in_model(run, action) and run.is_enabled(action)
 
-    def _in_model(self, run: Run, action: Action) -> bool:
+    def _is_in_model(self, run: Run, action: Action) -> bool:
         match action:
             case Ask(pid, _, then) if then and run.body(pid).program:
                 return False  # the client would abandon its remaining inputs, such as an unlock
@@ -112,5 +112,5 @@ class Limits:
             case Clear(who):
                 return who != pid and (fallible or who not in run.down)
             case NewView(members):
-                return bool(run.down) and list(members) == run.up() and pid == members[0]
-        return asked.leaves_while(run.up()) is None
+                return bool(run.down) and list(members) == run.running_nodes() and pid == members[0]
+        return asked.leaves_while(run.running_nodes()) is None

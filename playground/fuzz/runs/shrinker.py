@@ -8,7 +8,7 @@ from playground.core import Action, Ask, Deliver, Drop, Duplicate, Elapse, Tick
 from playground.fuzz.runs.convergence import Stall, stall
 from playground.fuzz.runs.fuzzer import Failure, Fuzzer
 from playground.model_checker.errors import Raised
-from playground.model_checker.traces.minimise import reductions
+from playground.model_checker.traces.minimise import delta_debug
 from playground.model_checker.walks.runner import Run
 from playground.model_checker.walks.safety import Checker, Violated
 
@@ -34,15 +34,15 @@ class Shrinker:
     def shrink(self, actions: Actions) -> Iterator[Actions]:
         """Yield ever shorter runs that fail in the same way."""
         while True:
-            for actions in reductions(actions, self.failing):  # noqa: B020 - continues from the last
+            for actions in delta_debug(actions, self.find_failing_prefix):  # noqa: B020 - continues from the last
                 yield actions
-            results = map(self.failing, _simplifications(actions))
+            results = map(self.find_failing_prefix, _simplifications(actions))
             shorter = next((r for r in results if r is not None and len(r) < len(actions)), None)
             if shorter is None:
                 return
             yield (actions := shorter)
 
-    def failing(self, actions: Sequence[Action]) -> Actions | None:
+    def find_failing_prefix(self, actions: Sequence[Action]) -> Actions | None:
         """Return those of the actions that can be taken, up to the failure; None without one."""
         self._adapted = False
         found = self._replay(actions, adapt=True)
@@ -56,10 +56,14 @@ class Shrinker:
                 if self._limits.allows(run, action):
                     if self._is_in_turn(run, action):
                         run.apply(action)
-                elif adapt and (other := _similar(run, action)) and self._limits.allows(run, other):
+                elif (
+                    adapt
+                    and (other := _redirect_action(run, action))
+                    and self._limits.allows(run, other)
+                ):
                     self._adapted = True
                     run.apply(other)
-            return self._stalled(run) if self._failure.kind == "liveness" else None
+            return self._find_stall(run) if self._failure.kind == "liveness" else None
         except Violated:
             return tuple(run.log)
         except Raised as raised:
@@ -79,7 +83,7 @@ class Shrinker:
             return not (program.busy and action.input == program.inputs[0])
         return True
 
-    def _stalled(self, run: Run) -> Actions | None:
+    def _find_stall(self, run: Run) -> Actions | None:
         taken = tuple(run.log)
         found = stall(run, self._limits)
         if found is None or found.goal.name != self._failure.name:
@@ -88,7 +92,7 @@ class Shrinker:
         return taken
 
 
-def _similar(run: Run, action: Action) -> Action | None:
+def _redirect_action(run: Run, action: Action) -> Action | None:
     """Redirect an action to the latest message of the same kind on its link.  Removing an election
     changes the term in all later messages, which would otherwise be skipped."""
     if isinstance(action, Deliver | Drop | Duplicate):

@@ -16,7 +16,7 @@ from playground.protocol import Pid
 
 Move = Callable[[Sequence[Pid]], object]
 
-BURST = 80
+BURST_STEPS = 80
 """The maximum number of deliveries in one phase."""
 
 
@@ -49,14 +49,14 @@ class Strategy:
         self.unfinished = choice((0.3, 0.6, 0.9))
         self.calm = choice((0.5, 0.75, 0.9))
         weights: dict[Move, float] = {
-            adversary.timeout: choice((0.3, 0.3, 2)),
+            adversary.trigger_timeout: choice((0.3, 0.3, 2)),
             adversary.suspect: choice((0.3, 1, 2)),
             adversary.ask: choice((1, 3)),
             adversary.crash: self.crashes,
             adversary.deliver_stale: choice((0, 1)),
             adversary.deliver_delayed: choice((0, 0.5, 1)),
             adversary.release: choice((0, 0, 0.5)),
-            adversary.oracle: choice((0.3, 1, 3)) if adversary.limits.takers else 0,
+            adversary.report_oracle: choice((0.3, 1, 3)) if adversary.limits.takers else 0,
             adversary.drift: choice((0, 0.5)) if self.run.model.drift else 0,
         }
         self._moves, self._weights = list(weights), list(weights.values())
@@ -70,7 +70,7 @@ class Strategy:
         starts += [adversary.suspect] * random.choice(
             (0, 1, 6) if run.model.timing == "async" else (2, 9)
         )
-        starts += [adversary.oracle] * (3 if adversary.limits.takers else 0)
+        starts += [adversary.report_oracle] * (3 if adversary.limits.takers else 0)
         left, crashes = random.choice((2, 3, 4, 6, 8)), random.choice((0, 1, 1, 2))
         left *= 1 if run.model.timing == "async" else 2
         slow: dict[tuple[Pid, Pid], float] = defaultdict(lambda: random.choice((1, 1, 0.05)))
@@ -78,7 +78,7 @@ class Strategy:
             unlucky = crashes > 0 and random.random() < 0.15
             crashes -= unlucky
             adversary.rates = adversary.rates._replace(crash_point=unlucky)
-            self.lie()
+            self.send_forgeries()
             ready = [e for e in run.network if e.dst not in run.down]
             speeds = [slow[e.src, e.dst] for e in ready]
             if left and random.random() * (sum(speeds) + self.calm) < self.calm:
@@ -95,9 +95,9 @@ class Strategy:
         adversary, random = self.adversary, self.random
         self.side = self.run.pids
         for _ in range(5):
-            self.lie()
+            self.send_forgeries()
             if not adversary.fresh or random.random() > self.calm:
-                self._move()(self.side)
+                self._pick_move()(self.side)
             elif random.random() < self.delay:
                 adversary.take_fresh()
             else:
@@ -107,12 +107,14 @@ class Strategy:
         """Isolate some nodes, make one move, deliver for a while, and delay the rest."""
         adversary, random, nodes = self.adversary, self.random, len(self.run.pids)
         self._repartition()
-        move = self._move()
-        for _ in range(self._repeats(move)):
+        move = self._pick_move()
+        for _ in range(self._pick_repeat_count(move)):
             move(self.side)
-            left = random.choice((0, random.randint(1, nodes), random.randint(1, nodes**2), BURST))
+            left = random.choice(
+                (0, random.randint(1, nodes), random.randint(1, nodes**2), BURST_STEPS)
+            )
             while left:
-                self.lie()
+                self.send_forgeries()
                 if not adversary.fresh:
                     break
                 if (envelope := adversary.take_fresh()).dst in self.side:
@@ -120,21 +122,21 @@ class Strategy:
                     left -= 1
         adversary.fresh.clear()
 
-    def hold_kinds(self) -> None:
+    def hold_message_kinds(self) -> None:
         """Make a few moves while some kinds of message reach one node or none."""
         self._repartition()
         for _ in range(self.random.choice((0, 0, 1, 2))):
-            self._move()(self.side)
+            self._pick_move()(self.side)
         receivers: dict[type, Sequence[Pid]] = {}
-        move = self._move()
-        for _ in range(self._repeats(move)):
+        move = self._pick_move()
+        for _ in range(self._pick_repeat_count(move)):
             move(self.side)
             self._deliver_by_kind(receivers)
 
     def _deliver_by_kind(self, receivers: dict[type, Sequence[Pid]]) -> None:
         adversary, random = self.adversary, self.random
-        for _ in range(BURST):
-            self.lie()
+        for _ in range(BURST_STEPS):
+            self.send_forgeries()
             if not adversary.fresh:
                 return
             envelope = adversary.take_fresh()
@@ -160,15 +162,15 @@ class Strategy:
                 return
         adversary.deliver(envelope)
 
-    def _move(self) -> Move:
+    def _pick_move(self) -> Move:
         return self.random.choices(self._moves, self._weights)[0]
 
-    def _repeats(self, move: Move) -> int:
+    def _pick_repeat_count(self, move: Move) -> int:
         """Return how often to repeat a move. With clocks, a partition must outlast several
         heartbeats before anything expires.
         """
         waits = self.run.now is not None and move in (
-            self.adversary.timeout,
+            self.adversary.trigger_timeout,
             self.adversary.suspect,
         )
         return self.random.choice((1, 1, 3, 8)) if waits else 1
@@ -179,7 +181,7 @@ class Strategy:
             isolated = min(self.random.choice((0, 1, 1, 1, (len(pids) - 1) // 2)), len(pids) - 1)
             self.side = self.random.sample(pids, len(pids) - isolated)
 
-    def lie(self) -> None:
+    def send_forgeries(self) -> None:
         if self.forgery_rate:
             for _ in range(int(self.forgery_rate + self.random.random())):
-                self.adversary.lie(self.side)
+                self.adversary.send_forgery(self.side)

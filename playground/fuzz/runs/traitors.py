@@ -12,11 +12,11 @@ from playground.model_checker.walks.runner import Run
 from playground.protocol import Pid, Signed
 from playground.values import Record, fixed, replace
 
-RECENT = 12
+RECENT_MESSAGES = 12
 """The number of latest messages from which forgeries are mostly derived."""
 
 
-def corruptions(limits: Limits, random: Random) -> list[Corrupt]:
+def pick_corruptions(limits: Limits, random: Random) -> list[Corrupt]:
     """Choose traitors.  Each is silent, runs the honest code or follows a strategy, and may send
     forgeries besides."""
     candidates = limits.plan.traitors
@@ -33,12 +33,12 @@ def corruptions(limits: Limits, random: Random) -> list[Corrupt]:
     ]
 
 
-def improvised(run: Run, receivers: Sequence[Pid], random: Random) -> Envelope | None:
+def derive_forgery(run: Run, receivers: Sequence[Pid], random: Random) -> Envelope | None:
     """Derive a forgery from a message of this run, by repeating it in a traitor's name or mixing it
     with another of its kind. This reaches views and certificates that no prepared list has.
     """
-    seen = run.delivered()
-    recent = seen[-RECENT:] + run.network[-RECENT:]
+    seen = run.delivered_envelopes()
+    recent = seen[-RECENT_MESSAGES:] + run.network[-RECENT_MESSAGES:]
     if not recent:
         return None
     original, traitor = random.choice(recent), random.choice(sorted(run.corrupt))
@@ -47,21 +47,21 @@ def improvised(run: Run, receivers: Sequence[Pid], random: Random) -> Envelope |
         e for e in seen + recent if type(e.message) is type(message) and e.path == original.path
     ]
     if random.random() < 0.5:
-        message = _mutated(message, random.choice(alike).message, traitor, random)
+        message = _mutate(message, random.choice(alike).message, traitor, random)
     receiver = random.choice(alike).dst
     if receiver in run.corrupt or receiver not in receivers:
         return None
     return Envelope(traitor, receiver, message, path=original.path)
 
 
-def _mutated(value: Any, donor: Any, traitor: Pid, random: Random) -> Any:
+def _mutate(value: Any, donor: Any, traitor: Pid, random: Random) -> Any:
     """Change parts of a value without changing its type."""
     match value:
         case Signed():
             return donor if donor != value else replace(value, by=traitor)
         case Record() if type(donor) is type(value):
             changes = {
-                name: _mutated(getattr(value, name), getattr(donor, name), traitor, random)
+                name: _mutate(getattr(value, name), getattr(donor, name), traitor, random)
                 for name in value.__struct_fields__
                 if random.random() < 0.5
             }

@@ -18,7 +18,7 @@ from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.walks.runner import Run, Runner
 from playground.model_checker.walks.safety import Checker, Violated
 
-PROBES = 3
+PROBE_RUNS = 3
 """The number of requests that are tried ahead of the workload."""
 
 
@@ -26,21 +26,21 @@ def with_workload_goals(plan: Plan) -> Plan:
     """Mark the lasting goals that a fault-free run reaches only without further requests."""
     runner = Runner(Behaviour(plan.start, trusting=True))
     plain = replace(plan, inputs=Inputs(plan.inputs.workload))
-    probes = (None, *plan.inputs.repeats[-PROBES:])
+    probes = (None, *plan.inputs.repeats[-PROBE_RUNS:])
     names = frozenset(
         p.name
         for p in plan.properties
         if p.kind == "eventually"
         and p.lasting
-        and any(_misses(runner, plan, p.name, first) for first in probes)
-        and not _misses(runner, plain, p.name, None)
+        and any(_misses_goal(runner, plan, p.name, first) for first in probes)
+        and not _misses_goal(runner, plain, p.name, None)
     )
     # The check that a goal stays reached has the goal's name, and would apply to every run.
     kept = tuple(p for p in plan.properties if p.kind == "eventually" or p.name not in names)
     return replace(plan, properties=kept, workload_goals=names)
 
 
-def _misses(runner: Runner, plan: Plan, name: str, first: Request | None) -> bool:
+def _misses_goal(runner: Runner, plan: Plan, name: str, first: Request | None) -> bool:
     """Return whether a fault-free run that starts with this request misses or loses the goal."""
     checker = Checker(runner.behaviour, [p for p in plan.properties if p.name == name])
     run, limits = Run(runner, checker), Limits(plan)

@@ -8,7 +8,7 @@ from playground.maelstrom.workloads.echo import ECHO
 from playground.maelstrom.workloads.kafka import KAFKA
 from playground.maelstrom.workloads.lin_kv import LIN_KV
 from playground.maelstrom.workloads.sets import BROADCAST, G_SET
-from playground.maelstrom.workloads.transactions import LEVELS, transactions
+from playground.maelstrom.workloads.transactions import LEVELS, make_workload
 from playground.maelstrom.workloads.unique_ids import UNIQUE_IDS
 
 TXN = "txn-rw-register"
@@ -24,7 +24,7 @@ WORKLOADS: dict[str, Workload] = {
         PN_COUNTER,
         LIN_KV,
         KAFKA,
-        transactions(TXN, "strict-serializable"),  # Maelstrom's default
-        *(transactions(f"{TXN}/{level}", level) for level in LEVELS),
+        make_workload(TXN, "strict-serializable"),  # Maelstrom's default
+        *(make_workload(f"{TXN}/{level}", level) for level in LEVELS),
     )
 }

@@ -8,7 +8,7 @@ from inspect import cleandoc
 from random import Random
 from typing import Any
 
-from playground.maelstrom.clients import Operation, Request, history, operations
+from playground.maelstrom.clients import Operation, Request, history, pair_operations
 from playground.protocol import Clash, Property, System, Verdict
 from playground.protocol.model import TRUST, Assumption
 from playground.protocol.pictures import Picture
@@ -16,7 +16,7 @@ from playground.values import text
 
 History = Sequence[Operation]
 
-NEEDS = frozenset[Assumption]({*TRUST, "crash bound"})
+DEFAULT_ASSUMPTIONS = frozenset[Assumption]({*TRUST, "crash bound"})
 """Programs have no disk, so no property is expected to survive a crash that the model excludes."""
 
 
@@ -52,17 +52,19 @@ class Workload:
         return op.outcome == "ok" or op.error in self.answers
 
 
-def checker(check: Callable[[History], Verdict]) -> Property:
+def safety_property(check: Callable[[History], Verdict]) -> Property:
     """Turn a function of the clients' operations into a safety property."""
 
     def holds(system: System) -> Verdict:
-        return check(operations(system.told(history)))
+        return check(pair_operations(system.told(history)))
 
     doc = cleandoc(check.__doc__ or "")
-    return Property(check.__name__, "always", holds, sees=(history,), needs=NEEDS, doc=doc)
+    return Property(
+        check.__name__, "always", holds, sees=(history,), needs=DEFAULT_ASSUMPTIONS, doc=doc
+    )
 
 
-def convergence(current: Callable[[Operation, History], Verdict], doc: str) -> Property:
+def convergence_property(current: Callable[[Operation, History], Verdict], doc: str) -> Property:
     """Return the property that final reads are current."""
 
     def converged(ops: History) -> Verdict:
@@ -70,14 +72,14 @@ def convergence(current: Callable[[Operation, History], Verdict], doc: str) -> P
         return next((verdict for verdict in verdicts if not verdict), True)
 
     converged.__doc__ = doc
-    return checker(converged)
+    return safety_property(converged)
 
 
-def succeeded(ops: History, kind: type[Request]) -> list[Operation]:
+def successful_ops(ops: History, kind: type[Request]) -> list[Operation]:
     return [op for op in ops if op.outcome == "ok" and isinstance(op.request, kind)]
 
 
-def attempted(ops: History, kind: type[Request]) -> list[Operation]:
+def possible_ops(ops: History, kind: type[Request]) -> list[Operation]:
     """Return the operations of a kind that may have taken effect."""
     return [op for op in ops if op.outcome != "fail" and isinstance(op.request, kind)]
 
@@ -86,7 +88,7 @@ def first_clash(sentences: Iterable[str]) -> Verdict:
     return next(map(Clash, sentences), True)
 
 
-def shown(value: Any) -> str:
+def format_briefly(value: Any) -> str:
     """Return a value for a sentence, shortened if it is long."""
     words = "null" if value is None else text(value)
     return words if len(words) <= 60 else f"{words[:59]}…"

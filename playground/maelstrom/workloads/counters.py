@@ -5,9 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from playground.maelstrom.clients import Operation, Request, field, is_integer
+from playground.maelstrom.clients import Operation, Request, is_integer, read_field
 from playground.maelstrom.messages import Body
-from playground.maelstrom.workloads.base import History, Workload, attempted, convergence
+from playground.maelstrom.workloads.base import (
+    History,
+    Workload,
+    convergence_property,
+    possible_ops,
+)
 from playground.protocol import Clash, Verdict
 
 
@@ -24,14 +29,14 @@ class Read(Request):
     __type__ = "read"
 
     def result(self, reply: Body) -> Any:
-        return field(reply, "value", "an integer", is_integer)
+        return read_field(reply, "value", "an integer", is_integer)
 
 
 def is_sum(read: Operation, ops: History) -> Verdict:
     """An add of unknown outcome may count or not."""
     if not isinstance(read.request, Read):
         return True
-    adds = attempted(ops, Add)
+    adds = possible_ops(ops, Add)
     known = sum(op.request.delta for op in adds if op.precedes(read))
     possible = {known}
     for op in adds:
@@ -46,12 +51,12 @@ def is_sum(read: Operation, ops: History) -> Verdict:
     )
 
 
-converged = convergence(
+converged = convergence_property(
     is_sum, "Once the faults have stopped, every node reads the sum of all adds."
 )
 
 
-def _counter(name: str, deltas: Sequence[int]) -> Workload:
+def _make_workload(name: str, deltas: Sequence[int]) -> Workload:
     return Workload(
         name,
         (Add, Read),
@@ -64,5 +69,5 @@ def _counter(name: str, deltas: Sequence[int]) -> Workload:
     )
 
 
-G_COUNTER = _counter("g-counter", range(5))
-PN_COUNTER = _counter("pn-counter", range(-5, 5))
+G_COUNTER = _make_workload("g-counter", range(5))
+PN_COUNTER = _make_workload("pn-counter", range(-5, 5))

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
-from playground.maelstrom.clients import Request, field
+from playground.maelstrom.clients import Request, read_field
 from playground.maelstrom.messages import Body, encode
 from playground.maelstrom.workloads.base import (
     History,
     Workload,
-    checker,
     first_clash,
-    shown,
-    succeeded,
+    format_briefly,
+    safety_property,
+    successful_ops,
 )
 from playground.protocol import Verdict
 
@@ -24,15 +24,16 @@ class Echo(Request):
     echo: Any
 
     def result(self, reply: Body) -> Any:
-        return field(reply, "echo")
+        return read_field(reply, "echo")
 
 
-@checker
+@safety_property
 def echoed(ops: History) -> Verdict:
     """Each reply carries the payload of its request."""
     return first_clash(
-        f"{op.client} sent {shown(op.request.echo)} and got {shown(op.result)} back"
-        for op in succeeded(ops, Echo)
+        f"{op.client} sent {format_briefly(op.request.echo)} and got "
+        f"{format_briefly(op.result)} back"
+        for op in successful_ops(ops, Echo)
         if encode(op.result) != encode(op.request.echo)
     )
 

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from random import Random
 from typing import Any
 
-from playground.maelstrom.clients import Operation, Request, field, history, operations
+from playground.maelstrom.clients import Operation, Request, history, pair_operations, read_field
 from playground.maelstrom.messages import Body
-from playground.maelstrom.workloads.base import History, Workload, attempted, checker
+from playground.maelstrom.workloads.base import History, Workload, possible_ops, safety_property
 from playground.protocol import Clash, System, Verdict
 from playground.protocol.consistency import history as histories
 from playground.protocol.consistency.linear import LinearizabilityResult
@@ -17,7 +17,7 @@ from playground.protocol.consistency.objects import CasRegister
 from playground.protocol.history_picture import over_time
 from playground.protocol.pictures import Timeline, picture
 
-MISSING, MISMATCH = "key-does-not-exist", "precondition-failed"
+MISSING_KEY_ERROR, MISMATCH_ERROR = "key-does-not-exist", "precondition-failed"
 
 
 class Read(Request):
@@ -27,7 +27,7 @@ class Read(Request):
     key: Any
 
     def result(self, reply: Body) -> Any:
-        return field(reply, "value")
+        return read_field(reply, "value")
 
 
 class Write(Request):
@@ -51,16 +51,16 @@ def _register_history(ops: History) -> Iterator[histories.Operation]:
     """Unlike Maelstrom, this takes "key does not exist" as the result of a read."""
     for op in ops:
         request = op.request
-        if isinstance(request, Read) and (op.outcome == "ok" or op.error == MISSING):
-            yield _converted(op, "read", None, op.result, "ok")
+        if isinstance(request, Read) and (op.outcome == "ok" or op.error == MISSING_KEY_ERROR):
+            yield _convert_operation(op, "read", None, op.result, "ok")
         elif isinstance(request, Write):
-            yield _converted(op, "write", request.value, histories.UNKNOWN, op.outcome)
+            yield _convert_operation(op, "write", request.value, histories.UNKNOWN, op.outcome)
         elif isinstance(request, Cas):
             result = True if op.outcome == "ok" else histories.UNKNOWN
-            yield _converted(op, "cas", (request.from_, request.to), result, op.outcome)
+            yield _convert_operation(op, "cas", (request.from_, request.to), result, op.outcome)
 
 
-def _converted(
+def _convert_operation(
     op: Operation, f: str, value: Any, result: Any, outcome: histories.Outcome
 ) -> histories.Operation:
     key = op.request.key
@@ -71,7 +71,7 @@ def _check(register_history: histories.History) -> LinearizabilityResult:
     return check_linearizable(register_history, CasRegister())
 
 
-@checker
+@safety_property
 def linearizable(ops: History) -> Verdict:
     """Each operation takes effect at one moment between its request and its reply."""
     judgement = _check(list(_register_history(ops)))
@@ -81,13 +81,13 @@ def linearizable(ops: History) -> Verdict:
 @picture(sees=[history])
 def operations_over_time(system: System) -> Timeline:
     """What each client requested, and when."""
-    return over_time(list(_register_history(operations(system.told(history)))), _check)
+    return over_time(list(_register_history(pair_operations(system.told(history)))), _check)
 
 
 def generate(random: Random, number: int, ops: History) -> Request:
     """Mostly use one key and read what was just written, because conflicts reveal bugs."""
     key = int(random.random() < 0.1)
-    written = [op.request.value for op in attempted(ops, Write) if op.request.key == key]
+    written = [op.request.value for op in possible_ops(ops, Write) if op.request.key == key]
     if written and random.random() < 0.55:
         return Read(key)
     if written and random.random() < 0.3:
@@ -102,6 +102,6 @@ LIN_KV = Workload(
     generate=generate,
     probe=Read(0),
     properties=(linearizable,),
-    answers=(MISSING, MISMATCH),
+    answers=(MISSING_KEY_ERROR, MISMATCH_ERROR),
     pictures=(operations_over_time,),
 )

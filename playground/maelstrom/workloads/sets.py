@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from typing import Any
 
-from playground.maelstrom.clients import Operation, Request, field, is_array
+from playground.maelstrom.clients import Operation, Request, is_array, read_field
 from playground.maelstrom.messages import Body, encode
 from playground.maelstrom.workloads.base import (
     History,
     Workload,
-    attempted,
-    checker,
-    convergence,
+    convergence_property,
     first_clash,
-    shown,
-    succeeded,
+    format_briefly,
+    possible_ops,
+    safety_property,
+    successful_ops,
 )
 from playground.protocol import Verdict
 
@@ -43,7 +43,7 @@ class Read(Request):
     __type__ = "read"
 
     def result(self, reply: Body) -> Any:
-        return field(reply, "value", "an array", is_array)
+        return read_field(reply, "value", "an array", is_array)
 
 
 class ReadMessages(Read, label="Read"):
@@ -51,7 +51,7 @@ class ReadMessages(Read, label="Read"):
 
     def result(self, reply: Body) -> Any:
         # Go encodes an empty slice as null, which Maelstrom accepts.
-        return field(reply, "messages", "an array", lambda v: v is None or is_array(v)) or ()
+        return read_field(reply, "messages", "an array", lambda v: v is None or is_array(v)) or ()
 
 
 ReadMessages.__name__ = "Read"
@@ -67,28 +67,28 @@ def is_complete(read: Operation, ops: History) -> Verdict:
         return True
     seen = set(map(encode, read.result))
     return first_clash(
-        f"the final read of {read.client} lacks {shown(_element(op))}, "
+        f"the final read of {read.client} lacks {format_briefly(_element(op))}, "
         f"which was acknowledged to {op.client}"
-        for op in succeeded(ops, Insert)
+        for op in successful_ops(ops, Insert)
         if op.precedes(read) and encode(_element(op)) not in seen
     )
 
 
-@checker
+@safety_property
 def no_creation(ops: History) -> Verdict:
     """A read returns only values that were submitted, and not definitely refused."""
-    submitted = {encode(_element(op)) for op in attempted(ops, Insert)}
+    submitted = {encode(_element(op)) for op in possible_ops(ops, Insert)}
     refused = {encode(_element(op)) for op in ops if isinstance(op.request, Insert)} - submitted
     return first_clash(
-        f"{read.client} read {shown(value)}, which "
+        f"{read.client} read {format_briefly(value)}, which "
         + ("was definitely refused" if encode(value) in refused else "nobody submitted")
-        for read in succeeded(ops, Read)
+        for read in successful_ops(ops, Read)
         for value in read.result
         if encode(value) not in submitted
     )
 
 
-converged = convergence(
+converged = convergence_property(
     is_complete, "Once the faults have stopped, every node has every acknowledged value."
 )
 

@@ -10,15 +10,15 @@ from graphlib import CycleError, TopologicalSorter
 from random import Random
 from typing import Any, Literal
 
-from playground.maelstrom.clients import Operation, Request, field, is_array
+from playground.maelstrom.clients import Operation, Request, is_array, read_field
 from playground.maelstrom.messages import Body
 from playground.maelstrom.workloads.base import (
     History,
     Workload,
-    checker,
     first_clash,
-    shown,
-    succeeded,
+    format_briefly,
+    safety_property,
+    successful_ops,
 )
 from playground.protocol import Clash, Property, Verdict
 from playground.protocol.consistency import history as histories
@@ -42,7 +42,9 @@ class Txn(Request):
     txn: tuple[tuple[Literal["r", "w"], Any, Any], ...]
 
     def result(self, reply: Body) -> Any:
-        return field(reply, "txn", "the request's operations, with the values read", self._matches)
+        return read_field(
+            reply, "txn", "the request's operations, with the values read", self._matches
+        )
 
     def _matches(self, done: Any) -> bool:
         if not is_array(done) or len(done) != len(self.txn):
@@ -53,7 +55,7 @@ class Txn(Request):
         )
 
 
-def _writers(ops: History) -> dict[Version, list[Operation]]:
+def _index_writers(ops: History) -> dict[Version, list[Operation]]:
     found: dict[Version, list[Operation]] = {}
     for op in ops:
         for f, key, value in op.request.txn:
@@ -68,7 +70,7 @@ def _last_writes(op: Operation) -> dict[Any, Any]:
 
 def _external_reads(ops: History) -> Iterator[tuple[Operation, Version]]:
     """Yield the reads of values that another transaction must have written."""
-    for op in succeeded(ops, Txn):
+    for op in successful_ops(ops, Txn):
         written = set()
         for f, key, value in op.result:
             if f == "w":
@@ -77,9 +79,9 @@ def _external_reads(ops: History) -> Iterator[tuple[Operation, Version]]:
                 yield op, (key, value)
 
 
-def _cycle(ops: History, only_overwrites: bool) -> str:
+def _describe_cycle(ops: History, only_overwrites: bool) -> str:
     """Describe a cycle of transactions, each of which read a write of the one before."""
-    writers = _writers(ops)
+    writers = _index_writers(ops)
     graph = TopologicalSorter[Operation]()
     for op, version in _external_reads(ops):
         sources = writers.get(version, [])
@@ -88,43 +90,50 @@ def _cycle(ops: History, only_overwrites: bool) -> str:
     try:
         graph.prepare()
     except CycleError as error:
-        return " and ".join(f"{op.client}'s {shown(op.result)}" for op in error.args[1][1:])
+        return " and ".join(
+            f"{op.client}'s {format_briefly(op.result)}" for op in error.args[1][1:]
+        )
     return ""
 
 
-@checker
+@safety_property
 def read_uncommitted(ops: History) -> Verdict:
     """Transactions read their own writes, invent no values, and overwrite in one order (G0)."""
-    for op in succeeded(ops, Txn):
+    for op in successful_ops(ops, Txn):
         own = {}
         for f, key, value in op.result:
             if f == "w":
                 own[key] = value
             elif own.get(key, value) != value:
-                wrote = f"wrote {shown(own[key])} to {shown(key)}"
-                return Clash(f"{op.client} {wrote}, then read {shown(value)} in that transaction")
-    writers = _writers(ops)
+                wrote = f"wrote {format_briefly(own[key])} to {format_briefly(key)}"
+                return Clash(
+                    f"{op.client} {wrote}, then read {format_briefly(value)} in that transaction"
+                )
+    writers = _index_writers(ops)
     for op, (key, value) in _external_reads(ops):
         if (key, value) not in writers:
-            return Clash(f"{op.client} read {shown(value)} of {shown(key)}, which nobody wrote")
-    cycle = _cycle(ops, only_overwrites=True)
+            return Clash(
+                f"{op.client} read {format_briefly(value)} of {format_briefly(key)}, "
+                "which nobody wrote"
+            )
+    cycle = _describe_cycle(ops, only_overwrites=True)
     return not cycle or Clash(f"write cycle (G0): {cycle} overwrite each other")
 
 
-@checker
+@safety_property
 def read_committed(ops: History) -> Verdict:
     """No aborted reads (G1a), intermediate reads (G1b) or circular information flow (G1c)."""
-    writers = _writers(ops)
+    writers = _index_writers(ops)
 
     def anomalies() -> Iterator[str]:
         for op, (key, value) in _external_reads(ops):
             sources = writers.get((key, value), [])
-            read = f"{op.client} read {shown(value)} of {shown(key)}"
+            read = f"{op.client} read {format_briefly(value)} of {format_briefly(key)}"
             if sources and all(source.outcome == "fail" for source in sources):
                 yield f"aborted read (G1a): {read} from a transaction that definitely failed"
             if sources and all(_last_writes(source)[key] != value for source in sources):
                 yield f"intermediate read (G1b): {read}, which its transaction overwrote"
-        if cycle := _cycle(ops, only_overwrites=False):
+        if cycle := _describe_cycle(ops, only_overwrites=False):
             yield f"circular information flow (G1c): {cycle} read from each other"
 
     return first_clash(anomalies())
@@ -145,14 +154,14 @@ def _register_history(ops: History) -> list[histories.Operation]:
     ]
 
 
-@checker
+@safety_property
 def serializable(ops: History) -> Verdict:
     """Some serial order of the transactions explains every read."""
     judgement = one_copy_serializable(_register_history(ops), MultiRegister(), most=MAX_ORDERS)
     return judgement.holds is not False or Clash(judgement.clash)
 
 
-@checker
+@safety_property
 def strict_serializable(ops: History) -> Verdict:
     """A serial order that agrees with real time explains every read."""
     judgement = linearizable(_register_history(ops), MultiRegister())
@@ -175,7 +184,7 @@ def generate(random: Random, number: int, _: History) -> Request:
     return Txn(tuple(steps))
 
 
-def transactions(name: str, consistency: Consistency) -> Workload:
+def make_workload(name: str, consistency: Consistency) -> Workload:
     return Workload(
         name,
         (Txn,),

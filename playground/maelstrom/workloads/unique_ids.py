@@ -4,9 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
-from playground.maelstrom.clients import Operation, Request, field
+from playground.maelstrom.clients import Operation, Request, read_field
 from playground.maelstrom.messages import Body, encode
-from playground.maelstrom.workloads.base import History, Workload, checker, shown, succeeded
+from playground.maelstrom.workloads.base import (
+    History,
+    Workload,
+    format_briefly,
+    safety_property,
+    successful_ops,
+)
 from playground.protocol import Clash, Verdict
 
 
@@ -16,18 +22,18 @@ class Generate(Request):
     __type__ = "generate"
 
     def result(self, reply: Body) -> Any:
-        return field(reply, "id")
+        return read_field(reply, "id")
 
 
-@checker
+@safety_property
 def unique(ops: History) -> Verdict:
     """No id is generated twice."""
     first: dict[str, Operation] = {}
-    for op in succeeded(ops, Generate):
+    for op in successful_ops(ops, Generate):
         other = first.setdefault(encode(op.result), op)
         if other is not op:
-            who = f"{other.client} and {op.client} both got the id {shown(op.result)}"
-            twice = f"{op.client} got the id {shown(op.result)} twice"
+            who = f"{other.client} and {op.client} both got the id {format_briefly(op.result)}"
+            twice = f"{op.client} got the id {format_briefly(op.result)} twice"
             return Clash(twice if other.client == op.client else who)
     return True
 

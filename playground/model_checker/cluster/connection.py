@@ -26,13 +26,13 @@ TIMEOUT = 5.0
 NO_WORKER_TIMEOUT = 30.0
 """The seconds without any worker after which a search fails. A new worker takes time to start."""
 
-TICK = 0.2
+POLL_SECONDS = 0.2
 """The polling interval while tasks run, in seconds."""
 
-LOCAL = "local"
+LOCAL_ADDRESS = "local"
 """The address that stands for a cluster on the cores of this machine."""
 
-NEEDED = "playground.model_checker.cluster.worker"
+WORKER_MODULE = "playground.model_checker.cluster.worker"
 
 START_HINT = "start one with `dask scheduler` and `dask worker`, see docs/cluster.md"
 
@@ -59,11 +59,11 @@ class Cluster:
     def submit(self, work: Callable[..., Any], *given: Any) -> Future:
         return self._client.submit(work, *given, key=self.name(), pure=False)
 
-    def ended(self, futures: Sequence[Future]) -> list[Future]:
+    def wait_for_finished(self, futures: Sequence[Future]) -> list[Future]:
         """Wait briefly and return the finished futures. Raises SearchError if no worker is left."""
         try:
             with self._client.as_current():
-                self._dask.wait(futures, timeout=TICK, return_when="FIRST_COMPLETED")
+                self._dask.wait(futures, timeout=POLL_SECONDS, return_when="FIRST_COMPLETED")
         except TimeoutError:
             self._check_alive()
         return [future for future in futures if future.done()]
@@ -90,7 +90,7 @@ class Cluster:
         elif now - self._seen > NO_WORKER_TIMEOUT:
             raise SearchError("all workers of the cluster were lost")
 
-    def everywhere(self, work: Callable[..., Any], *given: Any) -> list[Any]:
+    def run_everywhere(self, work: Callable[..., Any], *given: Any) -> list[Any]:
         """Run a function on all workers and return the results, ignoring workers that fail."""
         with suppress(OSError):
             return list(self._client.run(work, *given, on_error="ignore").values())
@@ -112,8 +112,8 @@ def connect(address: str, symmetry: str = "") -> Iterator[Cluster]:
     except ImportError as error:
         message = "a search on a cluster needs Dask: pip install 'protocol-playground[cluster]'"
         raise SearchError(message) from error
-    with _quiet(), _scheduler(dask, address) as address:
-        workers = _workers(address)
+    with _silence_logs(), _open_scheduler(dask, address) as address:
+        workers = _list_workers(address)
         if not workers:
             raise SearchError(f"the cluster at {address} has no worker; {START_HINT}")
         client = dask.Client(address, timeout=TIMEOUT, set_as_default=False)
@@ -125,9 +125,9 @@ def connect(address: str, symmetry: str = "") -> Iterator[Cluster]:
 
 
 @contextmanager
-def _scheduler(dask: Any, address: str) -> Iterator[str]:
+def _open_scheduler(dask: Any, address: str) -> Iterator[str]:
     """Yield the scheduler's address. A local cluster has a worker per core and uses loopback."""
-    if address != LOCAL:
+    if address != LOCAL_ADDRESS:
         yield address
         return
     with dask.LocalCluster(
@@ -138,7 +138,7 @@ def _scheduler(dask: Any, address: str) -> Iterator[str]:
         yield local.scheduler_address
 
 
-def _workers(address: str) -> list[str]:
+def _list_workers(address: str) -> list[str]:
     """Ask the scheduler for its workers, with a single attempt."""
     comm: Any = import_module("distributed.comm")
     try:
@@ -154,13 +154,13 @@ def _workers(address: str) -> list[str]:
     try:
         with socket.create_connection((host, port), TIMEOUT):
             pass  # fail fast if the connection is refused
-        return asyncio.run(_asked(address))
+        return asyncio.run(_query_scheduler(address))
     # Another service on that port may send any reply.
     except (OSError, ValueError, TypeError, KeyError, MemoryError) as error:
         raise SearchError(f"no Dask scheduler answers at {address}; {START_HINT}") from error
 
 
-async def _asked(address: str) -> list[str]:
+async def _query_scheduler(address: str) -> list[str]:
     core: Any = import_module("distributed.core")
     secure: Any = import_module("distributed.security")
     how = secure.Security().get_connection_args("client")  # Dask's own TLS configuration
@@ -173,7 +173,7 @@ def _check_workers(client: Any) -> None:
     """Raise SearchError if a worker lacks the playground. The probe uses only the standard library,
     because a task that cannot be unpickled would kill the worker.
     """
-    for worker, found in client.run(find_spec, NEEDED, on_error="return").items():
+    for worker, found in client.run(find_spec, WORKER_MODULE, on_error="return").items():
         if not isinstance(found, ModuleSpec):
             raise SearchError(
                 f"the worker at {worker} can't run the playground; install the same version there"
@@ -181,7 +181,7 @@ def _check_workers(client: Any) -> None:
 
 
 @contextmanager
-def _quiet() -> Iterator[None]:
+def _silence_logs() -> Iterator[None]:
     """Silence Dask's logs about lost workers; the search result reports them."""
     names = [name for name in logging.root.manager.loggerDict if name.startswith("distributed")]
     levels = {name: logging.getLogger(name).level for name in names}

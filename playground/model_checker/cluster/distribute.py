@@ -10,8 +10,14 @@ from types import ModuleType
 
 from playground.core import World
 from playground.model_checker.cluster.connection import Cluster, Future
-from playground.model_checker.cluster.job import Job, Load, nothing
-from playground.model_checker.cluster.worker import Findings, Share, execute, poll, received
+from playground.model_checker.cluster.job import Job, ModuleLoader, load_nothing
+from playground.model_checker.cluster.worker import (
+    Findings,
+    Share,
+    execute,
+    poll,
+    unpickle_findings,
+)
 from playground.model_checker.errors import Stopped
 from playground.model_checker.faults import Faults
 from playground.model_checker.packed.behaviour import Behaviour
@@ -23,10 +29,10 @@ from playground.model_checker.result import (
     Violation,
     merge_results,
 )
-from playground.model_checker.start import narrowed, validate_bounds
+from playground.model_checker.start import narrow_observations, validate_bounds
 from playground.protocol import Property
 
-GRACE = 2.0
+GRACE_SECONDS = 2.0
 """The seconds that workers get to report their progress after a search is stopped."""
 
 
@@ -41,10 +47,10 @@ def search(
     seed: int = 0,
     exact: bool = False,
     copies: bool = False,
-    load: Load = nothing,
+    load: ModuleLoader = load_nothing,
     homes: Iterable[ModuleType] = (),
     progress: Callable[[Progress], None] = lambda _: None,
-) -> Distributed:
+) -> DistributedSearch:
     """Start the distributed equivalent of `engine.run`, or of `walk` if `walks` is set.
 
     The bounds apply to each search separately.
@@ -55,17 +61,19 @@ def search(
     Raises the same errors as those functions, and SearchError if the cluster fails.
     """
     properties = tuple(properties)
-    start = narrowed(start, properties)
+    start = narrow_observations(start, properties)
     validate_bounds(start, faults, bounds, copies)
     job = Job(start, properties, faults, exact, copies)
     if walks:
-        shares = _blocks(cluster, len(properties), walks, seed)
+        shares = _walk_blocks(cluster, len(properties), walks, seed)
     else:
-        shares = (Share(cluster.name(), places) for places in _alike(properties))
-    return Distributed(cluster, job, job.pickled(load, homes), list(shares), bounds, progress)
+        shares = (Share(cluster.name(), places) for places in _group_properties(properties))
+    return DistributedSearch(
+        cluster, job, job.serialise(load, homes), list(shares), bounds, progress
+    )
 
 
-def _alike(properties: tuple[Property, ...]) -> list[tuple[int, ...]]:
+def _group_properties(properties: tuple[Property, ...]) -> list[tuple[int, ...]]:
     """Group the properties' indices by their observations, since each additional observation
     enlarges the state space.
     """
@@ -75,7 +83,7 @@ def _alike(properties: tuple[Property, ...]) -> list[tuple[int, ...]]:
     return [tuple(group) for group in groups.values()] or [()]
 
 
-def _blocks(cluster: Cluster, properties: int, walks: int, seed: int) -> Iterator[Share]:
+def _walk_blocks(cluster: Cluster, properties: int, walks: int, seed: int) -> Iterator[Share]:
     """Yield one block of walks per worker, because each worker must first build its own caches. A
     walk depends only on the seed and its number, not on the worker.
     """
@@ -85,7 +93,7 @@ def _blocks(cluster: Cluster, properties: int, walks: int, seed: int) -> Iterato
         yield Share(cluster.name(), tuple(range(properties)), count, first, seed)
 
 
-class Distributed:
+class DistributedSearch:
     """The searches of one request that are running on a cluster."""
 
     def __init__(
@@ -120,7 +128,7 @@ class Distributed:
             stopped = "interrupt"
         if stopped:
             self._collect_partial()
-        return self._put_together(stopped)
+        return self._merge_results(stopped)
 
     @property
     def _seconds(self) -> float:
@@ -128,14 +136,14 @@ class Distributed:
 
     def _wait(self) -> None:
         """Wait briefly, collect the finished searches, and poll the others for progress."""
-        for future in self._cluster.ended(list(self._left.values())):
+        for future in self._cluster.wait_for_finished(list(self._left.values())):
             name = next(name for name, each in self._left.items() if each is future)
             del self._left[name]
-            self._found[name] = received(self._job, self._cluster.result(future))
-            self._heard[name] = _how_far(self._found[name].result)
+            self._found[name] = unpickle_findings(self._job, self._cluster.result(future))
+            self._heard[name] = _progress_of(self._found[name].result)
             self._cancel_needless(name)
         wanted = {name: self._enough[name] for name in self._left}
-        for heard in self._cluster.everywhere(poll, wanted):
+        for heard in self._cluster.run_everywhere(poll, wanted):
             self._heard |= heard
 
     def _cancel_needless(self, name: str) -> None:
@@ -157,7 +165,7 @@ class Distributed:
     def _collect_partial(self) -> None:
         """Stop all searches, and collect the partial results that arrive in time."""
         self._enough = dict.fromkeys(self._left, 0)
-        ends = time.monotonic() + GRACE
+        ends = time.monotonic() + GRACE_SECONDS
         while self._left and time.monotonic() < ends:
             self._wait()
         self._cluster.cancel(self._left.values())
@@ -173,11 +181,11 @@ class Distributed:
             seconds=self._seconds,
         )
 
-    def _put_together(self, stopped: Bound | None) -> Result:
+    def _merge_results(self, stopped: Bound | None) -> Result:
         start, shares = self._job.start, self._shares.values()
         behaviour = Behaviour(start)
         for found in self._found.values():
-            found.tell(behaviour)
+            found.add_coverage(behaviour)
         results = [self._result(share.name) for share in shares]
         whole = reduce(merge_results, results)
         if any(share.walks for share in shares):  # they begin in the same world
@@ -188,7 +196,7 @@ class Distributed:
                 never_reached=tuple(name for each in results for name in each.never_reached),
                 unseen=tuple(name for each in results for name in each.unseen),
             )
-        violation = self._violation()
+        violation = self._best_violation()
         return replace(
             whole,
             outcome="violation" if violation else "bounded" if stopped else whole.outcome,
@@ -210,7 +218,7 @@ class Distributed:
             far.seconds, 0,
         )  # fmt: skip
 
-    def _violation(self) -> Violation | None:
+    def _best_violation(self) -> Violation | None:
         """Return the violation of the lowest-numbered walk, or the one with the shortest trace."""
         broken = [
             (self._shares[name].first, len(found.broken[1]), *found.broken)
@@ -223,7 +231,7 @@ class Distributed:
         return Violation.of(self._job.start, self._job.properties[place], trace, minimal)
 
 
-def _how_far(result: Result) -> Progress:
+def _progress_of(result: Result) -> Progress:
     return Progress(
         result.states, result.transitions, result.depth, result.frontier, result.seconds
     )

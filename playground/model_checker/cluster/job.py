@@ -20,14 +20,14 @@ from playground.model_checker.faults import Faults
 from playground.protocol import Property
 
 Modules = Mapping[str, ModuleType]
-Load = Callable[[], Modules]
+ModuleLoader = Callable[[], Modules]
 """A picklable function that loads, on a worker, the modules that cannot be imported by name. It
 returns them under the names that their pickled values use.
 """
 
 
-def nothing() -> Modules:
-    """The default `Load`, for protocols that a worker can import."""
+def load_nothing() -> Modules:
+    """The default `ModuleLoader`, for protocols that a worker can import."""
     return {}
 
 
@@ -41,11 +41,11 @@ class Job:
     exact: bool
     copies: bool
 
-    def pickled(self, load: Load, homes: Iterable[ModuleType]) -> bytes:
+    def serialise(self, load: ModuleLoader, homes: Iterable[ModuleType]) -> bytes:
         """Pickle the job. `homes` are the modules that may define the properties. Raises
         SearchError if a worker could not find some part by name.
         """
-        names = [_name(p, homes) for p in self.properties]
+        names = [_locate_property(p, homes) for p in self.properties]
         try:
             inner = pickle.dumps((names, self.start, self.faults, self.exact, self.copies))
         except (pickle.PicklingError, AttributeError, TypeError) as error:
@@ -53,7 +53,7 @@ class Job:
         return pickle.dumps((__version__, load, inner))
 
 
-def _name(p: Property, homes: Iterable[ModuleType]) -> tuple[str, str]:
+def _locate_property(p: Property, homes: Iterable[ModuleType]) -> tuple[str, str]:
     """Return the module and the top-level name of a property."""
     own = sys.modules.get(p.check.__module__)
     for home in (*homes, *((own,) if own else ())):
@@ -65,7 +65,7 @@ def _name(p: Property, homes: Iterable[ModuleType]) -> tuple[str, str]:
     )
 
 
-def opened(sent: bytes) -> Job:
+def unpickle_job(sent: bytes) -> Job:
     """Unpickle a job on a worker. Raises SearchError if it cannot be loaded there."""
     try:
         version, load, inner = pickle.loads(sent)

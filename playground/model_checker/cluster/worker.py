@@ -10,12 +10,12 @@ from time import monotonic
 from typing import NamedTuple
 
 from playground.core import Action
-from playground.model_checker.cluster.job import Job, opened
+from playground.model_checker.cluster.job import Job, unpickle_job
 from playground.model_checker.engine import run
 from playground.model_checker.errors import Raised, SearchError, Stopped
 from playground.model_checker.exhaustive.coverage import MAX_RERUNS
 from playground.model_checker.packed.behaviour import Behaviour, Body
-from playground.model_checker.result import Bounds, Minimal, Progress, Result
+from playground.model_checker.result import Bounds, Minimality, Progress, Result
 from playground.model_checker.walks.walk import walk
 from playground.protocol import Instant, Message, Role
 from playground.protocol.events import Event
@@ -44,17 +44,19 @@ class Status(NamedTuple):
     asked: float = 0.0
 
 
-_running: dict[str, Status] = {}
+_running_searches: dict[str, Status] = {}
 
 
 def poll(enough: Mapping[str, int | None]) -> dict[str, Progress]:
     """Return the progress of the searches named in `enough` that run on this worker, and set the
     depth limit of each to its value in `enough`.
     """
-    here = [name for name in enough if name in _running]
+    here = [name for name in enough if name in _running_searches]
     for name in here:
-        _running[name] = _running[name]._replace(enough=enough[name], asked=monotonic())
-    return {name: _running[name].progress for name in here}
+        _running_searches[name] = _running_searches[name]._replace(
+            enough=enough[name], asked=monotonic()
+        )
+    return {name: _running_searches[name].progress for name in here}
 
 
 class Findings(NamedTuple):
@@ -67,38 +69,40 @@ class Findings(NamedTuple):
     """
 
     result: Result
-    broken: tuple[int, tuple[Action, ...], Minimal] | None
+    broken: tuple[int, tuple[Action, ...], Minimality] | None
     questions: list[tuple[int, Body, Action, Instant | None]]
     effective: set[tuple[type[Role], type[Event]]]
     forged: set[type[Message]]
 
-    def tell(self, behaviour: Behaviour) -> None:
+    def add_coverage(self, behaviour: Behaviour) -> None:
         """Add the worker's coverage data to `behaviour`."""
         behaviour.effective |= self.effective
         behaviour.forged |= self.forged
         for question in self.questions:
-            behaviour.hear(*question)
+            behaviour.record_call(*question)
 
 
 def execute(sent: bytes, share: Share, bounds: Bounds) -> bytes:
     """Run a search and return its findings or its error. They are pickled, because only a process
     that has loaded the protocol can read them.
     """
-    _running[share.name] = Status(Progress(0, 0, 0, 0, 0), asked=monotonic())
+    _running_searches[share.name] = Status(Progress(0, 0, 0, 0, 0), asked=monotonic())
     try:
-        job = opened(sent)
-        return pickle.dumps(_found(job, _search(job, share, bounds)))
+        job = unpickle_job(sent)
+        return pickle.dumps(_collect_findings(job, _search(job, share, bounds)))
     except Raised as raised:
         return pickle.dumps((str(raised), raised.moment, raised.actions))
     except SearchError as error:
         return pickle.dumps(str(error))
     finally:
-        del _running[share.name]
+        del _running_searches[share.name]
 
 
 def _search(job: Job, share: Share, bounds: Bounds) -> Result:
     def hear(progress: Progress) -> None:
-        ear = _running[share.name] = _running[share.name]._replace(progress=progress)
+        ear = _running_searches[share.name] = _running_searches[share.name]._replace(
+            progress=progress
+        )
         if ear.enough is not None and progress.depth >= ear.enough:
             raise Stopped
         if monotonic() - ear.asked > CLIENT_TIMEOUT:
@@ -116,7 +120,7 @@ def _search(job: Job, share: Share, bounds: Bounds) -> Result:
     )  # fmt: skip
 
 
-def _found(job: Job, result: Result) -> Findings:
+def _collect_findings(job: Job, result: Result) -> Findings:
     behaviour, violation = result.behaviour, result.violation
     assert behaviour is not None
     broken = None
@@ -126,13 +130,13 @@ def _found(job: Job, result: Result) -> Findings:
     return Findings(
         replace(result, start=job.start, violation=None, behaviour=None),
         broken,
-        list(islice(behaviour.asked(), MAX_RERUNS + 1)),
+        list(islice(behaviour.cached_calls(), MAX_RERUNS + 1)),
         behaviour.effective,
         behaviour.forged,
     )
 
 
-def received(job: Job, answer: bytes) -> Findings:
+def unpickle_findings(job: Job, answer: bytes) -> Findings:
     """Unpickle a worker's reply, and re-raise the error if its search failed."""
     match pickle.loads(answer):
         case str(said):

@@ -10,19 +10,24 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from playground.core import NotEnabled
-from playground.model_checker.errors import Asymmetric, Mismatch, Raised, Stopped
-from playground.model_checker.packed.networks import Move, Overflow, Seen
+from playground.model_checker.errors import AsymmetricProperty, CoreMismatch, Raised, Stopped
+from playground.model_checker.packed.networks import Move, Overflow, ParentMap
 from playground.model_checker.packed.space import Space
-from playground.model_checker.properties.checks import Broken, Checks, unseen
+from playground.model_checker.properties.checks import Checks, PackedViolation, find_vacuous
 from playground.model_checker.result import Bound, Bounds, Outcome, Progress, Result, Violation
 from playground.model_checker.symmetry.canonical import Symmetry
-from playground.model_checker.traces.trace import actions_of, path, trace_back, with_copies
+from playground.model_checker.traces.trace import (
+    actions_of,
+    find_path,
+    insert_duplicates,
+    trace_back,
+)
 from playground.protocol import Property
 
 if TYPE_CHECKING:
     from playground.model_checker.proof.prover import Prover
 
-CHUNK = 2_048
+CHUNK_SIZE = 2_048
 """The number of worlds between two checks of the bounds. It shrinks for large clusters, because
 checking a world may take time quadratic in the number of nodes.
 """
@@ -33,7 +38,7 @@ LARGE_CLUSTER = 16
 PROOF_THRESHOLD = 20_000
 """The number of visited states at which the search starts to share its time with the prover."""
 
-MAX_CACHED = 400_000
+MAX_CACHED_STEPS = 400_000
 """The number of entries at which the transition cache is cleared."""
 
 
@@ -61,13 +66,13 @@ class Search:
         self.bounds = bounds
         self.tell = progress
         self.clock = clock
-        self.checks = Checks(space, properties, self._images)
-        self.seen: Seen = {self.first: None}
+        self.checks = Checks(space, properties, self._symmetric_images)
+        self.seen: ParentMap = {self.first: None}
         self.level = [self.first]  # found but not yet expanded
         self.transitions = 0
         self.depth = 0
         self.frontier = 1
-        self.broken: Broken | None = None
+        self.broken: PackedViolation | None = None
         self.stopped: Bound | None = None
         self.prover: Prover | None = None
 
@@ -76,7 +81,7 @@ class Search:
         return len(self.seen)
 
     def run(self) -> Result:
-        with without_gc():
+        with pause_gc():
             try:
                 self.explore()
             except (KeyboardInterrupt, Stopped):
@@ -86,7 +91,7 @@ class Search:
         outcome: Outcome = "bounded" if self.stopped else "complete"
         violation = None
         if self.broken is not None:
-            outcome, violation = "violation", self._violation(self.broken)
+            outcome, violation = "violation", self._build_violation(self.broken)
         goals = [p.name for p in self.properties if p.kind == "eventually"]
         return Result(
             outcome=outcome,
@@ -100,13 +105,13 @@ class Search:
             stopped=None if violation else self.stopped,
             violation=violation,
             never_reached=tuple(g for g in goals if g not in self.checks.reached),
-            unseen=unseen(self.space, self.properties),
+            unseen=find_vacuous(self.space, self.properties),
             behaviour=self.space.behaviour,
         )
 
     def explore(self) -> None:
         """Expand level by level until a violation, a bound, or the end of the state space."""
-        self.broken = self.checks.worlds(self.level)
+        self.broken = self.checks.check_worlds(self.level)
         while self.level and self.broken is None and self.stopped is None:
             if self.bounds.depth is not None and self.depth >= self.bounds.depth:
                 self.stopped = "depth"
@@ -118,7 +123,9 @@ class Search:
     def _expand(self, level: list[int]) -> int:
         """Expand one level, and return the number of new worlds."""
         space, seen = self.space, self.seen
-        chunk = min(CHUNK, max(1, CHUNK * LARGE_CLUSTER**2 // len(space.behaviour.pids) ** 2))
+        chunk = min(
+            CHUNK_SIZE, max(1, CHUNK_SIZE * LARGE_CLUSTER**2 // len(space.behaviour.pids) ** 2)
+        )
         new: list[int] = []
         checked = 0
         for at in range(0, len(level), chunk):
@@ -137,20 +144,20 @@ class Search:
             self.frontier = len(level) - at - len(part) + len(new)
             self.broken = self.check(part, fresh)
             if self.broken is None:
-                self.between_chunks()
+                self.do_housekeeping()
             if self.broken is not None or self.stopped is not None:
                 self.level = level[at + len(part) :] + new
                 return len(new)
         self.level = new
         return len(new)
 
-    def check(self, expanded: list[int], new: list[int]) -> Broken | None:
+    def check(self, expanded: list[int], new: list[int]) -> PackedViolation | None:
         """Return the first property violation by a step from the `expanded` worlds or in the `new`
         worlds, or None.
         """
-        return self.checks.steps(expanded) or self.checks.worlds(new)
+        return self.checks.check_steps(expanded) or self.checks.check_worlds(new)
 
-    def _images(self, world: int) -> list[int]:
+    def _symmetric_images(self, world: int) -> list[int]:
         """Return the worlds obtained by permuting the interchangeable nodes. There may be many, so
         this raises _TimeIsUp if the time limit has passed.
         """
@@ -161,7 +168,7 @@ class Search:
             raise _TimeIsUp
         return self.symmetry.images(world)
 
-    def between_chunks(self) -> None:
+    def do_housekeeping(self) -> None:
         """Do the work between chunks: check bounds and symmetry, run the prover, trim caches."""
         self._check_bounds()
         for _ in self.symmetry.verify() if self.symmetry else ():
@@ -170,9 +177,9 @@ class Search:
                 return
         if self.prover and self.states >= PROOF_THRESHOLD and self.frontier and not self.stopped:
             self._try_proof(self.prover)
-        if self.space.remembered > MAX_CACHED:
+        if self.space.remembered > MAX_CACHED_STEPS:
             self.space.forget()
-        for node in self.space.behaviour.uncacheable(self.states):
+        for node in self.space.behaviour.uncacheable_nodes(self.states):
             (self.symmetry or self.space).stop_caching(node)
 
     def _check_bounds(self) -> None:
@@ -181,7 +188,7 @@ class Search:
             self.stopped = "states"
         elif bounds.seconds is not None and now >= bounds.seconds and self.frontier:
             self.stopped = "seconds"
-        elif bounds.memory is not None and self.bytes() >= bounds.memory and self.frontier:
+        elif bounds.memory is not None and self.estimate_bytes() >= bounds.memory and self.frontier:
             self.stopped = "memory"
         states = self.states + (self.prover.states if self.prover else 0)
         self.tell(Progress(states, self.transitions, self.depth, self.frontier, now))
@@ -193,7 +200,7 @@ class Search:
         memory = self.bounds.memory
 
         def crowded() -> bool:
-            return memory is not None and prover.bytes > max(0, memory - self.bytes())
+            return memory is not None and prover.bytes > max(0, memory - self.estimate_bytes())
 
         def must_stop() -> bool:
             self._check_bounds()
@@ -205,15 +212,15 @@ class Search:
         elif crowded():
             prover.give_up("it needs more memory")
 
-    def bytes(self) -> int:
+    def estimate_bytes(self) -> int:
         """Estimate the memory that the stored worlds use."""
         world = sys.getsizeof(next(reversed(self.seen)))
         worlds = sys.getsizeof(self.seen) + len(self.seen) * world + 8 * self.frontier
         return worlds + self.space.behaviour.bytes
 
-    def _violation(self, broken: Broken) -> Violation:
+    def _build_violation(self, broken: PackedViolation) -> Violation:
         if self.symmetry is not None:
-            return self._true(self.symmetry, broken)
+            return self._unpermute_violation(self.symmetry, broken)
         moves = self.path(broken.world)
         if broken.move is not None:
             moves.append(broken.move)
@@ -222,25 +229,25 @@ class Search:
 
     def path(self, world: int) -> list[Move]:
         """Return the moves from the initial world to this one."""
-        return path(self.space, self.seen, world)
+        return find_path(self.space, self.seen, world)
 
-    def _true(self, symmetry: Symmetry, broken: Broken) -> Violation:
+    def _unpermute_violation(self, symmetry: Symmetry, broken: PackedViolation) -> Violation:
         """Convert a violation found under symmetry reduction to a trace with the real node names.
 
-        Raises Asymmetric if that trace does not violate the property.
+        Raises AsymmetricProperty if that trace does not violate the property.
         """
         start = self.space.start
         try:
             actions = symmetry.path(self.seen, broken.world, broken.move)
             if self.space.copies:
-                actions = with_copies(start, actions)
+                actions = insert_duplicates(start, actions)
             return Violation.of(start, broken.property, actions, "shortest")
-        except (Mismatch, NotEnabled) as error:
-            raise Asymmetric(broken.property.name) from error
+        except (CoreMismatch, NotEnabled) as error:
+            raise AsymmetricProperty(broken.property.name) from error
 
 
 @contextmanager
-def without_gc() -> Iterator[None]:
+def pause_gc() -> Iterator[None]:
     """Disable the cyclic garbage collector, which only costs time when worlds are integers."""
     was_on = gc.isenabled()
     gc.disable()

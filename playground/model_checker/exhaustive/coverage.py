@@ -33,17 +33,17 @@ class Line(NamedTuple):
         return f"{self.file}:{self.number} {self.function}: {self.text}"
 
 
-def never_taken(behaviour: Behaviour) -> tuple[str, ...]:
+def find_idle_handlers(behaviour: Behaviour) -> tuple[str, ...]:
     """Return the handlers that never had an effect, as in "Acceptor.accept on Accept"."""
     return tuple(
         f"{role.__name__}.{handler} on {event.__name__}"
-        for role in _roles(behaviour)
+        for role in _role_classes(behaviour)
         for event, handler in role.handlers.items()
         if not any(r is role and e is event for r, e in behaviour.effective)
     )
 
 
-def never_forged(behaviour: Behaviour) -> tuple[str, ...]:
+def find_unforged_kinds(behaviour: Behaviour) -> tuple[str, ...]:
     """Return the message types that correct nodes handle but that were never forged."""
     honest = [b[0].role for b in behaviour.bodies if b[0].role.pid not in behaviour.start.corrupt]
     taken = (e for node in honest for part in kinds(node) for e in part.handlers)
@@ -51,12 +51,12 @@ def never_forged(behaviour: Behaviour) -> tuple[str, ...]:
     return tuple(e.__name__ for e in messages if e not in behaviour.forged)
 
 
-def never_run(behaviour: Behaviour, hurried: bool = False) -> tuple[Line, ...]:
+def find_unrun_lines(behaviour: Behaviour, hurried: bool = False) -> tuple[Line, ...]:
     """Return the lines of the roles that no handler call ran; () if there are too many calls."""
     searches = (*behaviour.earlier, behaviour)
     if sum(each.calls for each in searches) > (MAX_HURRIED_RERUNS if hurried else MAX_RERUNS):
         return ()
-    codes = {code: role for role in _roles(behaviour) for code in _codes(role)}
+    codes = {code: role for role in _role_classes(behaviour) for code in _code_objects(role)}
     ran: dict[CodeType, set[int]] = {code: set() for code in codes}
 
     def trace(frame: FrameType, event: str, _: Any) -> Any:
@@ -73,10 +73,12 @@ def never_run(behaviour: Behaviour, hurried: bool = False) -> tuple[Line, ...]:
             each.rerun()
     finally:
         sys.settrace(before)
-    return tuple(line for code, lines in ran.items() if lines for line in _missing(code, lines))
+    return tuple(
+        line for code, lines in ran.items() if lines for line in _missing_lines(code, lines)
+    )
 
 
-def _missing(code: CodeType, ran: set[int]) -> Iterator[Line]:
+def _missing_lines(code: CodeType, ran: set[int]) -> Iterator[Line]:
     possible = {number for _, number in dis.findlinestarts(code)}
     missing = sorted(possible - ran - {None, code.co_firstlineno})  # None: before Python 3.13
     if not missing:
@@ -87,13 +89,13 @@ def _missing(code: CodeType, ran: set[int]) -> Iterator[Line]:
         yield Line(Path(code.co_filename).name, number, code.co_name, text)
 
 
-def _roles(behaviour: Behaviour) -> list[type[Role]]:
+def _role_classes(behaviour: Behaviour) -> list[type[Role]]:
     """Return the role classes of all nodes and their layers."""
     nodes = (bodies[0].role for bodies in behaviour.bodies)
     return list(dict.fromkeys(type(part) for node in nodes for part in kinds(node)))
 
 
-def _codes(role: type[Role]) -> Iterator[CodeType]:
+def _code_objects(role: type[Role]) -> Iterator[CodeType]:
     """Yield the code objects of a role's own and inherited methods."""
     for base in role.__mro__:
         if base is Role:

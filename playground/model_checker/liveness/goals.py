@@ -7,20 +7,20 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from playground.core import World
-from playground.core.assumptions import counted, tolerated_traitors
-from playground.core.crash_bounds import total
+from playground.core.assumptions import counted_nodes, tolerated_traitors
+from playground.core.crash_bounds import total_crashes
 from playground.model_checker.exhaustive.breadth_first import Search
 from playground.model_checker.faults import Faults
 from playground.model_checker.liveness.goal_space import GoalSpace
-from playground.model_checker.liveness.initial_states import InitialState, begun
-from playground.model_checker.liveness.livelock import TIME_EXTENSION, livelock
-from playground.model_checker.liveness.rank_shifts import Shifts
+from playground.model_checker.liveness.initial_states import InitialState, initial_states
+from playground.model_checker.liveness.livelock import TIME_EXTENSION, find_livelock
+from playground.model_checker.liveness.rank_shifts import ShiftDetector
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.packed.networks import Move, Overflow, Widths
-from playground.model_checker.properties.checks import Broken
+from playground.model_checker.properties.checks import PackedViolation
 from playground.model_checker.result import Bounds, Progress, Result, Violation
-from playground.model_checker.start import narrowed, validate_bounds
-from playground.model_checker.traces.trace import path
+from playground.model_checker.start import narrow_observations, validate_bounds
+from playground.model_checker.traces.trace import find_path
 from playground.protocol import Clash, Property
 
 LIVELOCK_SHARE = 5.0
@@ -29,10 +29,10 @@ LIVELOCK_SHARE = 5.0
 SHALLOW_STATES = 2_000
 """The number of states in the first, shallow search for a dead end."""
 
-BLOCKED = Clash("blocked: it is unreachable from here")
+BLOCKED_VERDICT = Clash("blocked: it is unreachable from here")
 
 
-def liveness_violation(
+def find_liveness_violation(
     start: World,
     goal: Property,
     faults: Faults = Faults(),
@@ -46,7 +46,7 @@ def liveness_violation(
     """
     few = SHALLOW_STATES if bounds.states is None else min(SHALLOW_STATES, bounds.states)
     began = time.monotonic()
-    result = dead_end(
+    result = find_dead_end(
         start, goal, faults, replace(bounds, states=few), copies=copies, progress=progress
     )
     if result.violation is not None or result.stopped == "interrupt":
@@ -56,9 +56,9 @@ def liveness_violation(
         if bounds.seconds is None
         else min(1.0, bounds.seconds / LIVELOCK_SHARE / TIME_EXTENSION)
     )
-    asked = next(begun(start, faults))
+    asked = next(initial_states(start, faults))
     try:
-        cycle = livelock(asked.world, goal, Bounds(seconds=seconds))
+        cycle = find_livelock(asked.world, goal, Bounds(seconds=seconds))
     except KeyboardInterrupt:
         return replace(result, outcome="bounded", stopped="interrupt")
     if cycle is not None:
@@ -67,12 +67,12 @@ def liveness_violation(
     if result.stopped != "states" or few == bounds.states:
         return result
     left = bounds.seconds and max(0.0, bounds.seconds - (time.monotonic() - began))
-    return dead_end(
+    return find_dead_end(
         start, goal, faults, replace(bounds, seconds=left), copies=copies, progress=progress
     )
 
 
-def dead_end(
+def find_dead_end(
     start: World,
     goal: Property,
     faults: Faults = Faults(),
@@ -88,26 +88,28 @@ def dead_end(
     exhausted timer budget would look like a dead end, so leave timers unbounded. Raises the same
     errors as `run`.
     """
-    start = narrowed(start, (goal,))
+    start = narrow_observations(start, (goal,))
     validate_bounds(start, faults, bounds, copies)
     behaviour = Behaviour(start)
     clock = time.monotonic()
     model = start.rules.model
     allowed = model.crashes + max(0, tolerated_traitors(start) - len(start.corrupt))
-    down = len(start.down.intersection(counted(start)))
-    if total(faults.crashes) + down > allowed >= down:
-        inside = _searched(behaviour, goal, faults, bounds, copies, progress, clock, allowed)
+    down = len(start.down.intersection(counted_nodes(start)))
+    if total_crashes(faults.crashes) + down > allowed >= down:
+        inside = _search_dead_end(behaviour, goal, faults, bounds, copies, progress, clock, allowed)
         if inside.violation is not None or inside.stopped is not None:
             return inside
-    return _searched(behaviour, goal, faults, bounds, copies, progress, clock, len(start.nodes))
+    return _search_dead_end(
+        behaviour, goal, faults, bounds, copies, progress, clock, len(start.nodes)
+    )
 
 
-def _searched(
+def _search_dead_end(
     behaviour: Behaviour, goal: Property, faults: Faults, bounds: Bounds, copies: bool,
     progress: Callable[[Progress], None], clock: float, most_down: int,
 ) -> Result:  # fmt: skip
     """Search for a dead end with at most `most_down` nodes down at once."""
-    initial = list(begun(behaviour.start, faults))
+    initial = list(initial_states(behaviour.start, faults))
     behaviour.note(initial[0].node_steps)
     widths = Widths()
     while True:
@@ -123,7 +125,7 @@ def _searched(
             again = plain.run()
             return again if again.stopped in (None, "interrupt") else result
         except Overflow as overflow:
-            widths = widths.wider(str(overflow))
+            widths = widths.widen(str(overflow))
 
 
 class _Search(Search):
@@ -143,11 +145,11 @@ class _Search(Search):
     ) -> None:
         super().__init__(space, (goal,), bounds, progress, clock, None)
         self.goal = goal
-        self.first = space.begun(initial[0].world, None)
-        self.shifts = Shifts(space)
+        self.first = space.pack_initial(initial[0].world, None)
+        self.shifts = ShiftDetector(space)
         self.cycle = 0
         self.viable: set[int] = set()
-        self.initial = {space.begun(b.world, b.crashed): b.actions for b in initial}
+        self.initial = {space.pack_initial(b.world, b.crashed): b.actions for b in initial}
         self.level = list(self.initial)[:1]  # a crash during an input counts as one step
         self.seen = dict.fromkeys(self.level)
 
@@ -159,17 +161,19 @@ class _Search(Search):
         super().explore()
         self.cycle = self.shifts.cycle(self.seen, self.viable)
         self.viable.update(self.level)  # unexplored worlds may lead to the goal
-        if (dead := self._first_dead_end()) is not None:
-            self.broken = Broken(self.goal, BLOCKED, dead)
+        if (dead := self._find_dead_end()) is not None:
+            self.broken = PackedViolation(self.goal, BLOCKED_VERDICT, dead)
 
     def _expand(self, level: list[int]) -> int:
         """Expand a level, skipping worlds where a lasting goal holds or too many are down."""
         beyond = {world for world in level if self._is_settled(world)}
         self.viable |= beyond
         if (spans := self.space.spans) is not None:
-            self.viable.update(world for world in level if spans.beyond(world))
+            self.viable.update(world for world in level if spans.is_cut_off(world))
         unsettled = [world for world in level if world not in beyond]
-        new = super()._expand(self.shifts.new(unsettled, self.depth) if self.merges else unsettled)
+        new = super()._expand(
+            self.shifts.drop_repeats(unsettled, self.depth) if self.merges else unsettled
+        )
         if not self.depth:
             crashed = [world for world in self.initial if world not in self.seen]
             self.seen |= dict.fromkeys(crashed)
@@ -181,15 +185,15 @@ class _Search(Search):
         if self.checks.holds(self.goal, world):
             self.viable.add(world)
             return self.goal.lasting
-        return self.space.too_many_down(world)
+        return self.space.has_too_many_down(world)
 
-    def _first_dead_end(self) -> int | None:
+    def _find_dead_end(self) -> int | None:
         """Propagate reachability backwards to a fixed point, and return the first dead end."""
         viable, space = self.viable, self.space
         unknown = [world for world in self.seen if world not in viable]
         spread = True
         while spread:
-            table = space.without_faults()
+            table = space.fault_free_table()
             spread, left = False, []
             for world in reversed(unknown):
                 like = self.shifts.same.get(world, world)
@@ -204,10 +208,10 @@ class _Search(Search):
 
     def path(self, world: int) -> list[Move]:
         """Return the moves to this world, starting with the inputs as one move."""
-        moves = path(self.space, self.seen, world)
+        moves = find_path(self.space, self.seen, world)
         while (before := self.seen[world]) is not None:
             world = before
         return [Move(self.initial[world], 0), *moves]
 
-    def _violation(self, broken: Broken) -> Violation:
-        return replace(super()._violation(broken), verdict=BLOCKED)
+    def _build_violation(self, broken: PackedViolation) -> Violation:
+        return replace(super()._build_violation(broken), verdict=BLOCKED_VERDICT)

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from playground.core import Action, Ask, Crash, World, perform, step
-from playground.core.crash_bounds import crashable
+from playground.core.crash_bounds import crashable_nodes
 from playground.model_checker.faults import Faults
 from playground.protocol import Pid
 from playground.protocol.observations import NodeStep
@@ -21,26 +21,28 @@ class InitialState(NamedTuple):
     node_steps: tuple[NodeStep, ...] = ()
 
 
-def begun(start: World, faults: Faults) -> Iterator[InitialState]:
+def initial_states(start: World, faults: Faults) -> Iterator[InitialState]:
     """Yield the world after all inputs, first without faults and then with a crash at each point
     inside an input's step. Inputs to corrupted or crashed nodes are skipped, as are those that
     change nothing.
     """
     asks = [action for action in faults.extra if isinstance(action, Ask)]
-    yield _asked(InitialState(start), asks)
-    able = crashable(start, faults.crashes)
+    yield _apply_inputs(InitialState(start), asks)
+    able = crashable_nodes(start, faults.crashes)
     for n, ask in enumerate(asks) if able else ():
-        before = _asked(InitialState(start), asks[:n])
+        before = _apply_inputs(InitialState(start), asks[:n])
         if ask.pid not in able - before.world.down - before.world.corrupt:
             continue
         effects = sum(len(list(h.effects)) for h in perform(before.world, ask).node_steps)
         for k in faults.points(effects)[1:effects]:
             crash = Crash(ask.pid, k)
             world = step(step(before.world, crash), ask)
-            yield _asked(InitialState(world, (*before.actions, crash, ask), ask.pid), asks[n + 1 :])
+            yield _apply_inputs(
+                InitialState(world, (*before.actions, crash, ask), ask.pid), asks[n + 1 :]
+            )
 
 
-def _asked(begun: InitialState, asks: Iterable[Ask]) -> InitialState:
+def _apply_inputs(begun: InitialState, asks: Iterable[Ask]) -> InitialState:
     world, actions, crashed, node_steps = begun
     for ask in asks:
         if ask.pid in world.down | world.corrupt:

@@ -13,15 +13,24 @@ from dataclasses import replace
 from random import Random
 from typing import Any, NamedTuple
 
-from playground.core import Action, Deliver, Envelope, Fire, World, enabled, step, undeliverable
-from playground.core.ranks import canonical, overtaking
+from playground.core import (
+    Action,
+    Deliver,
+    Envelope,
+    Fire,
+    World,
+    enabled_actions,
+    step,
+    why_undeliverable,
+)
+from playground.core.ranks import canonical_key, is_overtaking
 from playground.model_checker.result import Bounds, Violation
 from playground.protocol import Choice, Clash, Property
 
-STEPS = 120
+WALK_STEPS = 120
 """The maximum length of a walk."""
 
-CHOICES = 3
+MAX_CHOICES = 3
 """The number of nondeterministic choices per node after which a random walk is abandoned. A cycle
 that contains such a choice does not count as a livelock.
 """
@@ -37,7 +46,7 @@ class Lasso(NamedTuple):
     length: int
 
 
-def livelock(
+def find_livelock(
     start: World,
     goal: Property,
     bounds: Bounds = Bounds(seconds=1),
@@ -54,7 +63,7 @@ def livelock(
     began = time.monotonic()
     best: Lasso | None = None
     for _ in range(walks):
-        steps = len(best.trace) - 1 if best else bounds.depth or STEPS
+        steps = len(best.trace) - 1 if best else bounds.depth or WALK_STEPS
         best = _walk(start, goal, random, steps) or best
         spent = time.monotonic() - began
         if bounds.seconds is not None and spent > bounds.seconds * (
@@ -70,37 +79,37 @@ def livelock(
 
 def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | None:
     worlds, actions = [start], list[Action]()
-    been: dict[Any, int] = {canonical(start): 0}
+    been: dict[Any, int] = {canonical_key(start): 0}
     ages = dict.fromkeys(start.network, 0)
     choices = 0
     for n in range(1, steps + 1):
-        taken = _avoiding_step(worlds[-1], goal, ages, random)
+        taken = _pick_avoiding_step(worlds[-1], goal, ages, random)
         if taken is None:
             return None
         action, world = taken
         choices += _is_choice(action)
-        if choices > CHOICES * len(world.nodes):
+        if choices > MAX_CHOICES * len(world.nodes):
             return None
         for envelope in set(world.network):
             ages[envelope] = ages.get(envelope, n)
         actions.append(action)
         worlds.append(world)
-        form = canonical(world)
+        form = canonical_key(world)
         first = been.setdefault(form, n)
-        came_back = first < n and not overtaking(worlds[first], world)
-        if came_back and _fair(worlds[first], actions[first:]):
+        came_back = first < n and not is_overtaking(worlds[first], world)
+        if came_back and _is_fair(worlds[first], actions[first:]):
             return Lasso(tuple(actions), n - first)
         been[form] = n
     return None
 
 
-def _avoiding_step(
+def _pick_avoiding_step(
     world: World, goal: Property, ages: dict[Envelope, int], random: Random
 ) -> tuple[Action, World] | None:
     """Pick a step that avoids the goal, if any. It usually delivers the newest or the oldest
     message, so that one exchange advances before another interferes.
     """
-    possible = list(enabled(world))
+    possible = list(enabled_actions(world))
     random.shuffle(possible)
     age = {a: ages[a.envelope] if isinstance(a, Deliver) else 0 for a in possible}
     draw = random.random()
@@ -115,7 +124,7 @@ def _avoiding_step(
     return None
 
 
-def _fair(world: World, cycle: Sequence[Action]) -> bool:
+def _is_fair(world: World, cycle: Sequence[Action]) -> bool:
     """Return whether the cycle handles everything pending at its start. A cycle with a choice is
     unfair, because the choice eventually has another outcome.
     """
@@ -123,7 +132,7 @@ def _fair(world: World, cycle: Sequence[Action]) -> bool:
         return False
     arrived = Counter(a.envelope for a in cycle if isinstance(a, Deliver))
     fired = {(a.pid, a.timer) for a in cycle if isinstance(a, Fire)}
-    waiting = [e for e in set(world.network) if undeliverable(world, e) is None]
+    waiting = [e for e in set(world.network) if why_undeliverable(world, e) is None]
     return world.timers <= fired and all(arrived[e] >= world.network.count(e) for e in waiting)
 
 

@@ -12,29 +12,29 @@ from playground.model_checker.faults import Faults
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.packed.networks import Overflow, Widths
 from playground.model_checker.packed.space import Space
-from playground.model_checker.properties.checks import Broken
-from playground.model_checker.result import LOST, Bounds, Result, Violation
-from playground.model_checker.start import narrowed
-from playground.model_checker.traces.trace import move_to
+from playground.model_checker.properties.checks import PackedViolation
+from playground.model_checker.result import LOST_GOAL_VERDICT, Bounds, Result, Violation
+from playground.model_checker.start import narrow_observations
+from playground.model_checker.traces.trace import find_move
 from playground.protocol import Property
 
 
-def lost_goal(
+def find_lost_goal(
     start: World, goals: Sequence[Property], faults: Faults, bounds: Bounds, copies: bool
 ) -> Result:
     """Search for a shortest run in which one of the goals holds, and then no longer does."""
-    behaviour = Behaviour(narrowed(start, tuple(goals)), trusting=True)
+    behaviour = Behaviour(narrow_observations(start, tuple(goals)), trusting=True)
     widths, clock = Widths(body=16, ghost=16), monotonic()
     while True:
         try:
             space = Space(behaviour, faults, copies=copies, widths=widths)
             return _Search(space, tuple(goals), bounds, lambda _: None, clock, None).run()
         except Overflow as overflow:
-            widths = widths.wider(str(overflow))
+            widths = widths.widen(str(overflow))
 
 
 class _Search(Search):
-    def check(self, expanded: list[int], new: list[int]) -> Broken | None:
+    def check(self, expanded: list[int], new: list[int]) -> PackedViolation | None:
         space, holds = self.space, self.checks.holds
         table = space.table()
         for goal in self.properties:
@@ -42,12 +42,14 @@ class _Search(Search):
                 for step in (s for mask, situations in table for s in situations[world & mask]):
                     after = space.network.after(world, step)
                     if not holds(goal, after):
-                        return Broken(goal, LOST, world, move_to(space, world, after))
+                        return PackedViolation(
+                            goal, LOST_GOAL_VERDICT, world, find_move(space, world, after)
+                        )
         return None
 
-    def _violation(self, broken: Broken) -> Violation:
+    def _build_violation(self, broken: PackedViolation) -> Violation:
         # The trace is reordered for reading, so the replay must confirm more than its last state.
         goal = broken.property
         kept = Property(goal.name, "between", lambda a, b: not goal(a) or goal(b), sees=goal.sees)
-        found = super()._violation(broken._replace(property=kept))
-        return replace(found, property=goal, verdict=LOST)
+        found = super()._build_violation(broken._replace(property=kept))
+        return replace(found, property=goal, verdict=LOST_GOAL_VERDICT)

@@ -6,22 +6,22 @@ from collections import Counter
 from collections.abc import Collection
 from math import lcm
 
-from playground.core.ranks import shifted
-from playground.model_checker.packed.networks import Seen
+from playground.core.ranks import shift_invariant_key
+from playground.model_checker.packed.networks import ParentMap
 from playground.model_checker.packed.space import Space
 
-DEEP = 24
+MIN_DEPTH = 24
 """The search depth at which the detection of repeated worlds starts. It is slow, and early worlds
 rarely repeat.
 """
 
-NARROW = 300
+MAX_LEVEL_SIZE = 300
 """The largest breadth-first level that is checked for repeated worlds. A search that only cycles
 has small levels.
 """
 
 
-class Shifts:
+class ShiftDetector:
     """A detector of worlds that equal an earlier world except for higher ballot or round numbers.
 
     `same` maps each such world to the earlier one.
@@ -37,17 +37,20 @@ class Shifts:
         traitors = range(len(space.start.corrupt) + 1)
         self._period = lcm(len(space.pids), *(n + k for n in roles.values() for k in traitors))
 
-    def new(self, level: list[int], depth: int) -> list[int]:
+    def drop_repeats(self, level: list[int], depth: int) -> list[int]:
         """Return the worlds of a level that are not known to repeat an earlier one."""
-        if depth < DEEP or len(level) > NARROW or self._space.timed:
+        if depth < MIN_DEPTH or len(level) > MAX_LEVEL_SIZE or self._space.timed:
             return level
         for world in level:
-            form = shifted(self._space.unpack(world), self._period), world & self._others
+            form = (
+                shift_invariant_key(self._space.unpack(world), self._period),
+                world & self._others,
+            )
             if (first := self._first.setdefault(form, world)) != world:
                 self.same[world] = first
         return [world for world in level if world not in self.same]
 
-    def cycle(self, seen: Seen, reached: Collection[int]) -> int:
+    def cycle(self, seen: ParentMap, reached: Collection[int]) -> int:
         """Return the length of a cycle that avoids the `reached` worlds, or 0 if none is known."""
         for world, first in self.same.items():
             steps = 0

@@ -29,7 +29,7 @@ from playground.core import (
 )
 from playground.core.clocks import Clock, Time
 from playground.core.errors import nondeterminism_message
-from playground.core.handling import delivery_steps, ignores
+from playground.core.handling import delivery_steps, is_ignored
 from playground.core.network import Network
 from playground.core.world import Program
 from playground.model_checker.errors import Raised, SearchError
@@ -46,10 +46,10 @@ from playground.values import replace as replace_record
 
 R = TypeVar("R", bound=Role)
 
-CALLS = Deliver | Fire | Ask | Recover | Tick
+HANDLER_ACTIONS = Deliver | Fire | Ask | Recover | Tick
 """The actions that run a handler."""
 
-SAMPLE = 16
+SAMPLE_INTERVAL = 16
 """The sampling interval of the determinism check, when not every transition is checked."""
 
 CACHE_TRIAL_CALLS = 20_000
@@ -57,14 +57,14 @@ CACHE_TRIAL_CALLS = 20_000
 the search has found fewer than two worlds per call.
 """
 
-INDEX = 250
+INDEX_BYTES = 250
 """The estimated bytes of a node state's index entry."""
 
-REACTION = 700
+REACTION_BYTES = 700
 """The estimated bytes of a cached transition, including the steps compiled from it."""
 
 
-Due = tuple[Timer, Instant]
+TimerDeadline = tuple[Timer, Instant]
 """A timer and its due time on the node's local clock."""
 
 
@@ -76,7 +76,7 @@ class Body(NamedTuple):
     down: bool = False
     crash_point: int | None = None
     clock: Clock | None = None
-    due: frozenset[Due] = frozenset()
+    due: frozenset[TimerDeadline] = frozenset()
     program: Program | None = None
 
     @property
@@ -86,7 +86,7 @@ class Body(NamedTuple):
             return ()
         return tuple(sorted((t for t in self.timers if isinstance(t.bare, Choice)), key=repr))
 
-    def wait(self, timer: Timer) -> Instant:
+    def due_time(self, timer: Timer) -> Instant:
         """Return the local time at which a timer is due."""
         return next(when for t, when in self.due if t == timer)
 
@@ -142,7 +142,7 @@ class Behaviour:
         self._traces = [k for k, o in enumerate(observed) if isinstance(o, Trace)]
         self.traces = [o for o in observed if isinstance(o, Trace)]
         self._unseen = tuple(o.none for o in observed)
-        self.no_facts, self.no_traces = self.seen(self._unseen, frozenset())
+        self.no_facts, self.no_traces = self.split_observations(self._unseen, frozenset())
         self._uncached: set[int] = set()
         self._reactions: list[Reactions] = [{} for _ in self.pids]
         self._asked: list[tuple[int, int, Action, Instant | None]] = []  # the cached transitions
@@ -154,13 +154,13 @@ class Behaviour:
 
     def split(self, world: World) -> list[Body]:
         """Split a world into the states of its nodes."""
-        return [self._body(world, pid) for pid in self.pids]
+        return [self._extract_body(world, pid) for pid in self.pids]
 
     @property
     def calls(self) -> int:
         return sum(self._calls)
 
-    def uncacheable(self, states: int) -> frozenset[int]:
+    def uncacheable_nodes(self, states: int) -> frozenset[int]:
         """Return the nodes that are no longer worth caching, because they have had nearly as many
         distinct handler calls as the search has visited `states`.
         """
@@ -176,30 +176,33 @@ class Behaviour:
         """The estimated memory of the node states and their cached transitions."""
         held = 0
         for bodies, reactions in zip(self.bodies, self._reactions, strict=True):
-            held += len(bodies) * (INDEX + _weight(bodies[-1])) + len(reactions) * REACTION
+            held += (
+                len(bodies) * (INDEX_BYTES + _estimate_bytes(bodies[-1]))
+                + len(reactions) * REACTION_BYTES
+            )
         return held
 
     def body_id(self, i: int, body: Body) -> int:
         try:
             return self._ids[i].number(body)
         except TypeError as error:
-            message = f"{_unhashable(body.role)} can't be compared or hashed: {error}"
+            message = f"{_find_unhashable_field(body.role)} can't be compared or hashed: {error}"
             raise SearchError(message) from error
 
-    def seen(self, ghosts: tuple[Any, ...], spoken: frozenset[Any]) -> tuple[Facts, Traces]:
+    def split_observations(
+        self, ghosts: tuple[Any, ...], spoken: frozenset[Any]
+    ) -> tuple[Facts, Traces]:
         """Split the observations into sets of facts and ordered traces."""
         facts = (*(ghosts[k] for k in self._sets), spoken)
         return facts, tuple(ghosts[k] for k in self._traces)
 
-    def place(self, observation: Observation[Any]) -> int:
-        """Return an observation's index in the tuple of its kind that `seen` returns: either the
-        sets of facts or the ordered traces.
-        """
+    def observation_index(self, observation: Observation[Any]) -> int:
+        """Return the observation's index among the fact sets, or among the traces."""
         k = self.start.rules.observed.index(observation)
         return (self._traces if k in self._traces else self._sets).index(k)
 
-    def ghosts(self, facts: Facts, traced: Traces) -> tuple[Any, ...]:
-        """Join sets and traces into `World.ghosts`; the inverse of `seen`, without signatures."""
+    def join_observations(self, facts: Facts, traced: Traces) -> tuple[Any, ...]:
+        """Join sets and traces into `World.ghosts`, without signatures."""
         parts = dict(zip(self._sets, facts[:-1], strict=True))
         parts |= dict(zip(self._traces, traced, strict=True))  # type: ignore[arg-type]
         return tuple(parts[k] for k in sorted(parts))
@@ -209,7 +212,7 @@ class Behaviour:
         key = body, action, now
         reaction = self._reactions[i].get(key)
         if reaction is None:
-            reaction = self._ask(i, body, action, now)
+            reaction = self._compute_reaction(i, body, action, now)
             if i not in self._uncached:
                 self._reactions[i][key] = reaction
                 self._asked.append((i, *key))
@@ -220,10 +223,12 @@ class Behaviour:
         tampered, so the failure is tolerated.
         """
         network = self._empty.put(action.envelope) if isinstance(action, Deliver) else None
-        before = self.alone(i, self.bodies[i][body], network, now)
+        before = self.isolate_node(i, self.bodies[i][body], network, now)
         world = perform(replace_record(before, tampered=True), action).world
-        facts, traced = self.seen(world.ghosts, world.spoken)  # a preset crash still happens
-        after = self.body_id(i, self._body(world, self.pids[i]))
+        facts, traced = self.split_observations(
+            world.ghosts, world.spoken
+        )  # a preset crash still happens
+        after = self.body_id(i, self._extract_body(world, self.pids[i]))
         return Reaction(after, facts if any(facts) else None, traced if any(traced) else (), (), 0)
 
     def forget(self, i: int) -> None:
@@ -245,27 +250,27 @@ class Behaviour:
             found = self._parts[i, body, role] = [(part, whole.down) for part in layers]
         return found
 
-    def asked(self) -> Iterator[tuple[int, Body, Action, Instant | None]]:
+    def cached_calls(self) -> Iterator[tuple[int, Body, Action, Instant | None]]:
         """Yield (node, state, action, time) for each cached transition."""
         return ((i, self.bodies[i][body], action, now) for i, body, action, now in self._asked)
 
-    def asked_since(self, count: int) -> list[tuple[int, int, Action, Instant | None]]:
+    def calls_since(self, count: int) -> list[tuple[int, int, Action, Instant | None]]:
         """Return the cached transitions after the first `count`, with states as indices."""
         return self._asked[count:]
 
-    def hear(self, i: int, body: Body, action: Action, now: Instant | None) -> None:
+    def record_call(self, i: int, body: Body, action: Action, now: Instant | None) -> None:
         """Record, for coverage, a transition that another process has explored."""
         question = self.body_id(i, body), action, now
         if question not in self._reactions[i] and (i, *question) not in self._elsewhere:
             self._elsewhere[i, *question] = None
-            self._calls[i] += isinstance(action, CALLS)
+            self._calls[i] += isinstance(action, HANDLER_ACTIONS)
 
     def rerun(self) -> None:
         """Run every recorded transition again, so that a tracer can measure line coverage."""
         for i, body, action, now in [*self._asked, *self._elsewhere]:
             self._perform(i, self.bodies[i][body], action, now)
 
-    def alone(
+    def isolate_node(
         self, i: int, body: Body, network: Network | None = None, now: Instant | None = None
     ) -> World:
         """Build a world in which only this node is up, so that no other node handles a tick."""
@@ -282,26 +287,26 @@ class Behaviour:
             ghosts=self._unseen,
             corrupt=start.corrupt,
             tampered=start.tampered,
-            time=None if now is None else self._time(pid, body, now),
+            time=None if now is None else self._make_time(pid, body, now),
             programs=Map() if body.program is None else Map({pid: body.program}),
         )
 
-    def _time(self, pid: Pid, body: Body, now: Instant) -> Time:
+    def _make_time(self, pid: Pid, body: Body, now: Instant) -> Time:
         assert self._clocks is not None and body.clock is not None
         due = Map(((pid, timer), when) for timer, when in body.due)
         return Time(self._clocks | {pid: body.clock}, now, due)
 
-    def _body(self, world: World, pid: Pid) -> Body:
+    def _extract_body(self, world: World, pid: Pid) -> Body:
         return Body(
             world.nodes[pid],
             frozenset(timer for owner, timer in world.timers if owner == pid),
             pid in world.down,
             world.crash_points.get(pid),
-            *_times(world, pid),
+            *_clock_and_deadlines(world, pid),
             world.programs.get(pid),
         )
 
-    def _ask(self, i: int, body: int, action: Action, now: Instant | None) -> Reaction:
+    def _compute_reaction(self, i: int, body: int, action: Action, now: Instant | None) -> Reaction:
         state = self.bodies[i][body]
         if self._trusting and isinstance(action, Deliver) and self._is_ignored_again(state, action):
             self._calls[i] += 1
@@ -309,13 +314,15 @@ class Behaviour:
         after, facts, traced, sent, node_steps = self._perform(i, state, action, now)
         if self._trusting and now is None and not sent and after == state:
             self._ignored.add(action)
-        sampled = self._calls[i] % SAMPLE == 0
+        sampled = self._calls[i] % SAMPLE_INTERVAL == 0
         attentive = sampled or i not in self._uncached
-        if isinstance(action, CALLS):
+        if isinstance(action, HANDLER_ACTIONS):
             self._calls[i] += 1
             twice = sampled if self._trusting else attentive
-            if twice and not self._repeats(i, state, action, now, node_steps):
-                raise SearchError(nondeterminism_message(self.pids[i], state.role, _event(action)))
+            if twice and not self._is_repeatable(i, state, action, now, node_steps):
+                raise SearchError(
+                    nondeterminism_message(self.pids[i], state.role, _event_of(action))
+                )
         if attentive:
             self.note(node_steps)
         # The network has already merged equal messages of one step, so look at the effects.
@@ -329,7 +336,7 @@ class Behaviour:
             sum(len(list(h.effects)) for h in node_steps),
         )
 
-    def _repeats(
+    def _is_repeatable(
         self, i: int, body: Body, action: Action, now: Instant | None, steps: tuple[NodeStep, ...]
     ) -> bool:
         """Return whether running the handlers again gives the same steps."""
@@ -347,7 +354,7 @@ class Behaviour:
         """
         if arrival not in self._ignored or body.crash_point is not None or self.start.tampered:
             return False
-        if ignores(body.role, arrival.envelope, self._rules.observed):
+        if is_ignored(body.role, arrival.envelope, self._rules.observed):
             return True
         self._ignored.remove(arrival)
         return False
@@ -370,12 +377,12 @@ class Behaviour:
         if isinstance(action, Deliver):
             network = network.put(action.envelope)
         try:
-            step = perform(self.alone(i, body, network, now), action)
+            step = perform(self.isolate_node(i, body, network, now), action)
         except HandlerFailed as failed:
-            raise Raised(_raised(failed, body.role), action) from failed
+            raise Raised(_describe_failure(failed, body.role), action) from failed
         world = step.world
-        facts, traced = self.seen(world.ghosts, world.spoken)
-        after = self._body(world, self.pids[i])
+        facts, traced = self.split_observations(world.ghosts, world.spoken)
+        after = self._extract_body(world, self.pids[i])
         return after, facts, traced, tuple(world.network), step.node_steps
 
 
@@ -384,20 +391,20 @@ def _has_options(timers: frozenset[Timer]) -> bool:
     return any(isinstance(timer.bare, Choice) for timer in timers)
 
 
-def _times(world: World, pid: Pid) -> tuple[Clock | None, frozenset[Due]]:
+def _clock_and_deadlines(world: World, pid: Pid) -> tuple[Clock | None, frozenset[TimerDeadline]]:
     if world.time is None:
         return None, frozenset()
     due = world.time.due.items()
     return world.time.clocks[pid], frozenset((t, when) for (owner, t), when in due if owner == pid)
 
 
-def _weight(body: Body) -> int:
+def _estimate_bytes(body: Body) -> int:
     """Estimate a node state's bytes, although its fields' values may be shared."""
     state = vars(body.role)
     return sum(map(getsizeof, (body, body.role, state, body.timers, body.due, *state.values())))
 
 
-def _unhashable(role: Role) -> str:
+def _find_unhashable_field(role: Role) -> str:
     """Return the name of the field that holds an unhashable value."""
     for _, part in stack(role):
         for name, value in vars(part).items():
@@ -409,7 +416,7 @@ def _unhashable(role: Role) -> str:
     return f"a field of {type(role).__name__}"
 
 
-def _raised(failed: HandlerFailed, role: Role) -> str:
+def _describe_failure(failed: HandlerFailed, role: Role) -> str:
     """Describe a failure, as in "Node.hit raised ValueError: too many, on Hit(1) at p3"."""
     cause, event = failed.cause, failed.event
     parts = [part for _, part in stack(role) if type(event) in part.handlers]
@@ -420,7 +427,7 @@ def _raised(failed: HandlerFailed, role: Role) -> str:
     return f"{type(part).__name__}.{name} raised {message}{on} at {failed.pid}"
 
 
-def _event(action: Action) -> Event | None:
+def _event_of(action: Action) -> Event | None:
     """Return the event that an action gives to a node."""
     if isinstance(action, Deliver):
         return action.envelope.message

@@ -159,7 +159,7 @@ def _is_redundant(step: _Step, cut: Reaction, pairs: Sequence[Property]) -> bool
 
 
 def _records_fact_for(step: _Step, properties: Sequence[Property]) -> bool:
-    facts, place = step.whole.facts, step.behaviour.place
+    facts, place = step.whole.facts, step.behaviour.observation_index
     return facts is not None and any(facts[place(o)] for p in properties for o in p.sees)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from playground.model_checker.packed.networks import Bits, Overflow
+from playground.model_checker.packed.networks import BitAllocator, Overflow
 
 Facts = tuple[frozenset[Any], ...]
 """Observed facts: one set per observation, and a final set of signatures."""
@@ -13,7 +13,7 @@ Facts = tuple[frozenset[Any], ...]
 class Field:
     """A bit field of a packed world."""
 
-    def __init__(self, bits: Bits, width: int) -> None:
+    def __init__(self, bits: BitAllocator, width: int) -> None:
         self.at = bits.field(width)
         self.limit = 1 << width
         self.mask = self.limit - 1 << self.at
@@ -22,7 +22,7 @@ class Field:
         return (world & self.mask) >> self.at
 
 
-class Ghost:
+class FactTable:
     """The interned sets of facts observed at one node."""
 
     def __init__(self, limit: int, nothing: Facts) -> None:
@@ -39,7 +39,7 @@ class Ghost:
                 raise Overflow("ghost")
         return found
 
-    def more(self, number: int, facts: Facts) -> int:
+    def add_facts(self, number: int, facts: Facts) -> int:
         """Return the index of the union of the set `number` and these facts."""
         old = self.facts[number]
         return self.number(tuple(a | b for a, b in zip(old, facts, strict=True)))

@@ -20,15 +20,15 @@ class Forgery(NamedTuple):
     needs: frozenset[Signed]
 
 
-def forgery(start: World, wanted: Envelope) -> Forgery:
+def prepare_forgery(start: World, wanted: Envelope) -> Forgery:
     auth = start.rules.model.auth
     needs = needed(wanted.message, auth, start.corrupt)
     if wanted.src not in start.corrupt:
         needs |= seal(wanted.message, wanted.src, auth)
-    return Forgery(wanted, forged(replace(start, spoken=needs), wanted), needs)
+    return Forgery(wanted, forge_envelope(replace(start, spoken=needs), wanted), needs)
 
 
-def forged(world: World, wanted: Envelope) -> Envelope:
+def forge_envelope(world: World, wanted: Envelope) -> Envelope:
     """Return the envelope as the adversary can forge it. Raises NotEnabled."""
     require_known(world, wanted.src)
     require_known(world, wanted.dst)

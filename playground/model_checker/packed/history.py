@@ -9,14 +9,14 @@ from typing import Any
 
 from playground.core import Envelope
 from playground.model_checker.packed.networks import (
-    Bits,
+    BitAllocator,
     Memo,
     MonotonicBag,
     Move,
     Overflow,
     PackedBag,
     PackedFifo,
-    Seen,
+    ParentMap,
     Table,
     Traces,
 )
@@ -27,7 +27,7 @@ from playground.protocol.observations import Trace
 class Histories:
     """Interned histories, each with one sequence per observed trace."""
 
-    def __init__(self, bits: Bits, width: int, traces: Sequence[Trace[Any]]) -> None:
+    def __init__(self, bits: BitAllocator, width: int, traces: Sequence[Trace[Any]]) -> None:
         nothing = tuple(trace.none for trace in traces)
         self.at = bits.field(width)
         self.mask = (1 << width) - 1 << self.at
@@ -49,7 +49,7 @@ class Histories:
     def of(self, world: int) -> Traces:
         return self.traced[(world & self.mask) >> self.at]
 
-    def longer(self, world: int, news: Traces) -> int:
+    def extend_history(self, world: int, news: Traces) -> int:
         """Return the world with these events appended to its history."""
         return world + self.append(news)[world & self.mask]
 
@@ -68,7 +68,7 @@ class Histories:
         return (self.number(traced) << self.at) - field
 
 
-class WithHistory:
+class HistoryNetwork:
     """A packed network that also appends each step's events to the history."""
 
     def __init__(self, network: PackedBag | MonotonicBag | PackedFifo, history: Histories) -> None:
@@ -105,7 +105,7 @@ class WithHistory:
     def contents(self, world: int) -> Iterator[Envelope]:
         return self.below.contents(world)
 
-    def advance(self, worlds: Iterable[int], table: Table, seen: Seen, new: list[int]) -> int:
+    def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         count, history = 0, self.history.mask
         apply = add if type(self.below) is PackedBag else self.below.after
         for world in worlds:

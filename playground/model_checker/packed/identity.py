@@ -16,14 +16,14 @@ from msgspec.structs import astuple
 from playground.model_checker.errors import SearchError
 from playground.values import FixedSet
 
-_INTERCHANGEABLE = ({int, Fraction}, {frozenset, FixedSet})
+_EQUIVALENT_TYPES = ({int, Fraction}, {frozenset, FixedSet})
 
 
-def difference(a: Any, b: Any) -> tuple[Any, Any] | None:
+def find_difference(a: Any, b: Any) -> tuple[Any, Any] | None:
     """Return the first distinguishable parts of two equal values, or None if there are none."""
     kind = type(a)
     if kind is not type(b):
-        if {kind, type(b)} not in _INTERCHANGEABLE:
+        if {kind, type(b)} not in _EQUIVALENT_TYPES:
             return a, b
     elif kind is str or kind is int:
         return None
@@ -44,7 +44,7 @@ def difference(a: Any, b: Any) -> tuple[Any, Any] | None:
         return None
     for x, y in pairs:
         # Parts of equal values differ if a field is declared with compare=False.
-        if x is not y and (found := difference(x, y) if x == y else (x, y)):
+        if x is not y and (found := find_difference(x, y) if x == y else (x, y)):
             return found
     return None
 
@@ -60,7 +60,7 @@ class Numbering:
     def number(self, value: Any) -> int:
         new = len(self.values)
         found = self._first.setdefault(value, new)
-        while found != new and difference(self.values[found], value):
+        while found != new and find_difference(self.values[found], value):
             found = self._next_equal.setdefault(found, new)
         if found == new:
             self.values.append(value)
@@ -83,7 +83,7 @@ class Collisions:
         """Raise SearchError if two classes of the protocol collide."""
         for value in values:
             first = self._first.setdefault(value, value)
-            if first is value or (parts := difference(first, value)) is None:
+            if first is value or (parts := find_difference(first, value)) is None:
                 continue
             both = " and ".join(sorted(map(repr, parts)))
             if all(type(part).__module__ != "builtins" for part in parts):

@@ -8,20 +8,20 @@ from typing import Any
 from playground.core import Action, Ask, Crash, Forge, Recover, SetClock, World
 from playground.core import network as core
 from playground.core.clocks import Time
-from playground.core.crash_bounds import budgets as crash_budgets
+from playground.core.crash_bounds import crash_budgets
 from playground.core.world import in_flight_indices
 from playground.model_checker.errors import SearchError
 from playground.model_checker.faults import Faults
 from playground.model_checker.packed.behaviour import Behaviour, Body
-from playground.model_checker.packed.fields import Facts, Field, Ghost
-from playground.model_checker.packed.history import Histories, WithHistory
+from playground.model_checker.packed.fields import Facts, FactTable, Field
+from playground.model_checker.packed.history import Histories, HistoryNetwork
 from playground.model_checker.packed.networks import (
-    Bits,
+    BitAllocator,
     MonotonicBag,
-    Once,
     Overflow,
     PackedBag,
     PackedFifo,
+    SetNetwork,
     Traces,
     Widths,
 )
@@ -64,35 +64,35 @@ class Layout:
         self.counted = bool(observed or self.capacity)  # the messages in flight matter
         merging = (copies or merging) and self.missed
         self.merges = merging and not self.counted  # equal messages in flight count as one
-        bits = self.bits = Bits()
+        bits = self.bits = BitAllocator()
         self._limit = 1 << widths.body
         self.bodies = [Field(bits, widths.body) for _ in self.pids]
         nothing = behaviour.no_facts
         width = widths.ghost if len(nothing) > 1 or self.signed else 0
         self.ghosts = [Field(bits, width) for _ in self.pids]
         self.all_ghosts = sum(field.mask for field in self.ghosts)
-        self.ghost = [Ghost(1 << width, nothing) for _ in self.pids]
-        self._totals = _limited(faults)
+        self.ghost = [FactTable(1 << width, nothing) for _ in self.pids]
+        self._totals = _finite_budgets(faults)
         self.budgets = {name: Field(bits, n.bit_length()) for name, n in self._totals.items()}
         self.now = Field(bits, widths.time if self.timed else 0)
         self._moments: list[Instant] = []
         self._time_indices: dict[Instant, int] = {}
         self.extras = [(a, self._owner(a), Field(bits, 1)) for a in faults.extra]
         self.traffic = -1 << bits.used  # the bits of all messages, including future ones
-        self.network = self._network(bits, widths)
+        self.network = self._make_network(bits, widths)
         self._members: dict[type[Role], list[int]] = {}
         self.first = self.pack(start)
 
     def pack(self, world: World) -> int:
         """Pack a world, with all fault budgets unspent."""
         packed = 0
-        facts, traced = self.behaviour.seen(world.ghosts, world.spoken)
+        facts, traced = self.behaviour.split_observations(world.ghosts, world.spoken)
         for i, body in enumerate(self.behaviour.split(world)):
             own = self._facts_of(facts, self.pids[i])
             packed |= self.body_id(self.behaviour.body_id(i, body)) << self.bodies[i].at
             packed |= self.ghost[i].number(own) << self.ghosts[i].at
-        if isinstance(self.network, WithHistory) and traced != self.behaviour.no_traces:
-            packed = self.network.history.longer(packed, traced)
+        if isinstance(self.network, HistoryNetwork) and traced != self.behaviour.no_traces:
+            packed = self.network.history.extend_history(packed, traced)
         for name, most in self._totals.items():
             packed |= most << self.budgets[name].at
         for _, _, bit in self.extras:
@@ -123,7 +123,7 @@ class Layout:
             crash_points=Map(
                 (pid, body.crash_point) for pid, body in each if body.crash_point is not None
             ),
-            ghosts=self.behaviour.ghosts(facts, self.traced(packed)),
+            ghosts=self.behaviour.join_observations(facts, self.history_of(packed)),
             corrupt=self.start.corrupt,
             tampered=self.start.tampered,
             spoken=facts[-1],
@@ -149,23 +149,23 @@ class Layout:
     @property
     def history(self) -> int:
         """The mask of the history field."""
-        return self.network.history.mask if isinstance(self.network, WithHistory) else 0
+        return self.network.history.mask if isinstance(self.network, HistoryNetwork) else 0
 
     @property
     def histories(self) -> list[Traces]:
         """All histories that have occurred in any world."""
-        return self.network.history.traced if isinstance(self.network, WithHistory) else []
+        return self.network.history.traced if isinstance(self.network, HistoryNetwork) else []
 
-    def traced(self, packed: int) -> Traces:
+    def history_of(self, packed: int) -> Traces:
         """Return a world's history: the events of each observed trace."""
-        return self.network.history.of(packed) if isinstance(self.network, WithHistory) else ()
+        return self.network.history.of(packed) if isinstance(self.network, HistoryNetwork) else ()
 
     def with_events(self, packed: int, news: Traces) -> int:
         """Return the world with these events appended to its history."""
         if not news:
             return packed
-        assert isinstance(self.network, WithHistory)
-        return self.network.history.longer(packed, news)
+        assert isinstance(self.network, HistoryNetwork)
+        return self.network.history.extend_history(packed, news)
 
     @property
     def owners(self) -> set[int]:
@@ -183,7 +183,7 @@ class Layout:
             ]
         return found
 
-    def choosing(self, packed: int) -> bool:
+    def is_choosing(self, packed: int) -> bool:
         """Return whether any node has a pending choice."""
         return any(self.body(i, packed).options for i in range(len(self.pids)))
 
@@ -200,21 +200,21 @@ class Layout:
         seen = [frozenset(f for f in kind if f[0] == pid) for kind in facts[:-1]]
         return (*seen, frozenset(s for s in facts[-1] if s.by == pid))
 
-    def _network(
-        self, bits: Bits, widths: Widths
-    ) -> PackedBag | MonotonicBag | PackedFifo | WithHistory:
+    def _make_network(
+        self, bits: BitAllocator, widths: Widths
+    ) -> PackedBag | MonotonicBag | PackedFifo | HistoryNetwork:
         network: PackedBag | MonotonicBag | PackedFifo
         if self.fifo:
             network = PackedFifo(self.pids, bits, widths.queue)
         elif self.copies:
             network = MonotonicBag(self.pids, bits, widths.copies, self.start.rules)
         elif self.merges:
-            network = Once(self.pids, bits, widths.copies, self.start.rules)
+            network = SetNetwork(self.pids, bits, widths.copies, self.start.rules)
         else:
             network = PackedBag(self.pids, bits, widths.copies)
         if not self.behaviour.traces:
             return network
-        return WithHistory(network, Histories(bits, widths.history, self.behaviour.traces))
+        return HistoryNetwork(network, Histories(bits, widths.history, self.behaviour.traces))
 
     def _owner(self, action: Action) -> int:
         if isinstance(action, Forge):
@@ -224,7 +224,7 @@ class Layout:
         raise SearchError(f"a search can't take the action {action}; use inputs and forgeries")
 
 
-def _limited(faults: Faults) -> dict[str, int]:
+def _finite_budgets(faults: Faults) -> dict[str, int]:
     """Return the budgets that are finite and nonzero."""
     found = {f.name: getattr(faults, f.name) for f in fields(Faults) if f.name in BUDGETS}
     found |= crash_budgets(faults.crashes)

@@ -40,7 +40,7 @@ class Widths(NamedTuple):
     history: int = 16
     time: int = 8
 
-    def wider(self, name: str) -> Widths:
+    def widen(self, name: str) -> Widths:
         """Return the widths with the field `name` doubled."""
         return self._replace(**{name: 2 * getattr(self, name)})
 
@@ -87,10 +87,10 @@ class Memo(dict[int, int]):
 
 
 Table = list[tuple[int, StepCache]]
-Seen = dict[int, int | None]
+ParentMap = dict[int, int | None]
 
 
-class Bits:
+class BitAllocator:
     """An allocator of bit fields."""
 
     def __init__(self) -> None:
@@ -111,7 +111,7 @@ class _Slot(NamedTuple):
 class PackedBag:
     """An unordered network with a counter per message. A guard bit above each detects overflow."""
 
-    def __init__(self, pids: Sequence[Pid], bits: Bits, width: int) -> None:
+    def __init__(self, pids: Sequence[Pid], bits: BitAllocator, width: int) -> None:
         self.guard = 0
         self.inbox = [0 for _ in pids]
         self._index = {pid: i for i, pid in enumerate(pids)}
@@ -144,10 +144,10 @@ class PackedBag:
         return -self._slot(envelope).one
 
     def put(self, world: int, sent: Iterable[Envelope]) -> int:
-        return world + self._sum(sent)
+        return world + self._sum_counters(sent)
 
     def compile(self, move: Move) -> Any:
-        return move.delta + self._sum(move.sent) if move.sent else move.delta
+        return move.delta + self._sum_counters(move.sent) if move.sent else move.delta
 
     def after(self, world: int, step: Any) -> int:
         result: int = world + step
@@ -159,7 +159,7 @@ class PackedBag:
                 for _ in range((world & slot.mask) // slot.one):
                     yield slot.envelope
 
-    def advance(self, worlds: Iterable[int], table: Table, seen: Seen, new: list[int]) -> int:
+    def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         """Expand these worlds, append unvisited successors to `new`, and count the transitions."""
         count = 0
         for world in worlds:
@@ -173,7 +173,7 @@ class PackedBag:
                         new.append(after)
         return count
 
-    def _sum(self, sent: Iterable[Envelope]) -> int:
+    def _sum_counters(self, sent: Iterable[Envelope]) -> int:
         total = 0
         copies: dict[Envelope, int] = {}
         for envelope in sent:
@@ -209,7 +209,7 @@ class MonotonicBag(PackedBag):
     take effect exactly twice.
     """
 
-    def __init__(self, pids: Sequence[Pid], bits: Bits, width: int, rules: Rules) -> None:
+    def __init__(self, pids: Sequence[Pid], bits: BitAllocator, width: int, rules: Rules) -> None:
         super().__init__(pids, bits, width)
         self._is_access = rules.accesses
 
@@ -225,13 +225,13 @@ class MonotonicBag(PackedBag):
         for envelope in move.sent:
             one = self._slot(envelope).one
             messages |= 0 if self._is_access(envelope) else one
-        return move.delta + self._sum(filter(self._is_access, move.sent)), messages
+        return move.delta + self._sum_counters(filter(self._is_access, move.sent)), messages
 
     def after(self, world: int, step: Any) -> int:
         result: int = world + step[0] | step[1]
         return result
 
-    def advance(self, worlds: Iterable[int], table: Table, seen: Seen, new: list[int]) -> int:
+    def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         count = 0
         for world in worlds:
             for mask, situations in table:
@@ -248,7 +248,7 @@ class MonotonicBag(PackedBag):
         return self._width if self._is_access(envelope) else 1
 
 
-class Once(MonotonicBag):
+class SetNetwork(MonotonicBag):
     """A duplicating network that stores one bit per message instead of a count.
 
     While the bit is set, any number of duplicates can arrive. Delivering the original clears it.
@@ -258,7 +258,7 @@ class Once(MonotonicBag):
         return -self._slot(envelope).one
 
 
-class _Append(dict[int, int]):
+class _AppendCache(dict[int, int]):
     """A cache of the delta that appends one message to a link, by the link's current value."""
 
     def __init__(self, link: _Queues, envelope: Envelope) -> None:
@@ -279,7 +279,7 @@ class _Queues:
         self.at = at
         self.mask = (1 << width) - 1 << at
         self.queues: list[tuple[Envelope, ...]] = [()]
-        self.appends: dict[Envelope, _Append] = {}
+        self.appends: dict[Envelope, _AppendCache] = {}
         self._width = width
         self._numbers: dict[tuple[Envelope, ...], int] = {(): 0}
 
@@ -292,10 +292,10 @@ class _Queues:
                 raise Overflow("queue")
         return found
 
-    def append(self, envelope: Envelope) -> _Append:
+    def append(self, envelope: Envelope) -> _AppendCache:
         found = self.appends.get(envelope)
         if found is None:
-            found = self.appends[envelope] = _Append(self, envelope)
+            found = self.appends[envelope] = _AppendCache(self, envelope)
         return found
 
 
@@ -304,7 +304,7 @@ class PackedFifo:
 
     guard = 0
 
-    def __init__(self, pids: Sequence[Pid], bits: Bits, width: int) -> None:
+    def __init__(self, pids: Sequence[Pid], bits: BitAllocator, width: int) -> None:
         self.inbox = [0 for _ in pids]
         self._index = {pid: i for i, pid in enumerate(pids)}
         self._bits = bits
@@ -341,7 +341,7 @@ class PackedFifo:
         for link in self._links.values():
             yield from link.queues[(world & link.mask) >> link.at]
 
-    def advance(self, worlds: Iterable[int], table: Table, seen: Seen, new: list[int]) -> int:
+    def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         count = 0
         for world in worlds:
             for mask, situations in table:
@@ -360,7 +360,7 @@ class PackedFifo:
         """Return the mask of the links on which a node sends."""
         return sum(link.mask for ends, link in self._links.items() if ends[0] == pid)
 
-    def _appends(self, sent: Iterable[Envelope]) -> tuple[tuple[int, _Append], ...]:
+    def _appends(self, sent: Iterable[Envelope]) -> tuple[tuple[int, _AppendCache], ...]:
         return tuple((self._link(e).mask, self._link(e).append(e)) for e in sent)
 
     def _link(self, envelope: Envelope) -> _Queues:

@@ -22,7 +22,7 @@ def round_moves(space: Space, world: int) -> Iterator[Move]:
         if e.src in down:
             yield Move((Drop(e),), network.take(e, world))
     arriving = any(e.dst not in down and (e.src, e.dst) not in space.start.cuts for e in heads)
-    if arriving or space.choosing(world):
+    if arriving or space.is_choosing(world):
         return
     rest = world
     for e in list(network.contents(world)):
@@ -32,11 +32,13 @@ def round_moves(space: Space, world: int) -> Iterator[Move]:
     ticks = [Move((Tick(),), rest - world)]
     for i, pid in enumerate(space.pids):
         if pid not in down:
-            ticks = [_joined(t, part) for t in ticks for part in space.ticks(i, world + t.delta)]
+            ticks = [
+                _join_moves(t, part) for t in ticks for part in space.tick_moves(i, world + t.delta)
+            ]
     yield from ticks
 
 
-def _joined(tick: Move, part: Move) -> Move:
+def _join_moves(tick: Move, part: Move) -> Move:
     traced = tick.traced or part.traced
     if tick.traced and part.traced:
         traced = tuple(a + b for a, b in zip(tick.traced, part.traced, strict=True))

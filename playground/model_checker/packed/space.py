@@ -22,13 +22,13 @@ from playground.core import (
     SetClock,
     Tick,
 )
-from playground.core.capacity import first_overfull
+from playground.core.capacity import describe_overflow
 from playground.core.crash_bounds import budget_of
 from playground.model_checker.errors import Raised
-from playground.model_checker.faults import EVERY_POINT, Faults
+from playground.model_checker.faults import ALL_CRASH_POINTS, Faults
 from playground.model_checker.packed.behaviour import Behaviour, Body, Reaction
 from playground.model_checker.packed.crash_points import interrupted
-from playground.model_checker.packed.forgeries import forged, forgery
+from playground.model_checker.packed.forgeries import forge_envelope, prepare_forgery
 from playground.model_checker.packed.layout import Layout
 from playground.model_checker.packed.networks import Move, StepCache, Steps, Table, Widths
 from playground.model_checker.packed.rounds import round_moves
@@ -40,7 +40,7 @@ MAX_MERGED_CACHE = 50_000
 """The maximum product of two caches' sizes for which they are merged into one."""
 
 
-class _Parts(NamedTuple):
+class _NodeSteps(NamedTuple):
     """The cached steps of a node in one state. The deliveries are stored per message, so that the
     steps for any inbox can be assembled from them.
     """
@@ -76,8 +76,8 @@ class Space(Layout):
         self.exact = exact
         self.pairs = pairs
         # Setting a crash point in advance takes a state for each, so their number must be bounded.
-        self._presets = exact and faults.crash_points != EVERY_POINT
-        self._parts: dict[tuple[int, int], _Parts] = {}
+        self._presets = exact and faults.crash_points != ALL_CRASH_POINTS
+        self._parts: dict[tuple[int, int], _NodeSteps] = {}
         model = self.start.rules.model
         self.patient = exact or self.fifo or self.missed or self.counted
         self.spans = TimeSteps(self) if self.timed else None
@@ -85,7 +85,9 @@ class Space(Layout):
         budget = budget_of(self.start, faults.crashes)
         self._crash = [self.budgets.get(budget.get(pid, "")) for pid in self.pids]
         everywhere = sum(f.mask for f in self.budgets.values())
-        self.forgeries = [forgery(self.start, e) for e in faults.forgeable if faults.forgeries != 0]
+        self.forgeries = [
+            prepare_forgery(self.start, e) for e in faults.forgeable if faults.forgeries != 0
+        ]
         self._forgeries_to = [[f for f in self.forgeries if f.made.dst == pid] for pid in self.pids]
         behaviour.collisions.check((*faults.extra, *(f.made.message for f in self.forgeries)))
         # Moves are cached by these bits and the inbox, so they must depend on no others.
@@ -101,10 +103,10 @@ class Space(Layout):
             for i in range(len(self.pids))
         ]
         self._uncached: set[int] = set()
-        self.situations = [StepCache(self._consequences(i)) for i in range(len(self.pids))]
-        self._groups = self._one_by_one()
+        self.situations = [StepCache(self._make_step_function(i)) for i in range(len(self.pids))]
+        self._groups = self._single_node_groups()
         clocks = self.timed and not self.start.rules.model.delay
-        self._everywhere = StepCache(self._common, remember=clocks)
+        self._everywhere = StepCache(self._common_steps, remember=clocks)
         bodies = sum(
             body.mask for body in self.bodies
         )  # with the time, these fix the next deadline
@@ -133,7 +135,7 @@ class Space(Layout):
         rest += [group for group in self._groups if group not in cached]
         if len(few) * len(more) <= min(states // 8, MAX_MERGED_CACHE):
             members = tuple(sorted((*a, *b)))
-            together = StepCache(self._together(members))
+            together = StepCache(self._merge_caches(members))
             self._groups = sorted([*rest, (members, together)], key=lambda group: group[0])
 
     def mask(self, i: int) -> int:
@@ -146,14 +148,14 @@ class Space(Layout):
         for situations in (*self.situations, self._everywhere):
             situations.clear()
         self._parts.clear()
-        self._groups = self._one_by_one()
+        self._groups = self._single_node_groups()
 
     def stop_caching(self, i: int) -> None:
         """Stop caching the steps of a node that has about as many states as there are worlds."""
         self.behaviour.forget(i)
         self._uncached.add(i)
-        self.situations[i] = StepCache(self._consequences(i), remember=False)
-        self._groups = self._one_by_one()
+        self.situations[i] = StepCache(self._make_step_function(i), remember=False)
+        self._groups = self._single_node_groups()
 
     @property
     def remembered(self) -> int:
@@ -173,12 +175,12 @@ class Space(Layout):
     def after(self, world: int, move: Move) -> int:
         return self.network.after(world, self.network.compile(move))
 
-    def _consequences(self, i: int) -> Callable[[int], Steps]:
+    def _make_step_function(self, i: int) -> Callable[[int], Steps]:
         if self.fifo or self.capacity or i in self._uncached:
-            return lambda bits: self._compiled(self.local_moves(i, bits))
-        return partial(self._assembled, i)
+            return lambda bits: self._compile_moves(self.local_moves(i, bits))
+        return partial(self._assemble_steps, i)
 
-    def _assembled(self, i: int, bits: int) -> Steps:
+    def _assemble_steps(self, i: int, bits: int) -> Steps:
         """Return node `i`'s compiled `local_moves`, assembled from steps that are cached per
         message.
 
@@ -188,36 +190,36 @@ class Space(Layout):
         own = bits & self._own[i]
         parts = self._parts.get((i, own))
         if parts is None:
-            moves = self._first_moves(i, own), self._timeouts(i, own), self._last_moves(i, own)
-            first, timeouts, last = map(self._compiled, moves)
-            parts = self._parts[i, own] = _Parts(first, timeouts, last, {})
+            moves = self._first_moves(i, own), self._timeout_moves(i, own), self._last_moves(i, own)
+            first, timeouts, last = map(self._compile_moves, moves)
+            parts = self._parts[i, own] = _NodeSteps(first, timeouts, last, {})
         steps, timeouts, last, deliveries = parts
         arriving = list(self.network.heads(i, bits))
         for e in arriving:
             more = deliveries.get(e)
             if more is None:
                 cost = self.network.take(e, bits)
-                more = deliveries[e] = self._compiled(self.arrival(i, own, e, cost))
+                more = deliveries[e] = self._compile_moves(self.arrival_moves(i, own, e, cost))
             steps += more
         steps += timeouts
         if self.patient or self.faults.duplicates != 0:
-            steps += self._compiled(self._lost_and_copied(i, bits, arriving))
+            steps += self._compile_moves(self._link_fault_moves(i, bits, arriving))
         return steps + last
 
-    def _one_by_one(self) -> list[tuple[tuple[int, ...], StepCache]]:
+    def _single_node_groups(self) -> list[tuple[tuple[int, ...], StepCache]]:
         return [((i,), situations) for i, situations in enumerate(self.situations)]
 
-    def _together(self, members: tuple[int, ...]) -> Callable[[int], Steps]:
+    def _merge_caches(self, members: tuple[int, ...]) -> Callable[[int], Steps]:
         def work_out(bits: int) -> Steps:
             parts = [self.situations[i][bits & self.mask(i)] for i in members]
             return tuple(step for steps in parts for step in steps)
 
         return work_out
 
-    def _common(self, world: int) -> Steps:
-        return self._compiled(self.common_moves(world))
+    def _common_steps(self, world: int) -> Steps:
+        return self._compile_moves(self.common_moves(world))
 
-    def _compiled(self, moves: Iterable[Move]) -> Steps:
+    def _compile_moves(self, moves: Iterable[Move]) -> Steps:
         return tuple([self.network.compile(move) for move in moves])
 
     def local_moves(self, i: int, bits: int) -> Iterator[Move]:
@@ -231,15 +233,15 @@ class Space(Layout):
     def _fits_capacity(self, pid: Pid, there: list[Envelope], move: Move) -> bool:
         """Return whether the messages of a move fit on the node's links."""
         sent = [e for e in move.sent if e.src == pid]
-        return not first_overfull(there, sent, self.capacity or 0)
+        return not describe_overflow(there, sent, self.capacity or 0)
 
     def _moves_of(self, i: int, bits: int) -> Iterator[Move]:
         arriving = list(self.network.heads(i, bits))
         yield from self._first_moves(i, bits)
         for e in arriving:
-            yield from self.arrival(i, bits, e, self.network.take(e, bits))
-        yield from self._timeouts(i, bits)
-        yield from self._lost_and_copied(i, bits, arriving)
+            yield from self.arrival_moves(i, bits, e, self.network.take(e, bits))
+        yield from self._timeout_moves(i, bits)
+        yield from self._link_fault_moves(i, bits, arriving)
         yield from self._last_moves(i, bits)
 
     def _first_moves(self, i: int, bits: int) -> Iterator[Move]:
@@ -247,24 +249,26 @@ class Space(Layout):
         nondeterministic choices, and its next client input.
         """
         pid, number, body = self.pids[i], self.bodies[i].of(bits), self.body(i, bits)
-        yield from self.crashes(i, bits)  # first, to prefer simple counterexamples
+        yield from self.crash_moves(i, bits)  # first, to prefer simple counterexamples
         for option in body.options:
-            yield from self._event(i, bits, number, Fire(pid, option), 0)
+            yield from self._event_moves(i, bits, number, Fire(pid, option), 0)
         if body.program is not None and not (body.program.busy or body.down or body.options):
-            yield from self._event(i, bits, number, Ask(pid, body.program.inputs[0]), 0)
+            yield from self._event_moves(i, bits, number, Ask(pid, body.program.inputs[0]), 0)
 
-    def _timeouts(self, i: int, bits: int) -> Iterator[Move]:
+    def _timeout_moves(self, i: int, bits: int) -> Iterator[Move]:
         pid, number, body = self.pids[i], self.bodies[i].of(bits), self.body(i, bits)
-        if self._left(bits, "timers") and not body.options:
+        if self._has_budget(bits, "timers") and not body.options:
             for timer in self._due_timers(body, bits):
-                yield from self._event(i, bits, number, Fire(pid, timer), self._cost("timers"))
+                yield from self._event_moves(
+                    i, bits, number, Fire(pid, timer), self._budget_delta("timers")
+                )
 
     def _last_moves(self, i: int, bits: int) -> Iterator[Move]:
         """Yield the moves of node `i` that are tried last: forgeries, inputs and clock drift."""
         number, body = self.bodies[i].of(bits), self.body(i, bits)
-        yield from self._forgeries(i, bits)
-        yield from self._extra(i, bits, number, body)
-        yield from self._drifting(i, bits, number, body)
+        yield from self._forgery_moves(i, bits)
+        yield from self._extra_moves(i, bits, number, body)
+        yield from self._drift_moves(i, bits, number, body)
 
     def _due_timers(self, body: Body, bits: int) -> list[Timer]:
         """Return the timers that may fire; in a timed model, only those that are due."""
@@ -275,12 +279,12 @@ class Space(Layout):
         local = body.clock.shows(now)
         return sorted((timer for timer, when in body.due if when <= local), key=repr)
 
-    def _drifting(self, i: int, bits: int, number: int, body: Body) -> Iterator[Move]:
-        if self._rates and body.clock is not None and self._left(bits, "drifts"):
+    def _drift_moves(self, i: int, bits: int, number: int, body: Body) -> Iterator[Move]:
+        if self._rates and body.clock is not None and self._has_budget(bits, "drifts"):
             for rate in self._rates:
                 if rate != body.clock.rate:
                     action = SetClock(self.pids[i], rate)
-                    yield self._local(i, bits, number, action, self._cost("drifts"))
+                    yield self._local_move(i, bits, number, action, self._budget_delta("drifts"))
 
     def _reaction(self, i: int, bits: int, number: int, *actions: Action) -> Reaction:
         """Return node `i`'s transition on the last of `actions`. If its handler raises, all of
@@ -292,23 +296,23 @@ class Space(Layout):
             raised.moment = actions
             raise
 
-    def _event(
+    def _event_moves(
         self, i: int, bits: int, number: int, action: Action, cost: int, *before: Action
     ) -> Iterator[Move]:
         """Yield the moves in which the node handles an event, and perhaps crashes meanwhile."""
         actions = (*before, action)
         reaction = self._reaction(i, bits, number, *actions)
-        changed = self._change(i, bits, number, reaction)
+        changed = self._state_delta(i, bits, number, reaction)
         # A message without effect may as well stay in flight, unless something waits for it.
         effective = self.patient or changed or reaction.sent or reaction.traced
         if effective:
             yield Move(actions, cost + changed, reaction.sent, reaction.traced)
-        for cut in self._cut_short(i, bits, number, action, cost, *before):
+        for cut in self._crash_point_moves(i, bits, number, action, cost, *before):
             # Even such a step may write a value to disk and restore the old one before it ends.
-            if effective or cut.delta - cost != next(self.crashes(i, bits)).delta:
+            if effective or cut.delta - cost != next(self.crash_moves(i, bits)).delta:
                 yield cut
 
-    def _cut_short(
+    def _crash_point_moves(
         self, i: int, bits: int, number: int, action: Action, cost: int, *before: Action
     ) -> Iterator[Move]:
         """Yield the moves in which the node crashes after some effects of this step."""
@@ -316,15 +320,17 @@ class Space(Layout):
         if self._presets or budget is None or not bits & budget.mask:
             return
         cost -= 1 << budget.at
-        waits = self.counted or (self.patient and self._left(bits, "recoveries"))
+        waits = self.counted or (self.patient and self._has_budget(bits, "recoveries"))
         for k, cut in interrupted(
             self.behaviour, self.faults, i, number, action, self.time(bits),
             every=self.exact, loses=waits and isinstance(action, Deliver), pairs=self.pairs,
         ):  # fmt: skip
             actions = (*before, Crash(self.pids[i], k), action)
-            yield Move(actions, cost + self._change(i, bits, number, cut), cut.sent, cut.traced)
+            yield Move(
+                actions, cost + self._state_delta(i, bits, number, cut), cut.sent, cut.traced
+            )
 
-    def _change(self, i: int, bits: int, number: int, reaction: Reaction) -> int:
+    def _state_delta(self, i: int, bits: int, number: int, reaction: Reaction) -> int:
         """Return the number to add to a packed world to give node `i` the state and observed facts
         that result from `reaction`.
         """
@@ -333,13 +339,13 @@ class Space(Layout):
             delta = self.body_id(reaction.body) - number << self.bodies[i].at
         if reaction.facts is not None:
             old = self.ghosts[i].of(bits)
-            delta += self.ghost[i].more(old, reaction.facts) - old << self.ghosts[i].at
+            delta += self.ghost[i].add_facts(old, reaction.facts) - old << self.ghosts[i].at
         return delta
 
-    def _lost_and_copied(self, i: int, bits: int, arriving: list[Envelope]) -> Iterator[Move]:
-        drops = self.patient and self._left(bits, "drops") and not self.copies
-        copies = self.at_once or (self._left(bits, "duplicates") and not self.copies)
-        cost = 0 if self.at_once else self._cost("duplicates")
+    def _link_fault_moves(self, i: int, bits: int, arriving: list[Envelope]) -> Iterator[Move]:
+        drops = self.patient and self._has_budget(bits, "drops") and not self.copies
+        copies = self.at_once or (self._has_budget(bits, "duplicates") and not self.copies)
+        cost = 0 if self.at_once else self._budget_delta("duplicates")
         if not (drops or copies):
             return
         # A duplicate joins the end of a FIFO link, so it matters how early it is made.  A loss can
@@ -349,64 +355,66 @@ class Space(Layout):
             if self.start.rules.accesses(e):
                 continue
             if drops and (self.counted or e in arriving):
-                yield Move((Drop(e),), self.network.take(e, bits) + self._cost("drops"))
+                yield Move((Drop(e),), self.network.take(e, bits) + self._budget_delta("drops"))
             if copies and self.patient and not self.merges:
                 yield Move((Duplicate(e),), cost, (e,))
             elif copies:
-                yield from self.arrival(i, bits, e, cost, Duplicate(e))
+                yield from self.arrival_moves(i, bits, e, cost, Duplicate(e))
 
-    def crashes(self, i: int, bits: int) -> Iterator[Move]:
+    def crash_moves(self, i: int, bits: int) -> Iterator[Move]:
         """Yield the node's crash between steps, or its recovery."""
         pid, number, body = self.pids[i], self.bodies[i].of(bits), self.body(i, bits)
         if body.down:
-            if self._left(bits, "recoveries"):
-                yield self._local(i, bits, number, Recover(pid), self._cost("recoveries"))
+            if self._has_budget(bits, "recoveries"):
+                yield self._local_move(
+                    i, bits, number, Recover(pid), self._budget_delta("recoveries")
+                )
         elif (budget := self._crash[i]) is not None and bits & budget.mask:
             cost = -(1 << budget.at)
-            yield self._local(i, bits, number, Crash(pid), cost)
+            yield self._local_move(i, bits, number, Crash(pid), cost)
             if self._presets and body.crash_point is None:
                 for k in range(self.faults.crash_points or 0):
-                    yield self._local(i, bits, number, Crash(pid, k), cost)
+                    yield self._local_move(i, bits, number, Crash(pid, k), cost)
 
-    def _local(self, i: int, bits: int, number: int, action: Action, cost: int) -> Move:
+    def _local_move(self, i: int, bits: int, number: int, action: Action, cost: int) -> Move:
         reaction = self._reaction(i, bits, number, action)
-        delta = cost + self._change(i, bits, number, reaction)
+        delta = cost + self._state_delta(i, bits, number, reaction)
         return Move((action,), delta, reaction.sent, reaction.traced)
 
-    def _forgeries(self, i: int, bits: int) -> Iterator[Move]:
-        if not (self._forgeries_to[i] and self._left(bits, "forgeries")):
+    def _forgery_moves(self, i: int, bits: int) -> Iterator[Move]:
+        if not (self._forgeries_to[i] and self._has_budget(bits, "forgeries")):
             return
-        spoken = self._spoken(bits)
+        spoken = self._sent_signatures(bits)
         travel = self.patient and self.faults.forgeries is not None  # else they would pile up
         for wanted, made, needs in self._forgeries_to[i]:
             if needs <= spoken:
                 self.behaviour.forged.add(type(made.message))
                 if travel:
-                    yield Move((Forge(wanted),), self._cost("forgeries"), (made,))
+                    yield Move((Forge(wanted),), self._budget_delta("forgeries"), (made,))
                 else:
-                    yield from self._forged_now(i, bits, made, Forge(wanted))
+                    yield from self._forge_and_deliver(i, bits, made, Forge(wanted))
             elif self.counted:  # its receiver rejects a bad tag, but until then it is in flight
                 with suppress(NotEnabled):
-                    bad = forged(replace(self.start, spoken=spoken), wanted)
-                    yield Move((Forge(wanted),), self._cost("forgeries"), (bad,))
+                    bad = forge_envelope(replace(self.start, spoken=spoken), wanted)
+                    yield Move((Forge(wanted),), self._budget_delta("forgeries"), (bad,))
 
-    def _forged_now(self, i: int, bits: int, e: Envelope, forge: Forge) -> Iterator[Move]:
+    def _forge_and_deliver(self, i: int, bits: int, e: Envelope, forge: Forge) -> Iterator[Move]:
         """Yield the moves that forge a message and deliver it at once. If duplication is allowed, a
         duplicate may stay in flight.
         """
-        for move in self.forged_arrival(i, bits, e, forge):
+        for move in self.forged_arrival_moves(i, bits, e, forge):
             if self.faults.forgeries is None or self.start.rules.accesses(e):
                 yield move
             elif self.copies:
                 yield move._replace(sent=(*move.sent, e))
             else:
                 yield move
-                if self._left(bits, "duplicates"):
+                if self._has_budget(bits, "duplicates"):
                     actions = (forge, Duplicate(e), *move.actions[1:])
-                    delta = move.delta + self._cost("duplicates")
+                    delta = move.delta + self._budget_delta("duplicates")
                     yield Move(actions, delta, (*move.sent, e), move.traced)
 
-    def arrival(
+    def arrival_moves(
         self, i: int, bits: int, e: Envelope, cost: int = 0, *before: Action
     ) -> Iterator[Move]:
         """Yield the moves that deliver envelope `e` to node `i`.
@@ -415,59 +423,63 @@ class Space(Layout):
         network.
         """
         if self._can_receive(i, bits, e):
-            yield from self._event(i, bits, self.bodies[i].of(bits), Deliver(e), cost, *before)
+            yield from self._event_moves(
+                i, bits, self.bodies[i].of(bits), Deliver(e), cost, *before
+            )
 
-    def forged_arrival(self, i: int, bits: int, e: Envelope, *before: Action) -> Iterator[Move]:
+    def forged_arrival_moves(
+        self, i: int, bits: int, e: Envelope, *before: Action
+    ) -> Iterator[Move]:
         """Yield the moves that deliver a forgery, if the budget allows one."""
-        if self._left(bits, "forgeries"):
+        if self._has_budget(bits, "forgeries"):
             self.behaviour.forged.add(type(e.message))
-            yield from self.arrival(i, bits, e, self._cost("forgeries"), *before)
+            yield from self.arrival_moves(i, bits, e, self._budget_delta("forgeries"), *before)
 
-    def _extra(self, i: int, bits: int, number: int, body: Body) -> Iterator[Move]:
+    def _extra_moves(self, i: int, bits: int, number: int, body: Body) -> Iterator[Move]:
         busy = bool(body.options)
         for action, owner, bit in self.extras:
             if owner != i or not bits & bit.mask:
                 continue
             if isinstance(action, Forge):
-                yield Move((action,), -bit.mask, (forged(self.start, action.envelope),))
+                yield Move((action,), -bit.mask, (forge_envelope(self.start, action.envelope),))
             elif isinstance(action, Ask) and busy:
                 continue
             elif isinstance(action, Recover) == body.down:
-                yield self._local(i, bits, number, action, -bit.mask)
+                yield self._local_move(i, bits, number, action, -bit.mask)
                 if isinstance(action, Ask):
-                    yield from self._cut_short(i, bits, number, action, -bit.mask)
+                    yield from self._crash_point_moves(i, bits, number, action, -bit.mask)
 
     def common_moves(self, world: int) -> Iterator[Move]:
         """Yield the moves that involve all nodes: the end of a round, and the passing of time."""
         if self.rounds:
             yield from round_moves(self, world)
-        if self.spans is not None and not self.choosing(world):
+        if self.spans is not None and not self.is_choosing(world):
             yield from self.spans.moves(world)
 
-    def _spoken(self, world: int) -> frozenset[Signed]:
+    def _sent_signatures(self, world: int) -> frozenset[Signed]:
         """Return all signatures that have been sent."""
         parts = [g.facts[at.of(world)][-1] for g, at in zip(self.ghost, self.ghosts, strict=True)]
         return frozenset[Signed]().union(*parts)
 
-    def ticks(self, i: int, bits: int) -> Iterator[Move]:
+    def tick_moves(self, i: int, bits: int) -> Iterator[Move]:
         """Yield the moves in which node `i` handles the end of a round: first the complete step,
         then the steps that a crash interrupts.
         """
-        yield self.tick_of(i, bits)
-        yield from self._cut_short(i, bits, self.bodies[i].of(bits), Tick(), 0)
+        yield self.tick_move(i, bits)
+        yield from self._crash_point_moves(i, bits, self.bodies[i].of(bits), Tick(), 0)
 
-    def tick_of(self, i: int, bits: int) -> Move:
+    def tick_move(self, i: int, bits: int) -> Move:
         """Return the move in which node `i` handles the end of a round without crashing."""
-        return self._local(i, bits, self.bodies[i].of(bits), Tick(), 0)
+        return self._local_move(i, bits, self.bodies[i].of(bits), Tick(), 0)
 
     def _can_receive(self, i: int, bits: int, e: Envelope) -> bool:
         body = self.behaviour.bodies[i][self.bodies[i].of(bits)]
         return not (body.down or body.options or (e.src, e.dst) in self.start.cuts)
 
-    def _left(self, bits: int, budget: str) -> bool:
+    def _has_budget(self, bits: int, budget: str) -> bool:
         field = self.budgets.get(budget)
         return getattr(self.faults, budget) is None if field is None else bool(bits & field.mask)
 
-    def _cost(self, budget: str) -> int:
+    def _budget_delta(self, budget: str) -> int:
         field = self.budgets.get(budget)
         return 0 if field is None else -(1 << field.at)

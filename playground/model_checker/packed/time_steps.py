@@ -25,21 +25,21 @@ class TimeSteps:
         """Yield the time steps that stay within the time limit."""
         now = self._now(world)
         until = self._layout.faults.until
-        for by in self._all(world, now):
+        for by in self._all_spans(world, now):
             if until is None or now + by <= until:
-                yield self._move(world, now, by)
+                yield self._make_move(world, now, by)
 
-    def beyond(self, world: int) -> bool:
+    def is_cut_off(self, world: int) -> bool:
         """Return whether the time limit cuts off a step from this world."""
         now, until = self._now(world), self._layout.faults.until
-        return until is not None and any(now + by > until for by in self._all(world, now))
+        return until is not None and any(now + by > until for by in self._all_spans(world, now))
 
     def _now(self, world: int) -> Instant:
         now = self._layout.time(world)
         assert now is not None
         return now
 
-    def _all(self, world: int, now: Instant) -> list[Instant]:
+    def _all_spans(self, world: int, now: Instant) -> list[Instant]:
         due = self._until_due(world, now)
         spans = {by for by in (due, self._layout.faults.grain) if by}
         if self._delay is not None and due is not None:
@@ -47,14 +47,14 @@ class TimeSteps:
         return sorted(spans)
 
     def _until_due(self, world: int, now: Instant) -> Instant | None:
-        """Compute `core.enabled.until_due` on a packed world."""
-        whens = self._timers(world, now)
+        """Compute `core.enabled.time_until_due` on a packed world."""
+        whens = self._timer_deadlines(world, now)
         if self._delay is None:
             return min((when - now for when in whens if when > now), default=None)
-        due = [max(when, now) for when in whens] + self._latest(world)
+        due = [max(when, now) for when in whens] + self._message_deadlines(world)
         return min((when - now for when in due if when >= now), default=None)
 
-    def _timers(self, world: int, now: Instant) -> list[Instant]:
+    def _timer_deadlines(self, world: int, now: Instant) -> list[Instant]:
         """Return the real times at which timers are due."""
         layout, found = self._layout, []
         for i, bodies in enumerate(layout.behaviour.bodies):
@@ -67,31 +67,31 @@ class TimeSteps:
                 self._whens[i, number] = whens
             found += [when for when in whens if when is not None]
             if None in whens:  # the clock is stopped, so a due timer stays due
-                found += self._overdue(i, number, now)
+                found += self._overdue_timers(i, number, now)
         return found
 
-    def _overdue(self, i: int, number: int, now: Instant) -> list[Instant]:
+    def _overdue_timers(self, i: int, number: int, now: Instant) -> list[Instant]:
         body = self._layout.behaviour.bodies[i][number]
         assert body.clock is not None
         local = body.clock.shows(now)
         return [now for _, when in body.due if when <= local]
 
-    def _latest(self, world: int) -> list[Instant]:
+    def _message_deadlines(self, world: int) -> list[Instant]:
         """Return the delivery deadline of each message in flight."""
-        delay, down = self._delay, self._down(world)
+        delay, down = self._delay, self._crashed_nodes(world)
         if delay is None:
             return []
         flying = self._layout.network.contents(world)
         return [e.at + delay for e in flying if e.at is not None and e.dst not in down]
 
-    def _down(self, world: int) -> set[Pid]:
+    def _crashed_nodes(self, world: int) -> set[Pid]:
         layout = self._layout
         return {pid for i, pid in enumerate(layout.pids) if layout.body(i, world).down}
 
-    def _move(self, world: int, now: Instant, by: Instant) -> Move:
+    def _make_move(self, world: int, now: Instant, by: Instant) -> Move:
         layout = self._layout
         rest = world
-        down = self._down(world) if self._delay is not None else ()
+        down = self._crashed_nodes(world) if self._delay is not None else ()
         if self._delay is not None and down:
             old = now + by - self._delay
             for e in list(layout.network.contents(world)):

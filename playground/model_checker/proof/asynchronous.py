@@ -9,8 +9,8 @@ from heapq import heappop, heappush
 
 from playground.model_checker.packed.networks import Traces
 from playground.model_checker.proof.automaton import Automaton, Closure, Exit, States
-from playground.model_checker.proof.budgets import Spent
-from playground.model_checker.proof.effort import STATE
+from playground.model_checker.proof.budgets import SpentBudgets
+from playground.model_checker.proof.effort import STATE_COST
 from playground.model_checker.proof.regions import Regions
 from playground.protocol import Instant
 
@@ -22,7 +22,7 @@ disagree on when a message was sent.
 """
 
 
-class Asynchronous(Regions):
+class AsyncRegions(Regions):
     """The search of all regions of an asynchronous model.
 
     A sent message may arrive at any time and any number of times, so a node depends on the others
@@ -36,11 +36,11 @@ class Asynchronous(Regions):
         self._pasts = dict[Key, int]()
         self._waiting = set[Key]()
         self._queue = list[tuple[float, int, Key]]()
-        self._closure = cache(self._close)
-        self._least = cache(self.budgets.least)
-        self._union = cache(lambda node, one, other: node.interned(one | other))
+        self._closure = cache(self._compute_closure)
+        self._least = cache(self.budgets.min_spending)
+        self._union = cache(lambda node, one, other: node.intern(one | other))
         self._age = cache(self._age_of)
-        self._due = cache(self._next_due)
+        self._due = cache(self._next_deadline)
         shared = space.first & (space.history | space.now.mask)
         self._add(
             (self.messages.bits(space.start.network), shared, 0), [n.first for n in self.nodes]
@@ -49,8 +49,8 @@ class Asynchronous(Regions):
     def explore(self) -> None:
         while self._queue:
             key = sent, shared, past = self._queue[0][-1]
-            region = self._closed(sent, self._known[key])
-            free = self._free(region) & ~sent
+            region = self._close_region(sent, self._known[key])
+            free = self._free_messages(region) & ~sent
             if not free:
                 self.check_region(shared, region)
             heappop(self._queue)  # only now, as there may have been a Pause
@@ -60,25 +60,25 @@ class Asynchronous(Regions):
             if free:
                 self._add((sent | free, shared, past), [closure.states for closure in region])
             else:
-                self._leave(key, region)
+                self._follow_exits(key, region)
 
-    def _closed(self, sent: int, sets: Sequence[States]) -> list[Closure]:
+    def _close_region(self, sent: int, sets: Sequence[States]) -> list[Closure]:
         shares, near = self.budgets.shares(tuple(map(self._least, sets))), self.messages.near
         return [
             self._closure(node, states, sent & near[node.pid], share)
             for node, states, share in zip(self.nodes, sets, shares, strict=True)
         ]
 
-    def _free(self, region: Sequence[Closure]) -> int:
+    def _free_messages(self, region: Sequence[Closure]) -> int:
         """Return the messages that can be added to the region's sent set without branching:
         possible forgeries, and messages that a node can send without narrowing its set of states.
         """
-        free = self.messages.forgeable(tuple([closure.signatures for closure in region]))
+        free = self.messages.forgeable_bits(tuple([closure.signatures for closure in region]))
         for closure in region:
             free |= closure.answers
         return free
 
-    def _leave(self, key: Key, region: Sequence[Closure]) -> None:
+    def _follow_exits(self, key: Key, region: Sequence[Closure]) -> None:
         sent, shared, past = key
         sets = [closure.states for closure in region]
         for i, closure in enumerate(region):
@@ -87,7 +87,7 @@ class Asynchronous(Regions):
                 after[i] = states
                 self._add((sent | more, self.space.with_events(shared, traced), past), after)
         if self.space.timed:
-            self._wait(key, sets)
+            self._advance_time(key, sets)
 
     def _add(self, key: Key, sets: Sequence[States]) -> None:
         self.steps += 1
@@ -104,9 +104,11 @@ class Asynchronous(Regions):
             heappush(self._queue, (time, events + sent.bit_count(), key))
 
     def _age_of(self, shared: int) -> tuple[float, int]:
-        return float(self.space.time(shared) or 0), sum(map(len, self.space.traced(shared)))
+        return float(self.space.time(shared) or 0), sum(map(len, self.space.history_of(shared)))
 
-    def _close(self, node: Automaton, first: States, messages: int, share: Spent) -> Closure:
+    def _compute_closure(
+        self, node: Automaton, first: States, messages: int, share: SpentBudgets
+    ) -> Closure:
         """Return the states that a node can reach from `first` by steps that send only `messages`
         and add nothing to a history. All other steps become the exits of this closure.
         """
@@ -115,7 +117,7 @@ class Asynchronous(Regions):
         todo = sorted(state for state in first if within(state & left, share))
         seen, exits = set(todo), defaultdict[tuple[int, Traces], set[int]](set)
         for state in todo:
-            if self._is_wasteful(state, seen):
+            if self._is_redundant(state, seen):
                 continue
             for needs, after, sent, traced in node.edges(state, inbox):
                 if needs & absent or ((state ^ after) & left and not within(after & left, share)):
@@ -125,20 +127,20 @@ class Asynchronous(Regions):
                 elif after not in seen:
                     seen.add(after)
                     todo.append(after)
-        self.effort.spend(STATE * (len(todo) + inbox.bit_count()))
-        states = node.interned(s for s in seen if not self._is_wasteful(s, seen))
-        ways = [Exit(*noticed, node.interned(after)) for noticed, after in exits.items()]
-        answers = self._answers(node, states, ways)
+        self.effort.spend(STATE_COST * (len(todo) + inbox.bit_count()))
+        states = node.intern(s for s in seen if not self._is_redundant(s, seen))
+        ways = [Exit(*noticed, node.intern(after)) for noticed, after in exits.items()]
+        answers = self._optional_sends(node, states, ways)
         return Closure(states, messages, ways, node.signatures(states), answers)
 
-    def _is_wasteful(self, state: int, others: set[int]) -> bool:
+    def _is_redundant(self, state: int, others: set[int]) -> bool:
         """Return whether a state is redundant, because `others` contains the same state reached
         with one fault fewer.
         """
         refunds = self.budgets.refunds(state & self.budgets.mask)
         return bool(refunds) and any(state + refund in others for refund in refunds)
 
-    def _answers(self, node: Automaton, states: States, exits: Sequence[Exit]) -> int:
+    def _optional_sends(self, node: Automaton, states: States, exits: Sequence[Exit]) -> int:
         """Return the messages that a node can send without narrowing its set of `states`: after
         sending, it may still be in any of them, possibly by crashing.
         """
@@ -153,7 +155,7 @@ class Asynchronous(Regions):
             return False
         return not after or after <= {e.after for state in before for e in node.edges(state, 0)}
 
-    def _wait(self, key: Key, sets: Sequence[States]) -> None:
+    def _advance_time(self, key: Key, sets: Sequence[States]) -> None:
         """Advance time to the earliest timer in any state of any node."""
         space, until = self.space, self.space.faults.until
         whens = [when for when in map(self._due, self.nodes, sets) if when is not None]
@@ -162,10 +164,10 @@ class Asynchronous(Regions):
             later = space.time_index(min(whens)) - space.now.of(shared) << space.now.at
             past = self._pasts.setdefault(key, len(self._pasts) + 1)
             each = zip(self.nodes, sets, strict=True)
-            aged = [node.interned(state + later for state in states) for node, states in each]
+            aged = [node.intern(state + later for state in states) for node, states in each]
             self._add((sent, shared + later, past), aged)
 
-    def _next_due(self, node: Automaton, states: States) -> Instant | None:
+    def _next_deadline(self, node: Automaton, states: States) -> Instant | None:
         whens = []
         for state in states:
             body, now = self.space.body(node.i, state), self.space.time(state)

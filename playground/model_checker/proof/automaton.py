@@ -7,17 +7,17 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from playground.core import Action, Crash, Envelope
-from playground.model_checker.errors import Unsupported
+from playground.model_checker.errors import UnsupportedModel
 from playground.model_checker.packed.networks import Move, Traces
 from playground.model_checker.packed.space import Space
-from playground.model_checker.proof.effort import CALL, STATE, Effort
+from playground.model_checker.proof.effort import CALL_COST, STATE_COST, Effort
 from playground.model_checker.proof.messages import Messages
 from playground.protocol import Signed
 
 States = frozenset[int]
 """A set of one node's states, each a packed world without messages, history and other nodes."""
 
-COPIES = 16
+MAX_DUPLICATES = 16
 """The number of duplicates of a message to try before giving up the proof.
 
 If each duplicate leads to a new state, the node is assumed to count them without bound.
@@ -78,9 +78,9 @@ class Automaton:
         self._tried = dict[int, int]()  # the messages whose edges are known
         self._cause = dict[int, int]()  # the message that first led to a state
         self._sets = dict[States, States]()
-        self.first = self.interned({space.first & space.mask(i) & ~space.traffic})
+        self.first = self.intern({space.first & space.mask(i) & ~space.traffic})
 
-    def interned(self, states: Iterable[int]) -> States:
+    def intern(self, states: Iterable[int]) -> States:
         """Intern a set of states, so that lookups can compare by identity."""
         new = frozenset(states)
         found = self._sets.setdefault(new, new)
@@ -90,11 +90,12 @@ class Automaton:
     def edges(self, state: int, inbox: int) -> list[Edge]:
         """Return the transitions from `state`, including those that deliver a message in `inbox`.
 
-        Cached transitions for other messages may be included too. Raises Pause or Unsupported.
+        Cached transitions for other messages may be included too. Raises SliceExpired or
+        UnsupportedModel.
         """
         tried = self._tried.get(state)
         if tried is None or inbox & ~tried:
-            self._learn(state, inbox)
+            self._compute_edges(state, inbox)
         return self._edges[state]
 
     def steps(self, closure: Closure) -> Iterator[tuple[int, int]]:
@@ -109,37 +110,42 @@ class Automaton:
         numbers = {field.of(state) for state in states} if self._space.signed else ()
         return frozenset[Signed]().union(*(facts[number][-1] for number in numbers))
 
-    def _learn(self, state: int, inbox: int) -> None:
+    def _compute_edges(self, state: int, inbox: int) -> None:
         space, messages = self._space, self._messages
         calls = space.behaviour.calls
         if state not in self._edges:
             self._edges[state] = [*self._as_edges(state, 0, space.local_moves(self.i, state))]
         tried = self._tried.get(state, 0)
-        for bit, envelope in messages.each(inbox & ~tried):
-            for edge in self._as_edges(state, bit, self._arrival(state, bit, envelope)):
+        for bit, envelope in messages.iter_envelopes(inbox & ~tried):
+            for edge in self._as_edges(state, bit, self._arrival_edges(state, bit, envelope)):
                 self._edges[state].append(edge)
                 if edge.after not in self._cause:
                     self._cause[edge.after] = bit
                     if self._cause.get(state) == bit:
-                        self._require_end(state, bit, envelope)
+                        self._require_termination(state, bit, envelope)
         self._tried[state] = tried | inbox
         lookups = (inbox & ~tried).bit_count()
-        self._effort.spend(CALL * (space.behaviour.calls - calls) + STATE * lookups)
+        self._effort.spend(CALL_COST * (space.behaviour.calls - calls) + STATE_COST * lookups)
 
-    def _arrival(self, state: int, bit: int, envelope: Envelope) -> Iterator[Move]:
-        arrive = self._space.forged_arrival if bit & self._messages.forged else self._space.arrival
+    def _arrival_edges(self, state: int, bit: int, envelope: Envelope) -> Iterator[Move]:
+        arrive = (
+            self._space.forged_arrival_moves
+            if bit & self._messages.forged
+            else self._space.arrival_moves
+        )
         return arrive(self.i, state, envelope)
 
-    def _require_end(self, state: int, bit: int, envelope: Envelope) -> None:
-        """Raise Unsupported if duplicates of this message would keep the proof from terminating."""
+    def _require_termination(self, state: int, bit: int, envelope: Envelope) -> None:
+        """Raise UnsupportedModel if duplicates of this message would keep the proof from
+        terminating."""
         body = self._space.bodies[self.i]
         seen = {body.of(state)}
-        while len(seen) <= COPIES:
-            move = next(self._arrival(state, bit, envelope), None)
+        while len(seen) <= MAX_DUPLICATES:
+            move = next(self._arrival_edges(state, bit, envelope), None)
             if move is None or body.of(state := state + move.delta) in seen:
                 return
             seen.add(body.of(state))
-        raise Unsupported(
+        raise UnsupportedModel(
             f"each duplicate of {type(envelope.message).__name__} changes {self.pid} again"
         )
 
@@ -158,4 +164,4 @@ class Automaton:
 
     def _crashes_to(self, state: int, whole: Move, after: int) -> bool:
         done = state + whole.delta
-        return any(done + crash.delta == after for crash in self._space.crashes(self.i, done))
+        return any(done + crash.delta == after for crash in self._space.crash_moves(self.i, done))

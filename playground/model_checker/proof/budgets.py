@@ -8,7 +8,7 @@ from operator import add, le, sub
 
 from playground.model_checker.packed.space import Space
 
-Spent = tuple[int, ...]
+SpentBudgets = tuple[int, ...]
 """A count for each fault budget of the search, such as crashes and timeouts."""
 
 
@@ -25,35 +25,35 @@ class Budgets:
         self.total = tuple(field.of(space.first) for field in self._fields)
         self.nothing = (0,) * len(self.total)
         self.spent = cache(self._spent)
-        self._least = cache(self._least_of)
-        self.within = cache(self._within)
+        self._least = cache(self._min_spent)
+        self.within = cache(self._is_within)
         self.refunds = cache(self._refunds)
         self.shares = cache(self._shares)
-        self.together = cache(self._together)
+        self.together = cache(self._add_spent)
 
-    def least(self, states: Iterable[int]) -> Spent:
+    def min_spending(self, states: Iterable[int]) -> SpentBudgets:
         """Return the minimum of each budget that a node in one of these states has spent."""
         return self._least(frozenset(map(self.mask.__and__, states)))
 
-    def _least_of(self, lefts: frozenset[int]) -> Spent:
+    def _min_spent(self, lefts: frozenset[int]) -> SpentBudgets:
         return tuple(map(min, zip(*map(self.spent, lefts), strict=True)))
 
-    def _spent(self, left: int) -> Spent:
+    def _spent(self, left: int) -> SpentBudgets:
         return tuple(map(sub, self.total, (field.of(left) for field in self._fields)))
 
-    def _within(self, left: int, share: Spent) -> bool:
+    def _is_within(self, left: int, share: SpentBudgets) -> bool:
         return all(map(le, self.spent(left), share))
 
     def _refunds(self, left: int) -> list[int]:
         """Return the deltas that turn a state into the same state with one fault fewer."""
         return [1 << f.at for f, n in zip(self._fields, self.spent(left), strict=True) if n]
 
-    def _shares(self, least: tuple[Spent, ...]) -> list[Spent]:
+    def _shares(self, least: tuple[SpentBudgets, ...]) -> list[SpentBudgets]:
         """Return what each node may spend: the total minus the others' minimum."""
         left = tuple(map(sub, self.total, map(sum, zip(*least, strict=True))))
         return [tuple(map(add, left, own)) for own in least]
 
-    def _together(self, one: Spent, other: Spent) -> Spent | None:
+    def _add_spent(self, one: SpentBudgets, other: SpentBudgets) -> SpentBudgets | None:
         """Return the sum of two amounts, or None if it exceeds the budgets."""
         both = tuple(map(add, one, other))
         return both if all(map(le, both, self.total)) else None

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable
 
 # Costs, in transitions of the breadth-first search.
-CALL = 200
-REGION = 50
-STATE = 4
+CALL_COST = 200
+REGION_COST = 50
+STATE_COST = 4
 
 POLL_WORK = 50_000
 """The units of work between two checks of whether the prover must pause."""
 
 
-class Pause(Exception):
+class SliceExpired(Exception):
     """The prover has used up its time slice. Its results stay cached for the next one."""
 
 
@@ -27,9 +27,10 @@ class Effort:
         self._next_look = 0
 
     def spend(self, work: int) -> None:
-        """Add to the work done, and raise Pause if the limit is reached or the search must stop."""
+        """Add to the work done, and raise SliceExpired if the limit is reached or the search must
+        stop."""
         self.done += work
         if self.done >= self._next_look:
             self._next_look = self.done + POLL_WORK
             if self.must_stop() or self.done >= self.allowed:
-                raise Pause
+                raise SliceExpired

@@ -37,13 +37,13 @@ class Messages:
                 found |= self._bit(e if e.at is None else replace(e, at=None), forged)
         return found
 
-    def each(self, bits: int) -> Iterator[tuple[int, Envelope]]:
+    def iter_envelopes(self, bits: int) -> Iterator[tuple[int, Envelope]]:
         while bits:
             bit = bits & -bits
             bits ^= bit
             yield bit, self._envelopes[bit.bit_length() - 1]
 
-    def forgeable(self, signatures: tuple[frozenset[Signed], ...]) -> int:
+    def forgeable_bits(self, signatures: tuple[frozenset[Signed], ...]) -> int:
         """Return the forgeries that are possible once the nodes have sent these signatures."""
         found = self._forgeable.get(signatures)
         if found is None:

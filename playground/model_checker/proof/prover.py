@@ -6,29 +6,29 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from playground.core import Ask
-from playground.core.crash_bounds import total
-from playground.model_checker.errors import SearchError, Unsupported
+from playground.core.crash_bounds import total_crashes
+from playground.model_checker.errors import SearchError, UnsupportedModel
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.packed.networks import Widths
 from playground.model_checker.packed.space import Space
-from playground.model_checker.proof.asynchronous import Asynchronous
-from playground.model_checker.proof.effort import CALL, Effort, Pause
+from playground.model_checker.proof.asynchronous import AsyncRegions
+from playground.model_checker.proof.effort import CALL_COST, Effort, SliceExpired
 from playground.model_checker.proof.regions import Regions
-from playground.model_checker.proof.rounds import Rounds
-from playground.model_checker.properties.checks import unseen
+from playground.model_checker.proof.rounds import RoundRegions
+from playground.model_checker.properties.checks import find_vacuous
 from playground.model_checker.result import Result
 from playground.protocol import Property
 
 HEAD_START = 1_500_000
 """The work that the prover may do before the search continues; about a second."""
 
-SHARE = 10
+WORK_RATIO = 10
 """The units of work that the prover may do per unit of the search's work, after HEAD_START."""
 
-LEAD = 12_000_000
+MAX_LEAD = 12_000_000
 """The most work that the prover may do beyond the search's, since a proof may never terminate."""
 
-WIDE = Widths(body=32, ghost=32, copies=16, history=32, time=32)
+PROOF_WIDTHS = Widths(body=32, ghost=32, copies=16, history=32, time=32)
 """Field widths so large that memory runs out before they overflow."""
 
 
@@ -61,8 +61,8 @@ class Prover:
         Slices get longer, because each one first repeats the work that was interrupted in the last.
         """
         effort = self._effort
-        work = transitions + 2 * CALL * searched.behaviour.calls
-        allowed = min(HEAD_START + SHARE * work, LEAD + work)
+        work = transitions + 2 * CALL_COST * searched.behaviour.calls
+        allowed = min(HEAD_START + WORK_RATIO * work, MAX_LEAD + work)
         if self.obstacle or allowed < 1.25 * effort.done:
             return
         effort.allowed, effort.must_stop = allowed, must_stop
@@ -70,9 +70,9 @@ class Prover:
             self._regions = self._regions or self._begin(searched)
             self._regions.explore()
             self.proved = True
-        except Pause:
+        except SliceExpired:
             pass
-        except Unsupported as unfit:
+        except UnsupportedModel as unfit:
             self.give_up(str(unfit))
         except SearchError as error:
             self.give_up(f"{error}, though perhaps only beyond these bounds")
@@ -82,7 +82,7 @@ class Prover:
     def give_up(self, obstacle: str) -> None:
         self.obstacle, self._regions = obstacle, None
 
-    def completed(self, result: Result) -> Result:
+    def complete_result(self, result: Result) -> Result:
         """Return the search's result, completed by the proof if there is one."""
         regions = self._regions
         if regions is None or not self.proved:
@@ -97,29 +97,30 @@ class Prover:
             transitions=result.transitions + regions.steps,
             calls=regions.space.behaviour.calls,
             never_reached=tuple(goal for goal in result.never_reached if goal in missed),
-            unseen=unseen(regions.space, self._properties),
+            unseen=find_vacuous(regions.space, self._properties),
             proof=regions.count,
             behaviour=regions.space.behaviour,
         )
 
     def _begin(self, searched: Space) -> Regions:
-        _require_fit(searched)
+        _require_supported(searched)
         faults = replace(searched.faults, drops=0, duplicates=0, forgeable=())
         if faults.forgeries and (searched.faults.duplicates or searched.copies or searched.at_once):
             faults = replace(faults, forgeries=None)  # one forgery may arrive several times
         behaviour = Behaviour(searched.start, trusting=True)
-        space = Space(behaviour, faults, widths=WIDE, pairs=searched.pairs)
-        kind = Rounds if space.rounds else Asynchronous
+        space = Space(behaviour, faults, widths=PROOF_WIDTHS, pairs=searched.pairs)
+        kind = RoundRegions if space.rounds else AsyncRegions
         return kind(space, self._properties, searched.forgeries, self._effort)
 
 
-def _require_fit(space: Space) -> None:
-    """Raise Unsupported if the model has a feature that proofs do not cover, such as FIFO links.
+def _require_supported(space: Space) -> None:
+    """Raise UnsupportedModel if the model has a feature that proofs do not cover, such as FIFO
+    links.
 
     Proofs assume that a sent message may arrive at any time and any number of times.
     """
     faults, start = space.faults, space.start
-    failures = total(faults.crashes) or faults.drops or start.down or start.crash_points
+    failures = total_crashes(faults.crashes) or faults.drops or start.down or start.crash_points
     ordered = not all(isinstance(action, Ask) for action in faults.extra)
     obstacles = {
         "FIFO links": space.fifo,
@@ -131,4 +132,4 @@ def _require_fit(space: Space) -> None:
     }
     for what, there in obstacles.items():
         if there:
-            raise Unsupported(f"proofs do not cover {what}")
+            raise UnsupportedModel(f"proofs do not cover {what}")

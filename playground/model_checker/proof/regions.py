@@ -6,20 +6,20 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterable, Sequence
 from typing import NoReturn
 
-from playground.model_checker.errors import Unsupported
+from playground.model_checker.errors import UnsupportedModel
 from playground.model_checker.packed.forgeries import Forgery
 from playground.model_checker.packed.space import Space
 from playground.model_checker.proof.automaton import Automaton, Closure
 from playground.model_checker.proof.budgets import Budgets
 from playground.model_checker.proof.checker import RegionChecker
-from playground.model_checker.proof.effort import REGION, Effort
+from playground.model_checker.proof.effort import REGION_COST, Effort
 from playground.model_checker.proof.messages import Messages
 from playground.protocol import Property
 
 # Approximate sizes in bytes.
-OF_REGION = 700
-OF_STATE = 80
-OF_VERDICT = 200
+REGION_BYTES = 700
+STATE_BYTES = 80
+VERDICT_BYTES = 200
 
 
 class Regions(ABC):
@@ -52,22 +52,26 @@ class Regions(ABC):
 
     @abstractmethod
     def explore(self) -> None:
-        """Check all regions. Raises Unsupported if there is no proof, or Pause, after which it
-        can be called again.
+        """Check all regions. Raises UnsupportedModel if there is no proof, or SliceExpired, after
+        which it can be called again.
         """
 
     @property
     def bytes(self) -> int:
-        states = OF_STATE * sum(node.held for node in self.nodes)
-        verdicts = OF_VERDICT * sum(checker.held for checker in self.checkers)
-        return OF_REGION * self.count + states + verdicts + self.space.behaviour.bytes
+        states = STATE_BYTES * sum(node.held for node in self.nodes)
+        verdicts = VERDICT_BYTES * sum(checker.held for checker in self.checkers)
+        return REGION_BYTES * self.count + states + verdicts + self.space.behaviour.bytes
 
     def check_region(self, shared: int, region: Sequence[Closure]) -> None:
-        self.effort.spend(REGION)
-        for checker in [checker for checker in self.checkers if checker.finds(shared, region)]:
+        self.effort.spend(REGION_COST)
+        for checker in [
+            checker for checker in self.checkers if checker.has_witness(shared, region)
+        ]:
             if checker.property.kind != "eventually":
                 self.give_up(checker.property)
             self.checkers.remove(checker)
 
     def give_up(self, broken: Property) -> NoReturn:
-        raise Unsupported(f"{broken.name} may be violated, though perhaps only beyond these bounds")
+        raise UnsupportedModel(
+            f"{broken.name} may be violated, though perhaps only beyond these bounds"
+        )

@@ -7,19 +7,19 @@ from collections.abc import Iterable, Sequence
 from functools import cache
 from itertools import product
 
-from playground.model_checker.errors import Unsupported
+from playground.model_checker.errors import UnsupportedModel
 from playground.model_checker.packed.networks import Traces
 from playground.model_checker.proof.automaton import Automaton, Closure, Exit, States
-from playground.model_checker.proof.budgets import Spent
+from playground.model_checker.proof.budgets import SpentBudgets
 from playground.model_checker.proof.checker import Steps
-from playground.model_checker.proof.effort import CALL, STATE
+from playground.model_checker.proof.effort import CALL_COST, STATE_COST
 from playground.model_checker.proof.regions import Regions
 
 Round = tuple[int, int, tuple[States, ...]]
 """The messages of a round, the bits of the history, and the nodes' states at its start."""
 
 
-class Rounds(Regions):
+class RoundRegions(Regions):
     """The search of all regions of a round-based model.
 
     Within a round, nodes only receive, so each node is explored separately: every message arrives
@@ -29,7 +29,7 @@ class Rounds(Regions):
     def begin(self) -> None:
         self._known = set[Round]()
         self._queue = deque[Round]()
-        self._closure = cache(self._close)
+        self._closure = cache(self._compute_closure)
         self._ticks = dict[Closure, Steps]()
         sent = self.messages.bits(self.space.start.network)
         self._add((sent, self.space.first & self.space.history, tuple(n.first for n in self.nodes)))
@@ -37,25 +37,29 @@ class Rounds(Regions):
     def explore(self) -> None:
         while self._queue:
             sent, history, sets = self._queue[0]
-            region = self._closed(sent, sets)
+            region = self._close_region(sent, sets)
             self.check_region(history, region)
             for checker in self.checkers:
-                if checker.finds_in_tick(history, [self._ticks[closure] for closure in region]):
+                if checker.has_witness_in_tick(
+                    history, [self._ticks[closure] for closure in region]
+                ):
                     self.give_up(checker.property)
             for exits in product(*(closure.exits for closure in region)):
-                self._add(self._next(history, exits))
-                self.effort.spend(STATE)
+                self._add(self._next_round(history, exits))
+                self.effort.spend(STATE_COST)
             self._queue.popleft()  # only now, as there may have been a Pause
 
-    def _closed(self, sent: int, sets: Sequence[States]) -> list[Closure]:
-        heard = sent | self.messages.forgeable(tuple(map(Automaton.signatures, self.nodes, sets)))
-        shares = self.budgets.shares(tuple(map(self.budgets.least, sets)))
+    def _close_region(self, sent: int, sets: Sequence[States]) -> list[Closure]:
+        heard = sent | self.messages.forgeable_bits(
+            tuple(map(Automaton.signatures, self.nodes, sets))
+        )
+        shares = self.budgets.shares(tuple(map(self.budgets.min_spending, sets)))
         return [
             self._closure(node, states, heard & self.messages.to[node.pid], share)
             for node, states, share in zip(self.nodes, sets, shares, strict=True)
         ]
 
-    def _next(self, history: int, exits: Sequence[Exit]) -> Round:
+    def _next_round(self, history: int, exits: Sequence[Exit]) -> Round:
         sent = 0
         for each in exits:
             sent, history = sent | each.sent, self.space.with_events(history, each.traced)
@@ -68,18 +72,22 @@ class Rounds(Regions):
             self._queue.append(begun)
             self.count += 1
 
-    def _close(self, node: Automaton, first: States, inbox: int, share: Spent) -> Closure:
-        seen = self._listen(node, first, inbox, share)
-        states = node.interned(state for state, _ in seen)
+    def _compute_closure(
+        self, node: Automaton, first: States, inbox: int, share: SpentBudgets
+    ) -> Closure:
+        seen = self._receive_messages(node, first, inbox, share)
+        states = node.intern(state for state, _ in seen)
         if not node.signatures(states) <= node.signatures(first):
-            raise Unsupported("nodes sign in the middle of a round")
-        exits, ticks = self._tick(node, sorted(state for state, missing in seen if not missing))
+            raise UnsupportedModel("nodes sign in the middle of a round")
+        exits, ticks = self._end_round(
+            node, sorted(state for state, missing in seen if not missing)
+        )
         closure = Closure(states, inbox, exits, node.signatures(states))
         self._ticks[closure] = ticks
         return closure
 
-    def _listen(
-        self, node: Automaton, first: States, inbox: int, share: Spent
+    def _receive_messages(
+        self, node: Automaton, first: States, inbox: int, share: SpentBudgets
     ) -> set[tuple[int, int]]:
         """Return each state of a node in the round, with the messages still undelivered."""
         within, left = self.budgets.within, self.budgets.mask
@@ -87,25 +95,25 @@ class Rounds(Regions):
         todo = [(state, due) for state in sorted(first) if within(state & left, share)]
         seen = set(todo)
         for state, missing in todo:
-            self.effort.spend(STATE)
+            self.effort.spend(STATE_COST)
             for needs, after, sent, traced in node.edges(state, inbox):
                 if needs & ~inbox or not within(after & left, share):
                     continue
                 if sent or traced:
-                    raise Unsupported("nodes send or output in the middle of a round")
+                    raise UnsupportedModel("nodes send or output in the middle of a round")
                 if (then := (after, missing & ~needs)) not in seen:
                     seen.add(then)
                     todo.append(then)
         return seen
 
-    def _tick(self, node: Automaton, ready: Iterable[int]) -> tuple[list[Exit], Steps]:
+    def _end_round(self, node: Automaton, ready: Iterable[int]) -> tuple[list[Exit], Steps]:
         exits = defaultdict[tuple[int, Traces], set[int]](set)
         steps = set[tuple[int, int]]()
         for state in ready:
             if not self.space.body(node.i, state).options:
-                self.effort.spend(CALL)
-                move = self.space.tick_of(node.i, state)
+                self.effort.spend(CALL_COST)
+                move = self.space.tick_move(node.i, state)
                 exits[self.messages.bits(move.sent), move.traced].add(state + move.delta)
                 steps.add((state, state + move.delta))
-        ways = [Exit(*noticed, node.interned(after)) for noticed, after in exits.items()]
+        ways = [Exit(*noticed, node.intern(after)) for noticed, after in exits.items()]
         return ways, frozenset(steps)

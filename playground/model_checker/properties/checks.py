@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
-from playground.model_checker.errors import Asymmetric
+from playground.model_checker.errors import AsymmetricProperty
 from playground.model_checker.packed.networks import Move, StepCache, Steps, Table
 from playground.model_checker.packed.space import Space
-from playground.model_checker.properties.read_sets import Verdicts
+from playground.model_checker.properties.read_sets import VerdictCache
 from playground.protocol import Property, Verdict
 from playground.protocol.observations import F, InFlight, Observation, Trace
 
-BATCH = 16
+MIN_BATCH_SIZE = 16
 """The number of worlds below which checking them one by one is faster."""
 
 
-class Broken(NamedTuple):
+class PackedViolation(NamedTuple):
     """A violation of a property in `world`, or by the step `move` from it."""
 
     property: Property
@@ -42,7 +42,7 @@ class Checks:
 
     reached   the goals that held in some world
     images    returns a world's symmetric images; if a safety property distinguishes them, the check
-              raises Asymmetric
+              raises AsymmetricProperty
     """
 
     def __init__(
@@ -58,50 +58,52 @@ class Checks:
         self._always = _Group(p for p in properties if p.kind == "always")
         self._goals = _Group(p for p in properties if p.kind == "eventually")
         self._between = _Group(p for p in properties if p.kind == "between")
-        self._verdicts = {id(p): Verdicts(p, space) for p in properties}  # names need not be unique
+        self._verdicts = {
+            id(p): VerdictCache(p, space) for p in properties
+        }  # names need not be unique
         self._done_steps: set[tuple[int, int]] = set()
         self._changes = [StepCache(self._changes_of(i)) for i in range(len(space.pids))]
         for p in self._between.members:
-            self._pair(p, space.first, space.first)
+            self._evaluate_step(p, space.first, space.first)
 
-    def worlds(self, worlds: Sequence[int]) -> Broken | None:
+    def check_worlds(self, worlds: Sequence[int]) -> PackedViolation | None:
         """Return the first violation in these worlds, if any."""
-        broken = self._ask(self._always, worlds)
+        broken = self._check_group(self._always, worlds)
         if self._goals.members:
-            self._ask(self._goals, worlds)
+            self._check_group(self._goals, worlds)
         return broken
 
     def holds(self, p: Property, world: int) -> bool:
         """Return whether the goal holds in this world, and record it if so."""
-        if not self._verdict(self._goals, p, world):
+        if not self._evaluate(self._goals, p, world):
             return False
         self.reached.add(p.name)
         return True
 
-    def steps(self, worlds: Sequence[int]) -> Broken | None:
+    def check_steps(self, worlds: Sequence[int]) -> PackedViolation | None:
         """Return the first violation by a step from these worlds, if any."""
         if not self._between.members:
             return None
         done = self._done_steps
-        watched, table = self.watched()
+        watched, table = self.watched_steps()
         for world in worlds:
             before = world & watched
             for mask, changes in table:
                 for delta, move in changes[world & mask]:
                     if (before, delta) not in done:
-                        if broken := self._step(world, move):
+                        if broken := self._check_step(world, move):
                             return broken
                         if self._between.read != watched:  # the read set grew, so start again
-                            return self.steps(worlds)
+                            return self.check_steps(worlds)
                         done.add((before, delta))
         return None
 
-    def _ask(self, group: _Group, worlds: Sequence[int]) -> Broken | None:
+    def _check_group(self, group: _Group, worlds: Sequence[int]) -> PackedViolation | None:
         """Return the first violation of the group's properties in `worlds`, or None. A property
         skips worlds that it cannot distinguish from one it has already checked.
         """
-        if len(worlds) < BATCH or self._images(worlds[0]):
-            return self._ask_each(group, worlds)
+        if len(worlds) < MIN_BATCH_SIZE or self._images(worlds[0]):
+            return self._check_each(group, worlds)
         read, done, new = group.read, group.done, dict[int, int]()
         for at, world in enumerate(worlds):
             if (key := world & read) not in done:
@@ -111,29 +113,31 @@ class Checks:
         places = list(new.values())
         distinct, columns = list(new), dict[int, list[int]]()
         members = [(p, self._verdicts[id(p)]) for p in group.members]
-        todo = [(at, k) for k, (_, v) in enumerate(members) for at in v.unknown(distinct, columns)]
+        todo = [
+            (at, k) for k, (_, v) in enumerate(members) for at in v.find_unknown(distinct, columns)
+        ]
         for at, k in sorted(todo):
             p, verdicts = members[k]
             version = verdicts.version
-            verdict = self._verdict(group, p, worlds[places[at]])
+            verdict = self._evaluate(group, p, worlds[places[at]])
             if verdicts.version != version or bool(verdict) == (p.kind == "eventually"):
                 # A violation, a goal reached, or a larger read set, which splits the classes.
-                return self._ask_each(group, worlds[places[at] :])
+                return self._check_each(group, worlds[places[at] :])
         done.update(new)
         return None
 
-    def _ask_each(self, group: _Group, worlds: Sequence[int]) -> Broken | None:
+    def _check_each(self, group: _Group, worlds: Sequence[int]) -> PackedViolation | None:
         done, read = group.done, group.read
         for world in worlds:
             if world & read not in done:
                 images = self._images(world)
                 for p in tuple(group.members):
-                    verdict = self._verdict(group, p, world)
+                    verdict = self._evaluate(group, p, world)
                     if p.kind == "always" and not verdict:
-                        return Broken(p, verdict, world)
-                    others = [self._verdict(group, p, other) for other in images] if images else ()
+                        return PackedViolation(p, verdict, world)
+                    others = [self._evaluate(group, p, other) for other in images] if images else ()
                     if p.kind == "always" and not all(others):
-                        raise Asymmetric(p.name)
+                        raise AsymmetricProperty(p.name)
                     if p.kind == "eventually" and (verdict or any(others)):
                         self.reached.add(p.name)
                         group.members.remove(p)
@@ -141,15 +145,15 @@ class Checks:
                 done.add(world & read)
         return None
 
-    def _verdict(self, group: _Group, p: Property, world: int) -> Verdict:
+    def _evaluate(self, group: _Group, p: Property, world: int) -> Verdict:
         verdicts = self._verdicts[id(p)]
-        verdict = verdicts.on(world)
+        verdict = verdicts.evaluate(world)
         if verdicts.read & ~group.read:
             group.read |= verdicts.read
             group.done.clear()
         return verdict
 
-    def watched(self) -> tuple[int, Table]:
+    def watched_steps(self) -> tuple[int, Table]:
         """Return the bits that step properties read, and a table of the steps that change them."""
         space, read = self.space, self._between.read
         table = []
@@ -157,14 +161,14 @@ class Checks:
             if read & (space.bodies[i].mask | space.ghosts[i].mask):
                 table.append((space.mask(i), changes))
         if space.rounds or read & space.now.mask:
-            relevant = StepCache(lambda w: self._relevant(w, space.common_moves(w)), False)
+            relevant = StepCache(lambda w: self._relevant_steps(w, space.common_moves(w)), False)
             table.append((-1, relevant))
         return read, table
 
     def _changes_of(self, i: int) -> Callable[[int], Steps]:
-        return lambda bits: self._relevant(bits, self.space.local_moves(i, bits))
+        return lambda bits: self._relevant_steps(bits, self.space.local_moves(i, bits))
 
-    def _relevant(self, bits: int, moves: Iterable[Move]) -> Steps:
+    def _relevant_steps(self, bits: int, moves: Iterable[Move]) -> Steps:
         read = self._between.read
         found: dict[int, Move] = {}
         for move in moves:
@@ -173,21 +177,21 @@ class Checks:
                 found.setdefault(delta, move)
         return tuple(found.items())
 
-    def _step(self, world: int, move: Move) -> Broken | None:
+    def _check_step(self, world: int, move: Move) -> PackedViolation | None:
         after = world + move.delta
         images = [*zip(self._images(world), self._images(after), strict=True)]
         for p in self._between.members:
-            verdict = self._pair(p, world, after)
+            verdict = self._evaluate_step(p, world, after)
             if not verdict:
-                return Broken(p, verdict, world, move)
-            if not all(self._pair(p, *other) for other in images):
-                raise Asymmetric(p.name)
-            self._pair(p, after, after)  # learn what it will read in the next step
+                return PackedViolation(p, verdict, world, move)
+            if not all(self._evaluate_step(p, *other) for other in images):
+                raise AsymmetricProperty(p.name)
+            self._evaluate_step(p, after, after)  # learn what it will read in the next step
         return None
 
-    def _pair(self, p: Property, world: int, after: int) -> Verdict:
+    def _evaluate_step(self, p: Property, world: int, after: int) -> Verdict:
         verdicts = self._verdicts[id(p)]
-        verdict = verdicts.on(world, after)
+        verdict = verdicts.evaluate(world, after)
         if verdicts.read & ~self._between.read:
             self._between.read |= verdicts.read
             self._done_steps.clear()
@@ -196,17 +200,19 @@ class Checks:
         return verdict
 
 
-def unseen(space: Space, properties: Iterable[Property]) -> tuple[str, ...]:
+def find_vacuous(space: Space, properties: Iterable[Property]) -> tuple[str, ...]:
     """Return the safety properties that hold vacuously because their observations stayed empty."""
     observed = space.start.rules.observed
-    empty = {o for o in observed if not (isinstance(o, InFlight) or any(_all_seen(space, o)))}
+    empty = {
+        o for o in observed if not (isinstance(o, InFlight) or any(_observed_values(space, o)))
+    }
     safe = (p for p in properties if p.kind != "eventually")
     return tuple(p.name for p in safe if p.sees and empty.issuperset(p.sees))
 
 
-def _all_seen(space: Space, observation: Observation[F]) -> Iterator[Collection[object]]:
+def _observed_values(space: Space, observation: Observation[F]) -> Iterator[Collection[object]]:
     """Yield every value that an observation had in any world, per node or as a trace."""
-    k = space.behaviour.place(observation)
+    k = space.behaviour.observation_index(observation)
     if isinstance(observation, Trace):
         return (traced[k] for traced in space.histories)
     return (facts[k] for ghost in space.ghost for facts in ghost.facts)

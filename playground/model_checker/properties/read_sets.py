@@ -14,14 +14,14 @@ from playground.model_checker.packed.identity import Numbering
 from playground.model_checker.packed.networks import Memo
 from playground.model_checker.packed.space import Space
 from playground.model_checker.properties.view import (
-    ALL,
-    ANY,
-    CLOCK,
-    DOWN,
+    ALL_FIELDS,
+    ANY_FIELD,
+    CLOCK_FIELD,
+    DOWN_FIELD,
     Field,
     View,
-    asked,
-    watching,
+    evaluate_property,
+    track_reads,
 )
 from playground.protocol import Property, Verdict
 from playground.protocol.observations import Observation, Trace
@@ -33,20 +33,22 @@ class ReadSet:
 
     def __init__(self, behaviour: Behaviour, observations: Iterable[Observation[Any]]) -> None:
         self.fields = frozenset[Field]()
-        self._sets = [behaviour.place(o) for o in observations if not isinstance(o, Trace)]
+        self._sets = [
+            behaviour.observation_index(o) for o in observations if not isinstance(o, Trace)
+        ]
 
     def facts(self, facts: Facts) -> Facts:
         """Return the observed facts that the property reads."""
         return tuple(facts[k] for k in self._sets)
 
-    def look(self, body: Body) -> tuple[Any, ...]:
+    def project(self, body: Body) -> tuple[Any, ...]:
         """Return the projection of a node and its layers onto the read set."""
-        found: list[Any] = [body.down] if DOWN in self.fields else []
-        found += [body.clock] if CLOCK in self.fields else []
-        roles = tuple(role for role, name in self.fields if name == ANY)
+        found: list[Any] = [body.down] if DOWN_FIELD in self.fields else []
+        found += [body.clock] if CLOCK_FIELD in self.fields else []
+        roles = tuple(role for role, name in self.fields if name == ANY_FIELD)
         for _, part in stack(body.role) if roles else ():
             kind = type(part)
-            if (kind, ALL) in self.fields:
+            if (kind, ALL_FIELDS) in self.fields:
                 found.append(part)
             elif isinstance(part, roles):
                 seen = [v for name, v in vars(part).items() if (kind, name) in self.fields]
@@ -56,13 +58,13 @@ class ReadSet:
     def evaluate(self, p: Property, space: Space, *worlds: int) -> tuple[Verdict, int]:
         """Evaluate a property on these worlds, and return its verdict and the bits that it read."""
         views = [View(space, world, p.sees) for world in worlds]
-        with watching() as fields:
-            verdict = asked(p, *views)
+        with track_reads() as fields:
+            verdict = evaluate_property(p, *views)
         self.fields |= fields
         return verdict, reduce(or_, (view.read for view in views))
 
 
-class Verdicts:
+class VerdictCache:
     """The verdicts of one property, evaluated once for all worlds that it cannot distinguish.
 
     A deterministic property takes the same path through worlds that agree on everything it has
@@ -78,9 +80,9 @@ class Verdicts:
         self._property = p
         self._space = space
         self._reads = ReadSet(space.behaviour, p.sees)
-        self._forget()
+        self._reset_cache()
 
-    def on(self, *worlds: int) -> Verdict:
+    def evaluate(self, *worlds: int) -> Verdict:
         """Return the verdict on a world, or on a step from one to the next."""
         key = self._key(worlds)
         verdict = self._known.get(key)
@@ -90,13 +92,15 @@ class Verdicts:
             if read & ~self.read or self._reads.fields != fields:
                 self.read |= read
                 self.version += 1
-                self._forget()
+                self._reset_cache()
                 key = self._key(worlds)
-            if verdict or self._property.kind == "eventually":  # `unknown` must not skip violations
+            if (
+                verdict or self._property.kind == "eventually"
+            ):  # `find_unknown` must not skip violations
                 self._known[key] = verdict
         return verdict
 
-    def unknown(self, worlds: Sequence[int], columns: dict[int, list[int]]) -> list[int]:
+    def find_unknown(self, worlds: Sequence[int], columns: dict[int, list[int]]) -> list[int]:
         """Return the indices of the worlds on which the property must still be evaluated: the first
         of each group of indistinguishable worlds that has no cached verdict.
 
@@ -112,22 +116,22 @@ class Verdicts:
         first = dict(zip(zip(*looks, strict=True), reversed(range(len(worlds))), strict=True))
         return [first[key] for key in filterfalse(self._known.__contains__, first)]
 
-    def _forget(self) -> None:
+    def _reset_cache(self) -> None:
         space, rest = self._space, self.read
         self._known = dict[tuple[int, ...], Verdict]()
         self._looks = Numbering()
         self._parts = list[tuple[int, Memo]]()
         for i, (body, ghost) in enumerate(zip(space.bodies, space.ghosts, strict=True)):
             if mask := self.read & (body.mask | ghost.mask):
-                self._parts.append((mask, Memo(partial(self._look, i))))
+                self._parts.append((mask, Memo(partial(self._project, i))))
                 rest &= ~mask
         if rest or not self._parts:
             self._parts.append((rest, Memo(int)))
 
-    def _look(self, i: int, bits: int) -> int:
+    def _project(self, i: int, bits: int) -> int:
         space, reads = self._space, self._reads
         facts = space.ghost[i].facts[space.ghosts[i].of(bits)]
-        return self._looks.number((reads.look(space.body(i, bits)), reads.facts(facts)))
+        return self._looks.number((reads.project(space.body(i, bits)), reads.facts(facts)))
 
     def _key(self, worlds: tuple[int, ...]) -> tuple[int, ...]:
         return tuple([ids[world & mask] for world in worlds for mask, ids in self._parts])

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from threading import RLock
 from typing import Any, TypeVar
 
-from playground.core.network import Envelope, in_order
+from playground.core.network import Envelope, sort_envelopes
 from playground.core.system import SystemView
 from playground.model_checker.errors import PropertyRaised
 from playground.model_checker.packed.space import Space
@@ -20,17 +20,17 @@ R = TypeVar("R", bound=Role)
 
 Field = tuple[type[Role], str]
 
-ALL = "*"
+ALL_FIELDS = "*"
 """The pseudo field that stands for a role's entire state."""
 
-ANY = "?"
+ANY_FIELD = "?"
 """The pseudo field that stands for the set of nodes and layers that have a role."""
 
-DOWN: Field = (Role, "down")
-CLOCK: Field = (Role, "clock")
+DOWN_FIELD: Field = (Role, "down")
+CLOCK_FIELD: Field = (Role, "clock")
 
 
-class _Notes:
+class _ReadLog:
     """A holder for the set that records the node fields read by the property being evaluated."""
 
     def __init__(self) -> None:
@@ -38,7 +38,7 @@ class _Notes:
         self.lock = RLock()
 
     @contextmanager
-    def of(self, fields: set[Field]) -> Iterator[set[Field]]:
+    def record_in(self, fields: set[Field]) -> Iterator[set[Field]]:
         """Record reads in `fields` for the duration of the block."""
         before, self.fields = self.fields, fields
         try:
@@ -47,11 +47,11 @@ class _Notes:
             self.fields = before
 
 
-_NOTES = _Notes()
+_READ_LOG = _ReadLog()
 
 
 @contextmanager
-def watching() -> Iterator[set[Field]]:
+def track_reads() -> Iterator[set[Field]]:
     """Collect the node fields that are read in the block. Comparing or unpacking a node counts as
     reading all its fields.
     """
@@ -59,12 +59,12 @@ def watching() -> Iterator[set[Field]]:
 
     def note(node: Role, name: str) -> Any:
         if name in ("__dict__", "_hash"):
-            _NOTES.fields.add((type(node), ALL))
+            _READ_LOG.fields.add((type(node), ALL_FIELDS))
         elif name in read(node, "__dict__"):
-            _NOTES.fields.add((type(node), name))
+            _READ_LOG.fields.add((type(node), name))
         return read(node, name)
 
-    with _NOTES.lock, _NOTES.of(set()) as fields:
+    with _READ_LOG.lock, _READ_LOG.record_in(set()) as fields:
         Role.__getattribute__ = note  # type: ignore[method-assign, assignment]
         try:
             yield fields
@@ -86,14 +86,14 @@ class View(SystemView):
         return [node for node, _ in self._parts(role)]
 
     def crashed(self, role: type[Role]) -> set[Pid]:
-        _NOTES.fields.add(DOWN)
+        _READ_LOG.fields.add(DOWN_FIELD)
         return {node.pid for node, down in self._parts(role) if down}
 
     def traitors(self) -> frozenset[Pid]:
         return self._space.start.corrupt
 
     def local_time(self, pid: Pid) -> Instant:
-        _NOTES.fields.add(CLOCK)
+        _READ_LOG.fields.add(CLOCK_FIELD)
         space = self._space
         i = space.pids.index(pid)
         self.read |= space.now.mask | space.bodies[i].mask
@@ -105,10 +105,10 @@ class View(SystemView):
     def recorded(self, observation: Observation[Any]) -> Any:
         granted(observation, self._sees)
         space = self._space
-        k = space.behaviour.place(observation)
+        k = space.behaviour.observation_index(observation)
         if isinstance(observation, Trace):
             self.read |= space.history
-            return space.traced(self._world)[k]
+            return space.history_of(self._world)[k]
         self.read |= space.all_ghosts
         parts, rest = [], self._world & space.all_ghosts
         while rest:  # in a large cluster, most nodes have no facts
@@ -121,14 +121,14 @@ class View(SystemView):
         """The read set gains the whole network, including messages that are not yet known."""
         granted(messages, self._sees)
         self.read |= self._space.traffic
-        return in_order(self._space.network.contents(self._world), self._space.fifo)
+        return sort_envelopes(self._space.network.contents(self._world), self._space.fifo)
 
     def _parts(self, role: type[R]) -> list[tuple[R, bool]]:
         """Return the nodes and layers of a role, each with whether its node is down."""
         space = self._space
         found: list[tuple[R, bool]] = []
-        _NOTES.fields.add((role, ANY))
-        with _NOTES.of(set()):  # these reads are ours, not the property's
+        _READ_LOG.fields.add((role, ANY_FIELD))
+        with _READ_LOG.record_in(set()):  # these reads are ours, not the property's
             for i in space.members(role):
                 field = space.bodies[i]
                 self.read |= field.mask
@@ -136,7 +136,7 @@ class View(SystemView):
         return found
 
 
-def asked(p: Property, *views: View) -> Verdict:
+def evaluate_property(p: Property, *views: View) -> Verdict:
     try:
         return p(*views)
     except Exception as error:  # the check is protocol code

@@ -19,24 +19,24 @@ from playground.core import (
     Forge,
     World,
 )
-from playground.core.crash_bounds import members as nodes_of
-from playground.model_checker.errors import Mismatch, SearchError, Unlike
-from playground.model_checker.packed.history import WithHistory
-from playground.model_checker.packed.networks import Memo, Move, PackedBag, Seen, Table
+from playground.core.crash_bounds import role_members as nodes_of
+from playground.model_checker.errors import AsymmetricNodes, CoreMismatch, SearchError
+from playground.model_checker.packed.history import HistoryNetwork
+from playground.model_checker.packed.networks import Memo, Move, PackedBag, ParentMap, Table
 from playground.model_checker.packed.space import Space
 from playground.model_checker.symmetry.renaming import (
     Names,
-    renamed,
-    renamed_action,
-    renamed_body,
-    renamed_envelope,
+    rename_action,
+    rename_body,
+    rename_envelope,
+    rename_value,
 )
 from playground.protocol import Pid
 from playground.protocol.roles import stack, variables
 from playground.values import text
 
 
-def members(start: World, role: str) -> tuple[Pid, ...]:
+def symmetric_nodes(start: World, role: str) -> tuple[Pid, ...]:
     """Return the nodes of a named role. Raises SearchError if there are fewer than two."""
     found = nodes_of(start, role)
     if len(found) < 2:
@@ -48,17 +48,17 @@ def members(start: World, role: str) -> tuple[Pid, ...]:
     return found
 
 
-TRIALS = 1_000
+MAX_TRIALS = 1_000
 """The number of worlds in which the symmetry is tested."""
 
-SMALL = 4
+MAX_SMALL_GROUP = 4
 """The largest group for which properties are checked under all permutations, not just swaps."""
 
-SAMPLES = 20_000
+MAX_SAMPLES = 20_000
 """The number of test renamings after which a larger group is trusted."""
 
 
-def obstacle(space: Space) -> str:
+def why_inapplicable(space: Space) -> str:
     """Return why symmetry reduction does not apply to this space, or ""."""
     if space.fifo:
         return "symmetry reduction does not support FIFO links"
@@ -74,19 +74,21 @@ def clients(space: Space) -> set[Pid]:
 class Symmetry:
     """A space modulo permutations of nodes that the user has declared interchangeable."""
 
-    trials = TRIALS
+    trials = MAX_TRIALS
 
     def __init__(self, space: Space, pids: Sequence[Pid]) -> None:
-        if why := obstacle(space):
+        if why := why_inapplicable(space):
             raise SearchError(why)
         if asked := [pid for pid in pids if pid in clients(space)]:
             raise SearchError(f"{asked[0]} receives an input, so it differs from the others")
         self.space = space
-        network = space.network.below if isinstance(space.network, WithHistory) else space.network
+        network = (
+            space.network.below if isinstance(space.network, HistoryNetwork) else space.network
+        )
         assert isinstance(network, PackedBag)
         self._network = network
         self._group = tuple(pids)
-        self._looks = [Memo(partial(self._number, pid)) for pid in pids]
+        self._looks = [Memo(partial(self._signature_index, pid)) for pid in pids]
         self._numbers: dict[str, int] = {}
         self._moved: dict[tuple[Pid, ...], list[Memo]] = {}
         self._fresh = -1
@@ -98,23 +100,23 @@ class Symmetry:
         self._situations = set[tuple[int, int]]()
         self._others = self._other_orders()
         self._samples = 0
-        self._compare(space.first)
+        self._check_commutation(space.first)
 
     def canonical(self, world: int) -> int:
         """Return the representative of the world's symmetry class."""
         if self._fresh != self._network.kinds:
             self._refresh()
-        order = self._order(world)
-        return world if order is None else self._renamed(world, order)
+        order = self._canonical_order(world)
+        return world if order is None else self._rename(world, order)
 
     def images(self, world: int) -> list[int]:
         """Return the world under the other permutations that are tested."""
-        return [self._by_names(world, order) for order in self._others]
+        return [self._rename_sample(world, order) for order in self._others]
 
     def verify(self) -> Iterator[None]:
         """Verify the symmetry on new transitions, yielding wherever the search may stop.
 
-        This does nothing for a declared symmetry; `Detected` overrides it.
+        This does nothing for a declared symmetry; `DetectedSymmetry` overrides it.
         """
         return iter(())
 
@@ -123,11 +125,11 @@ class Symmetry:
         self.space.stop_caching(node)
 
     def _other_orders(self) -> list[tuple[Pid, ...]]:
-        if len(self._group) <= SMALL:
+        if len(self._group) <= MAX_SMALL_GROUP:
             return list(permutations(self._group))[1:]
-        return [self._swapped(a, b) for a, b in combinations(self._group, 2)]
+        return [self._swap(a, b) for a, b in combinations(self._group, 2)]
 
-    def _swapped(self, a: Pid, b: Pid) -> tuple[Pid, ...]:
+    def _swap(self, a: Pid, b: Pid) -> tuple[Pid, ...]:
         return tuple({a: b, b: a}.get(pid, pid) for pid in self._group)
 
     def _refresh(self) -> None:
@@ -145,18 +147,18 @@ class Symmetry:
         for mask in self._own:
             self._rest &= ~mask
 
-    def advance(self, worlds: Iterable[int], table: Table, seen: Seen, new: list[int]) -> int:
+    def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         """Expand these worlds like `PackedBag.advance`, and canonicalise their successors."""
         network, canonical = self.space.network, self.canonical
         known: set[int] = set()  # successors before canonicalisation
         count = 0
         for world in worlds:
-            if self._samples > SAMPLES and len(self._group) > SMALL:
+            if self._samples > MAX_SAMPLES and len(self._group) > MAX_SMALL_GROUP:
                 self.trials, self._others = 0, []
             for mask, situations in table:
                 if self.trials and world & mask not in situations and self._is_novel(world):
                     self.trials -= 1
-                    self._compare(world)
+                    self._check_commutation(world)
                 steps = situations[world & mask]
                 count += len(steps)
                 for step in steps:
@@ -184,119 +186,128 @@ class Symmetry:
                 self._tried |= {(i, body.of(bits), m.actions) for m in space.local_moves(i, bits)}
         return len(self._tried) > before
 
-    def _compare(self, world: int) -> None:
+    def _check_commutation(self, world: int) -> None:
         """Test the symmetry in one world: swapping two interchangeable nodes must commute with the
-        moves, and leave the initial world unchanged. Raises Unlike otherwise.
+        moves, and leave the initial world unchanged. Raises AsymmetricNodes otherwise.
         """
         after = self.space.after
-        moves = [move for move in self.space.moves(world) if _is_plain(move)]
+        moves = [move for move in self.space.moves(world) if _is_testable(move)]
         for a, b in pairwise(self._group):
-            order = self._swapped(a, b)
-            other = self._by_names(world, order)
-            others = [move for move in self.space.moves(other) if _is_plain(move)]
+            order = self._swap(a, b)
+            other = self._rename_sample(world, order)
+            others = [move for move in self.space.moves(other) if _is_testable(move)]
             reached = {after(other, move) for move in others}
-            expected = {self._by_names(after(world, move), order) for move in moves}
+            expected = {self._rename_sample(after(world, move), order) for move in moves}
             if expected != reached or (world == self.space.first != other):
                 role = type(self.space.start.nodes[a]).__name__
                 message = f"{a} and {b} can't be interchanged, though each is a {role}"
-                raise Unlike(f"{message}: they behave differently when swapped", (a, b))
+                raise AsymmetricNodes(f"{message}: they behave differently when swapped", (a, b))
 
-    def _by_names(self, world: int, order: tuple[Pid, ...]) -> int:
+    def _rename_sample(self, world: int, order: tuple[Pid, ...]) -> int:
         self._samples += 1
         if self._fresh != self._network.kinds:
             self._refresh()
-        return self._renamed(world, order)
+        return self._rename(world, order)
 
-    def path(self, seen: Seen, world: int, last: Move | None) -> tuple[Action, ...]:
+    def path(self, seen: ParentMap, world: int, last: Move | None) -> tuple[Action, ...]:
         """Return the actions that lead to a world, with the renamings undone."""
         worlds = [world]
         while (before := seen[worlds[-1]]) is not None:
             worlds.append(before)
         worlds.reverse()
-        true: Names = self._inverse(self._order(self.space.first))
+        true: Names = self._invert(self._canonical_order(self.space.first))
         actions: list[Action] = []
         for before, after in pairwise(worlds):
-            move, reached = self._move(before, after)
-            actions += (renamed_action(action, true) for action in move.actions)
-            back = self._inverse(self._order(reached))
+            move, reached = self._find_move(before, after)
+            actions += (rename_action(action, true) for action in move.actions)
+            back = self._invert(self._canonical_order(reached))
             true = {pid: true.get(back.get(pid, pid), back.get(pid, pid)) for pid in self._group}
         if last is not None:
-            actions += (renamed_action(action, true) for action in last.actions)
+            actions += (rename_action(action, true) for action in last.actions)
         return tuple(actions)
 
-    def _move(self, before: int, after: int) -> tuple[Move, int]:
+    def _find_move(self, before: int, after: int) -> tuple[Move, int]:
         for move in self.space.moves(before):
             reached = self.space.after(before, move)
             if self.canonical(reached) == after:
                 return move, reached
-        raise Mismatch("a step of the search cannot be reconstructed")
+        raise CoreMismatch("a step of the search cannot be reconstructed")
 
-    def _order(self, world: int) -> tuple[Pid, ...] | None:
+    def _canonical_order(self, world: int) -> tuple[Pid, ...] | None:
         """Return the members in canonical order, or None if they already are."""
         looks = [look[world & mask] for mask, look in self._concerning]
         if looks == sorted(looks):
             return None
         return tuple([self._group[k] for k in sorted(self._places, key=looks.__getitem__)])
 
-    def _number(self, pid: Pid, bits: int) -> int:
+    def _signature_index(self, pid: Pid, bits: int) -> int:
         """Return the interned index of a node's signature."""
-        return self._numbers.setdefault(self._look(pid, bits), len(self._numbers))
+        return self._numbers.setdefault(self._signature(pid, bits), len(self._numbers))
 
-    def _look(self, pid: Pid, bits: int) -> str:
+    def _signature(self, pid: Pid, bits: int) -> str:
         """Return a node's signature: its state, facts and messages without the members' names."""
         space, i = self.space, self.space.pids.index(pid)
         names = dict.fromkeys(self._group, "\x00other") | {pid: "\x00this"}
         body = space.body(i, bits)
         seen = space.ghost[i].facts[space.ghosts[i].of(bits)]
         messages = sorted(
-            text((renamed(e.src, names), renamed(e.dst, names), renamed(e.message, names)))
+            text(
+                (
+                    rename_value(e.src, names),
+                    rename_value(e.dst, names),
+                    rename_value(e.message, names),
+                )
+            )
             for e in self._network.contents(bits)
         )
         fields = tuple(value for _, value, _ in variables(body.role, hidden=True))
-        state = text(renamed(fields, names)), sorted(map(text, renamed(body.timers, names)))
-        facts = [sorted(text(renamed(f, names)) for f in kind) for kind in seen]
-        times = body.clock, sorted(map(text, renamed(body.due, names)))
+        state = (
+            text(rename_value(fields, names)),
+            sorted(map(text, rename_value(body.timers, names))),
+        )
+        facts = [sorted(text(rename_value(f, names)) for f in kind) for kind in seen]
+        times = body.clock, sorted(map(text, rename_value(body.due, names)))
         return repr((state, body.down, body.crash_point, times, facts, messages))
 
-    def _renamed(self, world: int, order: tuple[Pid, ...]) -> int:
+    def _rename(self, world: int, order: tuple[Pid, ...]) -> int:
         """Rename the members so that the k-th in `order` gets the k-th name."""
         parts = self._moved.get(order)
         if parts is None:
-            names = self._names(order)
+            names = self._name_map(order)
             parts = self._moved[order] = [
-                *(Memo(partial(self._part, i, names)) for i in range(len(self.space.pids))),
-                Memo(partial(self._renamed_history, names)),
+                *(Memo(partial(self._rename_node, i, names)) for i in range(len(self.space.pids))),
+                Memo(partial(self._rename_history, names)),
             ]
         result = world & self._rest
         for mask, part in zip(self._own, parts, strict=True):
             result += part[world & mask]
         return result
 
-    def _names(self, order: tuple[Pid, ...]) -> Names:
+    def _name_map(self, order: tuple[Pid, ...]) -> Names:
         return dict(zip(order, self._group, strict=True))
 
-    def _part(self, i: int, names: Names, bits: int) -> int:
+    def _rename_node(self, i: int, names: Names, bits: int) -> int:
         """Return the renamed bits of one node's state, facts and inbox."""
         space = self.space
         j = space.pids.index(names.get(space.pids[i], space.pids[i]))
-        body = renamed_body(space.body(i, bits), space.behaviour.bodies[j][0].role, names)
+        body = rename_body(space.body(i, bits), space.behaviour.bodies[j][0].role, names)
         seen = space.ghost[i].facts[space.ghosts[i].of(bits)]
-        facts = tuple(frozenset(renamed(f, names) for f in kind) for kind in seen)
+        facts = tuple(frozenset(rename_value(f, names) for f in kind) for kind in seen)
         part = space.body_id(space.behaviour.body_id(j, body)) << space.bodies[j].at
         part += space.ghost[j].number(facts) << space.ghosts[j].at
         return self._network.put(
-            part, [renamed_envelope(e, names) for e in self._network.contents(bits)]
+            part, [rename_envelope(e, names) for e in self._network.contents(bits)]
         )
 
-    def _renamed_history(self, names: Names, bits: int) -> int:
-        return self.space.with_events(0, renamed(self.space.traced(bits), names))
+    def _rename_history(self, names: Names, bits: int) -> int:
+        return self.space.with_events(0, rename_value(self.space.history_of(bits), names))
 
-    def _inverse(self, order: tuple[Pid, ...] | None) -> Names:
+    def _invert(self, order: tuple[Pid, ...] | None) -> Names:
         """Return the renaming that undoes `order`."""
         return {} if order is None else dict(zip(self._group, order, strict=True))
 
 
-def _is_plain(move: Move) -> bool:
+def _is_testable(move: Move) -> bool:
     """Return whether a move is used to test the symmetry. Forgeries are not, nor are mid-step
     crashes, where the order of node names determines which messages are lost.
     """

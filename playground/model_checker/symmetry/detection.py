@@ -8,38 +8,38 @@ from itertools import pairwise
 
 from playground.core import Action, Forge
 from playground.core.crash_bounds import budget_of
-from playground.model_checker.errors import Raised, Unlike
+from playground.model_checker.errors import AsymmetricNodes, Raised
 from playground.model_checker.packed.behaviour import Reaction
 from playground.model_checker.packed.space import Space
-from playground.model_checker.symmetry.canonical import SMALL, Symmetry, clients
+from playground.model_checker.symmetry.canonical import MAX_SMALL_GROUP, Symmetry, clients
 from playground.model_checker.symmetry.renaming import (
     Names,
-    renamed,
-    renamed_action,
-    renamed_body,
-    renamed_envelope,
+    rename_action,
+    rename_body,
+    rename_envelope,
+    rename_value,
 )
 from playground.protocol import Instant, Pid
 
-AUTO = "auto"
+AUTO_SYMMETRY = "auto"
 """The symmetry option that selects the largest group of nodes that behave alike."""
 
-BATCH = 200
+BATCH_SIZE = 200
 """The number of transitions verified between two checks of the bounds."""
 
 
-def detected(space: Space, unlike: Collection[tuple[Pid, Pid]]) -> tuple[Pid, ...]:
+def detect_group(space: Space, unlike: Collection[tuple[Pid, Pid]]) -> tuple[Pid, ...]:
     """Return the largest group of nodes that appear interchangeable, or () if there is none.
 
-    `unlike` lists pairs that are known to differ. A group has at most SMALL nodes, so that all its
-    permutations can be tried.
+    `unlike` lists pairs that are known to differ. A group has at most MAX_SMALL_GROUP nodes, so
+    that all its permutations can be tried.
     """
     groups, special = list[list[Pid]](), clients(space) | space.start.corrupt
     for pid in (pid for pid in space.pids if pid not in special):
         for group in groups:
-            if all((other, pid) not in unlike and _alike(space, other, pid) for other in group):
+            if all((other, pid) not in unlike and _are_alike(space, other, pid) for other in group):
                 group.append(pid)
-                if len(group) == SMALL:
+                if len(group) == MAX_SMALL_GROUP:
                     return tuple(group)
                 break
         else:
@@ -48,7 +48,7 @@ def detected(space: Space, unlike: Collection[tuple[Pid, Pid]]) -> tuple[Pid, ..
     return tuple(largest) if len(largest) > 1 else ()
 
 
-def _alike(space: Space, a: Pid, b: Pid) -> bool:
+def _are_alike(space: Space, a: Pid, b: Pid) -> bool:
     """Return whether two nodes have the same role and are subject to the same faults."""
     start, faults, names = space.start, space.faults, {a: b, b: a}
     if type(start.nodes[a]) is not type(start.nodes[b]):
@@ -56,13 +56,13 @@ def _alike(space: Space, a: Pid, b: Pid) -> bool:
     crashes = budget_of(start, faults.crashes)
     return (
         crashes.get(a) == crashes.get(b)
-        and renamed(start.cuts, names) == start.cuts
-        and {renamed_envelope(e, names) for e in faults.forgeable} == set(faults.forgeable)
-        and all(renamed_action(x, names) == x for x in faults.extra if isinstance(x, Forge))
+        and rename_value(start.cuts, names) == start.cuts
+        and {rename_envelope(e, names) for e in faults.forgeable} == set(faults.forgeable)
+        and all(rename_action(x, names) == x for x in faults.extra if isinstance(x, Forge))
     )
 
 
-class Detected(Symmetry):
+class DetectedSymmetry(Symmetry):
     """An automatically detected symmetry, which is verified by rerunning every transition with two
     adjacent nodes of the group swapped.
 
@@ -73,14 +73,14 @@ class Detected(Symmetry):
     _verified = 0
 
     def verify(self) -> Iterator[None]:
-        """Verify all new transitions. Raises Unlike."""
-        while questions := self.space.behaviour.asked_since(self._verified):
+        """Verify all new transitions. Raises AsymmetricNodes."""
+        while questions := self.space.behaviour.calls_since(self._verified):
             for question in questions:
                 for a, b in pairwise(self._group):
                     if not self._commutes({a: b, b: a}, *question):
-                        raise Unlike(f"{a} and {b} can't be interchanged", (a, b))
+                        raise AsymmetricNodes(f"{a} and {b} can't be interchanged", (a, b))
                 self._verified += 1
-                if not self._verified % BATCH:
+                if not self._verified % BATCH_SIZE:
                     yield
 
     def stop_caching(self, node: int) -> None:
@@ -94,12 +94,12 @@ class Detected(Symmetry):
         j = pids.index(names.get(pids[i], pids[i]))
 
         def image(number: int) -> int:
-            state = renamed_body(behaviour.bodies[i][number], behaviour.bodies[j][0].role, names)
+            state = rename_body(behaviour.bodies[i][number], behaviour.bodies[j][0].role, names)
             return behaviour.body_id(j, state)
 
         own = behaviour.react(i, body, action, now)
-        expected = image(own.body), renamed(own.facts, names), renamed(own.traced, names)
-        sent = Counter(renamed_envelope(e, names) for e in own.sent)
+        expected = image(own.body), rename_value(own.facts, names), rename_value(own.traced, names)
+        sent = Counter(rename_envelope(e, names) for e in own.sent)
         # Messages that a crash cuts off count as sent and lost, unless a loss is observable.
         cut_short = behaviour.bodies[i][body].crash_point is not None
         lossy = cut_short and not (self.space.missed or self.space.counted)
@@ -107,7 +107,7 @@ class Detected(Symmetry):
             return any(
                 (r.body, r.facts, r.traced) == expected
                 and (sent <= Counter(r.sent) if lossy else sent == Counter(r.sent))
-                for r in self._reactions(j, image(body), renamed_action(action, names), now)
+                for r in self._reactions(j, image(body), rename_action(action, names), now)
             )
         except Raised:
             return False

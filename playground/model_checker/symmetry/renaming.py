@@ -24,46 +24,48 @@ from playground.values import Map, parts_of, replace
 Names = dict[Pid, Pid]
 
 
-def renamed_body(body: Body, other: Role, names: Names) -> Body:
+def rename_body(body: Body, other: Role, names: Names) -> Body:
     """Return one node's state as the state of `other`, which keeps its own constants."""
-    timers = frozenset(renamed(timer, names) for timer in body.timers)
-    due = renamed(body.due, names)
-    return body._replace(role=_role(body.role, other, names), timers=timers, due=due)
+    timers = frozenset(rename_value(timer, names) for timer in body.timers)
+    due = rename_value(body.due, names)
+    return body._replace(role=_rename_role(body.role, other, names), timers=timers, due=due)
 
 
-def _role(role: Role, other: Role, names: Names) -> Role:
-    values = {n: renamed(getattr(role, n), names) for n in role.variables()}
-    layers = {n: _role(getattr(role, n), getattr(other, n), names) for n in role.layers}
+def _rename_role(role: Role, other: Role, names: Names) -> Role:
+    values = {n: rename_value(getattr(role, n), names) for n in role.variables()}
+    layers = {n: _rename_role(getattr(role, n), getattr(other, n), names) for n in role.layers}
     return with_fields(other, values | layers)
 
 
-def renamed_envelope(e: Envelope, names: Names) -> Envelope:
+def rename_envelope(e: Envelope, names: Names) -> Envelope:
     src, dst = names.get(e.src, e.src), names.get(e.dst, e.dst)
-    return replace(e, src=src, dst=dst, message=renamed(e.message, names))
+    return replace(e, src=src, dst=dst, message=rename_value(e.message, names))
 
 
-def renamed(value: Any, names: Names) -> Any:
+def rename_value(value: Any, names: Names) -> Any:
     """Replace node names throughout a value."""
     match value:
         case str():
             return names.get(value, value)
         case tuple():
-            return tuple.__new__(type(value), [renamed(v, names) for v in value])  # named ones too
+            return tuple.__new__(
+                type(value), [rename_value(v, names) for v in value]
+            )  # named ones too
         case frozenset():
-            return frozenset(renamed(v, names) for v in value)
+            return frozenset(rename_value(v, names) for v in value)
         case Map():
-            return Map((renamed(k, names), renamed(v, names)) for k, v in value.items())
+            return Map((rename_value(k, names), rename_value(v, names)) for k, v in value.items())
     if (parts := parts_of(value)) is None:
         return value
-    return type(value)(**{name: renamed(v, names) for name, v in parts.items()})
+    return type(value)(**{name: rename_value(v, names) for name, v in parts.items()})
 
 
-def renamed_action(action: Action, names: Names) -> Action:
+def rename_action(action: Action, names: Names) -> Action:
     match action:
         case Deliver(e) | Drop(e) | Duplicate(e) | Forge(e):
-            return type(action)(renamed_envelope(e, names))
+            return type(action)(rename_envelope(e, names))
         case Fire(pid, timer):
-            return Fire(names.get(pid, pid), renamed(timer, names))
+            return Fire(names.get(pid, pid), rename_value(timer, names))
         case SetClock(pid):
             return replace(action, pid=names.get(pid, pid))
         case Crash(pid, after):

@@ -24,7 +24,7 @@ from playground.core import (
 from playground.protocol import Pid
 
 
-def causes(start: World, actions: Sequence[Action]) -> list[set[int]]:
+def find_causes(start: World, actions: Sequence[Action]) -> list[set[int]]:
     """Return each action's direct dependencies: the previous action of the same node, and the send
     of its message. A global action depends on all earlier ones, and all later ones on it.
     """
@@ -34,7 +34,7 @@ def causes(start: World, actions: Sequence[Action]) -> list[set[int]]:
     barrier: int | None = None
     world = start
     for n, action in enumerate(actions):
-        nodes = _nodes(action, world)
+        nodes = _affected_nodes(action, world)
         if nodes is None:
             needs.append(set(range(n)))
             barrier = n
@@ -48,7 +48,7 @@ def causes(start: World, actions: Sequence[Action]) -> list[set[int]]:
         before, world = world, perform(world, action).world
         for envelope in set(world.network):
             grown = world.network.count(envelope) - before.network.count(envelope)
-            senders[envelope].extend([n] * (grown + taken(action, envelope)))
+            senders[envelope].extend([n] * (grown + count_consumed(action, envelope)))
     return needs
 
 
@@ -62,16 +62,16 @@ def sender_of(action: Action, senders: dict[Envelope, deque[int]]) -> int | None
     return None
 
 
-def taken(action: Action, envelope: Envelope) -> int:
+def count_consumed(action: Action, envelope: Envelope) -> int:
     """Return how many copies of the envelope the action consumes."""
     return int(isinstance(action, Deliver | Drop | Duplicate) and action.envelope == envelope)
 
 
-def reordered(start: World, actions: Sequence[Action]) -> tuple[Action, ...]:
+def reorder(start: World, actions: Sequence[Action]) -> tuple[Action, ...]:
     """Reorder a trace for readability: a message is delivered as soon after its send as its
     dependencies allow. The last action stays last.
     """
-    needs = causes(start, actions)
+    needs = find_causes(start, actions)
     final = len(actions) - 1
     place: dict[int, int] = {}
     order: list[int] = []
@@ -87,7 +87,7 @@ def reordered(start: World, actions: Sequence[Action]) -> tuple[Action, ...]:
     return tuple(actions[n] for n in order)
 
 
-def _nodes(action: Action, world: World) -> tuple[Pid, ...] | None:
+def _affected_nodes(action: Action, world: World) -> tuple[Pid, ...] | None:
     """Return the nodes whose steps this action must stay ordered with; None for all."""
     match action:
         case Deliver(e):

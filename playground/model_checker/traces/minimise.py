@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 
-from playground.core import Action, Deliver, NotEnabled, World, perform, undeliverable
-from playground.core.assumptions import breaches
+from playground.core import Action, Deliver, NotEnabled, World, perform, why_undeliverable
+from playground.core.assumptions import find_breaches
 from playground.protocol import Property
 from playground.protocol.model import Assumption
 
 
-def shrinking(
+def shrink_trace(
     start: World, actions: Sequence[Action], broken: Property
 ) -> Iterator[tuple[Action, ...]]:
     """Yield ever shorter traces that violate the property, ending with a 1-minimal one.
@@ -19,15 +19,15 @@ def shrinking(
     impossible and are dropped too. No trace violates an assumption that the original respects.
     Nothing is yielded if the original does not violate the property.
     """
-    allowed = _left(start, actions)
-    run = breaking(start, actions, broken, allowed)
+    allowed = _violated_assumptions(start, actions)
+    run = replay_to_violation(start, actions, broken, allowed)
     if run is None:
         return
     yield run
-    yield from reductions(run, lambda rest: breaking(start, rest, broken, allowed))
+    yield from delta_debug(run, lambda rest: replay_to_violation(start, rest, broken, allowed))
 
 
-def reductions(
+def delta_debug(
     run: tuple[Action, ...], failing: Callable[[Sequence[Action]], tuple[Action, ...] | None]
 ) -> Iterator[tuple[Action, ...]]:
     """Yield ever shorter runs by delta debugging, until no single action can be removed.
@@ -49,7 +49,7 @@ def reductions(
         size = max(min(size, len(run)) // 2, 1)
 
 
-def breaking(
+def replay_to_violation(
     start: World,
     actions: Iterable[Action],
     broken: Property,
@@ -63,7 +63,7 @@ def breaking(
     if broken.kind == "always" and not broken(world):
         return ()
     for action in actions:
-        after = _after(world, action, allowed)
+        after = _try_step(world, action, allowed)
         if after is None:
             continue
         done.append(action)
@@ -73,24 +73,24 @@ def breaking(
     return None
 
 
-def _left(start: World, actions: Iterable[Action]) -> set[Assumption]:
+def _violated_assumptions(start: World, actions: Iterable[Action]) -> set[Assumption]:
     """Return the assumptions that a trace violates."""
     world, left = start, set[Assumption]()
     for action in actions:
         after = perform(world, action)
-        left |= {breach.assumption for breach in breaches(world, action, after)}
+        left |= {breach.assumption for breach in find_breaches(world, action, after)}
         world = after.world
     return left
 
 
-def _after(world: World, action: Action, allowed: Container[Assumption]) -> World | None:
+def _try_step(world: World, action: Action, allowed: Container[Assumption]) -> World | None:
     """Return the world after the action, or None if it is impossible or not allowed."""
-    if isinstance(action, Deliver) and undeliverable(world, action.envelope) is not None:
+    if isinstance(action, Deliver) and why_undeliverable(world, action.envelope) is not None:
         return None
     try:
         after = perform(world, action)
     except NotEnabled:
         return None
-    if any(breach.assumption not in allowed for breach in breaches(world, action, after)):
+    if any(breach.assumption not in allowed for breach in find_breaches(world, action, after)):
         return None
     return after.world

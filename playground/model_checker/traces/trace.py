@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 
 from playground.core import Action, Deliver, Duplicate, Envelope, World, step
-from playground.model_checker.errors import Mismatch, Raised
-from playground.model_checker.packed.networks import Move, Seen
+from playground.model_checker.errors import CoreMismatch, Raised
+from playground.model_checker.packed.networks import Move, ParentMap
 from playground.model_checker.packed.space import Space
-from playground.model_checker.traces.causality import reordered
+from playground.model_checker.traces.causality import reorder
 
 
 def trace_back(
@@ -27,43 +27,43 @@ def trace_back(
 def trace_to_failure(space: Space, moves: Sequence[Move], raised: Raised) -> tuple[Action, ...]:
     """Return the trace of these moves, followed by the step in which the handler raised."""
     whole = actions_of(space, [*moves, Move(raised.moment, 0)])
-    return (*reordered(space.start, whole[:-1]), whole[-1])
+    return (*reorder(space.start, whole[:-1]), whole[-1])
 
 
-def path(space: Space, seen: Seen, world: int) -> list[Move]:
+def find_path(space: Space, seen: ParentMap, world: int) -> list[Move]:
     """Return the moves from the initial world to this one, following the parent links in `seen`."""
     moves: list[Move] = []
     while (before := seen[world]) is not None:
-        moves.append(move_to(space, before, world))
+        moves.append(find_move(space, before, world))
         world = before
     return moves[::-1]
 
 
-def move_to(space: Space, before: int, after: int) -> Move:
+def find_move(space: Space, before: int, after: int) -> Move:
     for move in space.moves(before):
         if space.after(before, move) == after:
             return move
-    raise Mismatch("a step of the search cannot be reconstructed")
+    raise CoreMismatch("a step of the search cannot be reconstructed")
 
 
 def actions_of(space: Space, moves: Sequence[Move]) -> tuple[Action, ...]:
     """Return the core actions that these moves consist of."""
     actions = tuple(action for move in moves for action in move.actions)
-    return with_copies(space.start, actions) if space.copies else actions
+    return insert_duplicates(space.start, actions) if space.copies else actions
 
 
-def with_copies(start: World, actions: Sequence[Action]) -> tuple[Action, ...]:
+def insert_duplicates(start: World, actions: Sequence[Action]) -> tuple[Action, ...]:
     """Insert a Duplicate wherever a message is delivered more often than it was sent."""
     done: list[Action] = []
     for action in actions:
         done.append(action)
-        while (missing := _missing(start, done)) is not None:
+        while (missing := _missing_envelope(start, done)) is not None:
             last = max(i for i, a in enumerate(done[:-1]) if a == Deliver(missing))
             done.insert(last, Duplicate(missing))
     return tuple(done)
 
 
-def _missing(start: World, actions: Sequence[Action]) -> Envelope | None:
+def _missing_envelope(start: World, actions: Sequence[Action]) -> Envelope | None:
     """Return the message that the last action delivers, if it is no longer in flight by then."""
     last = actions[-1]
     if not isinstance(last, Deliver):

@@ -28,18 +28,18 @@ from playground.core import (
     Tick,
 )
 from playground.core.adversary import is_byzantine
-from playground.core.capacity import first_overfull
+from playground.core.capacity import describe_overflow
 from playground.core.world import in_flight_indices
 from playground.model_checker.errors import Raised
 from playground.model_checker.packed.behaviour import Behaviour, Body, Reaction
-from playground.model_checker.packed.forgeries import Forgery, forgery
+from playground.model_checker.packed.forgeries import Forgery, prepare_forgery
 from playground.model_checker.walks.safety import Checker, Snapshot
 from playground.protocol import Choice, Instant, Pid
 from playground.protocol.observations import Trace
 from playground.protocol.roles import taker
 from playground.values import replace
 
-POLL = 32
+POLL_INTERVAL = 32
 """The number of steps between two calls of `Runner.poll`."""
 
 Change = tuple[int, int, Action, int]
@@ -78,23 +78,23 @@ class Runner:
         found = self._agendas.get((pid, number))
         if found is None:
             body = self.behaviour.bodies[self.index[pid]][number]
-            found = self._agendas[pid, number] = _agenda(pid, body)
+            found = self._agendas[pid, number] = _build_agenda(pid, body)
         return found
 
     def forgery(self, wanted: Envelope, corrupt: frozenset[Pid]) -> Forgery:
         found = self._forgeries.get((wanted, corrupt))
         if found is None:
             world = replace(self.start, corrupt=corrupt)
-            found = self._forgeries[wanted, corrupt] = forgery(world, wanted)
+            found = self._forgeries[wanted, corrupt] = prepare_forgery(world, wanted)
         return found
 
 
-def _agenda(pid: Pid, body: Body) -> Agenda:
+def _build_agenda(pid: Pid, body: Body) -> Agenda:
     timers = [Fire(pid, timer) for timer in sorted(body.timers, key=repr)]
     deadlines = {}
     if body.clock is not None:
         for fire in timers:
-            due = body.wait(fire.timer)
+            due = body.due_time(fire.timer)
             if (when := body.clock.when(due)) is not None:
                 deadlines[fire] = when
             elif due <= body.clock.reading:  # the clock stopped after the deadline
@@ -150,7 +150,7 @@ class Run:
     def agenda(self, pid: Pid) -> Agenda:
         return self.runner.agenda(pid, self.bodies[self.runner.index[pid]])
 
-    def up(self) -> list[Pid]:
+    def running_nodes(self) -> list[Pid]:
         return [pid for pid in self.pids if pid not in self.down]
 
     def timers(self, pid: Pid) -> list[Fire]:
@@ -166,7 +166,7 @@ class Run:
         return None if program is None or program.busy else Ask(pid, program.inputs[0])
 
     def until_due(self) -> Instant | None:
-        """Return the time until the next deadline, as `core.enabled.until_due` does."""
+        """Return the time until the next deadline, as `core.enabled.time_until_due` does."""
         now, delay = self.now, self.model.delay
         assert now is not None
         due = [when for pid in self.pids for when in self.agenda(pid).deadlines.values()]
@@ -179,7 +179,7 @@ class Run:
                 due.append(first + delay)
         return max(min(due), now) - now if due else None
 
-    def reaches(self, envelope: Envelope) -> bool:
+    def can_reach(self, envelope: Envelope) -> bool:
         """Return whether the receiver is up and on the sender's side of any partition."""
         link = envelope.src, envelope.dst
         return envelope.dst not in self.down and link not in self.runner.start.cuts
@@ -188,20 +188,22 @@ class Run:
         """Return the oldest message on the link of a message in flight."""
         return next(e for e in self.network if e.dst == envelope.dst and e.src == envelope.src)
 
-    def enabled(self, action: Action) -> bool:
+    def is_enabled(self, action: Action) -> bool:
         """Return whether the action can happen now, respecting FIFO order and round boundaries."""
         match action:
             case Deliver():
                 e = action.envelope
-                if not self.reaches(e) or self.agenda(e.dst).options or e not in self.network:
+                if not self.can_reach(e) or self.agenda(e.dst).options or e not in self.network:
                     return False
-                return (not self.model.fifo or self.head(e) == e) and self._fits(action)
+                return (not self.model.fifo or self.head(e) == e) and self._fits_capacity(action)
             case Fire(pid):
-                return action in self.timers(pid) and self._fits(action)
+                return action in self.timers(pid) and self._fits_capacity(action)
             case Ask(pid, asked):
                 if pid in self.down or self.agenda(pid).options:
                     return False
-                return taker(self.body(pid).role, type(asked)) is not None and self._fits(action)
+                return taker(self.body(pid).role, type(asked)) is not None and self._fits_capacity(
+                    action
+                )
             case Drop(e) | Duplicate(e):
                 return e in self.network and not self.runner.start.rules.accesses(e)
             case Forge(e):
@@ -209,18 +211,18 @@ class Run:
             case Crash(pid):
                 return pid not in self.down and self.body(pid).crash_point is None
             case Recover(pid):
-                return pid in self.down and self._fits(action)
-            case Tick() if any(map(self.reaches, self.network)):
+                return pid in self.down and self._fits_capacity(action)
+            case Tick() if any(map(self.can_reach, self.network)):
                 return False
             case Tick() | Elapse():
                 return not any(self.agenda(pid).options for pid in self.pids)
         return True
 
-    def _fits(self, action: Action) -> bool:
+    def _fits_capacity(self, action: Action) -> bool:
         if self.model.capacity is None:
             return True
         sent = self.reaction(node_of(action), action).sent
-        return not first_overfull(self.network, sent, self.model.capacity)
+        return not describe_overflow(self.network, sent, self.model.capacity)
 
     def reaction(self, pid: Pid, action: Action, *before: Action) -> Reaction:
         """Return what a node would do.  If its handler raises, the exception carries the run, with
@@ -251,14 +253,14 @@ class Run:
 
     def would_change_receiver(self, envelope: Envelope) -> bool:
         """Return whether a message, in flight or not, would change its receiver or raise."""
-        if not self.reaches(envelope) or self.agenda(envelope.dst).options:
+        if not self.can_reach(envelope) or self.agenda(envelope.dst).options:
             return False
         try:
             return self.changes_node(Deliver(envelope))
         except Raised:
             return True
 
-    def delivered(self) -> list[Envelope]:
+    def delivered_envelopes(self) -> list[Envelope]:
         return [action.envelope for action in self.log if type(action) is Deliver]
 
     def duplicate_earlier(self, envelope: Envelope) -> None:
@@ -270,7 +272,7 @@ class Run:
     def apply(self, action: Action) -> Sequence[Envelope]:
         """Take an enabled action and return the messages it sent.  Raises Violated or Raised."""
         runner = self.runner
-        if not runner.steps % POLL:
+        if not runner.steps % POLL_INTERVAL:
             runner.poll()
         runner.steps += 1
         before = self.snapshot() if self.checker.transitions else None
@@ -306,7 +308,7 @@ class Run:
                 return (made,)
             case Tick():
                 self.network = [e for e in self.network if e.dst not in self.down]
-                return [e for pid in self.up() for e in self._react(pid, action)]
+                return [e for pid in self.running_nodes() for e in self._react(pid, action)]
             case Elapse(by):
                 self._elapse(by)
                 return ()

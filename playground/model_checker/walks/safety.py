@@ -6,7 +6,7 @@ from collections.abc import Hashable, Iterable
 from typing import Any, NamedTuple, TypeVar
 
 from playground.core import Envelope
-from playground.core.network import in_order
+from playground.core.network import sort_envelopes
 from playground.core.system import SystemView
 from playground.model_checker.errors import SearchError
 from playground.model_checker.packed.behaviour import Behaviour
@@ -15,7 +15,7 @@ from playground.protocol.observations import InFlight, Observation, granted
 
 R = TypeVar("R", bound=Role)
 
-CACHED = 20_000
+MAX_CACHED_VERDICTS = 20_000
 """The maximum number of cached verdicts per property."""
 
 VERDICT_BYTES = 600
@@ -64,12 +64,12 @@ class Check:
             except Exception as error:  # a user's property may raise anything
                 cause = f"{type(error).__name__}: {error}"
                 raise SearchError(f"the property {self.property.name} raised {cause}") from error
-            if len(self.verdicts) >= CACHED:
+            if len(self.verdicts) >= MAX_CACHED_VERDICTS:
                 self.verdicts.clear()
             self.verdicts[tuple(map(self._key, states))] = verdict
         return verdict
 
-    def stutters(self, before: Snapshot, after: Snapshot) -> bool:
+    def is_stutter(self, before: Snapshot, after: Snapshot) -> bool:
         """Return whether a step changes nothing that the property reads, as sessions skip those."""
         old, new = _View(self, before), _View(self, after)
         return (
@@ -116,7 +116,7 @@ class Checker:
         pairs = enumerate(zip(before.bodies, after.bodies, strict=True))
         steps = {(i, old, new) for i, (old, new) in pairs if old != new}
         for check in self._global if steps <= self._local_steps else self.transitions:
-            if not (check.holds(before, after) or check.stutters(before, after)):
+            if not (check.holds(before, after) or check.is_stutter(before, after)):
                 raise Violated(check.property)
         self._local_steps |= steps
 
@@ -153,7 +153,7 @@ class _View(SystemView):
 
     def envelopes(self, messages: InFlight[Any]) -> Iterable[Envelope]:
         granted(messages, self._check.property.sees)
-        return in_order(self._state.network, self._check.behaviour.start.rules.model.fifo)
+        return sort_envelopes(self._state.network, self._check.behaviour.start.rules.model.fifo)
 
     def parts(self, role: type[R]) -> list[tuple[R, bool]]:
         self._check.reads_nodes = True

@@ -20,17 +20,17 @@ from playground.core import (
     SetClock,
     Tick,
 )
-from playground.core.crash_bounds import budget_of, budgets
+from playground.core.crash_bounds import budget_of, crash_budgets
 from playground.model_checker.faults import Faults
 from playground.model_checker.walks.runner import Run, node_of
 
 Move = tuple[Action, str]
 """An action and the budget that pays for it."""
 
-FREE, EXTRA = "free", "extra"
+NO_BUDGET, EXTRA_BUDGET = "free", "extra"
 
 
-class Uniform:
+class UniformStrategy:
     """Takes the steps of one walk.
 
     exact   forgeries travel like other messages, and events without effect are steps too
@@ -49,18 +49,18 @@ class Uniform:
             or run.runner.observes_network
         )
         self._left: dict[str, float] = {
-            FREE: inf,
-            EXTRA: inf,
+            NO_BUDGET: inf,
+            EXTRA_BUDGET: inf,
             "drops": faults.drops if self._network_matters else 0,
             "duplicates": inf if copies else faults.duplicates,
             "recoveries": faults.recoveries,
             "timers": inf if faults.timers is None else faults.timers,
             "forgeries": inf if faults.forgeries is None else faults.forgeries,
             "drifts": faults.drifts,
-            **budgets(faults.crashes),
+            **crash_budgets(faults.crashes),
         }
         self._crash_budget = budget_of(run.runner.start, faults.crashes)
-        self._extra: list[Move] = [(action, EXTRA) for action in faults.extra]
+        self._extra: list[Move] = [(action, EXTRA_BUDGET) for action in faults.extra]
         self._forgeries_to: list[Move] = [(Forge(e), "forgeries") for e in faults.forgeable]
 
     def step(self) -> bool:
@@ -68,16 +68,16 @@ class Uniform:
         moves = self._moves()
         while moves:
             action, budget = move = moves.pop(int(self._random.random() * len(moves)))
-            if self._run.enabled(action) and self._take(action, budget):
+            if self._run.is_enabled(action) and self._take(action, budget):
                 self._left[budget] -= 1
-                if budget == EXTRA:
+                if budget == EXTRA_BUDGET:
                     self._extra.remove(move)
                 return True
         return False
 
     def _moves(self) -> list[Move]:
         run, left = self._run, self._left
-        moves: list[Move] = [(Deliver(e), FREE) for e in run.network]
+        moves: list[Move] = [(Deliver(e), NO_BUDGET) for e in run.network]
         moves += self._extra
         if left["drops"]:
             moves += [(Drop(e), "drops") for e in run.network]
@@ -87,7 +87,10 @@ class Uniform:
             moves += self._forgeries_to
         moves += self._node_moves()
         if run.model.timing == "rounds":
-            moves += [(Tick(), FREE), *((Drop(e), FREE) for e in run.network if e.src in run.down)]
+            moves += [
+                (Tick(), NO_BUDGET),
+                *((Drop(e), NO_BUDGET) for e in run.network if e.src in run.down),
+            ]
         moves += self._time_moves()
         return moves
 
@@ -98,11 +101,11 @@ class Uniform:
                 if left["recoveries"]:
                     yield Recover(pid), "recoveries"
                 continue
-            budget = FREE if run.agenda(pid).options else "timers"
+            budget = NO_BUDGET if run.agenda(pid).options else "timers"
             for fire in run.timers(pid) if left[budget] else ():
                 yield fire, budget
             if ask := run.next_input(pid):
-                yield ask, FREE
+                yield ask, NO_BUDGET
             if left.get(budget := self._crash_budget.get(pid, "")):
                 yield Crash(pid), budget
 
@@ -114,7 +117,7 @@ class Uniform:
         for by in sorted({by for by in (due, self._faults.grain) if by}):
             late = run.model.delay is not None and due is not None and by > due
             if not late and (until is None or run.now + by <= until):
-                yield Elapse(by), FREE
+                yield Elapse(by), NO_BUDGET
         for pid in run.pids if self._left["drifts"] else ():
             for rate in (1 - run.model.drift, 1 + run.model.drift):
                 yield SetClock(pid, rate), "drifts"
@@ -125,7 +128,7 @@ class Uniform:
         if isinstance(action, Forge):
             run.runner.behaviour.forged.add(type(action.envelope.message))
         piles_up = self._left[budget] == inf or not self._network_matters
-        if isinstance(action, Forge | Duplicate) and budget != EXTRA and piles_up:
+        if isinstance(action, Forge | Duplicate) and budget != EXTRA_BUDGET and piles_up:
             return self._inject(action)
         if budget == "timers" and run.now is None and not (self._exact or run.has_effect(action)):
             return False
@@ -139,7 +142,7 @@ class Uniform:
         run, envelope = self._run, action.envelope
         if isinstance(action, Forge):
             envelope = run.runner.forgery(envelope, run.corrupt).made
-        ready = run.reaches(envelope) and not run.agenda(envelope.dst).options
+        ready = run.can_reach(envelope) and not run.agenda(envelope.dst).options
         if not (ready and run.has_effect(Deliver(envelope), action)):
             return False
         run.apply(action)
@@ -152,7 +155,7 @@ class Uniform:
         if self._faults.crash_points and isinstance(action, Deliver | Fire | Ask | Tick):
             pid = random.choice(run.pids) if isinstance(action, Tick) else node_of(action)
             budget = self._crash_budget.get(pid, "")
-            if self._left.get(budget) and run.enabled(Crash(pid)):
+            if self._left.get(budget) and run.is_enabled(Crash(pid)):
                 points = min(run.reaction(pid, action).effects, self._faults.crash_points)
                 if points > 1 and random.random() < 0.25:
                     self._left[budget] -= 1

@@ -8,19 +8,19 @@ from random import Random
 
 from playground.core import Action, World
 from playground.model_checker.errors import Stopped
-from playground.model_checker.exhaustive.breadth_first import without_gc
+from playground.model_checker.exhaustive.breadth_first import pause_gc
 from playground.model_checker.faults import Faults
 from playground.model_checker.packed.behaviour import Behaviour
-from playground.model_checker.result import Bound, Bounds, Minimal, Progress, Result, Violation
-from playground.model_checker.start import narrowed, validate_bounds
-from playground.model_checker.traces.minimise import shrinking
+from playground.model_checker.result import Bound, Bounds, Minimality, Progress, Result, Violation
+from playground.model_checker.start import narrow_observations, validate_bounds
+from playground.model_checker.traces.minimise import shrink_trace
 from playground.model_checker.walks.runner import Run, Runner
 from playground.model_checker.walks.safety import Checker, Violated
-from playground.model_checker.walks.uniform import Uniform
+from playground.model_checker.walks.uniform import UniformStrategy
 from playground.protocol import Property
 from playground.protocol.observations import InFlight
 
-STEPS = 200
+DEFAULT_DEPTH = 200
 """The default maximum length of a walk."""
 
 
@@ -43,28 +43,30 @@ def walk(
     the number of the first one. Raises the same errors as `run`.
     """
     properties = tuple(properties)
-    start = narrowed(start, properties)
+    start = narrow_observations(start, properties)
     validate_bounds(start, faults, bounds, copies)
     walker = _Walker(start, properties, bounds, progress)
     violation: Violation | None = None
-    with without_gc():
+    with pause_gc():
         try:
             for number in range(first, first + walks):
                 run = Run(walker.runner, walker.checker)
-                walker.take(run, Uniform(run, faults, Random(f"{seed} {number}"), exact, copies))
+                walker.take(
+                    run, UniformStrategy(run, faults, Random(f"{seed} {number}"), exact, copies)
+                )
         except Violated as violated:
-            violation = found(start, violated.property, run.log)
+            violation = shrink_violation(start, violated.property, run.log)
         except (KeyboardInterrupt, Stopped):
             walker.stopped = walker.stopped or "interrupt"
     return walker.result(violation)
 
 
-def found(start: World, broken: Property, actions: Iterable[Action]) -> Violation:
+def shrink_violation(start: World, broken: Property, actions: Iterable[Action]) -> Violation:
     """Shrink the trace of a walk that violated a property, and return it as a Violation."""
     short = tuple(actions)
-    minimal: Minimal = "1-minimal"
+    minimal: Minimality = "1-minimal"
     try:
-        for shorter in shrinking(start, short, broken):
+        for shorter in shrink_trace(start, short, broken):
             short = shorter
     except KeyboardInterrupt:  # report the trace as far as it has been shrunk
         minimal = "long"
@@ -90,12 +92,12 @@ class _Walker:
         self._unreached = self.checker.goals
         self._unobserved = {o for o in start.rules.observed if not isinstance(o, InFlight)}
 
-    def take(self, run: Run, strategy: Uniform) -> None:
+    def take(self, run: Run, strategy: UniformStrategy) -> None:
         """Take one walk. Raises Violated, Raised or Stopped."""
         try:
             run.check()
             self._note_goals(run)
-            for depth in range(self._bounds.depth or STEPS):
+            for depth in range(self._bounds.depth or DEFAULT_DEPTH):
                 if not strategy.step():
                     break
                 self._steps += 1
@@ -118,12 +120,12 @@ class _Walker:
             self.stopped = "states"
         elif bounds.seconds is not None and seconds >= bounds.seconds:
             self.stopped = "seconds"
-        elif bounds.memory is not None and self._bytes() >= bounds.memory:
+        elif bounds.memory is not None and self._estimate_bytes() >= bounds.memory:
             self.stopped = "memory"
         if self.stopped:
             raise Stopped
 
-    def _bytes(self) -> int:
+    def _estimate_bytes(self) -> int:
         return self.runner.behaviour.bytes + self.checker.bytes
 
     def result(self, violation: Violation | None) -> Result:

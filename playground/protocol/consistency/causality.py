@@ -46,8 +46,8 @@ def causal(
     remove it. The verdict is unknown after `seconds`, or after `most` attempts.
     """
     deadline = None if seconds is None else monotonic() + seconds
-    ops = _relevant(history)
-    candidates = _candidates(ops, initial)
+    ops = _relevant_ops(history)
+    candidates = _candidate_writes(ops, initial)
     for read, found in candidates.items():
         if not found:
             return CheckResult(
@@ -57,7 +57,7 @@ def causal(
     result, tried, ways = CheckResult(True), 0, [_CausalOrder.of(ops)]
     while ways:
         order = ways.pop()
-        result, tried = _causal(order), tried + 1
+        result, tried = _check_causal(order), tried + 1
         if result and len(order.sources) == len(reads):
             return result
         if tried > most:
@@ -66,11 +66,16 @@ def causal(
             return CheckResult(None, f"no answer within {seconds:g} seconds")
         if result:
             read = reads[len(order.sources)]
-            ways += [order.seeing(read, write) for write in _likely(order, read, candidates[read])]
+            ways += [
+                order.add_reads_from(read, write)
+                for write in _sort_by_likelihood(order, read, candidates[read])
+            ]
     return result
 
 
-def _likely(order: _CausalOrder, read: int, writes: list[int | None]) -> list[int | None]:
+def _sort_by_likelihood(
+    order: _CausalOrder, read: int, writes: list[int | None]
+) -> list[int | None]:
     """Sort the writes that a read may have read from, with the most likely one last.
 
     The most likely is the latest write that was invoked before the read returned.
@@ -82,22 +87,22 @@ def _likely(order: _CausalOrder, read: int, writes: list[int | None]) -> list[in
 
 def read_your_writes(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process reads its own latest write, or a newer one."""
-    return _session(history, initial, _own_writes)
+    return _check_session(history, initial, _own_writes)
 
 
 def monotonic_reads(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process never reads an older value than it has read before."""
-    return _session(history, initial, _own_reads)
+    return _check_session(history, initial, _own_reads)
 
 
 def monotonic_writes(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process that sees a write also sees the writer's earlier writes."""
-    return _session(history, initial, _writes_before)
+    return _check_session(history, initial, _writes_before)
 
 
 def writes_follow_reads(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process that sees a write also sees what the writer had read before."""
-    return _session(history, initial, _reads_before)
+    return _check_session(history, initial, _reads_before)
 
 
 def convergent(history: History) -> CheckResult:
@@ -159,38 +164,38 @@ class _CausalOrder:
                 writes[op.key] += (i,)
         return cls(ops, Map(), tuple(known), Map(writes))
 
-    def seeing(self, read: int, write: int | None) -> _CausalOrder:
+    def add_reads_from(self, read: int, write: int | None) -> _CausalOrder:
         """Return the order with a reads-from edge from `write` to `read`, transitively closed."""
         sources = self.sources | {read: write}
-        if write is None or self.knows(read, write):
+        if write is None or self.has_in_past(read, write):
             return replace(self, sources=sources)
         new, bit = self.known[write] | 1 << write, 1 << read
         known = [k | new if i == read or k & bit else k for i, k in enumerate(self.known)]
         return replace(self, sources=sources, known=tuple(known))
 
-    def knows(self, one: int, other: int) -> bool:
+    def has_in_past(self, one: int, other: int) -> bool:
         return bool(self.known[one] >> other & 1)
 
-    def older(self, one: int | None, other: int) -> bool:
+    def is_older(self, one: int | None, other: int) -> bool:
         """Return whether write `one` (None: the initial value) causally precedes `other`."""
-        return one is None or (one != other and self.knows(other, one))
+        return one is None or (one != other and self.has_in_past(other, one))
 
-    def missed(self, read: int) -> int | None:
+    def find_missed_write(self, read: int) -> int | None:
         """Return a write in the read's causal past that supersedes the one it read, or None."""
         write, known = self.sources[read], self.known
         for newer in self.writes[self.ops[read].key]:
-            if known[read] >> newer & 1 and self.older(write, newer):
+            if known[read] >> newer & 1 and self.is_older(write, newer):
                 return newer
         return None
 
 
-def _relevant(history: History) -> tuple[Operation, ...]:
+def _relevant_ops(history: History) -> tuple[Operation, ...]:
     return tuple(
         op for op in history if op.outcome != "fail" and not (is_read(op) and op.result is UNKNOWN)
     )
 
 
-def _candidates(ops: Sequence[Operation], initial: Hashable) -> dict[int, list[int | None]]:
+def _candidate_writes(ops: Sequence[Operation], initial: Hashable) -> dict[int, list[int | None]]:
     """Return, for each read, the writes that it may have read from."""
     found: dict[int, list[int | None]] = {}
     for i, read in enumerate(ops):
@@ -205,15 +210,15 @@ def _candidates(ops: Sequence[Operation], initial: Hashable) -> dict[int, list[i
     return found
 
 
-def _causal(order: _CausalOrder) -> CheckResult:
+def _check_causal(order: _CausalOrder) -> CheckResult:
     ops = order.ops
     for i, op in enumerate(ops):
-        if order.knows(i, i):
+        if order.has_in_past(i, i):
             return CheckResult(
                 False, f"{format_operation(op)}, which causally depends on itself", (op,)
             )
     for read in order.sources:
-        if (newer := order.missed(read)) is not None:
+        if (newer := order.find_missed_write(read)) is not None:
             stale, missed = format_operation(ops[read]), format_operation(ops[newer])
             clash = f"{stale}, but later in its causal past {missed}"
             return CheckResult(False, clash, (ops[newer], ops[read]))
@@ -226,13 +231,13 @@ Requirement = Callable[[_CausalOrder, list[int], int], Iterator[int]]
 """A function (order, the process's earlier operations, read) -> writes the read must reflect."""
 
 
-def _session(history: History, initial: Hashable, demand: Requirement) -> CheckResult:
-    ops = _relevant(history)
-    candidates = _candidates(ops, initial)
+def _check_session(history: History, initial: Hashable, demand: Requirement) -> CheckResult:
+    ops = _relevant_ops(history)
+    candidates = _candidate_writes(ops, initial)
     order = _CausalOrder.of(ops)
     for read, found in candidates.items():
         if len(found) == 1:
-            order = order.seeing(read, found[0])
+            order = order.add_reads_from(read, found[0])
     sure = order.sources
     numbers = {id(op): i for i, op in enumerate(ops)}
     for line in by_process(ops).values():
@@ -241,7 +246,7 @@ def _session(history: History, initial: Hashable, demand: Requirement) -> CheckR
             if read not in sure:
                 continue
             for write in demand(order, mine[:n], read):
-                if ops[write].key == ops[read].key and order.older(sure[read], write):
+                if ops[write].key == ops[read].key and order.is_older(sure[read], write):
                     stale, missed = format_operation(ops[read]), format_operation(ops[write])
                     clash = f"{stale}, which is stale because {missed}"
                     return CheckResult(False, clash, (ops[write], ops[read]))
@@ -261,7 +266,7 @@ def _writes_before(order: _CausalOrder, before: list[int], read: int) -> Iterato
     process has seen, the earlier writes of the same writer.
     """
     for seen in _own_reads(order, before, read):
-        yield from (i for i in _earlier(order, seen) if not is_read(order.ops[i]))
+        yield from (i for i in _earlier_ops(order, seen) if not is_read(order.ops[i]))
 
 
 def _reads_before(order: _CausalOrder, before: list[int], read: int) -> Iterator[int]:
@@ -269,11 +274,11 @@ def _reads_before(order: _CausalOrder, before: list[int], read: int) -> Iterator
     the process has seen, the writes that its writer had read earlier.
     """
     for seen in _own_reads(order, before, read):
-        reads = (i for i in _earlier(order, seen) if is_read(order.ops[i]))
+        reads = (i for i in _earlier_ops(order, seen) if is_read(order.ops[i]))
         yield from (source for i in reads if (source := order.sources.get(i)) is not None)
 
 
-def _earlier(order: _CausalOrder, write: int) -> Iterator[int]:
+def _earlier_ops(order: _CausalOrder, write: int) -> Iterator[int]:
     """Yield the completed operations that precede `write` in program order."""
     own = order.ops[write]
     return (

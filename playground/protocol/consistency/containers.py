@@ -17,24 +17,24 @@ from playground.protocol.consistency.history import (
     Operation,
     format_value,
 )
-from playground.protocol.consistency.lookahead import NEVER, Lookahead
+from playground.protocol.consistency.lookahead import NO_POSITION, Lookahead
 from playground.protocol.consistency.objects import Sequential
 from playground.values import Map
 
 
-class _Bits:
+class _SetEncoding:
     """An encoding of sets as integer bit masks, which are about 250 times smaller."""
 
     def __init__(self) -> None:
         self._numbers: dict[Hashable, int] = {}
         self._known: dict[frozenset[Hashable], int] = {}
 
-    def one(self, element: Hashable) -> int:
+    def bit_of(self, element: Hashable) -> int:
         return 1 << self._numbers.setdefault(element, len(self._numbers))
 
-    def all(self, elements: frozenset[Hashable]) -> int:
+    def bits_of(self, elements: frozenset[Hashable]) -> int:
         if elements not in self._known:
-            self._known[elements] = sum(map(self.one, elements))
+            self._known[elements] = sum(map(self.bit_of, elements))
         return self._known[elements]
 
     def elements(self, bits: int) -> frozenset[Hashable]:
@@ -46,30 +46,30 @@ class GrowingSet(Sequential[int]):
     """A grow-only set: `add v`, and `read`, which returns all elements."""
 
     initial: int = 0
-    bits: _Bits = field(default_factory=_Bits, compare=False, repr=False)
+    bits: _SetEncoding = field(default_factory=_SetEncoding, compare=False, repr=False)
     name = "set"
     put = "added"
     calls: ClassVar[tuple[str, ...]] = ("add", "read")
 
     def holding(self, elements: Iterable[Hashable]) -> GrowingSet:
-        return replace(self, initial=self.bits.all(frozenset(elements)))
+        return replace(self, initial=self.bits.bits_of(frozenset(elements)))
 
     def apply(self, state: int, call: Invocation) -> tuple[int, Any]:
         match call.f:
             case "read":
                 return state, state
             case "add":
-                return state | self.bits.one(call.value), None
+                return state | self.bits.bit_of(call.value), None
         raise self.unknown_call(call)
 
     def agrees(self, answer: Any, result: Any) -> bool:
-        return result is UNKNOWN or answer is None or answer == self.bits.all(result)
+        return result is UNKNOWN or answer is None or answer == self.bits.bits_of(result)
 
     def pure(self, call: Invocation, result: Any) -> bool:
         return call.f == "read"
 
     def needed(self, op: Operation) -> int | None:
-        return self.bits.all(op.result) if op.f == "read" else None
+        return self.bits.bits_of(op.result) if op.f == "read" else None
 
     def value(self, state: int) -> frozenset[Hashable]:
         return self.bits.elements(state)
@@ -78,8 +78,8 @@ class GrowingSet(Sequential[int]):
         """Return pruning rules for the search: an element that is missing from a read's result must
         be added after that read.
         """
-        first = {op.value: op.invoked for op in reversed(_effective(history, "add"))}
-        reads = sorted(_answered(history, "read"), key=lambda op: -op.invoked)
+        first = {op.value: op.invoked for op in reversed(_effective_ops(history, "add"))}
+        reads = sorted(_answered_ops(history, "read"), key=lambda op: -op.invoked)
         there = self.value(self.initial)
         unexplained = [
             end
@@ -93,9 +93,9 @@ class GrowingSet(Sequential[int]):
             rest &= read.result
 
         def rules_out(state: int, call: Invocation, after: int) -> int:
-            return lacking.get(call.value, NEVER) if state != after else NEVER
+            return lacking.get(call.value, NO_POSITION) if state != after else NO_POSITION
 
-        return Lookahead(rules_out=rules_out, unexplained=min(unexplained, default=NEVER))
+        return Lookahead(rules_out=rules_out, unexplained=min(unexplained, default=NO_POSITION))
 
 
 @dataclass(frozen=True)
@@ -130,9 +130,9 @@ class Counter(Sequential[int]):
             op.f == "add" and not (isinstance(op.value, int) and op.value >= 0) for op in history
         ):
             return Lookahead()
-        reads = sorted(_answered(history, "read"), key=lambda op: op.result)
+        reads = sorted(_answered_ops(history, "read"), key=lambda op: op.result)
         sums = [read.result for read in reads]
-        last = [NEVER, *accumulate((read.invoked for read in reads), max)]
+        last = [NO_POSITION, *accumulate((read.invoked for read in reads), max)]
 
         def rules_out(state: int, call: Invocation, after: int) -> int:
             return last[bisect_left(sums, after)]
@@ -166,16 +166,16 @@ class FifoQueue(Sequential[tuple[Hashable, ...]]):
         """Return pruning rules for the search: unique values must be enqueued in the order in which
         they were dequeued.
         """
-        came = Counted([*self.initial, *(op.value for op in _effective(history, "enqueue"))])
-        went = [op for op in _answered(history, "dequeue") if op.result is not None]
+        came = Counted([*self.initial, *(op.value for op in _effective_ops(history, "enqueue"))])
+        went = [op for op in _answered_ops(history, "dequeue") if op.result is not None]
         earlier = _predecessors([op for op in went if came[op.result] == 1])
 
         def rules_out(state: tuple[Hashable, ...], call: Invocation, after: Any) -> int:
             before = earlier.get(call.value) if call.f == "enqueue" else None
-            return NEVER if before is None or before.result in state else before.invoked
+            return NO_POSITION if before is None or before.result in state else before.invoked
 
         unexplained = (op.responded or 0 for op in went if not came[op.result])
-        return Lookahead(rules_out=rules_out, unexplained=min(unexplained, default=NEVER))
+        return Lookahead(rules_out=rules_out, unexplained=min(unexplained, default=NO_POSITION))
 
 
 def _predecessors(dequeues: list[Operation]) -> dict[Hashable, Operation]:
@@ -244,9 +244,9 @@ class UnorderedQueue(Sequential[Map[Hashable, int]]):
         return format_value(tuple(e for e, count in state.items() for _ in range(count)))
 
 
-def _effective(history: History, f: str) -> list[Operation]:
+def _effective_ops(history: History, f: str) -> list[Operation]:
     return [op for op in history if op.f == f and op.outcome != "fail"]
 
 
-def _answered(history: History, f: str) -> list[Operation]:
+def _answered_ops(history: History, f: str) -> list[Operation]:
     return [op for op in history if op.f == f and op.outcome == "ok" and op.result is not UNKNOWN]

@@ -31,7 +31,7 @@ from typing import Any, NamedTuple
 
 from playground.protocol.consistency.errors import BadHistory
 from playground.protocol.consistency.history import UNKNOWN, History, Invocation, Operation
-from playground.protocol.consistency.lookahead import NEVER, Lookahead
+from playground.protocol.consistency.lookahead import NO_POSITION, Lookahead
 from playground.protocol.consistency.objects import Sequential
 
 
@@ -64,7 +64,7 @@ class Kind(NamedTuple):
     result: Any
 
 
-class Pending(NamedTuple):
+class PendingOperation(NamedTuple):
     """A pending operation. Its `bit` is unique among those pending at the same time."""
 
     bit: int
@@ -80,9 +80,9 @@ class Stage(NamedTuple):
 
     bit: int
     op: Operation
-    pures: tuple[Pending, ...]
-    hidden: tuple[Pending, ...]
-    changers: tuple[Pending, ...]  # those that are not read-only, in order of response
+    pures: tuple[PendingOperation, ...]
+    hidden: tuple[PendingOperation, ...]
+    changers: tuple[PendingOperation, ...]  # those that are not read-only, in order of response
 
 
 Path = tuple[Any, Operation] | None
@@ -112,10 +112,10 @@ class TableEntry(NamedTuple):
     """
 
     after: int
-    rules_out: int = NEVER
+    rules_out: int = NO_POSITION
 
 
-IMPOSSIBLE = TableEntry(-1)
+IMPOSSIBLE_STEP = TableEntry(-1)
 
 
 class StepTable:
@@ -167,12 +167,12 @@ class StepTable:
     def _step(self, state: Any, call: Invocation, result: Any) -> TableEntry:
         after, answer = self.obj.apply(state, call)
         if not self.obj.agrees(answer, result):
-            return IMPOSSIBLE
+            return IMPOSSIBLE_STEP
         number = self.number(after)
         return TableEntry(number, self.outlook.rules_out(state, call, self.states[number]))
 
 
-class Indeterminate(NamedTuple):
+class IndeterminateGroup(NamedTuple):
     """Identical operations of unknown outcome, oldest first."""
 
     kind: int
@@ -221,10 +221,10 @@ class Frontier:
         self.reuse = reuse
         self.steps = StepTable(obj, outlook or obj.outlook(history))
         self.deadline = deadline
-        relevant = [op for op in history if op.outcome != "fail" and not _idle(obj, op)]
-        self.stages = self._stages(relevant)
+        relevant = [op for op in history if op.outcome != "fail" and not _is_idle(obj, op)]
+        self.stages = self._build_stages(relevant)
         doubtful = [op for op in relevant if op.outcome == "info"]
-        self.indeterminate = self._indeterminate(
+        self.indeterminate = self._group_indeterminate(
             [op for op in doubtful if not self.steps.outlook.hidden(op.call)]
         )
 
@@ -248,12 +248,12 @@ class Frontier:
             if following is None:
                 stack.pop()
                 continue
-            node = self._settled(following)
+            node = self._linearize_reads(following)
             if node.stage == len(self.stages):
                 return Ordering(True, node.path, tried=tried)
             spent = seen[node.stage].setdefault((node.state, node.done), [])
             effort += 1 + len(spent)
-            if _dominated(spent, node.spent):
+            if _is_dominated(spent, node.spent):
                 continue
             effort += len(self.stages[node.stage].changers) + len(self.indeterminate)
             if most is not None and effort > most:
@@ -262,7 +262,7 @@ class Frontier:
             if effort > checked + POLL_EFFORT:
                 self._check_time()
                 checked = effort
-            stack.append(self._next(node))
+            stack.append(self._successors(node))
         last = max(i for i, nodes in enumerate(seen) if nodes)
         numbers = sorted({state for state, _ in seen[last]} - {self.steps.unshown})
         return Ordering(
@@ -273,14 +273,14 @@ class Frontier:
             tried=tried,
         )
 
-    def _settled(self, node: Node) -> Node:
+    def _linearize_reads(self, node: Node) -> Node:
         """Linearize every matching read, and advance past responses that are already linearized."""
         stage, state, done, spent, path, before = node
         take, stages = self.steps.take, self.stages
         while stage < len(stages):
             bit, _, pures, hidden, _ = stages[stage]
             if state == self.steps.unshown:
-                done, path = _all(hidden, done, path)
+                done, path = _linearize_all(hidden, done, path)
             for read in pures:
                 if not done & read.bit and take(state, read.kind).after >= 0:
                     done |= read.bit
@@ -297,7 +297,7 @@ class Frontier:
         if self.deadline is not None and monotonic() > self.deadline:
             raise OutOfTime
 
-    def _next(self, node: Node) -> Iterator[Node]:
+    def _successors(self, node: Node) -> Iterator[Node]:
         """Yield the configurations with one more operation linearized, most promising first."""
         stage, state, done, spent, path, origin = node
         take, now = self.steps.take, self.stages[stage].op.responded or 0
@@ -315,14 +315,16 @@ class Frontier:
                 calls.add(one.call)
                 before = done, path
                 if hidden and take(nowhere, one.kind).after == after:
-                    before = _all(hidden, done, path)
+                    before = _linearize_all(hidden, done, path)
                 yield Node(stage, after, before[0] | one.bit, spent, (before[1], one.op))
         for group in self.indeterminate:
             if group.call in calls:
                 continue
             for bit, since, op in group.members:
                 if not spent & bit:
-                    after, rules_out = take(state, group.kind) if since <= stage else IMPOSSIBLE
+                    after, rules_out = (
+                        take(state, group.kind) if since <= stage else IMPOSSIBLE_STEP
+                    )
                     if origin >= 0 and take(origin, group.kind).after == after:
                         break
                     if after >= 0 and after != state and rules_out <= now:
@@ -330,7 +332,7 @@ class Frontier:
                         yield Node(stage, after, done, used, (path, op), state)
                     break
 
-    def _stages(self, history: History) -> list[Stage]:
+    def _build_stages(self, history: History) -> list[Stage]:
         """Return one stage per response, in time order. At equal positions, invocations go first.
 
         Raises TooLarge if too many operations are pending at once.
@@ -340,15 +342,15 @@ class Frontier:
             + [(op.invoked, 0, i) for i, op in enumerate(history) if op.responded is not None]
         )
         stages: list[Stage] = []
-        opened: dict[int, Pending] = {}
+        opened: dict[int, PendingOperation] = {}
         free: list[int] = []
-        pures, hidden, changers = rows = _Row(), _Row(), _Row()
+        pures, hidden, changers = rows = _PendingList(), _PendingList(), _PendingList()
         budget = MAX_PENDING
         for _, answer, i in events:
             if not answer:
                 bit = free.pop() if free else 1 << len(opened)
-                opened[i] = one = self._open(history[i], bit)
-                for row in _rows(one, rows):
+                opened[i] = one = self._make_pending(history[i], bit)
+                for row in _lists_for(one, rows):
                     row.add(one)
                 continue
             stages.append(
@@ -356,7 +358,7 @@ class Frontier:
             )
             one = opened.pop(i)
             free.append(one.bit)
-            for row in _rows(one, rows):
+            for row in _lists_for(one, rows):
                 budget -= row.remove(one)
             if budget < 0:
                 raise TooLarge(f"up to {len(opened) + 1} operations overlap, which is too many")
@@ -364,12 +366,12 @@ class Frontier:
                 self._check_time()
         return stages
 
-    def _open(self, op: Operation, bit: int) -> Pending:
+    def _make_pending(self, op: Operation, bit: int) -> PendingOperation:
         call = op.call
         pure, hidden = self.steps.obj.pure(call, op.result), self.steps.outlook.hidden(call)
-        return Pending(bit, *self.steps.kind(call, op.result), op, pure, hidden)
+        return PendingOperation(bit, *self.steps.kind(call, op.result), op, pure, hidden)
 
-    def _indeterminate(self, operations: list[Operation]) -> tuple[Indeterminate, ...]:
+    def _group_indeterminate(self, operations: list[Operation]) -> tuple[IndeterminateGroup, ...]:
         """Group identical operations of unknown outcome."""
         groups: dict[tuple[int, int], list[tuple[int, int, Operation]]] = {}
         ends = [stage.op.responded or 0 for stage in self.stages]
@@ -378,40 +380,44 @@ class Frontier:
             while since < len(ends) and ends[since] < op.invoked:
                 since += 1
             groups.setdefault(self.steps.kind(op.call, op.result), []).append((1 << i, since, op))
-        return tuple(Indeterminate(*numbers, tuple(group)) for numbers, group in groups.items())
+        return tuple(
+            IndeterminateGroup(*numbers, tuple(group)) for numbers, group in groups.items()
+        )
 
 
-class _Row:
+class _PendingList:
     """A list of pending operations, sorted by response time. Its tuple form is cached, so that
     consecutive stages can share it.
     """
 
     def __init__(self) -> None:
-        self._open: list[Pending] = []
-        self._all: tuple[Pending, ...] | None = ()
+        self._open: list[PendingOperation] = []
+        self._all: tuple[PendingOperation, ...] | None = ()
 
-    def add(self, one: Pending) -> None:
-        insort(self._open, one, key=_due)
+    def add(self, one: PendingOperation) -> None:
+        insort(self._open, one, key=_response_time)
         self._all = None
 
-    def remove(self, one: Pending) -> int:
+    def remove(self, one: PendingOperation) -> int:
         """Remove an operation that has responded, and return the previous length."""
         count = len(self._open)
         self._open.remove(one)
         self._all = None
         return count
 
-    def all(self) -> tuple[Pending, ...]:
+    def all(self) -> tuple[PendingOperation, ...]:
         if self._all is None:
             self._all = tuple(self._open)
         return self._all
 
 
-def _due(one: Pending) -> int:
+def _response_time(one: PendingOperation) -> int:
     return one.op.responded or 0
 
 
-def _rows(one: Pending, rows: tuple[_Row, _Row, _Row]) -> Iterator[_Row]:
+def _lists_for(
+    one: PendingOperation, rows: tuple[_PendingList, _PendingList, _PendingList]
+) -> Iterator[_PendingList]:
     """Yield the lists that a pending operation belongs in: either the read-only or the
     state-changing operations, and also the hidden ones if its effect is never observed.
     """
@@ -421,7 +427,7 @@ def _rows(one: Pending, rows: tuple[_Row, _Row, _Row]) -> Iterator[_Row]:
         yield hidden
 
 
-def unwound(path: Path) -> list[Operation]:
+def unwind(path: Path) -> list[Operation]:
     """Return the operations of a path, first to last."""
     order = []
     while path is not None:
@@ -430,7 +436,7 @@ def unwound(path: Path) -> list[Operation]:
     return order[::-1]
 
 
-def _all(some: Iterable[Pending], done: int, path: Path) -> tuple[int, Path]:
+def _linearize_all(some: Iterable[PendingOperation], done: int, path: Path) -> tuple[int, Path]:
     """Append each operation of `some` that is not in the bit set `done` to the linearization
     `path`. Return the new bit set and path.
     """
@@ -440,12 +446,12 @@ def _all(some: Iterable[Pending], done: int, path: Path) -> tuple[int, Path]:
     return done, path
 
 
-def _idle(obj: Sequential[Any], op: Operation) -> bool:
+def _is_idle(obj: Sequential[Any], op: Operation) -> bool:
     """Return whether the operation is read-only and has no known result."""
     return op.result is UNKNOWN and obj.pure(op.call, UNKNOWN)
 
 
-def _dominated(spent: list[int], now: int) -> bool:
+def _is_dominated(spent: list[int], now: int) -> bool:
     """Return whether an earlier visit to a configuration makes the current visit redundant.
 
     `now` is the bit set of the operations of unknown outcome that this visit has used, and `spent`

@@ -32,7 +32,7 @@ class Guarantee:
     weaker: bool = True
 
 
-def _of_register(check: Callable[..., CheckResult], timed: bool = False) -> Checker:
+def _wrap_register_check(check: Callable[..., CheckResult], timed: bool = False) -> Checker:
     """Wrap a checker that supports only reads and writes."""
 
     def checker(history: History, obj: Sequential[Any], seconds: float) -> CheckResult:
@@ -46,35 +46,47 @@ def _of_register(check: Callable[..., CheckResult], timed: bool = False) -> Chec
     return checker
 
 
-def _convergent(history: History, initial: Any) -> CheckResult:
+def _check_convergence(history: History, initial: Any) -> CheckResult:
     return causality.convergent(history)
 
 
-SMALL, LARGE = 2_000, 1_000_000
+SMALL_HISTORY, LARGE_HISTORY = 2_000, 1_000_000
 
 GUARANTEES = {
-    "linearizable": Guarantee(linearizable, "linearizable", LARGE),
-    "sequential": Guarantee(orders.sequential, "sequentially consistent", SMALL),
-    "fifo": Guarantee(orders.fifo, "FIFO consistent", SMALL),
+    "linearizable": Guarantee(linearizable, "linearizable", LARGE_HISTORY),
+    "sequential": Guarantee(orders.sequential, "sequentially consistent", SMALL_HISTORY),
+    "fifo": Guarantee(orders.fifo, "FIFO consistent", SMALL_HISTORY),
     "one-copy-serializable": Guarantee(
-        orders.one_copy_serializable, "one-copy serializable", SMALL
+        orders.one_copy_serializable, "one-copy serializable", SMALL_HISTORY
     ),
-    "causal": Guarantee(_of_register(causality.causal, True), "causally consistent", SMALL),
+    "causal": Guarantee(
+        _wrap_register_check(causality.causal, True), "causally consistent", SMALL_HISTORY
+    ),
     "read-your-writes": Guarantee(
-        _of_register(causality.read_your_writes), "consistent with read your writes", SMALL
+        _wrap_register_check(causality.read_your_writes),
+        "consistent with read your writes",
+        SMALL_HISTORY,
     ),
     "monotonic-reads": Guarantee(
-        _of_register(causality.monotonic_reads), "consistent with monotonic reads", SMALL
+        _wrap_register_check(causality.monotonic_reads),
+        "consistent with monotonic reads",
+        SMALL_HISTORY,
     ),
     "monotonic-writes": Guarantee(
-        _of_register(causality.monotonic_writes), "consistent with monotonic writes", SMALL
+        _wrap_register_check(causality.monotonic_writes),
+        "consistent with monotonic writes",
+        SMALL_HISTORY,
     ),
     "writes-follow-reads": Guarantee(
-        _of_register(causality.writes_follow_reads), "consistent with writes follow reads", SMALL
+        _wrap_register_check(causality.writes_follow_reads),
+        "consistent with writes follow reads",
+        SMALL_HISTORY,
     ),
-    "regular": Guarantee(_of_register(registers.regular), "regular", LARGE),
-    "safe": Guarantee(_of_register(registers.safe), "safe", LARGE),
-    "convergent": Guarantee(_of_register(_convergent), "convergent", LARGE, weaker=False),
+    "regular": Guarantee(_wrap_register_check(registers.regular), "regular", LARGE_HISTORY),
+    "safe": Guarantee(_wrap_register_check(registers.safe), "safe", LARGE_HISTORY),
+    "convergent": Guarantee(
+        _wrap_register_check(_check_convergence), "convergent", LARGE_HISTORY, weaker=False
+    ),
 }
 
 

@@ -231,21 +231,22 @@ def _describe(op: Operation) -> str:
                 else f"tried to read {key}".rstrip()
             )
         case (("write" | "put"), value):
-            return f"{_done(op, 'wrote', 'write')} {format_value(value)}{to}"
+            return f"{_format_verb(op, 'wrote', 'write')} {format_value(value)}{to}"
         case "append", value:
-            return f"{_done(op, 'appended', 'append')} {format_value(value)}{to}"
+            return f"{_format_verb(op, 'appended', 'append')} {format_value(value)}{to}"
         case "cas", (old, new):
             if op.result is False:
                 return f"could not change {format_value(old)}{of} to {format_value(new)}"
             return (
-                f"{_done(op, 'changed', 'change')} {format_value(old)}{of} to {format_value(new)}"
+                f"{_format_verb(op, 'changed', 'change')} {format_value(old)}{of} to "
+                f"{format_value(new)}"
             )
         case (("acquire" | "release"), _):
-            return f"{_done(op, op.f + 'd', op.f)} the lock"
+            return f"{_format_verb(op, op.f + 'd', op.f)} the lock"
         case "add", value:
-            return f"{_done(op, 'added', 'add')} {format_value(value)}{to}"
+            return f"{_format_verb(op, 'added', 'add')} {format_value(value)}{to}"
         case "enqueue", value:
-            return f"{_done(op, 'enqueued', 'enqueue')} {format_value(value)}{to}"
+            return f"{_format_verb(op, 'enqueued', 'enqueue')} {format_value(value)}{to}"
         case "dequeue", value:
             got = op.result if value is None else value
             if op.outcome == "ok" and got is None:
@@ -253,14 +254,14 @@ def _describe(op: Operation) -> str:
             done = f"dequeued {format_value(got)}" if op.outcome == "ok" else "tried to dequeue"
             return done + source
         case "txn", ((_, _, _), *_):
-            return f"{_parts(op)} in one step"
+            return f"{_describe_transaction(op)} in one step"
         case f, value:
             what = "" if value is None else f" {format_value(value)}"
             answer = f", answer {format_value(op.result)}" if known else ""
-            return f"{_done(op, 'did', 'do')} {f}{what}{of}{answer}"
+            return f"{_format_verb(op, 'did', 'do')} {f}{what}{of}{answer}"
 
 
-def _parts(op: Operation) -> str:
+def _describe_transaction(op: Operation) -> str:
     """Describe a transaction as far as it is known, as in "read 1 from x, and wrote 2 to y"."""
     asked: Any = op.value
     results = op.result if op.result is not UNKNOWN else (UNKNOWN,) * len(asked)
@@ -273,18 +274,18 @@ def _parts(op: Operation) -> str:
             parts.append(f"read {format_value(key)}")
         else:
             parts.append(f"read {format_value(result)} from {format_value(key)}")
-    return f"{'tried to ' * (op.outcome != 'ok')}{_joined(parts)}"
+    return f"{'tried to ' * (op.outcome != 'ok')}{_join_words(parts)}"
 
 
-def _done(op: Operation, order: str, verb: str) -> str:
+def _format_verb(op: Operation, order: str, verb: str) -> str:
     return order if op.outcome == "ok" else f"tried to {verb}"
 
 
 def format_operations(operations: Iterable[Operation]) -> str:
     """Describe several operations, as in "process 1 wrote 2, and process 2 read 1"."""
-    return _joined([format_operation(op) for op in operations])
+    return _join_words([format_operation(op) for op in operations])
 
 
-def _joined(words: list[str]) -> str:
+def _join_words(words: list[str]) -> str:
     *most, last = words
     return f"{', '.join(most)}, and {last}" if most else last

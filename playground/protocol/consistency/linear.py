@@ -19,7 +19,7 @@ from playground.protocol.consistency.frontier import (
     Ordering,
     OutOfTime,
     TooLarge,
-    unwound,
+    unwind,
 )
 from playground.protocol.consistency.history import (
     CheckResult,
@@ -29,7 +29,7 @@ from playground.protocol.consistency.history import (
     format_operation,
     until,
 )
-from playground.protocol.consistency.lookahead import NEVER, Lookahead
+from playground.protocol.consistency.lookahead import NO_POSITION, Lookahead
 from playground.protocol.consistency.objects import Sequential
 
 
@@ -64,7 +64,7 @@ def linearizable(
     order: list[Operation] = []
     worst: _Prefix | None = None
     tried, late = 0, False
-    for one, part in _parts(history, obj):
+    for one, part in _split_history(history, obj):
         if worst is not None:
             part = until(part, worst.end - 1)
         try:
@@ -74,17 +74,21 @@ def linearizable(
             continue
         tried += found.tried
         if found.possible:
-            order += unwound(found.path)
+            order += unwind(found.path)
         else:
-            worst = _shortest(part, one, deadline, found)
+            worst = _find_shortest_prefix(part, one, deadline, found)
     if worst is not None:
-        return _refuted(replace(worst, shortest=worst.shortest and not late), tried, deadline)
+        return _build_refutation(
+            replace(worst, shortest=worst.shortest and not late), tried, deadline
+        )
     if late:
         return LinearizabilityResult(None, f"no answer within {seconds:g} seconds", tried=tried)
     return LinearizabilityResult(True, order=tuple(order), tried=tried)
 
 
-def _parts(history: History, obj: Sequential[Any]) -> Iterator[tuple[Sequential[Any], History]]:
+def _split_history(
+    history: History, obj: Sequential[Any]
+) -> Iterator[tuple[Sequential[Any], History]]:
     """Yield the independent subhistories, each with its object."""
     for key, part in by_key(history).items():
         yield from obj.at(key).parts(part)
@@ -111,7 +115,7 @@ def _decide(history: History, obj: Sequential[Any], deadline: float | None) -> O
     to refute the over-approximation in which they may take effect repeatedly.
     """
     outlook = obj.outlook(history)
-    if outlook.unexplained != NEVER:
+    if outlook.unexplained != NO_POSITION:
         return Ordering(False, reached=outlook.unexplained, certain=False)
     exact = Frontier(history, obj, deadline, outlook)
     if not exact.indeterminate:
@@ -132,7 +136,7 @@ EXPLANATION_EFFORT = 30_000
 """The effort to spend on explaining a violation, in addition to a few passes over the history."""
 
 
-def _shortest(
+def _find_shortest_prefix(
     history: History, obj: Sequential[Any], deadline: float | None, found: Ordering
 ) -> _Prefix:
     """Find the shortest non-linearizable prefix.
@@ -143,7 +147,7 @@ def _shortest(
     ends = sorted({op.responded for op in history if op.responded is not None})
     best = _Prefix(obj, tuple(history), ends[-1])
     try:
-        found = _without_outlook(history, obj, deadline) or found
+        found = _search_unpruned(history, obj, deadline) or found
         middle = bisect_left(ends, found.reached)
         low, high = middle if found.certain else 0, len(ends) - 1
         step = 1
@@ -162,7 +166,7 @@ def _shortest(
     return best
 
 
-def _without_outlook(
+def _search_unpruned(
     history: History, obj: Sequential[Any], deadline: float | None
 ) -> Ordering | None:
     """Search without lookahead pruning, to locate a violation: such a search usually fails exactly
@@ -175,22 +179,22 @@ def _without_outlook(
         return None
 
 
-def _refuted(prefix: _Prefix, tried: int, deadline: float | None) -> LinearizabilityResult:
+def _build_refutation(prefix: _Prefix, tried: int, deadline: float | None) -> LinearizabilityResult:
     clash = prefix.clash
     try:
-        found = _explained(prefix, deadline)
+        found = _find_possible_states(prefix, deadline)
     except (OutOfTime, TooLarge):
         found = None
     others = [op for op in prefix.operations if op is not clash and op.outcome != "fail"]
     order = (*sorted(others, key=lambda op: op.invoked), clash)
-    sentence = _sentence(prefix, found)
+    sentence = _describe_violation(prefix, found)
     possible = tuple(map(prefix.obj.value, found.states)) if found else ()
     return LinearizabilityResult(
         False, sentence, (clash,), (), order, prefix.shortest, possible=possible, tried=tried
     )
 
 
-def _explained(prefix: _Prefix, deadline: float | None) -> Ordering | None:
+def _find_possible_states(prefix: _Prefix, deadline: float | None) -> Ordering | None:
     """Find the states that the object could have at the violation; None if that takes too long.
 
     The result is exact for a short history. The fallbacks are the states that other responses
@@ -210,7 +214,7 @@ def _explained(prefix: _Prefix, deadline: float | None) -> Ordering | None:
     return None
 
 
-def _sentence(prefix: _Prefix, found: Ordering | None) -> str:
+def _describe_violation(prefix: _Prefix, found: Ordering | None) -> str:
     obj, clash = prefix.obj, prefix.clash
     if clash.outcome == "fail":
         return (
@@ -220,13 +224,13 @@ def _sentence(prefix: _Prefix, found: Ordering | None) -> str:
     if not found or (unexplained and not found.states):
         why = f"was never {obj.put}" if unexplained else "no linearization explains"
         return f"{format_operation(clash)}, which {why}"
-    could = _possible_states(clash, obj, found)
+    could = _describe_states(clash, obj, found)
     if unexplained:
         return f"{format_operation(clash)}, which was never {obj.put}: {could}"
     return f"{format_operation(clash)}, but {could} then"
 
 
-def _possible_states(clash: Operation, obj: Sequential[Any], found: Ordering) -> str:
+def _describe_states(clash: Operation, obj: Sequential[Any], found: Ordering) -> str:
     """Describe the possible states, as in "the register could only hold 2 or 3"."""
     it = "it" if clash.key is not None else f"the {obj.name}"
     choice = sorted(map(obj.words, found.states))

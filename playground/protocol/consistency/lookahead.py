@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 
 from playground.protocol.consistency.history import UNKNOWN, History, Invocation, Operation
 
-NEVER = -1
+NO_POSITION = -1
 
 
 @dataclass(frozen=True)
@@ -30,32 +30,32 @@ class Lookahead:
                  depends on it. (While such a call is pending, anything possible from an unobserved
                  state is possible from every other state.)
     rules_out    (state, call, next state) -> the position of the last invocation whose result this
-                 step makes impossible, or NEVER
+                 step makes impossible, or NO_POSITION
     unexplained  the position of the first out-of-thin-air response, which no earlier invocation
-                 can have caused, or NEVER
+                 can have caused, or NO_POSITION
     """
 
     shown: Callable[[Any], bool] = lambda state: True
     hidden: Callable[[Invocation], bool] = lambda call: False
-    rules_out: Callable[[Any, Invocation, Any], int] = lambda state, call, after: NEVER
-    unexplained: int = NEVER
+    rules_out: Callable[[Any, Invocation, Any], int] = lambda state, call, after: NO_POSITION
+    unexplained: int = NO_POSITION
 
 
 # ---- registers
 
 
-def of_values(history: History, initial: Hashable) -> Lookahead:
+def register_lookahead(history: History, initial: Hashable) -> Lookahead:
     """Derive a register's lookahead. A value is observable if a read or compare-and-set uses it."""
     compared = {op.value[0] for op in history if op.f == "cas" and isinstance(op.value, tuple)}
-    written = Counter(map(_written, filter(_writes, history)))
+    written = Counter(map(_written_value, filter(_is_write, history)))
     written[initial] += 1
     last: dict[Hashable, int] = {}
     unexplained = []
-    first = {initial: NEVER}
-    for op in filter(_writes, history):
-        first[_written(op)] = min(first.get(_written(op), op.invoked), op.invoked)
-    for op in _answered(history, "read"):
-        last[op.result] = max(last.get(op.result, NEVER), op.invoked)
+    first = {initial: NO_POSITION}
+    for op in filter(_is_write, history):
+        first[_written_value(op)] = min(first.get(_written_value(op), op.invoked), op.invoked)
+    for op in _answered_ops(history, "read"):
+        last[op.result] = max(last.get(op.result, NO_POSITION), op.invoked)
         if op.result not in first or first[op.result] > (op.responded or 0):
             unexplained.append(op.responded or 0)
     shown = frozenset(compared | last.keys())
@@ -67,26 +67,28 @@ def of_values(history: History, initial: Hashable) -> Lookahead:
         return call.f == "write" and call.value not in shown and not compared
 
     def rules_out(state: Any, call: Invocation, after: Any) -> int:
-        """Return the position of the last read that this step makes impossible, or NEVER. A value
-        that is written only once cannot be read after it has been overwritten.
+        """Return the position of the last read that this step makes impossible, or NO_POSITION. A
+        value that is written only once cannot be read after it has been overwritten.
         """
-        return last.get(state, NEVER) if state != after and written[state] == 1 else NEVER
+        return (
+            last.get(state, NO_POSITION) if state != after and written[state] == 1 else NO_POSITION
+        )
 
-    return Lookahead(shown.__contains__, hidden, rules_out, min(unexplained, default=NEVER))
+    return Lookahead(shown.__contains__, hidden, rules_out, min(unexplained, default=NO_POSITION))
 
 
-def _writes(op: Operation) -> bool:
+def _is_write(op: Operation) -> bool:
     return op.outcome != "fail" and (op.f == "write" or (op.f == "cas" and op.result is not False))
 
 
-def _written(op: Operation) -> Hashable:
+def _written_value(op: Operation) -> Hashable:
     match op.f, op.value:
         case "cas", (_, new):
             return new
     return op.value
 
 
-def _answered(history: History, f: str) -> Iterator[Operation]:
+def _answered_ops(history: History, f: str) -> Iterator[Operation]:
     return (op for op in history if op.f == f and op.outcome == "ok" and op.result is not UNKNOWN)
 
 
@@ -106,11 +108,11 @@ class ReadResult(NamedTuple):
     ends: frozenset[int]  # the end offsets of the pieces
 
 
-def of_texts(history: History, initial: Hashable) -> Lookahead:
+def string_lookahead(history: History, initial: Hashable) -> Lookahead:
     """Derive a string's lookahead. A string is observable if it is a prefix of a read result."""
     called: dict[str, int] = {}
-    for op in _answered(history, "get"):
-        called[str(op.result)] = max(called.get(str(op.result), NEVER), op.invoked)
+    for op in _answered_ops(history, "get"):
+        called[str(op.result)] = max(called.get(str(op.result), NO_POSITION), op.invoked)
     texts = sorted(called)
     together = "\0".join(t for t, u in zip_longest(texts, texts[1:]) if not (u or "").startswith(t))
 
@@ -129,16 +131,20 @@ def of_texts(history: History, initial: Hashable) -> Lookahead:
     decomposer = _Decomposer(frozenset(written) - {""}, str(initial))
     answers = [ReadResult(called[text], text, *decomposer.solve(text)) for text in texts]
     made = {answer.text for answer in answers if answer.ways}
-    unexplained = (op.responded for op in _answered(history, "get") if str(op.result) not in made)
+    unexplained = (
+        op.responded for op in _answered_ops(history, "get") if str(op.result) not in made
+    )
     rules_out = Lookahead.rules_out
     if not any(
         op.f == "put" and op.value == "" for op in history
     ):  # else it may restart at any time
-        rules_out = _growth(written, str(initial), [a for a in answers if a.ways == 1])
-    return Lookahead(shown, hidden, rules_out, min((s or 0 for s in unexplained), default=NEVER))
+        rules_out = _make_prefix_rule(written, str(initial), [a for a in answers if a.ways == 1])
+    return Lookahead(
+        shown, hidden, rules_out, min((s or 0 for s in unexplained), default=NO_POSITION)
+    )
 
 
-def _growth(
+def _make_prefix_rule(
     written: Counter[str], begin: str, answers: list[ReadResult]
 ) -> Callable[[Any, Invocation, Any], int]:
     """Build the `Lookahead.rules_out` function for a string. If the appended values are distinct,
@@ -166,7 +172,7 @@ def _growth(
         piece, there = str(call.value), str(after)
         needing = parts[piece] if written[piece] == 1 and call.f != "get" else []
         lost = (a.called for a in (*needing, *growing(str(state))) if not a.text.startswith(there))
-        return max(lost, default=NEVER)
+        return max(lost, default=NO_POSITION)
 
     return rules_out
 
@@ -184,7 +190,7 @@ class _Decomposer:
 
     def solve(self, text: str) -> tuple[int, tuple[str, ...], frozenset[int]]:
         """Return the number of decompositions and, if it is 1, the pieces and their end offsets."""
-        self._keep(text)
+        self._keep_prefix(text)
         for end in range(len(self.ways), len(text) + 1):
             fits = [n for n in self.lengths if n <= end and text[end - n : end] in self.pieces]
             ways = sum(self.ways[end - n] for n in fits)
@@ -202,7 +208,7 @@ class _Decomposer:
             ends.append(start)
         return 1, tuple(reversed(found)), frozenset(ends)
 
-    def _keep(self, text: str) -> None:
+    def _keep_prefix(self, text: str) -> None:
         """Keep the results for the prefix that `text` shares with the previous string."""
         same = min(len(text), len(self.text))
         if text[:same] != self.text[:same]:

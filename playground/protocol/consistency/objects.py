@@ -23,7 +23,11 @@ from playground.protocol.consistency.history import (
     format_process,
     format_value,
 )
-from playground.protocol.consistency.lookahead import Lookahead, of_texts, of_values
+from playground.protocol.consistency.lookahead import (
+    Lookahead,
+    register_lookahead,
+    string_lookahead,
+)
 from playground.values import Map
 
 S = TypeVar("S", bound=Hashable)
@@ -103,7 +107,7 @@ class Register(Sequential[Hashable]):
         return op.result if op.f == "read" else None
 
     def outlook(self, history: History) -> Lookahead:
-        return of_values(history, self.initial)
+        return register_lookahead(history, self.initial)
 
 
 @dataclass(frozen=True)
@@ -118,11 +122,11 @@ class CasRegister(Register):
     def apply(self, state: Hashable, call: Invocation) -> tuple[Hashable, Any]:
         if call.f != "cas":
             return super().apply(state, call)
-        old, new = _pair(call)
+        old, new = _parse_cas(call)
         return (new, True) if state == old else (state, False)
 
     def needed(self, op: Operation) -> Hashable:
-        return _pair(op.call)[0] if op.f == "cas" and op.result is True else super().needed(op)
+        return _parse_cas(op.call)[0] if op.f == "cas" and op.result is True else super().needed(op)
 
     def pure(self, call: Invocation, result: Any) -> bool:
         return call.f == "read" or (call.f == "cas" and result is False)
@@ -153,7 +157,7 @@ class KeyValue(Sequential[Hashable]):
         return call.f == "get"
 
     def outlook(self, history: History) -> Lookahead:
-        return of_texts(history, self.initial)
+        return string_lookahead(history, self.initial)
 
 
 @dataclass(frozen=True)
@@ -175,7 +179,7 @@ class MultiRegister(Sequential[Map[Hashable, Hashable]]):
         if call.f != "txn":
             raise self.unknown_call(call)
         answers = []
-        for f, key, value in _parts(call):
+        for f, key, value in _parse_transaction(call):
             if f in WRITES:
                 state |= {key: value}
             elif f not in READS:
@@ -190,12 +194,14 @@ class MultiRegister(Sequential[Map[Hashable, Hashable]]):
         return len(answer) == len(result) and all(r is UNKNOWN or a == r for a, r in pairs)
 
     def needed(self, op: Operation) -> Map[Hashable, Hashable] | None:
-        seen = zip(_parts(op.call), op.result if op.result is not UNKNOWN else (), strict=False)
+        seen = zip(
+            _parse_transaction(op.call), op.result if op.result is not UNKNOWN else (), strict=False
+        )
         reads = Map((key, value) for (f, key, _), value in seen if f in READS)
         return self.initial | {k: v for k, v in reads.items() if v is not UNKNOWN}
 
     def pure(self, call: Invocation, result: Any) -> bool:
-        return call.f == "txn" and all(f in READS for f, _, _ in _parts(call))
+        return call.f == "txn" and all(f in READS for f, _, _ in _parse_transaction(call))
 
     def words(self, state: Map[Hashable, Hashable]) -> str:
         return (
@@ -282,14 +288,14 @@ def keyed(obj: Sequential[Any]) -> Keyed:
     return obj if isinstance(obj, Keyed) else Keyed(each=obj)
 
 
-def _pair(call: Invocation) -> tuple[Hashable, Hashable]:
+def _parse_cas(call: Invocation) -> tuple[Hashable, Hashable]:
     match call.value:
         case (old, new):
             return old, new
     raise BadHistory(f"cas needs a pair, the old and the new value, not {format_value(call.value)}")
 
 
-def _parts(call: Invocation) -> tuple[tuple[Any, Hashable, Hashable], ...]:
+def _parse_transaction(call: Invocation) -> tuple[tuple[Any, Hashable, Hashable], ...]:
     if isinstance(call.value, tuple) and all(
         isinstance(part, tuple) and len(part) == 3 for part in call.value
     ):

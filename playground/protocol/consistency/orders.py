@@ -16,7 +16,7 @@ from dataclasses import replace
 from time import monotonic
 from typing import Any, NamedTuple
 
-from playground.protocol.consistency.frontier import GaveUp, OutOfTime, Path, StepTable, unwound
+from playground.protocol.consistency.frontier import GaveUp, OutOfTime, Path, StepTable, unwind
 from playground.protocol.consistency.history import (
     UNKNOWN,
     CheckResult,
@@ -95,14 +95,14 @@ def _check(what: str, chains: Sequence[Chain], obj: Sequential[Any], budget: Bud
             return CheckResult(True)
     except (OutOfTime, GaveUp):
         return CheckResult(None, f"no answer {budget.over}")
-    culprit = _culprit(chains, store, budget)
+    culprit = _find_culprit(chains, store, budget)
     clash = f"no {what} all results"
     if culprit:
         clash += f"; the offending one: {format_operation(culprit[0])}"
     return CheckResult(False, clash, culprit)
 
 
-def _culprit(
+def _find_culprit(
     chains: Sequence[Chain], obj: Sequential[Any], budget: Budget
 ) -> tuple[Operation, ...]:
     """Find the operation to blame for a violation: the latest one such that a valid order exists if
@@ -153,13 +153,13 @@ def find_order(
     or GaveUp.
     """
     steps = StepTable(obj, Lookahead())
-    tasks, due = _tasks(chains, steps)
+    tasks, due = _build_tasks(chains, steps)
     seen: set[tuple[int, int]] = set()
     stack = [_Node(0, steps.number(obj.initial), None)]
     while stack:
-        node = _settled(stack.pop(), tasks, steps)
+        node = _order_reads(stack.pop(), tasks, steps)
         if node.done & due == due:
-            return tuple(unwound(node.path))
+            return tuple(unwind(node.path))
         if (node.done, node.state) in seen:
             continue
         seen.add((node.done, node.state))
@@ -173,7 +173,7 @@ def find_order(
     return None
 
 
-def _settled(node: _Node, tasks: Sequence[_Task], steps: StepTable) -> _Node:
+def _order_reads(node: _Node, tasks: Sequence[_Task], steps: StepTable) -> _Node:
     """Order every read that matches the current state; delaying a read never helps."""
     done, state, path = node
     reads = [task for task in tasks if task.pure and steps.take(state, task.kind).after >= 0]
@@ -183,7 +183,7 @@ def _settled(node: _Node, tasks: Sequence[_Task], steps: StepTable) -> _Node:
     return _Node(done, state, path)
 
 
-def _tasks(chains: Iterable[Chain], steps: StepTable) -> tuple[list[_Task], int]:
+def _build_tasks(chains: Iterable[Chain], steps: StepTable) -> tuple[list[_Task], int]:
     """Return the tasks in order of invocation, and the bit set of the mandatory ones."""
     tasks: list[_Task] = []
     due = 0

@@ -36,12 +36,12 @@ from playground.protocol.consistency.objects import Register
 
 def safe(history: History, initial: Hashable = None) -> CheckResult:
     """Check that each read that overlaps no write returns the last value written."""
-    return _check(history, initial, _safe)
+    return _check(history, initial, _is_safe)
 
 
 def regular(history: History, initial: Hashable = None) -> CheckResult:
     """Check that each read returns the last value written or that of a concurrent write."""
-    return _check(history, initial, _regular)
+    return _check(history, initial, _is_regular)
 
 
 def atomic(
@@ -61,35 +61,35 @@ def is_read(op: Operation) -> bool:
     raise BadHistory(unknown("operation of a register", op.f, ("read", "write")))
 
 
-Check = Callable[["_Writes", Operation, Hashable], bool]
+Check = Callable[["_WriteIndex", Operation, Hashable], bool]
 
 
 def _check(history: History, initial: Hashable, check: Check) -> CheckResult:
     for part in by_key(history).values():
-        writes = _Writes([op for op in part if not is_read(op) and op.outcome != "fail"])
+        writes = _WriteIndex([op for op in part if not is_read(op) and op.outcome != "fail"])
         for read in part:
             informative = is_read(read) and read.outcome == "ok" and read.result is not UNKNOWN
             if informative and not check(writes, read, initial):
-                return _refuted(writes, read, initial, check is _safe)
+                return _build_refutation(writes, read, initial, check is _is_safe)
     return CheckResult(True)
 
 
-def _safe(writes: _Writes, read: Operation, initial: Hashable) -> bool:
-    return writes.overlap(read) or _regular(writes, read, initial)
+def _is_safe(writes: _WriteIndex, read: Operation, initial: Hashable) -> bool:
+    return writes.has_overlap(read) or _is_regular(writes, read, initial)
 
 
-def _regular(writes: _Writes, read: Operation, initial: Hashable) -> bool:
-    settled = writes.settled(read)
-    if settled == NEVER and read.result == initial:
+def _is_regular(writes: _WriteIndex, read: Operation, initial: Hashable) -> bool:
+    settled = writes.latest_completed(read)
+    if settled == NO_POSITION and read.result == initial:
         return True
     return writes.may_return(read, settled)
 
 
-NEVER = -1
-UNBOUNDED = 1 << 62
+NO_POSITION = -1
+MAX_POSITION = 1 << 62
 
 
-class _Writes:
+class _WriteIndex:
     """An index of the writes to one key.
 
     ended     the sorted response positions; `latest` is the running maximum of their invocations
@@ -101,22 +101,22 @@ class _Writes:
         self.all = writes
         over = sorted((w.responded, w.invoked) for w in writes if w.responded is not None)
         self.ended = [end for end, _ in over]
-        self.latest = [NEVER, *accumulate((call for _, call in over), max)]
+        self.latest = [NO_POSITION, *accumulate((call for _, call in over), max)]
         self.called = sorted(w.invoked for w in writes)
         self.by_value: dict[Hashable, tuple[list[int], list[int]]] = {}
         for write in sorted(writes, key=lambda w: w.invoked):
             calls, ends = self.by_value.setdefault(write.value, ([], []))
             calls.append(write.invoked)
-            end = UNBOUNDED if write.responded is None else write.responded
+            end = MAX_POSITION if write.responded is None else write.responded
             ends.append(max(end, ends[-1]) if ends else end)
 
-    def settled(self, read: Operation) -> int:
-        """Return the latest invocation of a write that ended before the read, or NEVER. Any write
-        that ended before that position has certainly been overwritten.
+    def latest_completed(self, read: Operation) -> int:
+        """Return the latest invocation of a write that ended before the read, or NO_POSITION. Any
+        write that ended before that position has certainly been overwritten.
         """
         return self.latest[bisect_left(self.ended, read.invoked)]
 
-    def overlap(self, read: Operation) -> bool:
+    def has_overlap(self, read: Operation) -> bool:
         assert read.responded is not None
         begun = bisect_right(self.called, read.responded)
         return begun > bisect_left(self.ended, read.invoked)
@@ -129,9 +129,11 @@ class _Writes:
         return begun > 0 and ends[begun - 1] >= settled
 
 
-def _refuted(writes: _Writes, read: Operation, initial: Hashable, safe: bool) -> CheckResult:
+def _build_refutation(
+    writes: _WriteIndex, read: Operation, initial: Hashable, safe: bool
+) -> CheckResult:
     """Return a false verdict that lists the values the read was allowed to return."""
-    settled = writes.settled(read)
+    settled = writes.latest_completed(read)
     before = [w for w in writes.all if w.before(read) and (w.responded or 0) >= settled]
     overlapping = [] if safe else [w for w in writes.all if w.concurrent(read)]
     allowed = [*before, *overlapping]

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from playground.folders import state_folder
 
-KEPT = 500
+MAX_LINES = 500
 """The maximum number of lines in the history."""
 
 
@@ -17,21 +17,21 @@ def path() -> Path:
     return state_folder() / "typed.txt"
 
 
-def typed() -> list[str]:
+def load_lines() -> list[str]:
     """Return the saved lines, oldest first, or [] if the file can't be read."""
     try:
         lines = path().read_text(encoding="utf-8").splitlines()
     except (OSError, UnicodeDecodeError):
         return []
-    return [line for line in lines if line and line.isprintable()][-KEPT:]
+    return [line for line in lines if line and line.isprintable()][-MAX_LINES:]
 
 
-def keep(lines: list[str]) -> None:
+def save_lines(lines: list[str]) -> None:
     """Save the history, ignoring disk errors."""
     file = path()
     with suppress(OSError):
         file.parent.mkdir(parents=True, exist_ok=True)
         new = file.with_suffix(f".{os.getpid()}")
         new.touch(0o600)
-        new.write_text("".join(f"{line}\n" for line in lines[-KEPT:]), encoding="utf-8")
+        new.write_text("".join(f"{line}\n" for line in lines[-MAX_LINES:]), encoding="utf-8")
         new.replace(file)

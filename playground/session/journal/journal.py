@@ -19,15 +19,22 @@ import msgspec
 
 from playground.catalog import catalog, scenario
 from playground.catalog.scenario import Assumptions, assumptions_of
-from playground.session.journal.last_session import DAMAGED, JOIN, SCRIPT, alive, folder, read
+from playground.session.journal.last_session import (
+    DAMAGED_BYTES,
+    JOIN_PREFIX,
+    SCRIPT_PREFIX,
+    folder,
+    is_alive,
+    read,
+)
 from playground.session.journal.locks import try_lock
-from playground.session.long_run import Cancelled, LongTask, Parts, execute_all
+from playground.session.long_run import Cancelled, LongTask, Slices, execute_all
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.text.errors import BadInput, Place
 from playground.text.grammar import parse
 
-KEPT = 20
+MAX_JOURNALS = 20
 """The number of journals to keep. Starting a new one deletes older ones that are not in use."""
 
 
@@ -55,22 +62,22 @@ class Journal:
         journal = cls(where / _new_name())
         try:
             where.mkdir(parents=True, exist_ok=True)
-            for old in sorted(where.glob("*.journal"))[: -KEPT + 1]:
+            for old in sorted(where.glob("*.journal"))[: -MAX_JOURNALS + 1]:
                 with suppress(OSError):  # already deleted or, on Windows, open elsewhere
-                    if not alive(old):
+                    if not is_alive(old):
                         old.unlink()
         except OSError as error:
             journal._give_up(error)
             return journal
         journal._open()
-        journal._write(json.dumps(_header(session, playback)))
+        journal._write(json.dumps(_build_header(session, playback)))
         for line in past:
             journal._write(line)
         session.listeners.append(journal._write)
         return journal
 
     @classmethod
-    def go_on(cls, resumed: Resumed) -> Journal:
+    def resume(cls, resumed: ResumedSession) -> Journal:
         """Continue the journal of a resumed session. Start a new one if the old one was only partly
         replayed or another session is using it.
         """
@@ -83,13 +90,13 @@ class Journal:
         new._least += len(resumed.lines)  # the old journal already has these lines
         return new
 
-    def script(self, done: int, first: int) -> None:
+    def record_script(self, done: int, first: int) -> None:
         """Record that `done` script steps have run; the last began after session step `first`."""
-        self._write(f"{SCRIPT}{done} {first}")
+        self._write(f"{SCRIPT_PREFIX}{done} {first}")
 
     def join(self, first: int) -> None:
         """Record that all steps after `first` belong to one user command."""
-        self._write(f"{JOIN}{first}")
+        self._write(f"{JOIN_PREFIX}{first}")
 
     @property
     def writing(self) -> bool:
@@ -165,7 +172,7 @@ def _new_name() -> str:
     return f"{datetime.now():%Y%m%d-%H%M%S-%f}.journal"
 
 
-class Resumed(NamedTuple):
+class ResumedSession(NamedTuple):
     """A session restored from its journal. `problem` says why the replay stopped early, for example
     because the protocol has changed.
     """
@@ -177,7 +184,7 @@ class Resumed(NamedTuple):
     problem: str | None
 
 
-def resuming(path: Path) -> LongTask[Resumed]:
+def begin_resume(path: Path) -> LongTask[ResumedSession]:
     """Return a task that replays a journal. If stopped, its result is the session so far. Raises
     BadInput if the journal can't be read.
     """
@@ -185,31 +192,31 @@ def resuming(path: Path) -> LongTask[Resumed]:
         about, lines = read(path)
     except (OSError, ValueError) as error:
         raise BadInput(f"this journal can't be read: {error}", Place(str(path))) from None
-    session, playback = _opened(about)
-    parts = _again(path, session, playback, lines)
-    return LongTask(str(about.get("title")), sum(map(_weight, lines)), parts)
+    session, playback = _open_session(about)
+    parts = _replay_lines(path, session, playback, lines)
+    return LongTask(str(about.get("title")), sum(map(_estimate_steps, lines)), parts)
 
 
-def _again(
+def _replay_lines(
     path: Path, session: Session, playback: Playback | None, lines: Sequence[str]
-) -> Parts[Resumed]:
+) -> Slices[ResumedSession]:
     replayed: list[str] = []
     problem, done, at = None, 0, 0
     session.listeners.append(replayed.append)
     try:
         yield 0
         for at, line in enumerate(lines):  # noqa: B007 - `at` is used after the loop
-            if not line.isascii() and DAMAGED.search(line):
+            if not line.isascii() and DAMAGED_BYTES.search(line):
                 raise BadInput(f"{line!a} is damaged")
-            if line.startswith(SCRIPT):
-                _mark(playback, line)
+            if line.startswith(SCRIPT_PREFIX):
+                _restore_position(playback, line)
                 replayed.append(line)
-            elif joined := re.fullmatch(f"{JOIN}([0-9]{{1,9}})", line):
+            elif joined := re.fullmatch(f"{JOIN_PREFIX}([0-9]{{1,9}})", line):
                 session.history.branch.join(int(joined[1]), session.state.step)
                 replayed.append(line)
             else:
                 yield from execute_all(session, [parse(line)], _refuse, done)
-            done += _weight(line)
+            done += _estimate_steps(line)
     except BadInput as error:
         problem = f"{len(lines) - at} of {len(lines)} lines can't be replayed: {error}"
     except Cancelled:
@@ -218,38 +225,38 @@ def _again(
             "you quit without taking a step, you can resume all of it later"
         )
     session.listeners.remove(replayed.append)
-    return Resumed(path, session, playback, replayed, problem)
+    return ResumedSession(path, session, playback, replayed, problem)
 
 
 def _refuse(_: int, error: BadInput) -> None:
     raise error
 
 
-def _mark(playback: Playback | None, line: str) -> None:
+def _restore_position(playback: Playback | None, line: str) -> None:
     """Restore the position in the script from a journal line."""
-    place = re.fullmatch(r"([0-9]{1,9}) ([0-9]{1,9})", line.removeprefix(SCRIPT))
+    place = re.fullmatch(r"([0-9]{1,9}) ([0-9]{1,9})", line.removeprefix(SCRIPT_PREFIX))
     if place is None:
         raise BadInput(f"{line!r} is not a valid journal line")
     if playback:
         playback.mark(int(place[1]), int(place[2]))
 
 
-def _weight(line: str) -> int:
+def _estimate_steps(line: str) -> int:
     """Estimate the steps of a line without parsing it."""
-    if line.startswith((SCRIPT, JOIN)):
+    if line.startswith((SCRIPT_PREFIX, JOIN_PREFIX)):
         return 0
     run = re.search(r"(?:fifo|live|random|bivalent) (\d{1,18})$", line)
     return int(run.group(1)) if run else 1
 
 
-def resume(path: Path) -> Resumed:
+def resume(path: Path) -> ResumedSession:
     """Restore a session up to the last complete line of its journal. Raises BadInput."""
-    resumed = resuming(path).finish()
+    resumed = begin_resume(path).finish()
     assert resumed is not None, "it was not stopped"
     return resumed
 
 
-class Tail:
+class JournalFollower:
     """A copy of a session that another process is still writing to its journal."""
 
     def __init__(self, path: Path) -> None:
@@ -258,7 +265,7 @@ class Tail:
         header = self._read(None)[0]
         self._offset = len(header.encode()) + 1
         try:
-            self.session, self.playback = _opened(json.loads(header))
+            self.session, self.playback = _open_session(json.loads(header))
         except ValueError:
             raise BadInput("its journal is damaged") from None
 
@@ -267,7 +274,7 @@ class Tail:
         if size > self._offset:
             lines = [line for line in self._read(size - self._offset) if line]
             self._offset = size
-            task = LongTask("", 0, _again(self._path, self.session, self.playback, lines))
+            task = LongTask("", 0, _replay_lines(self._path, self.session, self.playback, lines))
             if (resumed := task.finish()) and resumed.problem:
                 raise BadInput(resumed.problem)
 
@@ -280,7 +287,7 @@ class Tail:
             raise BadInput(f"its journal can't be read: {error.strerror}") from None
 
 
-def _header(session: Session, playback: Playback | None) -> dict[str, Any]:
+def _build_header(session: Session, playback: Playback | None) -> dict[str, Any]:
     return {
         "title": playback.scenario.title if playback else session.protocol.title,
         "scenario": str(playback.file.path.resolve()) if playback else None,
@@ -291,7 +298,7 @@ def _header(session: Session, playback: Playback | None) -> dict[str, Any]:
     }
 
 
-def _opened(about: dict[str, Any]) -> tuple[Session, Playback | None]:
+def _open_session(about: dict[str, Any]) -> tuple[Session, Playback | None]:
     """Create the session for a header. Use its copy of the scenario, as the file may differ."""
     try:
         if about["scenario"]:

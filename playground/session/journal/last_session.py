@@ -8,20 +8,20 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from playground.catalog.settings import assignments
+from playground.catalog.settings import format_settings
 from playground.folders import data_folder
 from playground.session.journal.locks import try_lock
 from playground.values import Record
 
-SCRIPT = "# script "
+SCRIPT_PREFIX = "# script "
 """The prefix of a line with the number of executed script steps, and the session step after which
 the last of them began.
 """
 
-JOIN = "# join "
+JOIN_PREFIX = "# join "
 """The prefix of a line that joins all steps after the given one into one user command."""
 
-DAMAGED = re.compile("[\udc80-\udcff]")
+DAMAGED_BYTES = re.compile("[\udc80-\udcff]")
 """Matches the surrogates that stand for bytes that are not valid UTF-8."""
 
 
@@ -39,28 +39,32 @@ class LastSession(Record):
     setup: str = ""
 
 
-def left(where: Path | None = None) -> LastSession | None:
+def find_latest(where: Path | None = None) -> LastSession | None:
     """Return the newest journal of an earlier session, or None."""
-    return next(all_left(where), None)
+    return next(find_all(where), None)
 
 
-def all_left(where: Path | None = None) -> Iterator[LastSession]:
+def find_all(where: Path | None = None) -> Iterator[LastSession]:
     """Yield the journals of earlier sessions, newest first."""
     for path in sorted((where or folder()).glob("*.journal"), reverse=True):
         try:
             about, lines = read(path)
-            steps = len([line for line in lines if not line.startswith((SCRIPT, JOIN))])
+            steps = len(
+                [line for line in lines if not line.startswith((SCRIPT_PREFIX, JOIN_PREFIX))]
+            )
             title = about["title"]
-            setup = "" if about.get("scenario") else ", ".join(assignments(about.get("setup", {})))
+            setup = (
+                "" if about.get("scenario") else ", ".join(format_settings(about.get("setup", {})))
+            )
         except (OSError, ValueError, KeyError, AttributeError):
             continue
-        if steps and not alive(path):
+        if steps and not is_alive(path):
             yield LastSession(path, title, steps, setup)
 
 
 def read(path: Path) -> tuple[dict[str, Any], list[str]]:
-    """Return a journal's header and complete lines. Invalid bytes match `DAMAGED`. Raises OSError
-    or ValueError.
+    """Return a journal's header and complete lines. Invalid bytes match `DAMAGED_BYTES`. Raises
+    OSError or ValueError.
     """
     text = path.read_bytes().decode("utf-8-sig", "surrogateescape")
     whole, _, _torn = text.rpartition("\n")
@@ -73,7 +77,7 @@ def read(path: Path) -> tuple[dict[str, Any], list[str]]:
     return about, lines
 
 
-def alive(path: Path) -> bool:
+def is_alive(path: Path) -> bool:
     """Check whether the session that writes this journal is still running and holds its lock."""
     try:
         with path.open("rb") as file:

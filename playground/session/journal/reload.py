@@ -15,12 +15,12 @@ from typing import NamedTuple
 import msgspec
 
 from playground.catalog import catalog, scenario
-from playground.catalog.modules import reloading
+from playground.catalog.modules import reload_edited
 from playground.catalog.scenario import Assumptions, assumptions_of
 from playground.core import Envelope
 from playground.session.branch import Branch
-from playground.session.journal.last_session import JOIN, SCRIPT
-from playground.session.long_run import PART, LongTask, Parts, execute_all, steps_of
+from playground.session.journal.last_session import JOIN_PREFIX, SCRIPT_PREFIX
+from playground.session.long_run import SLICE_SECONDS, LongTask, Slices, estimate_steps, execute_all
 from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
@@ -61,7 +61,7 @@ def moves_of(session: Session, playback: Playback | None) -> list[Move]:
     positions = [Position(line.owner(0), 0), *(entry.end for entry in entries)]
     moves: list[Move] = []
     done = 0
-    for end, lines in _scripted(session, playback):
+    for end, lines in _scripted_moves(session, playback):
         commands, count = [parse(each) for each in lines], len(lines)
         starts = [
             i
@@ -78,7 +78,7 @@ def moves_of(session: Session, playback: Playback | None) -> list[Move]:
     return moves + [Move(positions[i], [entries[i]]) for i in range(done, len(entries))]
 
 
-def _scripted(session: Session, playback: Playback | None) -> list[tuple[int, list[str]]]:
+def _scripted_moves(session: Session, playback: Playback | None) -> list[tuple[int, list[str]]]:
     """Return the last step and the commands of each scripted move, including undone ones."""
     if playback is None:
         lines = workload(session)
@@ -93,13 +93,13 @@ def _scripted(session: Session, playback: Playback | None) -> list[tuple[int, li
 def reload(session: Session, playback: Playback | None, moves: Sequence[Move]) -> LongTask[Replay]:
     """Replay moves on the files as they are now.  If the task is stopped, or raises BadInput
     because they can't be loaded, the old session remains usable."""
-    total = sum(steps_of(entry.command) for move in moves for entry in move.entries)
+    total = sum(estimate_steps(entry.command) for move in moves for entry in move.entries)
     return LongTask("reload", total, _reload(session, playback, moves))
 
 
-def _reload(old: Session, script: Playback | None, moves: Sequence[Move]) -> Parts[Replay]:
+def _reload(old: Session, script: Playback | None, moves: Sequence[Move]) -> Slices[Replay]:
     overrides = _overrides(old)
-    with reloading(old.protocol.module):
+    with reload_edited(old.protocol.module):
         if script is not None:
             playback = Playback(scenario.load(script.file.path))
             replay = Replay(playback.session, playback)
@@ -138,14 +138,14 @@ class Replay:
         # By old branch, the moves that extended it, each with its new first step and outcome.
         self._made: dict[Branch, list[tuple[Move, int, Outcome]]] = defaultdict(list)
 
-    def run(self, moves: Iterable[Move]) -> Parts[None]:
+    def run(self, moves: Iterable[Move]) -> Slices[None]:
         self.session.listeners.append(self.lines.append)
         command_ends = cache(lambda branch: {0, *branch.ends_until(branch.tip)})
         done = began = 0
         for move in moves:
-            first, known = self.session.state.step, self._outcome(move.end)
-            if known and not move.scripted and _only_travels(move):
-                self._go(known)
+            first, known = self.session.state.step, self._map_position(move.end)
+            if known and not move.scripted and _is_navigation(move):
+                self._go_to(known)
                 began = self.session.state.step
             elif not self.stopped:
                 try:
@@ -157,10 +157,10 @@ class Replay:
                     began = first
                 elif began < first:  # the steps of an automatic run count as one command
                     self.session.history.branch.join(began, self.session.state.step)
-                    self.lines.append(f"{JOIN}{began}")
+                    self.lines.append(f"{JOIN_PREFIX}{began}")
             if not known or move.scripted:
                 self._record(move, first)
-            done += sum(steps_of(entry.command) for entry in move.entries)
+            done += sum(estimate_steps(entry.command) for entry in move.entries)
             yield done
         self.session.listeners.remove(self.lines.append)
 
@@ -172,7 +172,7 @@ class Replay:
             if not made or made[-1][0].end.step < last.end.step:
                 made.append((Move(move.start, [last]), first, outcome))
 
-    def _outcome(self, old: Position) -> Outcome | None:
+    def _map_position(self, old: Position) -> Outcome | None:
         """Map a position in the old run to the new run. Return None if it is not replayed yet."""
         if not old.step:
             return Outcome(Position(self.session.history.branches[0], 0))
@@ -185,49 +185,51 @@ class Replay:
         step = max(first + old.step - move.start.step, 0)
         return outcome if old == move.end or step > last else Outcome(Position(branch, step))
 
-    def _go(self, outcome: Outcome) -> None:
+    def _go_to(self, outcome: Outcome) -> None:
         (branch, step), self.stopped = outcome
         # Staying on the present branch keeps its later steps available to redo.
         here = self.session.history.branch.owner(step) is branch.owner(step)
         self.session.do(c.GoToCommand(str(step) if here else f"b{branch.number}.{step}"))
 
-    def _execute(self, move: Move, done: int) -> Parts[None]:
+    def _execute(self, move: Move, done: int) -> Slices[None]:
         if move.scripted and self.playback is not None:
-            yield from self._script_step(self.playback, done)
+            yield from self._run_script_step(self.playback, done)
             return
         if move.scripted:
             commands = [parse(each) for each in workload(self.session)]
         else:
-            commands = [self._renumbered(entry) for entry in move.entries]
+            commands = [self._renumber(entry) for entry in move.entries]
 
         def refuse(index: int, error: BadInput) -> None:
             raise BadInput(f"{commands[index]}: {error.brief}")
 
         yield from execute_all(self.session, commands, refuse, done)
 
-    def _script_step(self, playback: Playback, done: int) -> Parts[None]:
+    def _run_script_step(self, playback: Playback, done: int) -> Slices[None]:
         if playback.done == playback.total:  # the edit removed steps
             return
         task = playback.begin()
         while not task.over:
-            task.go_on(PART)
+            task.run_for(SLICE_SECONDS)
             yield done + task.done
         self.unmet += [each for each in playback.finish(task).expectations if not each.ok]
-        self.lines.append(f"{SCRIPT}{playback.done} {playback.first}")
+        self.lines.append(f"{SCRIPT_PREFIX}{playback.done} {playback.first}")
 
-    def _renumbered(self, entry: Entry) -> c.Command:
+    def _renumber(self, entry: Entry) -> c.Command:
         command, _, message = entry
         if message is not None and isinstance(command, c.MessageCommand | c.EditCommand):
             flights = self.session.state.flights.values()
             candidates = (f for f in flights if f.envelope.dst == message.dst)
-            name = _counterpart(command, command.which.id, message, candidates)
+            name = _find_counterpart(command, command.which.id, message, candidates)
             return replace(command, which=c.Selector(id=name))
         if message is not None and isinstance(command, c.ReplayCommand):
-            candidates = (f for f in self._sent() if command.to or f.envelope.dst == message.dst)
-            return replace(command, id=_counterpart(command, command.id, message, candidates))
+            candidates = (
+                f for f in self._sent_messages() if command.to or f.envelope.dst == message.dst
+            )
+            return replace(command, id=_find_counterpart(command, command.id, message, candidates))
         return command
 
-    def _sent(self) -> Iterator[InFlightMessage]:
+    def _sent_messages(self) -> Iterator[InFlightMessage]:
         history = self.session.history
         before = history.at(0)
         yield from before.flights.values()
@@ -237,7 +239,7 @@ class Replay:
             before = result.state
 
 
-def _only_travels(move: Move) -> bool:
+def _is_navigation(move: Move) -> bool:
     """Check whether a move that added no step is an undo, redo or goto.
 
     The alternative is a command that stays in place, such as a bookmark.
@@ -245,7 +247,7 @@ def _only_travels(move: Move) -> bool:
     return move.start != move.end or isinstance(move.entries[0].command, c.GoToCommand)
 
 
-def _counterpart(
+def _find_counterpart(
     command: c.Command, name: str, old: Envelope, candidates: Iterable[InFlightMessage]
 ) -> str:
     """Return the id of the candidate most similar to the old message. Raises BadInput."""

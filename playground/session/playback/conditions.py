@@ -16,17 +16,23 @@ from playground.protocol.roles import variables
 from playground.session.playback.fields import (
     check_node_names,
     check_output_name,
-    compared,
-    node_and_field,
+    parse_comparison,
+    split_field_name,
 )
 from playground.session.session import Session
 from playground.session.state import State
-from playground.session.verdicts import quick_words
-from playground.text.errors import BadInput, unknown
-from playground.text.notation import NAME, QUOTED, name_text, parted, plain_name
-from playground.text.styled_text import short
+from playground.session.verdicts import quick_verdicts
+from playground.text.errors import BadInput, describe_unknown
+from playground.text.notation import (
+    NAME_PATTERN,
+    QUOTED_PATTERN,
+    name_text,
+    parse_name,
+    split_at_word,
+)
+from playground.text.styled_text import format_short
 
-BLIND = "it sees when a message is sent, not how long it stays in flight"
+UNSEARCHABLE_REASON = "it sees when a message is sent, not how long it stays in flight"
 
 
 class Condition(NamedTuple):
@@ -51,7 +57,7 @@ class Condition(NamedTuple):
 
 
 @dataclass(frozen=True)
-class FromHere(Observation[Any]):
+class FutureObservation(Observation[Any]):
     """Observes the same events as another observation, but only from the current state on."""
 
     of: Observation[Any]
@@ -63,26 +69,28 @@ class FromHere(Observation[Any]):
 def read(session: Session, wanted: str) -> Condition:
     """Parse a condition, or several joined by "and". Raises BadInput."""
     wanted = wanted.strip()
-    parts = [_read(session, part) for part in parted(wanted, "and")]
-    return parts[0] if len(parts) == 1 else _all(wanted, parts)
+    parts = [_read(session, part) for part in split_at_word(wanted, "and")]
+    return parts[0] if len(parts) == 1 else _conjoin(wanted, parts)
 
 
 def _read(session: Session, wanted: str) -> Condition:
-    if match := re.fullmatch(rf'((?:{QUOTED}|[^\s=!"])+)\s*(==?|!=)\s*(\S.*)', wanted):
-        return _field(session, wanted, *match.groups())
+    if match := re.fullmatch(rf'((?:{QUOTED_PATTERN}|[^\s=!"])+)\s*(==?|!=)\s*(\S.*)', wanted):
+        return _field_condition(session, wanted, *match.groups())
     if match := re.fullmatch(r"(no\s+)?(\S+)\s+in\s+flight", wanted):
-        return _in_flight(session, wanted, match.group(2), none=bool(match.group(1)))
-    if match := re.fullmatch(rf"({NAME})\s+(up|down|decided)", wanted):
-        return _node(session, wanted, plain_name(match.group(1)), match.group(2))
+        return _in_flight_condition(session, wanted, match.group(2), none=bool(match.group(1)))
+    if match := re.fullmatch(rf"({NAME_PATTERN})\s+(up|down|decided)", wanted):
+        return _node_condition(session, wanted, parse_name(match.group(1)), match.group(2))
     if match := re.fullmatch(r"(\S+)\s+(violated|reached)", wanted):
-        return _property(session, wanted, *match.groups())
-    raise BadInput(f"{wanted!r} is not a valid condition; try {examples(session)}")
+        return _property_condition(session, wanted, *match.groups())
+    raise BadInput(f"{wanted!r} is not a valid condition; try {example_conditions(session)}")
 
 
-def examples(session: Session) -> str:
+def example_conditions(session: Session) -> str:
     """Return example conditions for this session: "p1.phase == idle, Prepare in flight, ..."."""
     nodes, events = session.world.nodes, session.protocol.events
-    fields = (f"{name_text(p)}.{n} == {short(v)}" for p in nodes for n, v, _ in variables(nodes[p]))
+    fields = (
+        f"{name_text(p)}.{n} == {format_short(v)}" for p in nodes for n, v, _ in variables(nodes[p])
+    )
     kinds = (f"{name} in flight" for name, event in events.items() if issubclass(event, Message))
     safe = (f"{p.name} violated" for p in session.properties if p.kind != "eventually")
     decided = (f"{name_text(pid)} decided" for pid in session.state.decisions)
@@ -91,7 +99,7 @@ def examples(session: Session) -> str:
     return ", ".join(each for each in found if each)
 
 
-def _all(wanted: str, parts: list[Condition]) -> Condition:
+def _conjoin(wanted: str, parts: list[Condition]) -> Condition:
     checks = [part.true for part in parts if part.true is not None]
 
     def true(system: System) -> Verdict:
@@ -99,8 +107,8 @@ def _all(wanted: str, parts: list[Condition]) -> Condition:
 
     sees = tuple(dict.fromkeys(o for part in parts for o in part.sees))
     unseen = [part.why_not for part in parts if part.true is None]
-    if any(isinstance(o, FromHere) for o in sees):
-        unseen.append(BLIND)
+    if any(isinstance(o, FutureObservation) for o in sees):
+        unseen.append(UNSEARCHABLE_REASON)
     return Condition(
         wanted,
         lambda state: all(part.holds(state) for part in parts),
@@ -110,10 +118,10 @@ def _all(wanted: str, parts: list[Condition]) -> Condition:
     )
 
 
-def _field(session: Session, words: str, what: str, sign: str, value: str) -> Condition:
-    pid, field = node_and_field(session, what) or (what.partition(".")[0], "")
+def _field_condition(session: Session, words: str, what: str, sign: str, value: str) -> Condition:
+    pid, field = split_field_name(session, what) or (what.partition(".")[0], "")
     kind = type(session.world.nodes[session.resolver.node(pid)])
-    comparison = compared(session, pid, field, value)
+    comparison = parse_comparison(session, pid, field, value)
     check_node_names(session, comparison)
     check_output_name(session, comparison)
     equal = sign != "!="
@@ -131,21 +139,21 @@ def _field(session: Session, words: str, what: str, sign: str, value: str) -> Co
     return Condition(words, holds, true)
 
 
-def _in_flight(session: Session, words: str, kind: str, none: bool) -> Condition:
+def _in_flight_condition(session: Session, words: str, kind: str, none: bool) -> Condition:
     """Build an "in flight" condition. A search treats a message as in flight once it is sent."""
     known = {name.lower(): event for name, event in session.protocol.events.items()}
     known |= {event.label.lower(): event for event in session.protocol.events.values()}
     event = known.get(kind.lower())
     if event is None:
-        raise BadInput(unknown("message", kind, list(session.protocol.events)))
+        raise BadInput(describe_unknown("message", kind, list(session.protocol.events)))
 
     def holds(state: State) -> bool:
         there = any(type(f.envelope.message) is event for f in state.flights.values())
         return there != none
 
     if none or not issubclass(event, Message):
-        return Condition(words, holds, None, why_not=BLIND)
-    sends = FromHere(event, sent(event))
+        return Condition(words, holds, None, why_not=UNSEARCHABLE_REASON)
+    sends = FutureObservation(event, sent(event))
     already = holds(session.state)
 
     def true(system: System) -> Verdict:
@@ -154,10 +162,10 @@ def _in_flight(session: Session, words: str, kind: str, none: bool) -> Condition
     return Condition(words, holds, true, (sends,))
 
 
-def _node(session: Session, words: str, pid: Pid, word: str) -> Condition:
+def _node_condition(session: Session, words: str, pid: Pid, word: str) -> Condition:
     kind = type(session.world.nodes[session.resolver.node(pid)])
     if word == "decided":
-        return _decided(session, words, pid)
+        return _decision_condition(session, words, pid)
     down = word == "down"
     return Condition(
         words,
@@ -166,7 +174,7 @@ def _node(session: Session, words: str, pid: Pid, word: str) -> Condition:
     )
 
 
-def _decided(session: Session, words: str, pid: Pid) -> Condition:
+def _decision_condition(session: Session, words: str, pid: Pid) -> Condition:
     events = session.protocol.events.values()
     decisions = tuple(outputs(event) for event in events if issubclass(event, Decision))
     already = pid in session.state.decisions
@@ -177,14 +185,14 @@ def _decided(session: Session, words: str, pid: Pid) -> Condition:
     return Condition(words, lambda state: pid in state.decisions, true, decisions)
 
 
-def _property(session: Session, words: str, name: str, word: str) -> Condition:
+def _property_condition(session: Session, words: str, name: str, word: str) -> Condition:
     names = {n.lower(): p for p in session.properties for n in (p.name, *p.ids)}
     wanted = names.get(name.lower())
     if wanted is None:
-        raise BadInput(unknown("property", name, [p.name for p in session.properties]))
+        raise BadInput(describe_unknown("property", name, [p.name for p in session.properties]))
 
     def holds(state: State) -> bool:
-        return quick_words(state, [wanted])[wanted.name] == word
+        return quick_verdicts(state, [wanted])[wanted.name] == word
 
     goal = wanted.kind == "eventually"
     if goal != (word == "reached"):

@@ -22,21 +22,21 @@ from playground.protocol import Message, Property
 from playground.protocol.detector import CLASSES, classes
 from playground.protocol.model import Assumption
 from playground.session.oracle import scenes
-from playground.session.playback.fields import FieldCondition, compared, node_and_field
+from playground.session.playback.fields import FieldCondition, parse_comparison, split_field_name
 from playground.session.session import Session
 from playground.session.state import cost
-from playground.session.verdicts import Word, bugs
-from playground.text.errors import BadInput, nearest, unknown
+from playground.session.verdicts import Status, bugs
+from playground.text.errors import BadInput, describe_unknown, nearest_name
 from playground.text.grammar import parse
 from playground.values import Record, text
 
-COUNTS = ("in_flight", "messages")
-LISTS = ("outside", "refused", "detector")
-COSTS = ("total", "delays", "first_decision", "stable_writes", "write_delays")
-SUMS = (*COUNTS, *LISTS, *COSTS)
+COUNT_KEYS = ("in_flight", "messages")
+LIST_KEYS = ("outside", "refused", "detector")
+COST_KEYS = ("total", "delays", "first_decision", "stable_writes", "write_delays")
+SUMMARY_KEYS = (*COUNT_KEYS, *LIST_KEYS, *COST_KEYS)
 """The keys that refer to the whole system, even if a node has the same name."""
 
-WORDS: dict[str, tuple[Word, ...]] = {
+STATUSES_BY_KIND: dict[str, tuple[Status, ...]] = {
     "always": ("holds", "violated"),
     "between": ("holds", "violated"),
     "eventually": ("reached", "blocked", "livelock", "open", "violated"),
@@ -53,7 +53,7 @@ class Expectation(Record):
     ok: bool
 
 
-def flat(session: Session, expected: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
+def flatten(session: Session, expected: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
     """Yield the expectations of a table, flattening an unquoted `p1.n`, which TOML nests."""
     for what, wanted in expected.items():
         if what in session.world.nodes and isinstance(wanted, Mapping):
@@ -64,51 +64,51 @@ def flat(session: Session, expected: Mapping[str, Any]) -> Iterator[tuple[str, A
 
 def check(session: Session, what: str, expected: Any) -> None:
     """Raise BadInput if an expectation is invalid in every state of this session."""
-    if what in COUNTS:
-        for kind, n in _table(what, expected).items():
+    if what in COUNT_KEYS:
+        for kind, n in _require_table(what, expected).items():
             session.protocol.event(Message, kind)
-            _number(f"{what}.{kind}", n)
-    elif what in LISTS:
-        for line in _lines(what, expected):
-            _LINES[what](line)
-    elif what in COSTS:
+            _require_count(f"{what}.{kind}", n)
+    elif what in LIST_KEYS:
+        for line in _require_lines(what, expected):
+            _LINE_CHECKS[what](line)
+    elif what in COST_KEYS:
         if expected is not None:
-            _number(what, expected)
+            _require_count(what, expected)
     elif what in session.world.nodes:
-        _one_of(what, expected, ("up", "down"))
-    elif node_and_field(session, what):
-        _compared(session, what, expected)
+        _require_one_of(what, expected, ("up", "down"))
+    elif split_field_name(session, what):
+        _parse_field(session, what, expected)
     else:
-        p = _property(session, what)
-        _one_of(what, expected, WORDS[p.kind])
+        p = _find_property(session, what)
+        _require_one_of(what, expected, STATUSES_BY_KIND[p.kind])
 
 
 def compare(session: Session, step: int, what: str, expected: Any) -> list[Expectation]:
     """Compare an expectation with the current state. Raises BadInput if it is invalid."""
     check(session, what, expected)
     if what == "in_flight":
-        return _counts(session, step, what, expected, _in_flight(session))
+        return _compare_counts(session, step, what, expected, _count_in_flight(session))
     if what == "messages":
-        return _counts(session, step, what, expected, cost(session.state)["messages"])
+        return _compare_counts(session, step, what, expected, cost(session.state)["messages"])
     if what == "outside":
-        return [_outside(session, step, expected)]
+        return [_compare_outside(session, step, expected)]
     if what == "refused":
-        return [_refused(session, step, line) for line in expected]
+        return [_check_refused(session, step, line) for line in expected]
     if what == "detector":
-        return [_detector(session, step, expected)]
-    if what in COSTS:
+        return [_compare_detector(session, step, expected)]
+    if what in COST_KEYS:
         got = cost(session.state)[what]
         return [Expectation(step, what, text(expected), text(got), got == expected)]
     if what in session.world.nodes:
         got = "down" if what in session.world.down else "up"
         return [Expectation(step, what, expected, got, got == expected)]
-    if node_and_field(session, what):
-        return [_field(session, step, what, expected)]
-    got = session.verdicts()[_property(session, what).name]
+    if split_field_name(session, what):
+        return [_compare_field(session, step, what, expected)]
+    got = session.verdicts()[_find_property(session, what).name]
     return [Expectation(step, what, expected, got, got == expected)]
 
 
-def surprises(session: Session, tables: Iterable[Mapping[str, Any]]) -> list[Expectation]:
+def unexpected_bugs(session: Session, tables: Iterable[Mapping[str, Any]]) -> list[Expectation]:
     """Return a failed expectation for each bug in a run that expects no violation at all."""
     if _expected_violations(session, tables):
         return []
@@ -134,64 +134,68 @@ def _expected_violations(session: Session, tables: Iterable[Mapping[str, Any]]) 
     return {p.name for p in session.properties if keys & {*map(str.lower, (p.name, *p.ids))}}
 
 
-def _property(session: Session, name: str) -> Property:
+def _find_property(session: Session, name: str) -> Property:
     try:
         return session.protocol.property(name)
     except BadInput:
         pids = session.world.rules.pids
         if "." in name:
-            raise BadInput(unknown("node", name.partition(".")[0], pids)) from None
+            raise BadInput(describe_unknown("node", name.partition(".")[0], pids)) from None
         names = [p.name for p in session.properties]
-        raise BadInput(unknown("expectation", name, [*names, *SUMS, *pids])) from None
+        raise BadInput(
+            describe_unknown("expectation", name, [*names, *SUMMARY_KEYS, *pids])
+        ) from None
 
 
-def _one_of(what: str, expected: Any, words: tuple[str, ...]) -> None:
+def _require_one_of(what: str, expected: Any, words: tuple[str, ...]) -> None:
     if expected not in words:
-        near = nearest(str(expected), words)
+        near = nearest_name(str(expected), words)
         hint = f"did you mean {near}?" if near else f"choose from {', '.join(words)}"
         raise BadInput(f"{what} can't be {text(expected)}; {hint}")
 
 
-def _number(what: str, expected: Any) -> None:
+def _require_count(what: str, expected: Any) -> None:
     if type(expected) is not int or expected < 0:
         raise BadInput(f"{what} should be a count, not {text(expected)}")
 
 
-def _table(what: str, expected: Any) -> Mapping[str, Any]:
+def _require_table(what: str, expected: Any) -> Mapping[str, Any]:
     if type(expected) is int:
-        _number(what, expected)
+        _require_count(what, expected)
         return {}
     if not isinstance(expected, Mapping):
         raise BadInput(f"{what} takes a number or a table, as in {{ Accept = 3 }}")
     return expected
 
 
-def _assumption(entry: str) -> None:
+def _check_assumption(entry: str) -> None:
     """Raise BadInput if an `outside` entry looks like a misspelt assumption."""
     names = get_args(Assumption)
-    near = nearest(entry, names)
+    near = nearest_name(entry, names)
     if near and near != entry.lower() and " " not in entry.strip():
         raise BadInput(f"outside: {entry!r} is not an assumption; did you mean {near}?")
 
 
-def _compared(session: Session, what: str, expected: Any) -> FieldCondition:
+def _parse_field(session: Session, what: str, expected: Any) -> FieldCondition:
     """Parse an expectation about a node's field."""
-    pid, field = node_and_field(session, what) or ("", "")
-    return compared(session, pid, field, expected if isinstance(expected, str) else text(expected))
+    pid, field = split_field_name(session, what) or ("", "")
+    return parse_comparison(
+        session, pid, field, expected if isinstance(expected, str) else text(expected)
+    )
 
 
-def _field(session: Session, step: int, what: str, expected: Any) -> Expectation:
-    comparison = _compared(session, what, expected)
-    wanted, got = comparison.wanted, comparison.now(session.state)
+def _compare_field(session: Session, step: int, what: str, expected: Any) -> Expectation:
+    comparison = _parse_field(session, what, expected)
+    wanted, got = comparison.wanted, comparison.current_value(session.state)
     show = str if comparison.name == "output" else text
     return Expectation(step, what, show(wanted), show(got), comparison.holds(session.state))
 
 
-def _in_flight(session: Session) -> Counter[str]:
+def _count_in_flight(session: Session) -> Counter[str]:
     return Counter(type(f.envelope.message).__name__ for f in session.state.in_flight())
 
 
-def _counts(
+def _compare_counts(
     session: Session, step: int, what: str, expected: Any, got: Mapping[str, int]
 ) -> list[Expectation]:
     """Compare message counts by kind (name or label) or in total. An empty table expects none."""
@@ -206,37 +210,39 @@ def _counts(
     return found
 
 
-def _outside(session: Session, step: int, expected: list[str]) -> Expectation:
+def _compare_outside(session: Session, step: int, expected: list[str]) -> Expectation:
     """Compare the violated assumptions. Each must be listed, by its name or by its description."""
     left = {o.breach for o in session.state.outside}
     wanted = [e.lower() for e in expected]
     ok = all(b.assumption in wanted or b.what.lower() in wanted for b in left) and all(
         any(w in (b.assumption, b.what.lower()) for b in left) for w in wanted
     )
-    return Expectation(step, "outside", _listed(expected), _listed(session.outside()), ok)
+    return Expectation(
+        step, "outside", _join_entries(expected), _join_entries(session.outside()), ok
+    )
 
 
-def _refused(session: Session, step: int, line: str) -> Expectation:
+def _check_refused(session: Session, step: int, line: str) -> Expectation:
     """Check that a line of the notation is refused in the current state."""
     why = session.refusal(line)
     return Expectation(step, "refused", line, why or "possible", why is not None)
 
 
-def _detector(session: Session, step: int, expected: list[str]) -> Expectation:
+def _compare_detector(session: Session, step: int, expected: list[str]) -> Expectation:
     """Compare the detector classes that fit the outputs so far."""
     got = classes(scenes(session.history))
     ok = set(got) == set(expected)
-    return Expectation(step, "detector", _listed(expected), _listed(list(got)), ok)
+    return Expectation(step, "detector", _join_entries(expected), _join_entries(list(got)), ok)
 
 
-_LINES: dict[str, Callable[[str], object]] = {
-    "outside": _assumption,
+_LINE_CHECKS: dict[str, Callable[[str], object]] = {
+    "outside": _check_assumption,
     "refused": parse,
-    "detector": lambda name: _one_of("detector", name, tuple(CLASSES)),
+    "detector": lambda name: _require_one_of("detector", name, tuple(CLASSES)),
 }
 
 
-def _lines(what: str, expected: Any) -> list[str]:
+def _require_lines(what: str, expected: Any) -> list[str]:
     if isinstance(expected, list) and all(isinstance(e, str) for e in expected):
         return expected
     raise BadInput(f"{what} takes a list of strings, as in {_EXAMPLES[what]}")
@@ -249,5 +255,5 @@ _EXAMPLES = {
 }
 
 
-def _listed(entries: list[str]) -> str:
+def _join_entries(entries: list[str]) -> str:
     return ", ".join(entries) or "nothing"

@@ -14,28 +14,28 @@ from playground.catalog.scenario import Question, Scenario, ScenarioFile, Scenar
 from playground.core import CannotStep
 from playground.core.errors import nondeterminism_message
 from playground.session.branch import Branch
-from playground.session.long_run import Cancelled, LongTask, Parts, execute_all, steps_of
+from playground.session.long_run import Cancelled, LongTask, Slices, estimate_steps, execute_all
 from playground.session.playback.expectations import (
     Expectation,
     check,
     compare,
-    flat,
+    flatten,
     further_violations,
-    surprises,
+    unexpected_bugs,
 )
-from playground.session.playback.fields import node_and_field
-from playground.session.playback.proof import proof
+from playground.session.playback.fields import split_field_name
+from playground.session.playback.proof import find_proof_step
 from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput, Place
 from playground.text.grammar import parse
 from playground.values import replace
 
-WATCHED = 500
+MAX_RECHECKED_STEPS = 500
 """The most session steps in a script step that are replayed to check for nondeterminism."""
 
 
-class Played(NamedTuple):
+class PlayedStep(NamedTuple):
     """An executed script step, with the session steps that it took and its checked expectations."""
 
     number: int
@@ -44,7 +44,7 @@ class Played(NamedTuple):
     expectations: list[Expectation]
 
 
-class Taken(NamedTuple):
+class ExecutedCommands(NamedTuple):
     """The executed commands of script step `number`, counted from 0. `first` is their first session
     step; `earliest` is lower if they went back in the history.
     """
@@ -86,7 +86,7 @@ class Playback:
             raise error.at(self._setup_place(error)) from None
         if self.scenario.start > self.total:
             raise BadInput(f"the script has only {self.total} steps").at(file.place("start"))
-        self._commands = [self._parsed(i, step) for i, step in enumerate(self.scenario.step)]
+        self._commands = [self._parse_step(i, step) for i, step in enumerate(self.scenario.step)]
         self._check_names()
 
     @property
@@ -159,13 +159,13 @@ class Playback:
         done = zip(self._marks[: self.done], self.scenario.step, strict=False)
         return [(range(mark.first + 1, mark.step + 1), step) for mark, step in done]
 
-    def next(self) -> Played:
+    def next(self) -> PlayedStep:
         """Execute the next script step. Raises BadInput with the location in the file; the step's
         earlier lines stay executed.
         """
         return self.finish(self.begin())
 
-    def begin(self) -> LongTask[Taken]:
+    def begin(self) -> LongTask[ExecutedCommands]:
         """Return a task that executes the next script step, or redoes its undone part. Pass the
         task to `finish`.
         """
@@ -174,10 +174,12 @@ class Playback:
             raise BadInput("the script is over")
         undone = self._undone
         commands = [c.GoToCommand(str(undone.step))] if undone else self._commands[number]
-        total = sum(map(steps_of, commands))
-        return LongTask(f"step {number + 1} of the script", total, self._take(number, commands))
+        total = sum(map(estimate_steps, commands))
+        return LongTask(
+            f"step {number + 1} of the script", total, self._execute_step(number, commands)
+        )
 
-    def _take(self, number: int, commands: Sequence[c.Command]) -> Parts[Taken]:
+    def _execute_step(self, number: int, commands: Sequence[c.Command]) -> Slices[ExecutedCommands]:
         """Execute a script step's commands. If one fails, the earlier ones stay executed."""
 
         def refused(i: int, error: BadInput) -> None:
@@ -190,36 +192,36 @@ class Playback:
                 yield done
             except Cancelled as stop:  # a long run records how far it got
                 parts.throw(stop)
-        return Taken(number, first, earliest)
+        return ExecutedCommands(number, first, earliest)
 
-    def finish(self, begun: LongTask[Taken]) -> Played:
+    def finish(self, begun: LongTask[ExecutedCommands]) -> PlayedStep:
         """Complete a task from `begin` and check the step's expectations. Raises BadInput."""
         number, steps = self._complete(begun)
         step = self.scenario.step[number]
-        expected = self._compared(number + 1, step.expect, "step", number, "expect")
-        return Played(number + 1, step, steps, expected)
+        expected = self._compare_table(number + 1, step.expect, "step", number, "expect")
+        return PlayedStep(number + 1, step, steps, expected)
 
     def skip(self) -> None:
         """Execute the next script step without checking its expectations. Raises BadInput."""
         self._complete(self.begin())
 
-    def _complete(self, begun: LongTask[Taken]) -> tuple[int, range]:
+    def _complete(self, begun: LongTask[ExecutedCommands]) -> tuple[int, range]:
         """Complete a task, and return the script step's index and its session steps."""
         taken = begun.finish()
         assert taken is not None, "a step that was stopped is not done"
         number = taken.number
-        self._ended(number, self._mark(taken.first - 1))
+        self._record_end(number, self._make_mark(taken.first - 1))
         self.proof(number + 1)
         steps = range(taken.earliest, self.session.history.step + 1)
-        self._warn_of_chance(number, steps)
+        self._warn_if_nondeterministic(number, steps)
         return number, steps
 
-    def _warn_of_chance(self, number: int, taken: range) -> None:
+    def _warn_if_nondeterministic(self, number: int, taken: range) -> None:
         """Warn if replaying these steps gives another result, which would break undo, saving and
         seeds.
         """
         history = self.session.history
-        if not 0 < len(taken) <= WATCHED:
+        if not 0 < len(taken) <= MAX_RECHECKED_STEPS:
             return
         with suppress(CannotStep):  # such as a message that was not sent this time
             *_, (_, again) = history.skim(taken[0], taken[-1])
@@ -242,7 +244,7 @@ class Playback:
         asked = self.scenario.step[number - 1].ask
         if asked is None or not asked.proof:
             return None
-        step = proof(self.session, asked.proof, self._marks[number - 1].step)
+        step = find_proof_step(self.session, asked.proof, self._marks[number - 1].step)
         if step is None:
             place = self.file.place("step", number - 1, "ask", "proof")
             raise BadInput(f"the proof {asked.proof!r} matches no step so far", place)
@@ -257,13 +259,13 @@ class Playback:
         """Record that exactly `done` script steps lead to the current state, and that the last of
         them began after session step `first`.
         """
-        self._marks = [*self._marks[: max(done - 1, 0)], self._mark(first)][:done]
+        self._marks = [*self._marks[: max(done - 1, 0)], self._make_mark(first)][:done]
 
     def unmark(self) -> None:
         """Mark the current script step as not executed."""
         del self._marks[self.done - 1 :]
 
-    def _ended(self, number: int, here: _Mark) -> None:
+    def _record_end(self, number: int, here: _Mark) -> None:
         """Record the end of a script step. If it ended here before, later steps can be redone."""
         later = self._marks[number:]
         if later and later[0][:2] == here[:2]:
@@ -272,14 +274,14 @@ class Playback:
         else:
             self._marks[number:] = [here]
 
-    def _mark(self, first: int) -> _Mark:
+    def _make_mark(self, first: int) -> _Mark:
         """Return a mark for a script step that began after step `first` and ends at the current
         step.
         """
         history = self.session.history
         return _Mark(history.branch.owner(history.step), history.step, first)
 
-    def play(self, until: int | None = None) -> Iterator[Played]:
+    def play(self, until: int | None = None) -> Iterator[PlayedStep]:
         """Execute and yield the remaining script steps, up to step `until`."""
         while self.done < min(self.total, self.total if until is None else until):
             yield self.next()
@@ -288,11 +290,11 @@ class Playback:
         """Check the scenario's final expectations, and that there is no bug that it does not
         expect.
         """
-        return [*self._compared(0, self.scenario.end, "end"), *self.surprises()]
+        return [*self._compare_table(0, self.scenario.end, "end"), *self.surprises()]
 
     def surprises(self) -> list[Expectation]:
         """Return the bugs of a scenario that expects no violation."""
-        return surprises(self.session, self._tables)
+        return unexpected_bugs(self.session, self._tables)
 
     def warnings(self) -> list[str]:
         """Describe the bugs other than the violations that the scenario expects."""
@@ -304,23 +306,25 @@ class Playback:
     def _tables(self) -> list[dict[str, Any]]:
         return [self.scenario.end, *(step.expect for step in self.scenario.step)]
 
-    def _compared(self, step: int, table: dict[str, Any], *keys: str | int) -> list[Expectation]:
+    def _compare_table(
+        self, step: int, table: dict[str, Any], *keys: str | int
+    ) -> list[Expectation]:
         found = []
-        for what, expected in flat(self.session, table):
+        for what, expected in flatten(self.session, table):
             try:
                 found += compare(self.session, step, what, expected)
             except BadInput as error:
-                raise error.at(self._place(what, *keys)) from None
+                raise error.at(self._locate_expectation(what, *keys)) from None
         return found
 
-    def _place(self, what: str, *keys: str | int) -> Place:
+    def _locate_expectation(self, what: str, *keys: str | int) -> Place:
         """Return the location of an expectation, whether or not its key is quoted."""
         place = self.file.place(*keys, what)
         return (
             place if place != self.file.place(*keys) else self.file.place(*keys, *what.split("."))
         )
 
-    def _parsed(self, number: int, step: ScenarioStep) -> list[c.Command]:
+    def _parse_step(self, number: int, step: ScenarioStep) -> list[c.Command]:
         parsed = []
         for i, line in enumerate(step.do):
             try:
@@ -366,14 +370,14 @@ class Playback:
 
     def _check_expected(self, table: dict[str, Any], *keys: str | int) -> None:
         """Validate expectations, except on Byzantine nodes, whose strategies may add fields."""
-        for what, expected in flat(self.session, table):
-            about = node_and_field(self.session, what)
+        for what, expected in flatten(self.session, table):
+            about = split_field_name(self.session, what)
             if about is not None and about[0] in self._byzantine:
                 continue
             try:
                 check(self.session, what, expected)
             except BadInput as error:
-                raise error.at(self._place(what, *keys)) from None
+                raise error.at(self._locate_expectation(what, *keys)) from None
 
     def _setup_place(self, error: BadInput) -> Place:
         if error.sentence.startswith("model."):

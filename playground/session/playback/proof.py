@@ -10,16 +10,16 @@ from playground.text import commands as c
 from playground.text.grammar import parse
 
 
-def proof(session: Session, wanted: str, before: int) -> int | None:
+def find_proof_step(session: Session, wanted: str, before: int) -> int | None:
     """Return the last step up to `before` that matches a line such as "deliver Promise a1>p1" or
     "crash p1", or None. Raises BadInput if the line is invalid.
     """
     command = parse(wanted)
-    did = [e.n for e in session.past(range(1, before + 1)) if _did(session, e, command)]
+    did = [e.n for e in session.past(range(1, before + 1)) if _matches_command(session, e, command)]
     return did[-1] if did else None
 
 
-def _did(session: Session, event: StepRecord, command: c.Command) -> bool:
+def _matches_command(session: Session, event: StepRecord, command: c.Command) -> bool:
     if isinstance(command, c.MessageCommand) and not command.which.id:
         if event.action != command.verb or not isinstance(event.what, Message):
             return False

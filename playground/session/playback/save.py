@@ -16,8 +16,8 @@ from playground.catalog import program_names
 from playground.catalog.scenario import Scenario, ScenarioStep, assumptions_of, dump
 from playground.protocol.roles import variables
 from playground.session.events import spell
-from playground.session.playback.expectations import SUMS
-from playground.session.playback.fields import compared
+from playground.session.playback.expectations import SUMMARY_KEYS
+from playground.session.playback.fields import parse_comparison
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
@@ -27,10 +27,10 @@ from playground.text.errors import BadInput
 from playground.text.writing import write_text
 from playground.values import text
 
-CROWDED = 500
+MAX_DESCRIBED_MESSAGES = 500
 """The number of messages in flight above which a saved script names them only by id."""
 
-SEPARATE = 1000
+MAX_SEPARATE_STEPS = 1000
 """The most consecutive commands that are saved as a step each. Earlier ones share one step."""
 
 _DEVICE = re.compile(r"(con|prn|aux|nul|com\d|lpt\d) *(\.|$)|.*:", re.IGNORECASE)
@@ -58,10 +58,10 @@ def as_scenario(
     """Return the run so far as a scenario that expects its final state. Executed script steps,
     given with their session steps, keep their narration.
     """
-    return _scenario(session, script(session), title, lesson, executed)
+    return _build_scenario(session, script_lines(session), title, lesson, executed)
 
 
-def _scenario(
+def _build_scenario(
     session: Session,
     lines: Sequence[str],
     title: str,
@@ -73,8 +73,8 @@ def _scenario(
     end: dict[str, Any] = {name: word for name, word in verdicts if name not in world.nodes}
     end["outside"] = session.outside()
     for pid in world.rules.pids:
-        end |= _fields(session, pid)
-        if pid not in SUMS:
+        end |= _field_expectations(session, pid)
+        if pid not in SUMMARY_KEYS:
             end[pid] = "down" if pid in world.down else "up"
     return Scenario(
         title=title,
@@ -82,13 +82,13 @@ def _scenario(
         lesson=lesson,
         setup=session.setup,
         model=assumptions_of(world.rules.model),
-        step=_steps(lines, executed, session.ends()),
+        step=_merge_steps(lines, executed, session.ends()),
         end=end,
         program_hash=session.protocol.program_hash(),
     )
 
 
-def _fields(session: Session, pid: str) -> Iterator[tuple[str, str]]:
+def _field_expectations(session: Session, pid: str) -> Iterator[tuple[str, str]]:
     """Yield an expectation for each field of a node.
 
     A value that the notation cannot read back, such as an enum in an `int` field, is left out:
@@ -97,27 +97,27 @@ def _fields(session: Session, pid: str) -> Iterator[tuple[str, str]]:
     for name, value, _ in variables(session.world.nodes[pid]):
         written = text(value)
         with suppress(BadInput):
-            if compared(session, pid, name, written).holds(session.state):
+            if parse_comparison(session, pid, name, written).holds(session.state):
                 yield f"{pid}.{name}", written
 
 
-def _steps(
+def _merge_steps(
     lines: Sequence[str], executed: Sequence[tuple[range, ScenarioStep]], ends: Sequence[int]
 ) -> list[ScenarioStep]:
     """Interleave the executed script steps with the user's own commands, which end at `ends`."""
     steps: list[ScenarioStep] = []
     here = 0
-    for taken, step in _surviving(executed, len(lines)):
+    for taken, step in _drop_undone(executed, len(lines)):
         first, last = taken.start - 1, taken.stop - 1
-        steps += _own(lines, here, first, ends)
+        steps += _user_steps(lines, here, first, ends)
         steps.append(
             ScenarioStep(say=step.say, ask=step.ask, notes=step.notes, do=list(lines[first:last]))
         )
         here = last
-    return [*steps, *_own(lines, here, len(lines), ends)] or [ScenarioStep()]
+    return [*steps, *_user_steps(lines, here, len(lines), ends)] or [ScenarioStep()]
 
 
-def _surviving(
+def _drop_undone(
     executed: Sequence[tuple[range, ScenarioStep]], end: int
 ) -> list[tuple[range, ScenarioStep]]:
     """Omit the script steps that rewind the run, and the steps that they undid."""
@@ -129,33 +129,33 @@ def _surviving(
     return kept[::-1]
 
 
-def _own(
+def _user_steps(
     lines: Sequence[str], first: int, last: int, ends: Sequence[int]
 ) -> Iterator[ScenarioStep]:
     """Yield one step for each user command between two session steps."""
     if first < last:
-        between = [end for end in ends if first < end < last][-SEPARATE:]
+        between = [end for end in ends if first < end < last][-MAX_SEPARATE_STEPS:]
         for begin, end in pairwise([first, *between, last]):
             yield ScenarioStep(do=list(lines[begin:end]))
 
 
-def script(session: Session) -> list[str]:
+def script_lines(session: Session) -> list[str]:
     """Return the lines of the notation that lead from the start to the current state."""
-    return run_to_end(_spelling(session))
+    return run_to_end(_spell_history(session))
 
 
-def _spelling(session: Session) -> Generator[int, None, list[str]]:
+def _spell_history(session: Session) -> Generator[int, None, list[str]]:
     history = session.history
     lines = []
     before = history.at(0)
     for step, result in history.walk(1, history.step):
-        lines.append(_line(session, before, history.action(step)))
+        lines.append(_spell_action(session, before, history.action(step)))
         before = result.state
         yield step
     return lines
 
 
-def saving(
+def save_in_slices(
     session: Session,
     path: Path,
     title: str,
@@ -167,16 +167,16 @@ def saving(
 
     `solves` names the attempted challenge. Raises BadInput.
     """
-    lines = yield from _spelling(session)
+    lines = yield from _spell_history(session)
     for _ in session.judging():
         yield len(lines)
-    scenario = _scenario(session, lines, title, lesson, executed)
+    scenario = _build_scenario(session, lines, title, lesson, executed)
     write(msgspec.structs.replace(scenario, solves=solves), path)
 
 
 def write(scenario: Scenario, path: Path) -> None:
     """Write a scenario completely or not at all. Raises BadInput."""
-    protocol = seen_from(path, scenario.protocol)
+    protocol = relative_to(path, scenario.protocol)
     if scenario.solves and Path(protocol).is_absolute():  # a solution goes to another machine
         try:
             protocol = Path(os.path.relpath(protocol, path.parent.resolve())).as_posix()
@@ -185,20 +185,20 @@ def write(scenario: Scenario, path: Path) -> None:
     write_text(dump(msgspec.structs.replace(scenario, protocol=protocol)), path)
 
 
-def seen_from(path: Path, protocol: str) -> str:
+def relative_to(path: Path, protocol: str) -> str:
     """Name a protocol in or below the file's folder by a relative path, so both can be moved."""
     if program_names.is_program(protocol):
-        workload, program = program_names.split(protocol)
-        return program_names.program_name(workload, seen_from(path, program))
+        workload, program = program_names.split_name(protocol)
+        return program_names.program_name(workload, relative_to(path, program))
     folder = path.parent.resolve()
     if Path(protocol).is_absolute() and Path(protocol).is_relative_to(folder):
         return Path(protocol).relative_to(folder).as_posix()
     return protocol
 
 
-def _line(session: Session, before: State, action: SessionAction) -> str:
+def _spell_action(session: Session, before: State, action: SessionAction) -> str:
     """Format an action, naming its message by kind and link if unambiguous, or else by id."""
-    if not isinstance(action, MessageAction) or len(before.flights) > CROWDED:
+    if not isinstance(action, MessageAction) or len(before.flights) > MAX_DESCRIBED_MESSAGES:
         return spell(before, action)
     flight = before.flights[action.key]
     src, dst, message = flight.envelope.src, flight.envelope.dst, flight.envelope.message

@@ -21,19 +21,19 @@ MAX_STEPS = 5_000
 """The maximum number of steps to look ahead."""
 
 
-def until(session: Session, wanted: str) -> c.RunCommand:
+def find_run_until(session: Session, wanted: str) -> c.RunCommand:
     """Return the fair run after which the condition first holds. Raises BadInput if the condition
     is invalid or never holds.
     """
-    return run_to_end(looking(session, wanted))
+    return run_to_end(look_ahead(session, wanted))
 
 
-def looking(session: Session, wanted: str) -> Generator[int, None, c.RunCommand]:
-    """Compute `until` incrementally, yielding the number of steps tried."""
+def look_ahead(session: Session, wanted: str) -> Generator[int, None, c.RunCommand]:
+    """Compute `find_run_until` incrementally, yielding the number of steps tried."""
     condition = read(session, wanted)
     if condition.holds(session.state):
         raise BadInput(f"this is already true: {condition.words}")
-    state, run = session.state, _ahead(wanted)
+    state, run = session.state, _make_schedule(wanted)
     for steps in range(1, MAX_STEPS + 1):
         action = run.next(state)
         if action is None:
@@ -51,7 +51,7 @@ def looking(session: Session, wanted: str) -> Generator[int, None, c.RunCommand]
     raise BadInput(f"{wanted} does not hold within {MAX_STEPS:,} steps of the fair schedule")
 
 
-def _ahead(wanted: str) -> Schedule:
+def _make_schedule(wanted: str) -> Schedule:
     """Return the fair schedule with which to look ahead for a condition.
 
     It stops when the run repeats itself, unless the condition is on a field: a counter may still

@@ -4,25 +4,29 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from playground.teaching.compare.lane_view import TAGS
+from playground.teaching.compare.lane_view import VERDICT_TAGS
 from playground.teaching.compare.lanes import ComparisonRow, LaneSummary
-from playground.text.styled_text import Cell, Line, line, visible
-from playground.views.view import at_once
+from playground.text.styled_text import Cell, Line, line, make_visible
+from playground.views.view import group_by_fact
 
 
-def differences(row: ComparisonRow) -> list[Line]:
+def describe_differences(row: ComparisonRow) -> list[Line]:
     """Return the verdicts that distinguish the lanes or, if none do, their outputs."""
     lanes = [*row.views.values()]
-    facts = [(*_verdicts(lane, lanes),) for lane in lanes]
+    facts = [(*_verdict_facts(lane, lanes),) for lane in lanes]
     if not row.differs:
-        return [_line("No difference", (*facts[0], *_outputs(lanes[0])), "no output yet")]
+        return [
+            _format_line("No difference", (*facts[0], *_output_facts(lanes[0])), "no output yet")
+        ]
     nothing = f"nothing is {'violated' if any(lane.broken for lane in lanes) else 'blocked'}"
     if len({*facts}) == 1:
-        facts, nothing = [_outputs(lane) for lane in lanes], "no output yet"
-    return [_line(name, cells, nothing) for name, cells in zip(row.views, facts, strict=True)]
+        facts, nothing = [_output_facts(lane) for lane in lanes], "no output yet"
+    return [
+        _format_line(name, cells, nothing) for name, cells in zip(row.views, facts, strict=True)
+    ]
 
 
-def _verdicts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[Cell]:
+def _verdict_facts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[Cell]:
     if lane.broken:
         yield f"{', '.join(map(lane.short_title, lane.broken))} violated", "bad"
     if waiting := lane.partition_status.waiting:
@@ -31,16 +35,18 @@ def _verdicts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[Cell]
         waiting or lane.broken
     )  # all that matters to clients
     for goal, word in () if sufficient else lane.goals:
-        if word not in TAGS or any(dict(other.goals).get(goal, word) != word for other in lanes):
-            yield f"{lane.short_title(goal)}: {word}", TAGS.get(word, "bad")
+        if word not in VERDICT_TAGS or any(
+            dict(other.goals).get(goal, word) != word for other in lanes
+        ):
+            yield f"{lane.short_title(goal)}: {word}", VERDICT_TAGS.get(word, "bad")
     for command in lane.refused:
         yield f"refused: {command}", "refusal"
 
 
-def _outputs(lane: LaneSummary) -> tuple[Cell, ...]:
-    return tuple((f"{who} {what}", "") for who, what in at_once(lane.outputs))
+def _output_facts(lane: LaneSummary) -> tuple[Cell, ...]:
+    return tuple((f"{who} {what}", "") for who, what in group_by_fact(lane.outputs))
 
 
-def _line(name: str, facts: Sequence[Cell], nothing: str) -> Line:
-    cells = [cell for text, tag in facts for cell in ((visible(text), tag), ("; ", "dim"))]
-    return line((f"{visible(name)}: ", "strong"), *cells[:-1] or [(nothing, "dim")])
+def _format_line(name: str, facts: Sequence[Cell], nothing: str) -> Line:
+    cells = [cell for text, tag in facts for cell in ((make_visible(text), tag), ("; ", "dim"))]
+    return line((f"{make_visible(name)}: ", "strong"), *cells[:-1] or [(nothing, "dim")])

@@ -12,9 +12,9 @@ from playground.session.long_run import (
     Cancelled,
     LongTask,
     Pace,
-    Parts,
-    run_in_parts,
-    steps_of,
+    Slices,
+    estimate_steps,
+    run_in_slices,
 )
 from playground.session.session import Session
 from playground.text.commands import Command, RunCommand
@@ -57,12 +57,12 @@ def take_turn(
     run after the same number of steps in every lane.
     """
     commands = {name: [*map(parse, lines[name])] for name in sessions}
-    total = sum(steps_of(command) for own in commands.values() for command in own)
+    total = sum(estimate_steps(command) for own in commands.values() for command in own)
     turn = Turn(heading, scripted, {name: s.state.step for name, s in sessions.items()})
-    return LongTask(heading, total, _Lanes(sessions, turn).play(commands))
+    return LongTask(heading, total, _TurnRunner(sessions, turn).play(commands))
 
 
-class _Lanes:
+class _TurnRunner:
     """The state of a command or script step that is being executed in all lanes."""
 
     def __init__(self, sessions: Mapping[str, Session], turn: Turn) -> None:
@@ -72,13 +72,13 @@ class _Lanes:
         turn.lines = {name: [] for name in sessions}
         turn.refused = {name: [] for name in sessions}
 
-    def play(self, commands: Mapping[str, Sequence[Command]]) -> Parts[Turn]:
+    def play(self, commands: Mapping[str, Sequence[Command]]) -> Slices[Turn]:
         """Execute the commands, then compute the verdicts, which can take just as long."""
         for name, session in self._sessions.items():
             session.listeners.append(self._turn.lines[name].append)
         try:
             for row in zip_longest(*commands.values()):
-                yield from self._row(dict(zip(commands, row, strict=True)))
+                yield from self._execute_row(dict(zip(commands, row, strict=True)))
         except Cancelled:
             self._turn.cut_short = True
         finally:
@@ -90,20 +90,20 @@ class _Lanes:
                     yield self._done
         return self._turn
 
-    def _row(self, row: Mapping[str, Command | None]) -> Parts[None]:
+    def _execute_row(self, row: Mapping[str, Command | None]) -> Slices[None]:
         """Execute one command in each lane."""
-        runs: dict[str, Parts[None]] = {}
+        runs: dict[str, Slices[None]] = {}
         pace, steps = Pace(), 0
         for name, command in row.items():
             if isinstance(command, RunCommand) and command.long:
-                runs[name] = run_in_parts(self._sessions[name], command, pace=pace)
+                runs[name] = run_in_slices(self._sessions[name], command, pace=pace)
                 steps += command.steps
             elif command is not None:
                 try:
                     self._sessions[name].do(command)
                 except BadInput as error:
                     self._turn.refused[name].append(error.sentence)
-                self._done += steps_of(command)
+                self._done += estimate_steps(command)
                 yield self._done
         try:
             yield from self._run(runs, pace)
@@ -116,7 +116,7 @@ class _Lanes:
         self._done += steps
         yield self._done
 
-    def _run(self, runs: dict[str, Parts[None]], pace: Pace) -> Parts[None]:
+    def _run(self, runs: dict[str, Slices[None]], pace: Pace) -> Slices[None]:
         """Advance all runs in batches of equal size."""
         steps = dict.fromkeys(runs, 0)
         while runs:

@@ -13,11 +13,11 @@ from playground.catalog.comparison import Lane, load
 from playground.protocol.services import Executed
 from playground.session.long_run import LongTask
 from playground.session.playback import expectations
-from playground.session.playback.expectations import Expectation, flat
+from playground.session.playback.expectations import Expectation, flatten
 from playground.session.session import Session
 from playground.teaching.compare.lane_command import Turn, take_turn
 from playground.teaching.compare.partition_status import PartitionStatus, partition_status
-from playground.text.errors import BadInput, unknown
+from playground.text.errors import BadInput, describe_unknown
 from playground.text.grammar import parse
 from playground.text.property_names import full_title
 from playground.values import Map, text
@@ -25,7 +25,7 @@ from playground.values import Map, text
 GOAL_PHRASES = {"open": "not reached yet", "livelock": "stuck in a livelock"}
 """The verdicts on a goal that are unclear as a single word."""
 
-HISTORY = frozenset({"undo", "redo", "goto", "bookmark"})
+HISTORY_COMMANDS = frozenset({"undo", "redo", "goto", "bookmark"})
 """Commands that move through the history. They are not suggested, as lanes undo only together."""
 
 
@@ -109,7 +109,7 @@ class SideBySide:
         self.file = load(path, lanes or [])
         self.comparison = self.file.comparison
         self._numbers = {lane.name: i for i, lane in enumerate(self.comparison.lane)}
-        self.lanes = [*map(self._chosen, lanes)] if lanes else self.comparison.lane
+        self.lanes = [*map(self._find_lane, lanes)] if lanes else self.comparison.lane
         names = [lane.name for lane in self.lanes]
         for name in names:
             if names.count(name) > 1:
@@ -118,7 +118,7 @@ class SideBySide:
             raise BadInput(
                 f"a comparison needs at least two lanes; choose from {', '.join(self._numbers)}"
             )
-        self.sessions = {lane.name: self._opened(lane) for lane in self.lanes}
+        self.sessions = {lane.name: self._open_lane(lane) for lane in self.lanes}
         self.turns: list[Turn] = []
         self.rows: list[ComparisonRow] = []
         """The result of each turn."""
@@ -156,7 +156,7 @@ class SideBySide:
             raise BadInput("the script has ended")
         written = self.comparison.step[self.done].do if line is None else line.split("\n")
         meant = {
-            lane.name: [m for each in written for m in self._meant(lane, each)]
+            lane.name: [m for each in written for m in self._expand_line(lane, each)]
             for lane in self.lanes
         }
         heading = f"step {self.done + 1} of the script" if line is None else line
@@ -188,7 +188,7 @@ class SideBySide:
         compared = [
             (name, e)
             for name, session in self.sessions.items()
-            for what, expected in flat(session, step.expect.get(name, {}))
+            for what, expected in flatten(session, step.expect.get(name, {}))
             for e in expectations.compare(session, number + 1, what, expected)
         ]
         return ComparisonRow(number + 1, step.say, views, compared)
@@ -205,7 +205,7 @@ class SideBySide:
     def copy(self, name: str) -> Session:
         """Return an independent copy of a lane's session."""
         lane = next(lane for lane in self.lanes if lane.name == name)
-        session = self._opened(lane)
+        session = self._open_lane(lane)
         session.history = self.sessions[name].history.alone()
         return session
 
@@ -220,10 +220,13 @@ class SideBySide:
         found: list[tuple[str, Expectation]] = []
         for lane in self.lanes:
             session = self.sessions[lane.name]
-            for what, expected in flat(session, lane.end):
+            for what, expected in flatten(session, lane.end):
                 compared = expectations.compare(session, 0, what, expected)
                 found += [(lane.name, e) for e in compared]
-            found += [(lane.name, e) for e in expectations.surprises(session, self._tables(lane))]
+            found += [
+                (lane.name, e)
+                for e in expectations.unexpected_bugs(session, self._expectation_tables(lane))
+            ]
         return found
 
     def warnings(self) -> list[str]:
@@ -232,13 +235,13 @@ class SideBySide:
         return [
             f"{lane.name}: {warning}"
             for lane in self.lanes
-            for warning in further(self.sessions[lane.name], self._tables(lane))
+            for warning in further(self.sessions[lane.name], self._expectation_tables(lane))
         ]
 
-    def _tables(self, lane: Lane) -> list[dict[str, object]]:
+    def _expectation_tables(self, lane: Lane) -> list[dict[str, object]]:
         return [lane.end, *(step.expect.get(lane.name, {}) for step in self.file.comparison.step)]
 
-    def _meant(self, lane: Lane, line: str, *keys: str | int) -> list[str]:
+    def _expand_line(self, lane: Lane, line: str, *keys: str | int) -> list[str]:
         """Return the commands that a script line stands for in a lane, expanding `$variables`.
 
         A line that is a single variable may expand to any number of commands. `keys` locate the
@@ -246,21 +249,21 @@ class SideBySide:
         """
         for word in re.findall(r"\$(\w+)", line):
             if word not in lane.words:
-                sentence = unknown(f"word of lane {lane.name}", word, lane.words)
+                sentence = describe_unknown(f"word of lane {lane.name}", word, lane.words)
                 raise BadInput(sentence, self.file.place(*keys) if keys else None)
         if re.fullmatch(r"\$\w+", line):
             meant = lane.words[line[1:]]
             return meant if isinstance(meant, list) else [meant] * bool(meant)
         return [re.sub(r"\$(\w+)", lambda m: str(lane.words[m.group(1)]), line)]
 
-    def _chosen(self, name: str) -> Lane:
+    def _find_lane(self, name: str) -> Lane:
         for lane in self.comparison.lane:
             if name in (lane.name, lane.protocol, lane.protocol.split("/")[-1]):
                 return lane
         known = [n for lane in self.comparison.lane for n in (lane.name, lane.protocol)]
-        raise BadInput(unknown(f"lane of {self.path.stem}", name, known))
+        raise BadInput(describe_unknown(f"lane of {self.path.stem}", name, known))
 
-    def _opened(self, lane: Lane) -> Session:
+    def _open_lane(self, lane: Lane) -> Session:
         try:
             protocol = catalog.load(lane.protocol, self.path.parent)
             model = lane.model.over(protocol.model(protocol.setup(lane.setup)))
@@ -278,25 +281,25 @@ class SideBySide:
             for name in step.expect:
                 if name not in self._numbers:
                     where = self.file.place("step", number, "expect", name)
-                    raise BadInput(unknown("lane", name, self._numbers), where)
+                    raise BadInput(describe_unknown("lane", name, self._numbers), where)
             for lane in self.lanes:
                 for i, written in enumerate(step.do):
-                    for line in self._meant(lane, written, "step", number, "do", i):
-                        self._parsed(line, "step", number, "do", i)
+                    for line in self._expand_line(lane, written, "step", number, "do", i):
+                        self._check_syntax(line, "step", number, "do", i)
                 expected = step.expect.get(lane.name, {})
-                self._known(lane, expected, "step", number, "expect", lane.name)
+                self._check_expectations(lane, expected, "step", number, "expect", lane.name)
         for lane in self.lanes:
-            self._known(lane, lane.end, "lane", self._numbers[lane.name], "end")
+            self._check_expectations(lane, lane.end, "lane", self._numbers[lane.name], "end")
 
-    def _parsed(self, line: str, *keys: str | int) -> None:
+    def _check_syntax(self, line: str, *keys: str | int) -> None:
         try:
             parse(line)
         except BadInput as error:
             raise error.at(self.file.place(*keys)) from None
 
-    def _known(self, lane: Lane, table: dict[str, Any], *keys: str | int) -> None:
+    def _check_expectations(self, lane: Lane, table: dict[str, Any], *keys: str | int) -> None:
         session = self.sessions[lane.name]
-        for what, expected in flat(session, table):
+        for what, expected in flatten(session, table):
             try:
                 expectations.check(session, what, expected)
             except BadInput as error:

@@ -16,7 +16,7 @@ from playground.protocol.consistency import registers as kinds
 from playground.protocol.consistency.causality import convergent
 from playground.protocol.consistency.history import UNKNOWN, History, format_value
 from playground.session.session import Session
-from playground.views.view import positional
+from playground.views.view import format_positional
 
 
 @dataclass(frozen=True)
@@ -91,7 +91,7 @@ def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]
 def partition_status(session: Session) -> PartitionStatus:
     """Return the current partition status of a session."""
     world = session.world
-    parts = sides(world)
+    parts = partition_sides(world)
     sees = {observation for p in session.properties for observation in p.sees}
     if registers.operations in sees:
         events, busy = world.told(registers.operations), registers.waiting(world)
@@ -106,20 +106,20 @@ def partition_status(session: Session) -> PartitionStatus:
         ClientStatus(
             pid,
             side,
-            positional(asked[pid]),
-            _answer(last[pid]),
-            _available(last[pid], pid in busy, pid in world.down),
-            consistent(history, {pid}),
+            format_positional(asked[pid]),
+            _format_answer(last[pid]),
+            _is_available(last[pid], pid in busy, pid in world.down),
+            is_consistent(history, {pid}),
         )
         for side, part in enumerate(parts)
         for pid in part
         if pid in asked
     ]
-    totals = tuple(_totals(parts, clients, history))
+    totals = tuple(_side_totals(parts, clients, history))
     return PartitionStatus(parts, tuple(clients), totals, convergent(history).holds, len(events))
 
 
-def _available(last: Event, waits: bool, down: bool) -> bool | None:
+def _is_available(last: Event, waits: bool, down: bool) -> bool | None:
     """Return whether a client is available, or None if it has crashed since its request."""
     return False if waits else None if down or isinstance(last, Input | Crashed) else True
 
@@ -147,16 +147,16 @@ def _as_register(world: World) -> tuple[tuple[Pid, Event], ...]:
     return events
 
 
-def _answer(last: Event) -> str:
+def _format_answer(last: Event) -> str:
     match last:
         case Input() | Crashed():
             return ""
         case registers.Returned(value):
             return format_value(value)
-    return positional(last)
+    return format_positional(last)
 
 
-def sides(world: World) -> tuple[tuple[Pid, ...], ...]:
+def partition_sides(world: World) -> tuple[tuple[Pid, ...], ...]:
     """Return the connected components of the network, counting only links that work both ways."""
     rest = list(world.rules.pids)
     parts = []
@@ -165,7 +165,7 @@ def sides(world: World) -> tuple[tuple[Pid, ...], ...]:
         border = [rest[0]]
         while border:
             here = border.pop()
-            near = {p for p in rest if p not in part and _linked(world, here, p)}
+            near = {p for p in rest if p not in part and _are_linked(world, here, p)}
             part |= near
             border += near
         parts.append(tuple(p for p in rest if p in part))
@@ -173,7 +173,7 @@ def sides(world: World) -> tuple[tuple[Pid, ...], ...]:
     return tuple(parts)
 
 
-def consistent(history: History, readers: Collection[Pid]) -> bool | None:
+def is_consistent(history: History, readers: Collection[Pid]) -> bool | None:
     """Check that all writes and these clients' reads are linearizable; None without any reads."""
     reads = {op for op in history if kinds.is_read(op)}
     own = {op for op in reads if op.process in readers and op.result is not UNKNOWN}
@@ -182,16 +182,16 @@ def consistent(history: History, readers: Collection[Pid]) -> bool | None:
     return kinds.atomic([op for op in history if op in own or op not in reads]).holds
 
 
-def _linked(world: World, a: Pid, b: Pid) -> bool:
+def _are_linked(world: World, a: Pid, b: Pid) -> bool:
     return (a, b) not in world.cuts and (b, a) not in world.cuts
 
 
-def _totals(
+def _side_totals(
     parts: tuple[tuple[Pid, ...], ...], clients: list[ClientStatus], history: History
 ) -> Iterator[ClientStatus]:
     for side, part in enumerate(parts):
         served = [s.available for s in clients if s.side == side and s.available is not None]
         name = f"side {side + 1} ({' '.join(part)})" if len(parts) > 1 else "everybody"
         yield ClientStatus(
-            name, side, "", "", all(served) if served else None, consistent(history, part)
+            name, side, "", "", all(served) if served else None, is_consistent(history, part)
         )

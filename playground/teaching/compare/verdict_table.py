@@ -6,13 +6,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from playground.session.session import Session
-from playground.session.verdicts import Word
-from playground.teaching.compare.lane_view import TAGS
+from playground.session.verdicts import Status
+from playground.teaching.compare.lane_view import VERDICT_TAGS
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.partition_status import phases
 from playground.text.property_names import short_titles
-from playground.text.styled_text import Line, line, pad, visible, width
-from playground.views.view import SIGNS
+from playground.text.styled_text import Line, line, make_visible, pad, width
+from playground.views.view import VERDICT_SYMBOLS
 
 
 class VerdictTable(NamedTuple):
@@ -41,8 +41,8 @@ def verdict_table(side_by_side: SideBySide) -> VerdictTable:
         {name: (status.available, status.consistent) for name, status in lane} for lane in by_lane
     ]
     if past and all(lanes):
-        names = _in_order(lanes)
-        rows = [(name, [_served(lane.get(name)) for lane in lanes]) for name in names]
+        names = _ordered_keys(lanes)
+        rows = [(name, [_availability_cell(lane.get(name)) for lane in lanes]) for name in names]
         return VerdictTable("avail. consistent", [(name, r, r) for name, r in rows])
     verdicts = [_key_verdicts(session) for session in side_by_side.sessions.values()]
     return VerdictTable(
@@ -50,10 +50,10 @@ def verdict_table(side_by_side: SideBySide) -> VerdictTable:
         [
             (
                 name,
-                [_word(words.get(name), brief=False) for words in verdicts],
-                [_word(words.get(name), brief=True) for words in verdicts],
+                [_verdict_cell(words.get(name), brief=False) for words in verdicts],
+                [_verdict_cell(words.get(name), brief=True) for words in verdicts],
             )
-            for name in _in_order(verdicts)
+            for name in _ordered_keys(verdicts)
         ],
     )
 
@@ -64,7 +64,9 @@ def availability_lines(side_by_side: SideBySide, columns: int) -> list[Line]:
     if not table.about:
         return []
     legend = "Available? Consistent?"
-    names = [f"{number} {visible(name)}" for number, name in enumerate(side_by_side.sessions, 1)]
+    names = [
+        f"{number} {make_visible(name)}" for number, name in enumerate(side_by_side.sessions, 1)
+    ]
     each = max(len("A✓ C✓"), *(width(phase) for phase, _, _ in table.rows)) + 2
     recent = table.rows[-max((columns - len(legend)) // each, 1) :]
     first = min(max(map(width, (legend, *names))), columns - each * len(recent))
@@ -79,12 +81,12 @@ def availability_lines(side_by_side: SideBySide, columns: int) -> list[Line]:
     return lines
 
 
-def _in_order(tables: Iterable[Mapping[str, object]]) -> list[str]:
+def _ordered_keys(tables: Iterable[Mapping[str, object]]) -> list[str]:
     """Return the distinct keys of the tables, in order of appearance."""
     return [*dict.fromkeys(name for table in tables for name in table)]
 
 
-def _key_verdicts(session: Session) -> dict[str, Word]:
+def _key_verdicts(session: Session) -> dict[str, Status]:
     """Return the verdicts on agreement, on the goals, and on any violated property."""
     goals = {p.name for p in session.properties if p.kind == "eventually"}
     words = session.verdicts().items()
@@ -92,14 +94,14 @@ def _key_verdicts(session: Session) -> dict[str, Word]:
     return {titles[n]: w for n, w in words if n == "agreement" or n in goals or w == "violated"}
 
 
-def _served(status: tuple[bool | None, bool | None] | None) -> Line:
+def _availability_cell(status: tuple[bool | None, bool | None] | None) -> Line:
     signs = {True: ("✓", "good"), False: ("✗", "bad"), None: ("–", "dim")}
     available, consistent = status or (None, None)
     return line(signs[available], " ", signs[consistent])
 
 
-def _word(word: Word | None, brief: bool) -> Line:
+def _verdict_cell(word: Status | None, brief: bool) -> Line:
     if word is None:
         return line(("–", "dim"))
-    tag = TAGS.get(word, "bad")
-    return line((SIGNS[word], tag), *(() if brief else ((f" {word}", tag),)))
+    tag = VERDICT_TAGS.get(word, "bad")
+    return line((VERDICT_SYMBOLS[word], tag), *(() if brief else ((f" {word}", tag),)))

@@ -18,13 +18,13 @@ from typing import NamedTuple
 from playground.catalog.scenario import Challenge, ScenarioFile
 from playground.core.enabled import next_inputs
 from playground.core.step import Step, perform
-from playground.search.counterexample import follow
+from playground.search.counterexample import replay_actions
 from playground.search.option_table import BUDGETS
 from playground.search.request import default_limits, format_limit, read, run_request
-from playground.session.long_run import run_in_parts
+from playground.session.long_run import run_in_slices
 from playground.session.playback.conditions import read as read_condition
 from playground.session.playback.playback import Playback
-from playground.session.playback.save import script
+from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
@@ -34,11 +34,11 @@ from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.values import Map, replace
 
-MOVES = ("deliver", "fire", "tick", "crash", "recover", "choose", "ask")
-FREE = ("deliver", "tick", "advance", "choose", "ask", "hold", "release", "heal")
+MOVE_VERBS = ("deliver", "fire", "tick", "crash", "recover", "choose", "ask")
+FREE_VERBS = ("deliver", "tick", "advance", "choose", "ask", "hold", "release", "heal")
 """The commands that are always allowed."""
 
-BUDGET = {
+BUDGET_OF_VERB = {
     "crash": "crashes",
     "recover": "recoveries",
     "fire": "timers",
@@ -54,7 +54,13 @@ BUDGET = {
 
 ANY_VIOLATION = "a property is violated"
 
-COUNTED = {"reliable links", "no duplication", "crash bound", "crash-stop", "byzantine bound"}
+BUDGETED_ASSUMPTIONS = {
+    "reliable links",
+    "no duplication",
+    "crash bound",
+    "crash-stop",
+    "byzantine bound",
+}
 """The assumptions that a solution may violate, as long as it stays within the fault budget."""
 
 
@@ -77,7 +83,7 @@ class Task:
             raise BadInput(f"{file.path.name} is not a challenge: it has no [challenge] table")
         self.file = file
         self.challenge: Challenge = file.scenario.challenge
-        begun = _begun(file)
+        begun = _open_session(file)
         self.start = begun.state
         self._property = begun.protocol.property
         try:
@@ -114,7 +120,7 @@ class Task:
 
         Raises BadInput if they take more than `max_steps` steps after the challenge's own.
         """
-        session, last = _begun(self.file, script=False), self.start.step + max_steps
+        session, last = _open_session(self.file, script=False), self.start.step + max_steps
         try:
             for line in lines:
                 if self._reaches_goal(session, line, last) or session.state.step > last:
@@ -123,7 +129,7 @@ class Task:
             return Grade(0, self.challenge.par, f"it can't be replayed: {error.sentence}")
         if session.state.step > last:
             raise BadInput(f"over the limit of {max_steps:,} steps (--steps)")
-        return self.judge(session)
+        return self.grade_session(session)
 
     def _reaches_goal(self, session: Session, line: str, last: int) -> bool:
         """Execute a line. If it reaches the goal, leave the session at the step that did."""
@@ -131,7 +137,7 @@ class Task:
         parts: Iterable[object]
         if isinstance(command, RunCommand):
             steps = min(command.steps, last + 1 - checked)
-            parts = chain(run_in_parts(session, replace(command, steps=steps)), [None])
+            parts = chain(run_in_slices(session, replace(command, steps=steps)), [None])
         else:
             parts = [session.do(command)]
         for _ in parts:
@@ -143,22 +149,24 @@ class Task:
             checked = session.state.step
         return self.start.step < checked <= last and self._is_stuck(session)
 
-    def judge(self, session: Session) -> Grade:
+    def grade_session(self, session: Session) -> Grade:
         """Grade the run that led to a session's current state."""
         first, par = self.start.step, self.challenge.par
         if session.state.step < first or session.history.at(first).world != self.start.world:
             return Grade(0, par, "it does not start from the challenge's initial state")
-        reached = self._reached(session)
+        reached = self._find_goal_step(session)
         if reached is not None and reached <= first:
             return Grade(0, par, "the goal already holds before the first move", reached=True)
-        done = script(session)[first:reached]
-        moves = sum(map(_is_move, done)) + _crashes_after_all(session, first, first + len(done))
+        done = script_lines(session)[first:reached]
+        moves = sum(map(_is_move, done)) + _count_late_crashes(session, first, first + len(done))
         asked = {n + 1 for n, line in enumerate(done, start=first) if line.startswith("ask ")}
         forged = count_forgeries(session.history, first, first + len(done))
-        wrong = next(self._overspent(done, forged), "") or next(self._outside(session, reached), "")
+        wrong = next(self._check_budgets(done, forged), "") or next(
+            self._check_rules(session, reached), ""
+        )
         if not all(_is_due(session, step) for step in asked):
             wrong = "additional inputs are not allowed"
-        if self._took_too_long(session, reached):
+        if self._exceeds_horizon(session, reached):
             wrong = f"it takes longer than {self.limits['horizon']}"
         if reached is None:
             wrong = wrong or f"the goal is not reached: {self.goal}"
@@ -166,14 +174,14 @@ class Task:
 
     def prove(self) -> Grade | None:
         """Search for a shortest solution and return its grade, or None if the search finds none."""
-        session = _begun(self.file)
+        session = _open_session(self.file)
         found = run_request(session, self.request)
         if found.result.violation is None:
             return None
-        follow(session, found.actions)
-        return self.judge(session)
+        replay_actions(session, found.actions)
+        return self.grade_session(session)
 
-    def _reached(self, session: Session) -> int | None:
+    def _find_goal_step(self, session: Session) -> int | None:
         """Return the step that reached the goal, if one did."""
         reached = self._first_goal_step(session, self.start.step)
         return session.state.step if reached is None and self._is_stuck(session) else reached
@@ -183,7 +191,7 @@ class Task:
 
         Dead ends and livelocks can't be seen in a single state; `_is_stuck` checks those.
         """
-        states = _states(session, since)
+        states = _walk_states(session, since)
         if self.request.verb == "way":
             holds = read_condition(session, self.request.what).holds
             return next((state.step for state in states if holds(state)), None)
@@ -204,7 +212,7 @@ class Task:
         named = {self._property(name).name for name in self.request.what.split()}
         return named or {p.name for p in session.properties if p.kind != "eventually"}
 
-    def _took_too_long(self, session: Session, reached: int | None) -> bool:
+    def _exceeds_horizon(self, session: Session, reached: int | None) -> bool:
         """Check whether the run exceeded the time horizon, in models with clocks."""
         begun = self.start.world.time
         end = session.history.at(session.state.step if reached is None else reached).world.time
@@ -213,10 +221,10 @@ class Task:
             return False
         return bool(end.now - begun.now > horizon)
 
-    def _overspent(self, lines: Sequence[str], forged: int) -> Iterator[str]:
+    def _check_budgets(self, lines: Sequence[str], forged: int) -> Iterator[str]:
         """Yield a reason for each fault that is not allowed or exceeds its limit."""
-        faults = [line for line in lines if line.split()[0] not in FREE]
-        budgets = [_budget(line) for line in faults]
+        faults = [line for line in lines if line.split()[0] not in FREE_VERBS]
+        budgets = [_budget_name(line) for line in faults]
         used = Counter(budgets) + Counter(forgeries=forged)
         for line, budget in zip(faults, budgets, strict=True):
             limit = self.limits.get(budget, 0)
@@ -227,21 +235,21 @@ class Task:
         if forged > (limit := self.limits["forgeries"] or 0):
             yield f"its strategies forge {forged} of their messages, and the limit is {limit}"
 
-    def _outside(self, session: Session, reached: int | None) -> Iterator[str]:
+    def _check_rules(self, session: Session, reached: int | None) -> Iterator[str]:
         """Yield an error for each step that the rules of a challenge forbid.
 
         A solution may take only steps that the search could take. For example, it may not end a
         round before its messages arrive, and if there are Byzantine nodes, only they may forge.
         """
         traitors = self.limits["traitors"] or self.start.world.corrupt
-        allowed = COUNTED if traitors else COUNTED | {"auth"}
+        allowed = BUDGETED_ASSUMPTIONS if traitors else BUDGETED_ASSUMPTIONS | {"auth"}
         last = session.state.step if reached is None else reached
         for left in session.state.outside:
             if self.start.step < left.step <= last and left.breach.assumption not in allowed:
                 yield f"step {left.step} is outside the model: {left.breach.what}"
 
 
-def _begun(file: ScenarioFile, script: bool = True) -> Session:
+def _open_session(file: ScenarioFile, script: bool = True) -> Session:
     """Return a new session of the challenge, after its script or before it."""
     playback = Playback(file, again=False)
     for _ in playback.play(None if script else 0):
@@ -249,19 +257,19 @@ def _begun(file: ScenarioFile, script: bool = True) -> Session:
     return playback.session
 
 
-def _states(session: Session, since: int) -> Iterator[State]:
+def _walk_states(session: Session, since: int) -> Iterator[State]:
     yield session.history.at(since)
     for _, result in session.history.walk(since + 1, session.state.step):
         yield result.state
 
 
-def _budget(line: str) -> str:
+def _budget_name(line: str) -> str:
     """Return the name of the fault budget that a command counts against, or "".
 
     Replaying a message to a different receiver counts as a forgery.
     """
     verb = line.split()[0]
-    return "forgeries" if verb == "replay" and " to=" in line else BUDGET.get(verb, "")
+    return "forgeries" if verb == "replay" and " to=" in line else BUDGET_OF_VERB.get(verb, "")
 
 
 def _is_move(line: str) -> bool:
@@ -269,10 +277,10 @@ def _is_move(line: str) -> bool:
 
     A crash in the middle of a step does not count separately from that step.
     """
-    return line.split()[0] in MOVES and not (line.startswith("crash") and " after=" in line)
+    return line.split()[0] in MOVE_VERBS and not (line.startswith("crash") and " after=" in line)
 
 
-def _crashes_after_all(session: Session, first: int, last: int) -> int:
+def _count_late_crashes(session: Session, first: int, last: int) -> int:
     """Count the mid-step crashes after step `first` that let the handler perform all its effects.
 
     Such a crash equals an ordinary crash after the step, so it counts as a separate move.
@@ -286,11 +294,11 @@ def _crashes_after_all(session: Session, first: int, last: int) -> int:
         )
         if interrupted and result.action is not None:
             whole = perform(replace(before, crash_points=Map()), result.action)
-            count += _effects(whole) == _effects(result.step)
+            count += _count_effects(whole) == _count_effects(result.step)
     return count
 
 
-def _effects(step: Step) -> int:
+def _count_effects(step: Step) -> int:
     return sum(1 for each in step.node_steps for _ in each.effects)
 
 

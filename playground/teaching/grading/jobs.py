@@ -84,11 +84,11 @@ def _check_file(path: Path, follow_links: bool) -> None:
 
 def prepare(challenge: Challenge) -> None:
     """Load a challenge. Raises BadInput if it is invalid."""
-    _task(challenge)
+    _load_task(challenge)
 
 
 def replay(challenge: Challenge, contents: Contents, max_steps: int) -> Outcome:
-    task = _task(challenge)
+    task = _load_task(challenge)
     opening = [line for step in task.file.scenario.step for line in step.do]
     if contents.is_challenge and contents.lines == opening:
         return Outcome(None, task.challenge.par, "this is a copy of the challenge, not a solution")
@@ -99,7 +99,7 @@ def replay(challenge: Challenge, contents: Contents, max_steps: int) -> Outcome:
 
 def prove(challenge: Challenge) -> Outcome:
     """Search for a shortest solution and compare its length with the stated par."""
-    task = _task(challenge)
+    task = _load_task(challenge)
     with _permissions(challenge):
         grade, par = task.prove(), task.challenge.par
     if grade is None:
@@ -109,7 +109,7 @@ def prove(challenge: Challenge) -> Outcome:
 
 
 @cache
-def _task(challenge: Challenge) -> Task:
+def _load_task(challenge: Challenge) -> Task:
     from playground.catalog.scenario import load
     from playground.teaching.grading.challenge import Task
 
@@ -118,7 +118,7 @@ def _task(challenge: Challenge) -> Task:
 
 
 def _permissions(challenge: Challenge) -> AbstractContextManager[None]:
-    from playground.catalog.modules import files_refused
+    from playground.catalog.modules import refuse_files
 
     advice = f"if this challenge is your own, pass --challenge {challenge.name}"
-    return nullcontext() if challenge.trusted else files_refused(advice)
+    return nullcontext() if challenge.trusted else refuse_files(advice)

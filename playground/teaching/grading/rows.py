@@ -8,11 +8,11 @@ import re
 from collections.abc import Iterable
 from typing import Literal, NamedTuple
 
-from playground.teaching.grading.submissions import student
-from playground.text.styled_text import visible
+from playground.teaching.grading.submissions import student_name
+from playground.text.styled_text import make_visible
 
 _MONTH = "(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*"
-_NOT_TEXT = re.compile(
+_NON_TEXT_PATTERN = re.compile(
     r"\s*(?:[=+\-@\uff1d\uff0b\uff0d\uff20].*|true|false"
     rf"|(?=.*\d)(?:[\d\s.,:/%$()e+-])*(?:{_MONTH}[\d\s.,/-]*)?)",
     re.IGNORECASE,
@@ -50,14 +50,14 @@ def as_csv(rows: Iterable[Row]) -> bytes:
     writer = csv.writer(out)
     writer.writerow(("file", "student", "challenge", "verdict", "solved", "moves", "par", "why"))
     for row in rows:
-        names = map(_as_text, (row.file, student(row.file), row.judged_by))
+        names = map(_escape_cell, (row.file, student_name(row.file), row.judged_by))
         point = int(row.solved and row.kind == "solution")
-        writer.writerow((*names, row.verdict, point, row.moves, row.par, _as_text(row.why)))
+        writer.writerow((*names, row.verdict, point, row.moves, row.par, _escape_cell(row.why)))
     text = out.getvalue()
     return text.encode("utf-8" if text.isascii() else "utf-8-sig")
 
 
-def _as_text(cell: str) -> str:
+def _escape_cell(cell: str) -> str:
     # In many locales, a spreadsheet also begins a new cell after a semicolon.
-    cell = re.sub(r';(?=[\s"]*[=+\-@])', ";'", visible(cell))
-    return f"'{cell}" if _NOT_TEXT.fullmatch(cell) else cell
+    cell = re.sub(r';(?=[\s"]*[=+\-@])', ";'", make_visible(cell))
+    return f"'{cell}" if _NON_TEXT_PATTERN.fullmatch(cell) else cell

@@ -12,21 +12,21 @@ from typing import NamedTuple
 
 from playground.text.errors import BadInput
 
-_ATTEMPT = r"_attempt_\d{4}(?:-\d\d){5}"
+_ATTEMPT_PATTERN = r"_attempt_\d{4}(?:-\d\d){5}"
 
-CLUTTER = re.compile(
+CLUTTER_PATTERN = re.compile(
     r"\._.*|\.(?!.*toml$).*|__MACOSX|__pycache__|Thumbs\.db|desktop\.ini"
-    rf"|index\.html|.*{_ATTEMPT}\.txt",
+    rf"|index\.html|.*{_ATTEMPT_PATTERN}\.txt",
     re.IGNORECASE,
 )
 """Matches the files that operating systems, archivers and learning platforms add to a download."""
 
-STUDENT = (
+STUDENT_PATTERNS = (
     re.compile(r"(.+)_\d+_assignsubmission_"),  # Moodle
-    re.compile(rf".*_([^_]+){_ATTEMPT}"),  # Blackboard
+    re.compile(rf".*_([^_]+){_ATTEMPT_PATTERN}"),  # Blackboard
     re.compile(r"(?!20\d\d-(?:20)?\d\d )\d+-\d+ - (.+?) ?- "),  # Brightspace; not an academic year
 )
-CANVAS = re.compile(r"(.+?)_(?:LATE_|late_)?\d{3,}_(?!20\d\d_)(?=\d{3,}_)")
+CANVAS_PATTERN = re.compile(r"(.+?)_(?:LATE_|late_)?\d{3,}_(?!20\d\d_)(?=\d{3,}_)")
 """Matches the student's name and IDs at the start of a file name from the Canvas platform.
 
 A year is not accepted as an ID, because course names such as cs_451_2026_fall look similar.
@@ -42,7 +42,7 @@ class Submission(NamedTuple):
     @property
     def may_be_challenge(self) -> bool:
         """Whether the file may serve as a challenge: an argument whose path names no student."""
-        return self.explicit and not student(self.file)
+        return self.explicit and not student_name(self.file)
 
 
 def collect(
@@ -55,12 +55,12 @@ def collect(
     found: dict[Path, Submission] = {}
     skipped: list[Path] = []
     for argument in arguments:
-        matches = _matches(argument)
+        matches = _expand_argument(argument)
         if matches is None:
             found[Path(argument).absolute()] = Submission(argument, True)
             continue
         paths = [
-            path for match in matches for path in _handed_in(match, skipped) if not ignore(path)
+            path for match in matches for path in _collect_files(match, skipped) if not ignore(path)
         ]
         if not paths:
             raise BadInput(f"there are no submissions in {argument}")
@@ -69,37 +69,41 @@ def collect(
     return list(found.values()), skipped
 
 
-def student(file: str) -> str:
+def student_name(file: str) -> str:
     """Return the student's name that a learning platform put into a path, or ""."""
-    label = _label(Path(file))
+    label = _match_student(Path(file))
     return label[1] if label else ""
 
 
-def _label(file: Path) -> re.Match[str] | None:
-    matches = (pattern.match(part) for part in file.parts for pattern in STUDENT)
-    return next(filter(None, matches), None) or CANVAS.match(file.name)
+def _match_student(file: Path) -> re.Match[str] | None:
+    matches = (pattern.match(part) for part in file.parts for pattern in STUDENT_PATTERNS)
+    return next(filter(None, matches), None) or CANVAS_PATTERN.match(file.name)
 
 
-def _matches(argument: str) -> list[Path] | None:
+def _expand_argument(argument: str) -> list[Path] | None:
     """Expand a folder or pattern, which Windows shells pass on as typed; None for a plain name."""
     if os.path.lexists(argument):
-        return _entries(Path(argument))
+        return _list_folder(Path(argument))
     if glob.escape(argument) == argument:
         return None
     # Brackets are more often part of a name, as in "lab [week 1]/*", than a character class.
     for pattern in (argument.replace("[", "[[]"), argument):
         if names := glob.glob(pattern, recursive=True):  # noqa: PTH207 - it may be absolute
-            return [path for path in sorted(map(Path, names)) if not CLUTTER.fullmatch(path.name)]
+            return [
+                path
+                for path in sorted(map(Path, names))
+                if not CLUTTER_PATTERN.fullmatch(path.name)
+            ]
     return []
 
 
-def _handed_in(entry: Path, skipped: list[Path]) -> list[Path]:
+def _collect_files(entry: Path, skipped: list[Path]) -> list[Path]:
     """Return the files to grade at or below `entry`, and add the others to `skipped`.
 
     If a student has exactly one TOML file, that student's other files are skipped as attachments.
     Otherwise all are kept, so that no student is missing from the gradebook.
     """
-    files = sorted(_below(entry)) or [entry]
+    files = sorted(_walk_files(entry)) or [entry]
     solutions = Counter(_owner(file) for file in files if _is_toml(file))
     attachments = {file for file in files if not _is_toml(file) and solutions[_owner(file)] == 1}
     skipped += sorted(attachments)
@@ -111,7 +115,7 @@ def _owner(file: Path) -> str | Path:
 
     It is the name and ID that the learning platform put into the path, or else the file's folder.
     """
-    label = _label(file)
+    label = _match_student(file)
     return label[0] if label else file.parent
 
 
@@ -119,20 +123,22 @@ def _is_toml(path: Path) -> bool:
     return ".toml" in path.name.lower()  # browsers and editors append ".txt" or " (1)"
 
 
-def _below(top: Path) -> Iterator[Path]:
+def _walk_files(top: Path) -> Iterator[Path]:
     pending = [top]
     while pending:
         path = pending.pop()
-        entries = None if os.path.islink(path) else _entries(path)  # noqa: PTH114 - never raises
-        if entries is None or (not entries and _label(Path(path.name))):  # an empty submission
+        entries = None if os.path.islink(path) else _list_folder(path)  # noqa: PTH114 - never raises
+        if entries is None or (
+            not entries and _match_student(Path(path.name))
+        ):  # an empty submission
             yield path
         else:
             pending += entries
 
 
-def _entries(folder: Path) -> list[Path] | None:
+def _list_folder(folder: Path) -> list[Path] | None:
     """List a folder; None for a file or a folder that can't be read."""
     try:
-        return sorted(path for path in folder.iterdir() if not CLUTTER.fullmatch(path.name))
+        return sorted(path for path in folder.iterdir() if not CLUTTER_PATTERN.fullmatch(path.name))
     except OSError:
         return None

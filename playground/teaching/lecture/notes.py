@@ -11,8 +11,8 @@ from playground.catalog.comparison import Comparison
 from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import Scenario
 from playground.teaching.lecture.place import LecturePlace
-from playground.text.markdown import paragraphs
-from playground.text.styled_text import Line, line, visible
+from playground.text.markdown import parse_paragraphs
+from playground.text.styled_text import Line, line, make_visible
 
 Script = Scenario | Comparison
 
@@ -36,78 +36,82 @@ def notes_at(here: LecturePlace) -> LectureNotes:
     place = CoursePlace(course.load(Path(here.course)), here.part) if here.course else None
     if not here.script:
         assert place is not None, "a page is part of a course"
-        now = paragraphs(place.part.notes) or _labelled("on the screen", place.part.text)
-        return LectureNotes(place.title, _plan(place), now, _next_part(place), place.began)
-    script = _script(Path(here.script))
-    now = _apart(*_present(script, here.step, place.part.notes if place else ""))
+        now = parse_paragraphs(place.part.notes) or _add_label("on the screen", place.part.text)
+        return LectureNotes(place.title, _describe_plan(place), now, _next_part(place), place.began)
+    script = _load_script(Path(here.script))
+    now = _join_blocks(*_current_notes(script, here.step, place.part.notes if place else ""))
     if here.detour or here.diverged:
         warning = f"This run has diverged from the script. These notes are for step {here.step}."
-        now = _apart([line((warning, "warn"))], now)
-    following = _apart(*_coming(script, here, place))
+        now = _join_blocks([line((warning, "warn"))], now)
+    following = _join_blocks(*_upcoming_notes(script, here, place))
     step = f"step {here.step} of {len(script.step)}"
     if place is None:
         return LectureNotes(script.title, step, now, following)
-    return LectureNotes(script.title, f"{step} · {_plan(place)}", now, following, place.began)
+    return LectureNotes(
+        script.title, f"{step} · {_describe_plan(place)}", now, following, place.began
+    )
 
 
-def _script(path: Path) -> Script:
-    if scenarios.has(scenarios.LANE, path):
+def _load_script(path: Path) -> Script:
+    if scenarios.has_pattern(scenarios.LANE_PATTERN, path):
         return comparison.load(path, []).comparison
     return scenario.load(path).scenario
 
 
-def _present(script: Script, done: int, of_part: str) -> Iterator[list[Line]]:
+def _current_notes(script: Script, done: int, of_part: str) -> Iterator[list[Line]]:
     """Yield the private notes first, then the narration, as the lecturer may not see the screen."""
     if not done:
         asking = [str(n + 1) for n in range(len(script.step)) if script.step[n].ask]
-        yield _labelled("key idea", script.lesson or script.title)
-        yield _labelled("steps with a vote", ", ".join(asking))
-        yield _labelled("in this part", of_part)
+        yield _add_label("key idea", script.lesson or script.title)
+        yield _add_label("steps with a vote", ", ".join(asking))
+        yield _add_label("in this part", of_part)
         return
     step = script.step[done - 1]
-    yield paragraphs(step.notes)
+    yield parse_paragraphs(step.notes)
     if step.ask:
-        answer = line(("the answer: ", "dim"), (visible(step.ask.answer), "good"))
-        yield [*_labelled("the question", step.ask.question), answer]
-    yield _labelled("in this part", of_part)
+        answer = line(("the answer: ", "dim"), (make_visible(step.ask.answer), "good"))
+        yield [*_add_label("the question", step.ask.question), answer]
+    yield _add_label("in this part", of_part)
     if done == len(script.step):
-        yield _labelled("key idea", script.lesson)
+        yield _add_label("key idea", script.lesson)
     if step.say:
-        yield _labelled("on the screen", step.say)
+        yield _add_label("on the screen", step.say)
     else:
-        yield [line(visible(each)) for each in step.do]
+        yield [line(make_visible(each)) for each in step.do]
 
 
-def _coming(script: Script, here: LecturePlace, place: CoursePlace | None) -> Iterator[list[Line]]:
+def _upcoming_notes(
+    script: Script, here: LecturePlace, place: CoursePlace | None
+) -> Iterator[list[Line]]:
     if here.step and script.step[here.step - 1].ask and not here.told:
         yield [line(("Take the vote now: the answer is shown next.", "now"))]
     if here.step == len(script.step):
         yield _next_part(place)
         return
     step = script.step[here.step]
-    yield paragraphs(step.say) or [line(visible(each)) for each in step.do]
-    yield _labelled("a vote", step.ask.question if step.ask else "")
+    yield parse_paragraphs(step.say) or [line(make_visible(each)) for each in step.do]
+    yield _add_label("a vote", step.ask.question if step.ask else "")
 
 
 def _next_part(place: CoursePlace | None) -> list[Line]:
     following = place.following if place else None
     if following is None:
         return [line(("the end", "dim"))]
-    return [line(("then ", "dim"), visible(following.title))]
+    return [line(("then ", "dim"), make_visible(following.title))]
 
 
-def _plan(place: CoursePlace) -> str:
+def _describe_plan(place: CoursePlace) -> str:
     """Describe the current part and its planned start and end."""
     parts, end = len(place.file.course.part), place.began + place.part.minutes
     return f"part {place.number + 1} of {parts}, {place.began}′ to {end}′"
 
 
-def _labelled(label: str, text: str) -> list[Line]:
+def _add_label(label: str, text: str) -> list[Line]:
     """Return the text with a label in front, or [] if it is empty."""
-    lines = paragraphs(text)
+    lines = parse_paragraphs(text)
     return [line((f"{label}: ", "dim"), *lines[0]), *lines[1:]] if lines else []
 
 
-def _apart(*blocks: list[Line]) -> list[Line]:
+def _join_blocks(*blocks: list[Line]) -> list[Line]:
     """Join the non-empty blocks with blank lines."""
     return [each for block in blocks if block for each in (line(""), *block)][1:]

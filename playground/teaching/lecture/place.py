@@ -12,17 +12,17 @@ from typing import NamedTuple
 import msgspec
 
 from playground.folders import data_folder
-from playground.session.journal.last_session import alive
+from playground.session.journal.last_session import is_alive
 from playground.session.journal.locks import try_lock
 
-HOURS = 4
+MAX_BREAK_HOURS = 4
 """The length of a break, in hours, after which a lecture restarts its clock."""
 
 _locks: dict[Path, int] = {}
 """The lock files that this process holds as a lecturer, until it exits."""
 
 
-class Look(NamedTuple):
+class DisplaySettings(NamedTuple):
     """The lecturer's display settings, which followers mirror.  They never include the notes.
 
     alone     the pane that fills the screen, or ""
@@ -67,22 +67,22 @@ class LecturePlace(NamedTuple):
     size: int = 0
     since: int = 0
     votes: tuple[tuple[int, int], ...] = ()
-    look: Look = Look()
+    look: DisplaySettings = DisplaySettings()
     paused: bool = False
 
 
-def file() -> Path:
+def position_file() -> Path:
     return data_folder() / "lecture.json"
 
 
 def publish(here: LecturePlace) -> None:
     """Publish the position of this process's lecture, ignoring disk errors."""
-    path, now = file(), time.time()
-    before, began = _last() or (None, now)
+    path, now = position_file(), time.time()
+    before, began = _read_position() or (None, now)
     if before is None or (before.course or before.script) != (here.course or here.script):
         began = now
     with suppress(OSError):
-        if now - path.stat().st_mtime > HOURS * 3600:
+        if now - path.stat().st_mtime > MAX_BREAK_HOURS * 3600:
             began = now
     with suppress(OSError):
         if here != before or began == now:
@@ -90,23 +90,25 @@ def publish(here: LecturePlace) -> None:
             path.parent.mkdir(parents=True, exist_ok=True)
             draft.write_text(json.dumps({**here._asdict(), "began": began}), encoding="utf-8")
             draft.replace(path)
-        _hold(_lock_file())
+        _hold_lock(_lock_file())
 
 
 def pause() -> None:
     """Notify the followers of this process's lecture, if any, that it is paused."""
-    if _lock_file() in _locks and (last := _last()):
+    if _lock_file() in _locks and (last := _read_position()):
         publish(last[0]._replace(paused=True))
 
 
 def read() -> tuple[LecturePlace, float] | None:
     """Return the lecture's position and start time, or None if its app has exited."""
-    return _last() if alive(_lock_file()) else None
+    return _read_position() if is_alive(_lock_file()) else None
 
 
-def _last() -> tuple[LecturePlace, float] | None:
+def _read_position() -> tuple[LecturePlace, float] | None:
     try:
-        fields = LecturePlace._field_defaults | json.loads(file().read_text(encoding="utf-8"))
+        fields = LecturePlace._field_defaults | json.loads(
+            position_file().read_text(encoding="utf-8")
+        )
         place = msgspec.convert([fields[name] for name in LecturePlace._fields], LecturePlace)
         return place, float(fields["began"])
     except (OSError, ValueError, KeyError, TypeError, msgspec.ValidationError):
@@ -114,10 +116,10 @@ def _last() -> tuple[LecturePlace, float] | None:
 
 
 def _lock_file() -> Path:
-    return file().with_suffix(".lock")
+    return position_file().with_suffix(".lock")
 
 
-def _hold(path: Path) -> None:
+def _hold_lock(path: Path) -> None:
     """Lock the file to signal that the lecture is running. The lock ends with the process."""
     if path in _locks:
         return

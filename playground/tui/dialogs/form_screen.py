@@ -14,26 +14,26 @@ from textual.widget import Widget
 from textual.widgets import Input, Static
 
 from playground.text.errors import BadInput
-from playground.text.styled_text import Line, clip, line, visible
+from playground.text.styled_text import Line, clip, line, make_visible
 from playground.tui.dialogs.modal import Modal
-from playground.tui.forms.form import Form, FormField, Unfinished
+from playground.tui.forms.form import Form, FormField, IncompleteForm
 from playground.tui.widgets.bars import Buttons, Hints
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.picks import Dial, Picks
 from playground.tui.widgets.prose import Prose
 from playground.views.hues import Hues
 
-Making = Callable[[dict[str, str]], Form]
-Looking = Callable[[Form, dict[str, str]], list[Line]]
+FormFactory = Callable[[dict[str, str]], Form]
+FormPreview = Callable[[Form, dict[str, str]], list[Line]]
 Submit = Callable[[str], str | None]
 """Executes a command and returns the error message, if any."""
-Used = dict[str, list[str]]
+UsedValues = dict[str, list[str]]
 """Recently entered values by field key, newest first."""
 
 COLUMNS = 80
 """The width inside the frame on a wide screen."""
 
-APART = 8
+OVERHEAD_ROWS = 8
 """The rows taken by the form's margins, frame, key hints and gaps."""
 
 KEYS = (
@@ -41,17 +41,17 @@ KEYS = (
     ("esc", "cancel", "dismiss"),
     ("tab", "next field", "app.focus_next"),
 )
-ONE = (("← →", "choose", "focused.move(1)"),)
-MANY = (
+SINGLE_CHOICE_KEYS = (("← →", "choose", "focused.move(1)"),)
+MULTI_CHOICE_KEYS = (
     ("← →", "move", "focused.move(1)"),
     ("space", "toggle", "focused.take"),
     ("*", "all", "focused.take_all"),
 )
-TURN = (("← →", "change", "focused.move(1)"),)
-FREE = (("pgup pgdn", "earlier values", "earlier"),)
+DIAL_KEYS = (("← →", "change", "focused.move(1)"),)
+TEXT_KEYS = (("pgup pgdn", "earlier values", "earlier"),)
 """The key hints for single-choice, multiple-choice, dial and free-text fields."""
 
-BRIEF = 16
+MAX_BRIEF_HINT = 16
 """The hint length up to which fields get extra width."""
 
 
@@ -68,11 +68,11 @@ class FormScreen(Modal[None]):
 
     def __init__(
         self,
-        make: Making,
+        make: FormFactory,
         submit: Submit,
         values: dict[str, str],
-        look: Looking | None = None,
-        used: Used | None = None,
+        look: FormPreview | None = None,
+        used: UsedValues | None = None,
         advice: Sequence[Line] = (),
     ) -> None:
         """Build the dialog. Raises BadInput if there is nothing to fill in.
@@ -85,7 +85,7 @@ class FormScreen(Modal[None]):
         self._submit = submit
         self._look = look
         self._advice = advice
-        self._used: Used = {} if used is None else used
+        self._used: UsedValues = {} if used is None else used
         self.hues: Hues | None = None
         self.form = make(values)
         self.filled = self.form.values()
@@ -94,14 +94,14 @@ class FormScreen(Modal[None]):
     def compose(self) -> ComposeResult:
         with Vertical(id="form"):
             with VerticalScroll(id="fields", can_focus=False):
-                yield from self._rows()
+                yield from self._build_rows()
             yield Prose(id="notes", indent=2)
             yield Lines(id="spelled")
             yield Hints(*KEYS)
 
     def on_mount(self) -> None:
         self.hues = getattr(self.app.screen_stack[-2], "hues", None)  # from the screen below
-        self.query_one("#form").border_title = Content(visible(self.form.title))
+        self.query_one("#form").border_title = Content(make_visible(self.form.title))
         self.query_one("#spelled", Lines).can_focus = False
         self.query_one("#notes", Prose).can_focus = False
         self._focus_first()
@@ -113,14 +113,20 @@ class FormScreen(Modal[None]):
     def on_descendant_focus(self) -> None:
         """Show the key hints for the focused field."""
         entry = self.focused
-        own: Sequence[tuple[str, str, str]] = FREE
+        own: Sequence[tuple[str, str, str]] = TEXT_KEYS
         if isinstance(entry, Picks):
-            own = TURN if isinstance(entry, Dial) else MANY if entry.many else ONE
+            own = (
+                DIAL_KEYS
+                if isinstance(entry, Dial)
+                else MULTI_CHOICE_KEYS
+                if entry.many
+                else SINGLE_CHOICE_KEYS
+            )
         self.query_one(Hints).set_content(*KEYS, *own)
 
-    def _rows(self) -> list[FieldRow]:
+    def _build_rows(self) -> list[FieldRow]:
         fields, used = self.form.fields, self._used
-        brief = all(len(f.hint) <= BRIEF for f in fields if not f.choices)
+        brief = all(len(f.hint) <= MAX_BRIEF_HINT for f in fields if not f.choices)
         return [FieldRow(f, [*used.get(f.key, ()), *f.recent], brief) for f in fields]
 
     def _focus_first(self) -> None:
@@ -131,30 +137,30 @@ class FormScreen(Modal[None]):
 
     @on(Input.Changed)
     @on(Picks.Changed)
-    async def _changed(self, event: Input.Changed | Picks.Changed) -> None:
+    async def _handle_change(self, event: Input.Changed | Picks.Changed) -> None:
         entry = event.control
         row = entry.parent
         if not isinstance(row, FieldRow) or self.filled.get(row.field.key) == entry.value:
             return
         self.filled[row.field.key] = entry.value
         if row.field.steers:
-            await self._make_anew(row.field.key)
+            await self._rebuild(row.field.key)
         self._check()
 
-    async def _make_anew(self, steering: str) -> None:
+    async def _rebuild(self, steering: str) -> None:
         """Rebuild the form after a change to a field on which others depend."""
         self._noted = 0
         try:
             self.form = self._make(self.filled)
         except BadInput as error:
-            self._problem(error.sentence)
+            self._show_problem(error.sentence)
             return
         self.filled |= self.form.values()  # keep values whose fields may return
-        self.query_one("#form").border_title = Content(visible(self.form.title))
+        self.query_one("#form").border_title = Content(make_visible(self.form.title))
         fields = self.query_one("#fields")
         with self.app.batch_update():
             await fields.remove_children()
-            await fields.mount_all(self._rows())
+            await fields.mount_all(self._build_rows())
         for row in self.query(FieldRow):
             if row.field.key == steering:
                 row.entry.focus()
@@ -167,34 +173,38 @@ class FormScreen(Modal[None]):
         try:
             try:
                 spelled = self.form.spell(self.filled)
-            except Unfinished as error:
-                notes.append(line((visible(error.sentence), "dim")))
+            except IncompleteForm as error:
+                notes.append(line((make_visible(error.sentence), "dim")))
             if self._look and not problems:
                 notes += self._look(self.form, self.filled)
-        except Unfinished:
+        except IncompleteForm:
             pass  # already reported above
         except BadInput as error:
-            notes = [line(("✗ ", "bad"), (visible(error.sentence), "bad"))]
-        commands = [line((":", "dim"), (visible(each), "code")) for each in spelled.splitlines()]
+            notes = [line(("✗ ", "bad"), (make_visible(error.sentence), "bad"))]
+        commands = [
+            line((":", "dim"), (make_visible(each), "code")) for each in spelled.splitlines()
+        ]
         lines = self.query_one("#spelled", Lines)
         lines.styles.height = min(max(len(commands), 1), 8)
         lines.show(commands)
-        self._notes(notes, len(commands))
+        self._show_notes(notes, len(commands))
 
-    def _problem(self, sentence: str) -> None:
-        self._notes([line(("✗ ", "bad"), (visible(sentence), "bad"))])
+    def _show_problem(self, sentence: str) -> None:
+        self._show_notes([line(("✗ ", "bad"), (make_visible(sentence), "bad"))])
 
-    def _notes(self, notes: Sequence[Line], spelled: int = 1) -> None:
+    def _show_notes(self, notes: Sequence[Line], spelled: int = 1) -> None:
         """Show as many notes as fit beside the fields and the command, which takes `spelled` lines.
 
         The notes area never shrinks, or the form would jump on each key press.
         """
-        rows = self.app.size.height - min(spelled, 8) - APART
+        rows = self.app.size.height - min(spelled, 8) - OVERHEAD_ROWS
         fields = sum(max(row.outer_size.height, 1) for row in self.query(FieldRow))
         self.query_one("#fields").styles.max_height = max(rows - 2, 3)
         room = rows - min(fields, max(rows - 2, 3))
         prose = self.query_one("#notes", Prose)
-        self._noted = max(self._noted, prose.takes(notes, min(COLUMNS, self.app.size.width - 8)))
+        self._noted = max(
+            self._noted, prose.count_lines(notes, min(COLUMNS, self.app.size.width - 8))
+        )
         prose.display = self._noted > 0
         prose.styles.height = max(min(self._noted, 8, room), min(self._noted, 2))
         prose.set_paragraphs(notes)
@@ -205,7 +215,7 @@ class FormScreen(Modal[None]):
             self.focused.action_older(1)
 
     @on(Buttons.Pressed)
-    async def _pressed(self, event: Buttons.Pressed) -> None:
+    async def _handle_press(self, event: Buttons.Pressed) -> None:
         event.stop()
         await self.run_action(event.action)
 
@@ -213,7 +223,7 @@ class FormScreen(Modal[None]):
         problems = self.form.problems(self.filled)
         if problems:
             key, sentence = next(iter(problems.items()))
-            self._problem(sentence)
+            self._show_problem(sentence)
             next(r for r in self.query(FieldRow) if r.field.key == key).entry.focus()
             return
         try:
@@ -221,12 +231,12 @@ class FormScreen(Modal[None]):
         except BadInput as error:
             wrong = error.sentence
         if wrong:
-            self._problem(wrong)
+            self._show_problem(wrong)
         else:
-            self._keep()
+            self._remember_values()
             self.dismiss()
 
-    def _keep(self) -> None:
+    def _remember_values(self) -> None:
         for field in self.form.fields:
             value = self.filled.get(field.key, "")
             if value and not field.choices:
@@ -267,7 +277,7 @@ class FieldRow(Horizontal):
         self.field = field
         self.entry: Input | Picks
         if field.choices:
-            chosen = [c for c in field.choices if c in _chosen(field)]
+            chosen = [c for c in field.choices if c in _chosen_values(field)]
             kind = Dial if field.dial else Picks
             self.entry = kind(field.choices, chosen, field.many)
         else:
@@ -275,20 +285,20 @@ class FieldRow(Horizontal):
         self.hint = Static("", classes="hint -side" if field.choices else "hint", markup=False)
 
     def compose(self) -> ComposeResult:
-        yield Static(visible(self.field.name), classes="field", markup=False)
-        yield self._sized(self.entry)
+        yield Static(make_visible(self.field.name), classes="field", markup=False)
+        yield self._add_size_class(self.entry)
         yield self.hint
 
-    def _sized(self, entry: Widget) -> Widget:
+    def _add_size_class(self, entry: Widget) -> Widget:
         entry.add_class("picks" if self.field.choices else "free")
         return entry
 
     def show_problem(self, problem: str | None) -> None:
         self.hint.set_class(problem is not None, "-wrong")
         text = f"✗ {problem}" if problem else "" if self.field.choices else self.field.hint
-        self.hint.update(Content(visible(text)))  # which may take more lines, or fewer
-        self.hint.tooltip = Content(clip(visible(text), 400)) if problem else None
+        self.hint.update(Content(make_visible(text)))  # which may take more lines, or fewer
+        self.hint.tooltip = Content(clip(make_visible(text), 400)) if problem else None
 
 
-def _chosen(field: FormField) -> list[str]:
+def _chosen_values(field: FormField) -> list[str]:
     return field.value.split(",") if field.many else [field.value]

@@ -18,13 +18,13 @@ from playground.tui.dialogs.modal import Modal
 from playground.tui.widgets.bars import Tabs
 from playground.tui.widgets.nodes import Nodes
 
-RESTING = "asdfghjkl"
+HOME_ROW = "asdfghjkl"
 """The letters of the keyboard's home row, which are the easiest labels to type."""
 
-LETTERS = RESTING + "".join(c for c in ascii_lowercase if c not in RESTING) + ascii_uppercase
+LETTERS = HOME_ROW + "".join(c for c in ascii_lowercase if c not in HOME_ROW) + ascii_uppercase
 
 
-class Goal(NamedTuple):
+class JumpTarget(NamedTuple):
     """A region of the screen and the action that focuses it."""
 
     region: Region
@@ -36,7 +36,7 @@ class Jump(Modal[str]):
 
     CSS_PATH = "jump.tcss"
 
-    def __init__(self, goals: Sequence[Goal]) -> None:
+    def __init__(self, goals: Sequence[JumpTarget]) -> None:
         super().__init__()
         self._goals = dict(zip(LETTERS, goals, strict=False))
 
@@ -74,19 +74,22 @@ class Jump(Modal[str]):
             self.dismiss("")
 
 
-def goals(screen: Screen[None]) -> list[Goal]:
+def jump_targets(screen: Screen[None]) -> list[JumpTarget]:
     """Return the play screen's visible targets: tabs, nodes, other panes and the verdicts."""
     tabs = screen.query_one(Tabs)
-    found = [Goal(region, action) for region, action in tabs.places()]
+    found = [JumpTarget(region, action) for region, action in tabs.places()]
     for index, node in enumerate(screen.query_one(Nodes).panes):
-        found.append(Goal(_seen(node), f"node({index})"))
+        found.append(JumpTarget(_visible_region(node), f"node({index})"))
     panes = ("queue", "effect", "story", "diagram", "log", "picture", "cluster")
-    found += [Goal(_seen(screen.query_one(f"#{name}")), f"panel('{name}')") for name in panes]
-    found.append(Goal(_seen(screen.query_one("#verdicts")), "properties"))
+    found += [
+        JumpTarget(_visible_region(screen.query_one(f"#{name}")), f"panel('{name}')")
+        for name in panes
+    ]
+    found.append(JumpTarget(_visible_region(screen.query_one("#verdicts")), "properties"))
     return [goal for goal in found if goal.region]
 
 
-def _seen(widget: Widget) -> Region:
+def _visible_region(widget: Widget) -> Region:
     """Return a widget's visible region, which is empty if it is hidden."""
     try:
         found = widget.screen.find_widget(widget)

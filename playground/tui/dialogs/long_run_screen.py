@@ -12,7 +12,7 @@ from textual.containers import Vertical
 from textual.content import Content
 
 from playground.text.errors import BadInput
-from playground.text.styled_text import Line, line, visible
+from playground.text.styled_text import Line, line, make_visible
 from playground.tui.dialogs.modal import Modal
 from playground.tui.keys.actions import key_of
 from playground.tui.widgets.lines import Lines
@@ -20,10 +20,10 @@ from playground.tui.widgets.lines import Lines
 if TYPE_CHECKING:
     from playground.session.long_run import LongTask
 
-PART, PAUSE = 0.06, 0.01
+SLICE_SECONDS, PAUSE_SECONDS = 0.06, 0.01
 """The length in seconds of one slice of work, and of the pause for keys and drawing after it."""
 
-SHORT = 0.2
+QUICK_SECONDS = 0.2
 """The CPU time in seconds that a task may take without a progress dialog. CPU time is used so that
 a short task also counts as short on a busy machine.
 """
@@ -33,16 +33,16 @@ COLUMNS = 56
 thread_time = getattr(time, "thread_time", perf_counter)  # a browser has no clock of CPU time
 
 
-def stops(key: str, does: str) -> Line:
+def stop_hint(key: str, does: str) -> Line:
     """Return the hint that esc stops the task, and what `key` does afterwards."""
     return line(("stops here; then ", "dim"), (f"{key} ", "key"), (does, "dim"))
 
 
-def soon(work: LongTask[Any]) -> bool:
+def run_briefly(work: LongTask[Any]) -> bool:
     """Run a task briefly and return whether it has finished. Raises BadInput."""
-    until = thread_time() + SHORT
+    until = thread_time() + QUICK_SECONDS
     while not work.over and (left := until - thread_time()) > 0:
-        work.go_on(left)
+        work.run_for(left)
     return work.over
 
 
@@ -58,7 +58,7 @@ class LongRunScreen(Modal[str]):
         """Build the dialog for a task. `esc` replaces the default hint on what the esc key does."""
         super().__init__()
         self._work = work
-        self._esc = esc or stops(key_of("undo_all"), "undoes the whole command")
+        self._esc = esc or stop_hint(key_of("undo_all"), "undoes the whole command")
         self._wrong = ""
         self._begun = perf_counter()
         self._first = work.done
@@ -68,10 +68,10 @@ class LongRunScreen(Modal[str]):
             yield Lines(id="progress")
 
     def on_mount(self) -> None:
-        self.query_one("#running").border_title = Content(visible(self._work.heading))
+        self.query_one("#running").border_title = Content(make_visible(self._work.heading))
         self.query_one("#progress", Lines).can_focus = False
         self._show_progress()
-        self.set_timer(PAUSE, self._go_on)
+        self.set_timer(PAUSE_SECONDS, self._run_slice)
 
     def on_unmount(self) -> None:
         """End the task, so that its steps reach the journal even if the app exits."""
@@ -83,13 +83,13 @@ class LongRunScreen(Modal[str]):
     def on_click(self) -> None:
         self.action_stop()
 
-    def _go_on(self) -> None:
+    def _run_slice(self) -> None:
         """Run one slice. Work continues below another screen, but the dialog closes only when on
         top.
         """
         if not (self._work.over or self._wrong):
             try:
-                self._work.go_on(PART)
+                self._work.run_for(SLICE_SECONDS)
             except BadInput as error:
                 self._wrong = error.brief
             else:
@@ -97,7 +97,7 @@ class LongRunScreen(Modal[str]):
         elif self.app.screen is self:
             self.dismiss(self._wrong)
             return
-        self.set_timer(PAUSE, self._go_on)
+        self.set_timer(PAUSE_SECONDS, self._run_slice)
 
     def _show_progress(self) -> None:
         done, total = self._work.done, self._work.total

@@ -14,22 +14,22 @@ from playground.protocol import Pid
 from playground.protocol.roles import variables
 from playground.session.session import Session
 from playground.session.state import cost
-from playground.session.verdicts import Word
-from playground.text.command_help import NOTATION, SCREEN
-from playground.text.styled_text import line, prose, visible, width
-from playground.text.terms import TERMS, explained
+from playground.session.verdicts import Status
+from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
+from playground.text.styled_text import line, make_visible, style_prose, width
+from playground.text.terms import TERMS, explain_term
 from playground.tui.dialogs.pick_screen import Item
-from playground.tui.keys.actions import GROUPS, UserAction, offered
-from playground.tui.keys.keynames import printed
+from playground.tui.keys.actions import GROUPS, UserAction, available_actions
+from playground.tui.keys.keynames import format_key
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import NarrationPane
 from playground.values import replace
-from playground.views.moments import branches, changed
+from playground.views.moments import branch_lines, compare_steps
 from playground.views.node_rows import VariableRow, pane_error
-from playground.views.tree import branches_of, summary
-from playground.views.view import assumptions, node_view, property_rows
+from playground.views.tree import summary, tree_lines
+from playground.views.view import describe_assumptions, node_view, property_rows
 
-SIGNS = (
+SYMBOL_HELP = (
     ("- {} ()", "no value; an empty set or map; an empty list"),
     ("■", "a field on disk: it survives a crash"),
     ("▸ ←", "a field that has just changed, and its previous value"),
@@ -68,10 +68,10 @@ SIGNS = (
 )
 
 
-KEYS = 13
+KEY_COLUMNS = 13
 """The minimum width of the key column on a help page."""
 
-PANES = {
+PANE_HELP = {
     "nodes": "The state of each node. ■ marks a field on disk, ▸ a change and ← the previous "
     "value. Node keys act on the selected node. Click to select a node, double-click for its "
     "details, or right-click for its actions.",
@@ -95,18 +95,18 @@ PANES = {
 
 def pane_help(pane: Widget | None) -> list[Item]:
     """Return the help for the focused pane, with its own keys."""
-    if pane is None or pane.id not in PANES:
+    if pane is None or pane.id not in PANE_HELP:
         return []
-    items = [Item(line(("This pane", "strong"))), Item(line("  ", PANES[pane.id]), "", 2)]
+    items = [Item(line(("This pane", "strong"))), Item(line("  ", PANE_HELP[pane.id]), "", 2)]
     kinds = [k for k in type(pane).__mro__ if issubclass(k, Widget) and k not in Lines.__mro__]
     own = [b for k in kinds for b in vars(k).get("BINDINGS", ()) if isinstance(b, Binding)]
-    keys = {" ".join(map(printed, b.key.split(","))): b.description for b in own}
+    keys = {" ".join(map(format_key, b.key.split(","))): b.description for b in own}
     longest = max(map(len, keys), default=0) + 2
     items += [
         Item(line((f"  {k:<{longest}}", "key"), description), "", 16)
         for k, description in keys.items()
     ]
-    return [*items, *map(_term, pane.terms if isinstance(pane, NarrationPane) else ())]
+    return [*items, *map(_term_item, pane.terms if isinstance(pane, NarrationPane) else ())]
 
 
 class _Row(NamedTuple):
@@ -119,11 +119,11 @@ class _Row(NamedTuple):
     id: str
 
 
-def _rows(actions: Iterable[UserAction]) -> Iterator[_Row]:
+def _action_rows(actions: Iterable[UserAction]) -> Iterator[_Row]:
     """Yield a row per action. Actions that differ only by a number, such as votes, share a row."""
     for _, alike in groupby(actions, key=lambda a: (a.id.partition("(")[0], a.help)):
         first, *others = alike
-        keys = " ".join(printed(key) for key in first.pressed.split(","))
+        keys = " ".join(format_key(key) for key in first.pressed.split(","))
         if others:
             label = first.label.rstrip(" 0123456789")
             yield _Row(first.group, f"{first.key} … {others[-1].key}", label, first.help, "")
@@ -134,8 +134,8 @@ def _rows(actions: Iterable[UserAction]) -> Iterator[_Row]:
 def help_page(actions: Iterable[UserAction], pane: Widget | None = None) -> list[Item]:
     """Return the help: the focused pane, all actions by group, commands, symbols and terms."""
     items = pane_help(pane)
-    rows = [*_rows(offered(actions))]
-    keys = max(KEYS, *(len(row.keys) for row in rows))
+    rows = [*_action_rows(available_actions(actions))]
+    keys = max(KEY_COLUMNS, *(len(row.keys) for row in rows))
     for group, title in GROUPS.items():
         own = [row for row in rows if row.group == group]
         if own:
@@ -147,14 +147,14 @@ def help_page(actions: Iterable[UserAction], pane: Widget | None = None) -> list
         items.append(Item(line(("Lists", "strong"))))
         moving = f"  {'↑ ↓ home end':<{keys}} "
         items.append(Item(line((moving, "key"), "move; ", ("tab ", "key"), "next pane")))
-    items += _commands(rows)
+    items += _command_items(rows)
     items.append(Item(line(("Symbols", "strong"))))
-    for sign, meaning in SIGNS:
+    for sign, meaning in SYMBOL_HELP:
         items.append(Item(line((f"  {sign:<{keys}} ", "now"), meaning), "", keys + 3))
-    return [*items, *_terms(sorted(TERMS))]
+    return [*items, *_glossary_items(sorted(TERMS))]
 
 
-def _commands(rows: Sequence[_Row]) -> list[Item]:
+def _command_items(rows: Sequence[_Row]) -> list[Item]:
     """Return the commands that can be typed on a screen with these actions."""
     keys = {row.id: row.keys for row in rows}
     if "command" not in keys:
@@ -162,12 +162,12 @@ def _commands(rows: Sequence[_Row]) -> list[Item]:
     items = [
         Item(line(("Commands", "strong"), (f"; {keys['command']} opens the command line", "dim")))
     ]
-    for example, meaning in (*NOTATION, *(SCREEN if "search" in keys else ())):
+    for example, meaning in (*NOTATION_HELP, *(SCREEN_HELP if "search" in keys else ())):
         items.append(Item(line((f"  :{example:<24}  ", "code"), (meaning, "dim")), "command", 29))
     return items
 
 
-def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:
+def verdict_page(session: Session, words: dict[str, Status]) -> list[Item]:
     """Return the verdict page: properties (violations first), assumptions and the run's cost."""
     tags = {"holds": "good", "reached": "good", "open": "warn"}
     outside = session.outside()
@@ -177,15 +177,15 @@ def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:
         ids = "".join(f" {each}" for each in row.ids if each != row.label)
         value = f":goto {row.step}" if row.word == "violated" else ""
         head = line(
-            (f"{row.sign} {row.word:<9}", tag), (visible(row.title), "strong"), (ids, "dim")
+            (f"{row.sign} {row.word:<9}", tag), (make_visible(row.title), "strong"), (ids, "dim")
         )
         items.append(Item(head, value))
         if row.word == "violated":
-            items.append(Item(line("    ", (visible(row.why), "bad")), value))
+            items.append(Item(line("    ", (make_visible(row.why), "bad")), value))
             verdict = f"    {row.blame.clause()}; enter goes to step {row.step}"
             items.append(Item(line((verdict, "dim")), value))
-        items.append(Item(line("    ", *prose(row.doc)), value))
-    allowed = assumptions(session.world)
+        items.append(Item(line("    ", *style_prose(row.doc)), value))
+    allowed = describe_assumptions(session.world)
     items.append(Item(line(("Model ", "strong"), allowed)))
     items.append(Item(line(("Broken assumptions ", "strong"), ", ".join(outside) or "none")))
     spent = cost(session.state)
@@ -195,28 +195,30 @@ def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:
     items.append(Item(line(("Cost ", "strong"), delays)))
     used = {*words.values(), *(["outside"] if outside else [])}
     used |= {"bivalent"} if "agreement" in words else set()  # the bar shows the valence then
-    return [*items, *_terms([term for term in TERMS if term in used])]
+    return [*items, *_glossary_items([term for term in TERMS if term in used])]
 
 
-def _terms(terms: Sequence[str]) -> list[Item]:
+def _glossary_items(terms: Sequence[str]) -> list[Item]:
     title = line(("Glossary", "strong"), ("; enter plays an example", "dim"))
-    items = [_term(term) for term in terms]
+    items = [_term_item(term) for term in terms]
     return [Item(()), Item(title), *items] if items else []
 
 
-def _term(term: str) -> Item:
-    return Item(line("  ", *explained(term)), _example(term))
+def _term_item(term: str) -> Item:
+    return Item(line("  ", *explain_term(term)), _example_action(term))
 
 
-def _example(term: str) -> str:
+def _example_action(term: str) -> str:
     return f"app.example({TERMS[term].scenario!r})"
 
 
 def term_page(term: str) -> list[Item]:
     """Return a term's definition and a link to an example scenario."""
-    title = scenarios.title(scenarios.find(TERMS[term].scenario))
+    title = scenarios.read_title(scenarios.find(TERMS[term].scenario))
     example = line(("Example: ", "dim"), (title, "key"))
-    return [Item(each, _example(term), 0) for each in (line(TERMS[term].meaning), (), example)]
+    return [
+        Item(each, _example_action(term), 0) for each in (line(TERMS[term].meaning), (), example)
+    ]
 
 
 def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
@@ -233,8 +235,8 @@ def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
         items.append(Item(line((error, "warn"))))
     names = max((width(row.name) for row in (*view.fields, *view.constants)), default=0)
     for row in view.fields:
-        items += _variable(row, new.get(row.name), old.get(row.name), names)
-    items += [_field(row, "=", names) for row in view.constants]
+        items += _variable_items(row, new.get(row.name), old.get(row.name), names)
+    items += [_field_item(row, "=", names) for row in view.constants]
     items += [Item(line(("◷ ", "warn"), str(t)), f":{t.command}") for t in view.timers]
     if view.decision:
         items.append(Item(line((view.outcome, "good"))))
@@ -245,7 +247,7 @@ def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
     items.append(Item(line(("enter: ", "key"), command), f":{command}"))
     if log := getattr(view.node, "__log__", list[str])():
         items.append(Item(line(("log, newest first", "strong"))))
-        items += [Item(line(("· ", "dim"), visible(entry))) for entry in log]
+        items += [Item(line(("· ", "dim"), make_visible(entry))) for entry in log]
     return items
 
 
@@ -253,7 +255,7 @@ def history_page(session: Session) -> list[Item]:
     """Return the history page: branches, bookmarks, and links to the changes since each."""
     history = session.history
     items = [Item(line(("Branches; enter goes to the end of one", "strong")))]
-    items += [Item(cells, f":goto {where}", 16) for cells, where in branches(history)]
+    items += [Item(cells, f":goto {where}", 16) for cells, where in branch_lines(history)]
     items += [Item(()), Item(line(("Bookmarks; enter goes to one, b adds one", "strong")))]
     for name, (branch, step) in history.bookmarks.items():
         text = line((f"  {name:<14}", "name"), (f" step {step} of branch {branch.number}", "dim"))
@@ -268,27 +270,29 @@ def history_page(session: Session) -> list[Item]:
 
 def changes_page(session: Session, where: str, there: str) -> list[Item]:
     """Return the differences between two `goto` targets. Raises BadInput for an unknown one."""
-    items = [Item(cells) for cells in changed(session, where, there)]
+    items = [Item(cells) for cells in compare_steps(session, where, there)]
     return items or [Item(line("No differences."))]
 
 
-def _variable(row: VariableRow, value: object, before: object, names: int) -> list[Item]:
+def _variable_items(row: VariableRow, value: object, before: object, names: int) -> list[Item]:
     """Show a variable on one line, or as a tree with its new parts marked."""
     tree = [
         Item(
-            line(" " * (names + 2), ("▸" if new else " ", "now"), (visible(text), "now" * new)),
+            line(
+                " " * (names + 2), ("▸" if new else " ", "now"), (make_visible(text), "now" * new)
+            ),
             "",
             names + 7,
         )
-        for text, new in branches_of(value, before)
+        for text, new in tree_lines(value, before)
     ]
     head = replace(row, now=summary(value)) if tree else row
-    return [_field(head, "■" if row.stable else " ", names), *tree]
+    return [_field_item(head, "■" if row.stable else " ", names), *tree]
 
 
-def _field(row: VariableRow, mark: str, names: int) -> Item:
+def _field_item(row: VariableRow, mark: str, names: int) -> Item:
     changed = row.was is not None
     head = line((mark, "dim"), ("▸" if changed else " ", "now"), (f"{row.name:<{names}} ", "dim"))
     was = f" {row.news}" if row.news else f" ← {row.was}" if changed else ""
-    value = (visible(row.now), "now" if changed else "")
-    return Item(line(*head, value, (visible(was), "old")), "", names + 3)
+    value = (make_visible(row.now), "now" if changed else "")
+    return Item(line(*head, value, (make_visible(was), "old")), "", names + 3)

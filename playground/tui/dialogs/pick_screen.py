@@ -14,7 +14,7 @@ from textual.binding import Binding, BindingType
 from textual.containers import Vertical
 from textual.content import Content
 
-from playground.text.styled_text import Line, length, line, plain, visible, wrap
+from playground.text.styled_text import Line, line, line_width, make_visible, plain_text, wrap
 from playground.text.terms import term_of
 from playground.tui.dialogs.modal import Modal
 from playground.tui.widgets.bars import Buttons, Hints
@@ -54,10 +54,10 @@ class PickScreen(Modal[str]):
     def compose(self) -> ComposeResult:
         with Vertical(id="picker"):
             yield PickList(self._items)
-            yield Hints(*self._keys())
+            yield Hints(*self._hint_keys())
 
     def on_mount(self) -> None:
-        self.query_one("#picker").border_title = Content(visible(self._title))
+        self.query_one("#picker").border_title = Content(make_visible(self._title))
         self._fit()
 
     def on_resize(self) -> None:
@@ -69,7 +69,7 @@ class PickScreen(Modal[str]):
             event.prevent_default()
             self.dismiss(self._chosen_by[event.key])
 
-    def _keys(self) -> list[tuple[str, str, str]]:
+    def _hint_keys(self) -> list[tuple[str, str, str]]:
         moving, close = ("↑ ↓", "move", "below"), ("esc", "close", "dismiss('')")
         choosing = any(item.value for item in self._items)
         chosen = [("enter", "choose", "choose")] if choosing else []
@@ -79,7 +79,7 @@ class PickScreen(Modal[str]):
     def _fit(self) -> None:
         """Size the dialog to its content, within the screen."""
         columns, rows = self.app.size
-        longest = max((length(item.text) for item in self._items), default=0)
+        longest = max((line_width(item.text) for item in self._items), default=0)
         box = self.query_one("#picker")
         inner = max(min(longest + 1, self._widest, columns - 6), self.query_one(Hints).breadth)
         picks = self.query_one(PickList)
@@ -92,7 +92,7 @@ class PickScreen(Modal[str]):
 
     def action_copy(self) -> None:
         """Copy all items to the clipboard."""
-        lines = [plain(item.text).rstrip() for item in self._items]
+        lines = [plain_text(item.text).rstrip() for item in self._items]
         self.app.copy_to_clipboard("\n".join(lines))
         self.notify(f"copied: {len(lines)} lines", markup=False)
 
@@ -102,12 +102,12 @@ class PickScreen(Modal[str]):
             self.dismiss(value)
 
     @on(Buttons.Pressed)
-    async def _pressed(self, event: Buttons.Pressed) -> None:
+    async def _handle_press(self, event: Buttons.Pressed) -> None:
         event.stop()
         await self.run_action(event.action)
 
     @on(Lines.Chosen, "#picks")
-    def _clicked(self, event: Lines.Chosen) -> None:
+    def _handle_click(self, event: Lines.Chosen) -> None:
         event.stop()
         self.action_choose()
 
@@ -118,7 +118,7 @@ class PickScreen(Modal[str]):
 
 def text_page(title: str, paragraphs: Sequence[str]) -> PickScreen:
     """Return a page for an explanation that must stay until it has been read."""
-    items = [Item(cells, "", 0) for each in paragraphs for cells in (line(visible(each)), ())]
+    items = [Item(cells, "", 0) for each in paragraphs for cells in (line(make_visible(each)), ())]
     return PickScreen(title, items)
 
 
@@ -129,8 +129,8 @@ class HelpScreen(PickScreen):
         super().__init__("help", items)
         self._typed = ""
 
-    def _keys(self) -> list[tuple[str, str, str]]:
-        *others, _ = super()._keys()
+    def _hint_keys(self) -> list[tuple[str, str, str]]:
+        *others, _ = super()._hint_keys()
         return [*others, ("a-z", "filter", ""), ("Y", "copy", "copy")]
 
     def on_key(self, event: events.Key) -> None:
@@ -142,17 +142,23 @@ class HelpScreen(PickScreen):
             return
         event.stop()
         event.prevent_default()
-        self._narrow()
+        self._filter_items()
 
-    def _narrow(self) -> None:
+    def _filter_items(self) -> None:
         words = self._typed.lower().split()
-        found = [i for i in self._items if all(word in plain(i.text).lower() for word in words)]
+        found = [
+            i for i in self._items if all(word in plain_text(i.text).lower() for word in words)
+        ]
         if term := term_of(self._typed):  # its own rows come before those that only mention it
-            defined = [i for i in self._items if plain(i.text).lstrip().startswith(f"{term}: ")]
+            defined = [
+                i for i in self._items if plain_text(i.text).lstrip().startswith(f"{term}: ")
+            ]
             found = [*dict.fromkeys([*(i for i in found if i.value == term), *defined, *found])]
         if words:  # the key and the command of that name come first
             name = words[0].removeprefix(":")
-            found.sort(key=lambda i: (i.value != name, plain(i.text).split()[:1] != [f":{name}"]))
+            found.sort(
+                key=lambda i: (i.value != name, plain_text(i.text).split()[:1] != [f":{name}"])
+            )
         picks = self.query_one(PickList)
         picks.items = found or [Item(line(("Nothing matches.", "dim")))]
         picks.cursor = 0

@@ -6,24 +6,24 @@ from collections import Counter
 
 from playground.catalog.scenario import Question
 from playground.text.errors import BadInput
-from playground.text.styled_text import plain, prose
-from playground.tui.forms.form import Form, Values, free
+from playground.text.styled_text import plain_text, style_prose
+from playground.tui.forms.form import Form, Values, text_field
 
 
-def form(question: Question, votes: Counter[int]) -> Form:
+def build_form(question: Question, votes: Counter[int]) -> Form:
     """Build a form with each choice's current vote count. It produces no command."""
     fields = [
-        free(str(n), str(n), str(votes[n] or ""), choice, _count)
+        text_field(str(n), str(n), str(votes[n] or ""), choice, _check_count)
         for n, choice in enumerate(question.choices, start=1)
     ]
-    return Form(f"votes: {plain(prose(question.question))}", tuple(fields), lambda _: "")
+    return Form(f"votes: {plain_text(style_prose(question.question))}", tuple(fields), lambda _: "")
 
 
-def counted(values: Values) -> Counter[int]:
+def read_counts(values: Values) -> Counter[int]:
     """Return the entered counts; a blank field counts as zero."""
     return Counter({int(n): int(votes) for n, votes in values.items() if votes.strip()})
 
 
-def _count(value: str) -> None:
+def _check_count(value: str) -> None:
     if value.strip() and not (value.strip().isdecimal() and len(value.strip()) < 10):
         raise BadInput(f"{value!r} is not a number of votes")

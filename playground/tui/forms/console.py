@@ -8,33 +8,40 @@ from typing import Any, get_args, get_origin
 
 from playground.core import Envelope
 from playground.protocol import Message, Pid, Role, Signed
-from playground.search.forging import fits
+from playground.search.forging import has_type
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.notation import types_in
-from playground.text.signatures import brief
+from playground.text.signatures import format_compact
 from playground.text.styled_text import Line, line
-from playground.tui.forms.forgeries import called, offered
-from playground.tui.forms.form import Form, Unfinished, Values, choice, several, split
-from playground.tui.forms.message_forms import kinds, receivers_of
+from playground.tui.forms.forgeries import declared_forgeries, name_messages
+from playground.tui.forms.form import (
+    Form,
+    IncompleteForm,
+    Values,
+    choice_field,
+    multi_choice_field,
+    split_values,
+)
+from playground.tui.forms.message_forms import event_kinds, receivers_of
 from playground.tui.forms.traitor_options import (
-    BY_HAND,
-    NOTHING,
+    BY_HAND_LABEL,
+    NOTHING_LABEL,
     Option,
     Options,
-    followed,
-    options,
-    replays,
-    speaking,
+    current_strategy,
+    find_sending_state,
+    receiver_options,
+    replay_options,
     strategies,
 )
 from playground.values import naturally
 
-SHOWN = 3
+MAX_SHOWN_MESSAGES = 3
 """The number of recent messages or signatures listed per node."""
 
-LOOKED = 100
+LOOKBACK_STEPS = 100
 """The number of past steps to scan for sent and delivered messages."""
 
 
@@ -57,36 +64,38 @@ class Console(Form):
     signed: Texts = field(default_factory=dict)
 
 
-def console(session: Session, values: Values, like: Envelope | None = None) -> Console:
+def build_console(session: Session, values: Values, like: Envelope | None = None) -> Console:
     """Build the console. `like` selects a message if the traitor has sent several."""
     world = session.world
     start = values.get("src") or ",".join(p for p in world.rules.pids if p in world.corrupt)
-    src = several("src", "traitors", world.rules.pids, {"src": start}, steers=True)
-    traitors = tuple(split(src.value))
+    src = multi_choice_field("src", "traitors", world.rules.pids, {"src": start}, steers=True)
+    traitors = tuple(split_values(src.value))
     known = dict.fromkeys(name for pid in traitors for name in strategies(session, pid))
-    now = {followed(session, pid) for pid in traitors}
-    as_now = now.pop() if len(now) == 1 else BY_HAND
-    follows = choice(
+    now = {current_strategy(session, pid) for pid in traitors}
+    as_now = now.pop() if len(now) == 1 else BY_HAND_LABEL
+    follows = choice_field(
         "strategy", "strategy", [*dict.fromkeys([as_now, *known])], values, steers=True
     )
-    moment = speaking(session, traitors, follows.value)
-    sorts = _kinds(session, moment.state, traitors, like)
-    kind = choice("kind", "message", list(sorts), values, steers=True)
+    moment = find_sending_state(session, traitors, follows.value)
+    sorts = _message_kinds(session, moment.state, traitors, like)
+    kind = choice_field("kind", "message", list(sorts), values, steers=True)
     found: dict[Pid, Options] = {}
     delivered, signed = Texts(), Texts()
     if traitors and (sort := sorts.get(kind.value)):
-        found, delivered = _offers(session, moment.state, traitors, sort, like)
-        signed = _reusable(session, traitors, sort)
+        found, delivered = _collect_options(session, moment.state, traitors, sort, like)
+        signed = _reusable_signatures(session, traitors, sort)
     about = " ".join((src.value, follows.value, kind.value))  # the choices depend on these
     keys = {dst: f"to {dst}: {about}" for dst in found}
-    rows = [replace(choice(keys[d], d, list(own), values), dial=True) for d, own in found.items()]
+    rows = [
+        replace(choice_field(keys[d], d, list(own), values), dial=True) for d, own in found.items()
+    ]
 
     def spell_all(v: Values) -> str:
         chosen = (own.get(v.get(keys[dst], ""), Option()) for dst, own in found.items())
         lines = [each for option in chosen for each in option.lines]
         lines = [*moment.turned, *(moment.begun if lines else ()), *lines]
         if not lines:
-            raise Unfinished("choose a different message for at least one receiver")
+            raise IncompleteForm("choose a different message for at least one receiver")
         return "\n".join(lines)
 
     fields = (*rows, follows, *([kind] if len(sorts) > 1 else []), src)
@@ -94,7 +103,7 @@ def console(session: Session, values: Values, like: Envelope | None = None) -> C
     return Console(title, fields, spell_all, traitors, found, delivered, signed)
 
 
-def _offers(
+def _collect_options(
     session: Session,
     state: State,
     traitors: Sequence[Pid],
@@ -107,24 +116,26 @@ def _offers(
     its first option ("sent ...") instead of among the delivered messages.
     """
     step = session.state.step
-    past = [*session.past(range(max(1, step - LOOKED + 1), step + 1))]
+    past = [*session.past(range(max(1, step - LOOKBACK_STEPS + 1), step + 1))]
     sent = [flight for event in past for flight in event.sent]
-    found, delivered = dict[Pid, Options](), _delivered(past, traitors, kind)
+    found, delivered = dict[Pid, Options](), _delivered_messages(past, traitors, kind)
     for dst in [pid for pid in receivers_of(session, kind) if pid not in traitors]:
-        own = options(session, state, traitors, dst, kind, like)
-        if NOTHING in own and own[NOTHING] == Option() and dst in delivered:
-            own = {f"sent {delivered.pop(dst)[-1]}": own.pop(NOTHING), **own}
-        found[dst] = own | replays(session, state, dst, kind, sent)
+        own = receiver_options(session, state, traitors, dst, kind, like)
+        if NOTHING_LABEL in own and own[NOTHING_LABEL] == Option() and dst in delivered:
+            own = {f"sent {delivered.pop(dst)[-1]}": own.pop(NOTHING_LABEL), **own}
+        found[dst] = own | replay_options(session, state, dst, kind, sent)
     return found, delivered
 
 
-def notes(session: Session, form: Form, values: Values) -> list[Line]:
+def console_notes(session: Session, form: Form, values: Values) -> list[Line]:
     """Describe the strategy, each receiver's reaction, past messages and reusable signatures."""
     assert isinstance(form, Console)
     follows = {
         pid: strategies(session, pid).get(values.get("strategy", "")) for pid in form.traitors
     }
-    lines = [line((f"{pid}  ", "name"), described(how)) for pid, how in follows.items() if how]
+    lines = [
+        line((f"{pid}  ", "name"), describe_strategy(how)) for pid, how in follows.items() if how
+    ]
     alike: dict[str, list[Pid]] = {}
     for row in form.fields:
         chosen = form.options.get(row.name, {}).get(values.get(row.key, ""), Option())
@@ -132,48 +143,56 @@ def notes(session: Session, form: Form, values: Values) -> list[Line]:
             alike.setdefault(chosen.effect, []).append(row.name)
     lines += [line((f"{', '.join(dsts)}  ", "name"), does) for does, dsts in alike.items()]
     for about, texts in ("sent so far", form.delivered), ("can reuse", form.signed):
-        each = (f"{pid}: {', '.join(what[-SHOWN:])}" for pid, what in texts.items())
+        each = (f"{pid}: {', '.join(what[-MAX_SHOWN_MESSAGES:])}" for pid, what in texts.items())
         lines += [line((f"{about}  ", "dim"), "   ".join(each))] if texts else []
     return lines
 
 
-def described(strategy: type[Role]) -> str:
+def describe_strategy(strategy: type[Role]) -> str:
     """Return the description of a Byzantine strategy."""
-    return SILENT if strategy.__name__ == "Silent" else " ".join((strategy.__doc__ or "").split())
+    return (
+        SILENT_DESCRIPTION
+        if strategy.__name__ == "Silent"
+        else " ".join((strategy.__doc__ or "").split())
+    )
 
 
-SILENT = "Stops sending messages."
+SILENT_DESCRIPTION = "Stops sending messages."
 
 
-def _reusable(session: Session, traitors: Sequence[Pid], kind: type[Message]) -> Texts:
+def _reusable_signatures(session: Session, traitors: Sequence[Pid], kind: type[Message]) -> Texts:
     sorts = [sort for sort in types_in(kind) if Signed in (sort, get_origin(sort))]
     bodies = [part for sort in sorts for part in get_args(sort) or (Any,)]
     found = Texts()
     for proof in naturally(session.world.spoken):
-        if proof.by not in traitors and any(fits(proof.body, body) for body in bodies):
-            found.setdefault(proof.by, []).append(brief(proof).removesuffix(f", signed {proof.by}"))
+        if proof.by not in traitors and any(has_type(proof.body, body) for body in bodies):
+            found.setdefault(proof.by, []).append(
+                format_compact(proof).removesuffix(f", signed {proof.by}")
+            )
     return found
 
 
-def _delivered(past: Iterable[StepRecord], traitors: Sequence[Pid], kind: type[Message]) -> Texts:
+def _delivered_messages(
+    past: Iterable[StepRecord], traitors: Sequence[Pid], kind: type[Message]
+) -> Texts:
     """Return the traitors' messages of this kind that each node has received."""
     arrived = [e for event in past if event.action == "deliver" and (e := event.envelope)]
     arrived = [e for e in arrived if e.src in traitors and type(e.message) is kind]
-    names, found = called([*dict.fromkeys(e.message for e in arrived)]), Texts()
+    names, found = name_messages([*dict.fromkeys(e.message for e in arrived)]), Texts()
     for e in arrived:
         found.setdefault(e.dst, []).append(names[e.message])
     return found
 
 
-def _kinds(
+def _message_kinds(
     session: Session, state: State, traitors: Sequence[Pid], like: Envelope | None
 ) -> dict[str, type[Message]]:
     """Return the message kinds: the selected one, those just sent or forgeable, then the rest."""
     flights = (flight.envelope for flight in reversed(state.in_flight()))
     sent = [
         e
-        for e in (*filter(None, [like]), *flights, *offered(session, traitors))
+        for e in (*filter(None, [like]), *flights, *declared_forgeries(session, traitors))
         if e.src in traitors
     ]
     known = {type(e.message).__name__: type(e.message) for e in sent}
-    return {**known, **kinds(session, Message)}
+    return {**known, **event_kinds(session, Message)}

@@ -5,25 +5,32 @@ from __future__ import annotations
 import re
 
 from playground.core import Fire
-from playground.core.choices import options
+from playground.core.choices import pending_options
 from playground.session.events import spell
-from playground.session.playback.conditions import examples, read
+from playground.session.playback.conditions import example_conditions, read
 from playground.session.session import Session
 from playground.text.commands import RecoverCommand
 from playground.text.errors import BadInput
 from playground.text.notation import groups_text, link_text, name_text
-from playground.tui.forms.form import Form, Values, choice, free, several, split
+from playground.tui.forms.form import (
+    Form,
+    Values,
+    choice_field,
+    multi_choice_field,
+    split_values,
+    text_field,
+)
 from playground.values import naturally, text
 
-SIDES = "two sides"
-ONE_WAY = "one direction"
+TWO_SIDES_LABEL = "two sides"
+ONE_WAY_LABEL = "one direction"
 
-RIGHT = "to real time"
+REAL_TIME_LABEL = "to real time"
 
 
-def fire(session: Session, values: Values) -> Form:
+def fire_form(session: Session, values: Values) -> Form:
     """Build the form that fires a timer or, if a node must choose, picks one of its options."""
-    choosing = options(session.world)
+    choosing = pending_options(session.world)
     verb, title = ("choose", "choose for a node") if choosing else ("fire", "fire a timer")
     timers = choosing or naturally(session.world.timers)
     if not timers:
@@ -34,19 +41,19 @@ def fire(session: Session, values: Values) -> Form:
         lines[command.removeprefix(f"{verb} ")] = pid
     own = [line for line, pid in lines.items() if pid == values.get("pid")]
     start = {"timer": own[0]} if own else {}
-    field = choice("timer", "timer", list(lines), {**start, **values})
+    field = choice_field("timer", "timer", list(lines), {**start, **values})
     return Form(title, (field,), lambda v: f"{verb} {v.get('timer', '')}")
 
 
-def crash(session: Session, values: Values) -> Form:
+def crash_form(session: Session, values: Values) -> Form:
     """Build the form that crashes a node, immediately or in the middle of a step."""
     up = [p for p in session.world.rules.pids if p not in session.world.down]
     if not up:
         raise BadInput("all nodes are already down")
-    pid = choice("pid", "node", up, values, steers=True)
+    pid = choice_field("pid", "node", up, values, steers=True)
     step = "its last step" if session.just_ran(pid.value) else "its next step"
     hint = f"blank: now; 1: after the first effect of {step}"
-    after = free("after", "after", values.get("after", ""), hint, _number_or_blank)
+    after = text_field("after", "after", values.get("after", ""), hint, _check_optional_integer)
 
     def spell(v: Values) -> str:
         effects = v.get("after", "").strip()
@@ -55,12 +62,12 @@ def crash(session: Session, values: Values) -> Form:
     return Form("crash a node", (pid, after), spell)
 
 
-def recover(session: Session, values: Values) -> Form:
+def recover_form(session: Session, values: Values) -> Form:
     down = [pid for pid in session.world.rules.pids if pid in session.world.down]
     if not down:
         raise BadInput("no node is down")
-    pid = choice("pid", "node", down, values)
-    disk = choice("disk", "disk", ["kept", "lost"], values)
+    pid = choice_field("pid", "node", down, values)
+    disk = choice_field("disk", "disk", ["kept", "lost"], values)
 
     def spell(v: Values) -> str:
         return str(RecoverCommand(v.get("pid", ""), v.get("disk") == "lost"))
@@ -68,15 +75,15 @@ def recover(session: Session, values: Values) -> Form:
     return Form("recover a node", (pid, disk), spell)
 
 
-def cut(session: Session, values: Values) -> Form:
+def partition_form(session: Session, values: Values) -> Form:
     """Build the form that partitions the network or cuts one directed link."""
     pids = session.world.rules.pids
     if len(pids) < 2:
         raise BadInput("a partition needs at least two nodes")
-    how = choice("how", "cut", [SIDES, ONE_WAY], values, steers=True)
-    if how.value == ONE_WAY:
-        src = choice("src", "from", pids, values)
-        dst = choice("dst", "to", pids, {"dst": pids[-1], **values})
+    how = choice_field("how", "cut", [TWO_SIDES_LABEL, ONE_WAY_LABEL], values, steers=True)
+    if how.value == ONE_WAY_LABEL:
+        src = choice_field("src", "from", pids, values)
+        dst = choice_field("dst", "to", pids, {"dst": pids[-1], **values})
 
         def one_way(v: Values) -> str:
             if v.get("src") == v.get("dst"):
@@ -84,10 +91,12 @@ def cut(session: Session, values: Values) -> Form:
             return f"cut {link_text(v.get('src', ''), v.get('dst', ''))}"
 
         return Form("partition the network", (how, src, dst), one_way)
-    side = several("side", "one side", pids, {"side": values.get("side", values.get("pid", ""))})
+    side = multi_choice_field(
+        "side", "one side", pids, {"side": values.get("side", values.get("pid", ""))}
+    )
 
     def two_sides(v: Values) -> str:
-        here = split(v.get("side", ""))
+        here = split_values(v.get("side", ""))
         there = [p for p in pids if p not in here]
         if not there:
             raise BadInput("leave at least one node on the other side")
@@ -96,38 +105,38 @@ def cut(session: Session, values: Values) -> Form:
     return Form("partition the network", (how, side), two_sides)
 
 
-def advance(session: Session, values: Values) -> Form:
+def advance_form(session: Session, values: Values) -> Form:
     """Build the form that advances time, by default until the next timer is due."""
     if session.world.time is None:
         raise BadInput(f"this model has no clocks: timing is {session.world.rules.model.timing}")
     by = session.world.time.next()
-    field = free("by", "by", values.get("by", text(by or 1)), "10, 0.5 or 1/3", _amount)
+    field = text_field("by", "by", values.get("by", text(by or 1)), "10, 0.5 or 1/3", _check_amount)
     return Form("advance time", (field,), lambda v: f"advance {v.get('by', '').strip()}")
 
 
-def clock(session: Session, values: Values) -> Form:
+def clock_form(session: Session, values: Values) -> Form:
     """Build the form that skews or resets a clock."""
     if session.world.time is None:
         raise BadInput(f"this model has no clocks: timing is {session.world.rules.model.timing}")
-    pid = choice("pid", "node", ["*", *map(name_text, session.world.rules.pids)], values)
-    how = choice("how", "set its", ["rate", "offset", RIGHT], values, steers=True)
+    pid = choice_field("pid", "node", ["*", *map(name_text, session.world.rules.pids)], values)
+    how = choice_field("how", "set its", ["rate", "offset", REAL_TIME_LABEL], values, steers=True)
     hint = "1 is normal, 0.5 half speed" if how.value == "rate" else "2 is forward, -2 is back"
-    amount = free("by", "to", values.get("by", "0.5"), hint, _amount)
+    amount = text_field("by", "to", values.get("by", "0.5"), hint, _check_amount)
 
     def spell(v: Values) -> str:
         change = v.get("how", "")
-        change = "strobe" if change == RIGHT else f"{change}={v.get('by', '').strip()}"
+        change = "strobe" if change == REAL_TIME_LABEL else f"{change}={v.get('by', '').strip()}"
         return f"clock {v.get('pid', '')} {change}"
 
-    fields = (pid, how) if how.value == RIGHT else (pid, how, amount)
+    fields = (pid, how) if how.value == REAL_TIME_LABEL else (pid, how, amount)
     return Form("set a clock", fields, spell)
 
 
-def heal(session: Session, values: Values) -> Form:
+def heal_form(session: Session, values: Values) -> Form:
     cuts = [link_text(src, dst) for src, dst in naturally(session.world.cuts)]
     if not cuts:
         raise BadInput("no link is cut")
-    field = choice("link", "link", ["all", *cuts], values)
+    field = choice_field("link", "link", ["all", *cuts], values)
 
     def spell(v: Values) -> str:
         return "heal" if v.get("link") == "all" else f"heal {v.get('link', '')}"
@@ -135,10 +144,10 @@ def heal(session: Session, values: Values) -> Form:
     return Form("heal links", (field,), spell)
 
 
-def random(session: Session, values: Values) -> Form:
+def random_form(session: Session, values: Values) -> Form:
     """Build the form for random steps. It shows the seed, so that the run can be reproduced."""
-    seed = free("seed", "seed", values.get("seed", "1"), "an integer", _number)
-    steps = free("steps", "steps", values.get("steps", "20"), "a number", _number)
+    seed = text_field("seed", "seed", values.get("seed", "1"), "an integer", _check_integer)
+    steps = text_field("steps", "steps", values.get("steps", "20"), "a number", _check_integer)
     return Form(
         "random steps",
         (seed, steps),
@@ -146,7 +155,7 @@ def random(session: Session, values: Values) -> Form:
     )
 
 
-def until(session: Session, values: Values) -> Form:
+def until_form(session: Session, values: Values) -> Form:
     """Build the form that runs the fair schedule until a condition holds."""
     kinds = [type(f.envelope.message).__name__ for f in session.state.in_flight()]
     first = f"no {kinds[0]} in flight" if kinds else f"{session.world.rules.pids[0]} decided"
@@ -154,17 +163,19 @@ def until(session: Session, values: Values) -> Form:
     def check(condition: str) -> None:
         read(session, condition)
 
-    field = free("condition", "until", values.get("condition", first), examples(session), check)
+    field = text_field(
+        "condition", "until", values.get("condition", first), example_conditions(session), check
+    )
     return Form("run until", (field,), lambda v: f"until {v.get('condition', '').strip()}")
 
 
-def bookmark(session: Session, values: Values) -> Form:
+def bookmark_form(session: Session, values: Values) -> Form:
     name = values.get("name", f"step{session.state.step}")
-    field = free("name", "name", name, "a word", _word)
+    field = text_field("name", "name", name, "a word", _check_name)
     return Form("bookmark this step", (field,), lambda v: f"bookmark {v.get('name', '').strip()}")
 
 
-def goto(session: Session, values: Values) -> Form:
+def goto_form(session: Session, values: Values) -> Form:
     """Build the form that goes to a step or a bookmark."""
     history = session.history
     marks = ", ".join(history.bookmarks)
@@ -174,20 +185,20 @@ def goto(session: Session, values: Values) -> Form:
     def check(where: str) -> None:
         session.moment(where.strip())
 
-    field = free("where", "go to", values.get("where", "0"), hint, check)
+    field = text_field("where", "go to", values.get("where", "0"), hint, check)
     return Form("go to a step", (field,), lambda v: f"goto {v.get('where', '').strip()}")
 
 
-def changed(session: Session, values: Values) -> Form:
+def changes_form(session: Session, values: Values) -> Form:
     """Build the form that compares the states at two steps."""
     hint = "a step, a bookmark, b2 or b2.7"
 
     def check(where: str) -> None:
         session.moment(where.strip())
 
-    since = free("since", "since", values.get("since", "0"), hint, check)
+    since = text_field("since", "since", values.get("since", "0"), hint, check)
     now = str(session.history.step)
-    until = free("until", "until", values.get("until", now), hint, check)
+    until = text_field("until", "until", values.get("until", now), hint, check)
 
     def spell(v: Values) -> str:
         return f"changed {v.get('since', '').strip()} {v.get('until', '').strip()}"
@@ -195,21 +206,21 @@ def changed(session: Session, values: Values) -> Form:
     return Form("compare two steps", (since, until), spell)
 
 
-def _amount(value: str) -> None:
+def _check_amount(value: str) -> None:
     if not re.fullmatch(r"-?\d+(\.\d+)?(/[1-9]\d*)?", value.strip()):
         raise BadInput(f"{value!r} is not a number; enter one such as 10, 0.5 or 1/3")
 
 
-def _number(value: str) -> None:
+def _check_integer(value: str) -> None:
     if not re.fullmatch(r"\d{1,9}", value.strip()):
         raise BadInput(f"{value!r} is not an integer")
 
 
-def _number_or_blank(value: str) -> None:
+def _check_optional_integer(value: str) -> None:
     if value.strip():
-        _number(value)
+        _check_integer(value)
 
 
-def _word(value: str) -> None:
+def _check_name(value: str) -> None:
     if not re.fullmatch(r"[\w.-]+", value.strip()):
         raise BadInput("a name may contain only letters, digits, _, - and .")

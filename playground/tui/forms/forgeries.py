@@ -11,24 +11,24 @@ from typing import Any, NamedTuple, get_args
 
 from playground.core import Corrupt, Envelope, Forge
 from playground.protocol import Message, Pid, Record, Signed
-from playground.search.traitors import forgeable
+from playground.search.traitors import select_forgeries
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.errors import BadInput
 from playground.text.notation import conform, fields_of, read
-from playground.text.signatures import brief
-from playground.text.styled_text import short
+from playground.text.signatures import format_compact
+from playground.text.styled_text import format_short
 from playground.tui.forms.form import event_fields
 from playground.values import replace
-from playground.views.preview import Preview, arrival
+from playground.views.preview import Preview, preview_arrival
 
-TRIED = 40
+MAX_CANDIDATES = 40
 """The number of candidate messages to try on a receiver."""
 
-SHOWN = 3
+MAX_FORGERIES = 3
 """The number of accepted messages to offer."""
 
-REFUSED = 2
+MAX_REFUSED = 2
 """The number of rejected messages to offer if none is accepted."""
 
 
@@ -39,7 +39,7 @@ class Forgery(NamedTuple):
     reaction: Preview
 
 
-def forgeries(
+def suggest_forgeries(
     session: Session,
     state: State,
     src: Pid,
@@ -53,8 +53,8 @@ def forgeries(
     """
     accepted: dict[Message, Forgery] = {}
     refused: dict[Message, Forgery] = {}
-    for message in islice(_candidates(session, state, src, dst, kind, original), TRIED):
-        forgery = _corrected(session, state, Envelope(src, dst, message))
+    for message in islice(_candidates(session, state, src, dst, kind, original), MAX_CANDIDATES):
+        forgery = _correct_forgery(session, state, Envelope(src, dst, message))
         if forgery is not None and forgery.message != original:
             (refused if forgery.reaction.idle else accepted).setdefault(forgery.message, forgery)
     if not accepted:  # sending the receiver's default has no effect but is still a forgery
@@ -62,8 +62,10 @@ def forgeries(
             forgery
             for forgery in refused.values()
             if original is None or not forgery.reaction.refused
-        ][:REFUSED]
-    return sorted(accepted.values(), key=lambda forgery: _moved(original, forgery.message))[:SHOWN]
+        ][:MAX_REFUSED]
+    return sorted(
+        accepted.values(), key=lambda forgery: _count_changed_numbers(original, forgery.message)
+    )[:MAX_FORGERIES]
 
 
 def _candidates(
@@ -77,7 +79,7 @@ def _candidates(
     """Yield the protocol's own forgeries, then the original message with one field changed."""
     known = [
         e.message
-        for e in offered(session, [src])
+        for e in declared_forgeries(session, [src])
         if (e.src, e.dst) == (src, dst) and type(e.message) is kind
     ]
     yield from known
@@ -93,10 +95,10 @@ def _candidates(
                 new = conform(read(value), hint, session.protocol.classes)
                 if new != "":  # the empty string means unset
                     yield replace(like, **{field.name: new})
-            yield from (replace(like, **{field.name: new}) for new in _emptied(old))
+            yield from (replace(like, **{field.name: new}) for new in _clear_optional_fields(old))
 
 
-def _emptied(value: Any) -> Iterator[Any]:
+def _clear_optional_fields(value: Any) -> Iterator[Any]:
     """Yield copies of a tuple of records, each with an optional field of the last set to None.
 
     For a chain of blocks, this gives a chain that ends in an empty block.
@@ -107,15 +109,15 @@ def _emptied(value: Any) -> Iterator[Any]:
                 yield (*value[:-1], replace(last, **{name: None}))
 
 
-def offered(session: Session, traitors: Iterable[Pid]) -> Sequence[Envelope]:
+def declared_forgeries(session: Session, traitors: Iterable[Pid]) -> Sequence[Envelope]:
     """Return the forgeries that the protocol declares for these nodes; none if that code fails."""
     if hasattr(session.protocol.module, "forgeries"):
         with suppress(BadInput):
-            return forgeable(session, tuple(Corrupt(pid) for pid in traitors))
+            return select_forgeries(session, tuple(Corrupt(pid) for pid in traitors))
     return ()
 
 
-def _corrected(session: Session, state: State, envelope: Envelope) -> Forgery | None:
+def _correct_forgery(session: Session, state: State, envelope: Envelope) -> Forgery | None:
     """Return a forgery with its preview, after fixing fields that the receiver would reject.
 
     An example is a digest that must match the value. Return None if the message needs a signature
@@ -123,10 +125,10 @@ def _corrected(session: Session, state: State, envelope: Envelope) -> Forgery | 
     """
     message = envelope.message
     try:
-        _, reaction = arrival(session, state, Forge(envelope))
+        _, reaction = preview_arrival(session, state, Forge(envelope))
         if reaction.required:
             other = replace(message, **reaction.required)
-            _, better = arrival(session, state, Forge(replace(envelope, message=other)))
+            _, better = preview_arrival(session, state, Forge(replace(envelope, message=other)))
             if not better.idle:
                 return Forgery(other, better)
     except BadInput:
@@ -134,16 +136,16 @@ def _corrected(session: Session, state: State, envelope: Envelope) -> Forgery | 
     return Forgery(message, reaction)
 
 
-def _moved(original: Message | None, message: Message) -> int:
+def _count_changed_numbers(original: Message | None, message: Message) -> int:
     """Count the numeric fields, such as a round number, that differ from the original message."""
-    return sum(_is_place(new) for _, new in _differing(original or message, message))
+    return sum(_is_numeric(new) for _, new in _changed_fields(original or message, message))
 
 
-def _is_place(value: Any) -> bool:
-    return type(value) is int or (type(value) is tuple and any(map(_is_place, value)))
+def _is_numeric(value: Any) -> bool:
+    return type(value) is int or (type(value) is tuple and any(map(_is_numeric, value)))
 
 
-def called(messages: Sequence[Message]) -> dict[Message, str]:
+def name_messages(messages: Sequence[Message]) -> dict[Message, str]:
     """Name each message briefly by how it differs from the first."""
     if not messages:
         return {}
@@ -151,30 +153,30 @@ def called(messages: Sequence[Message]) -> dict[Message, str]:
     names: dict[str, Message] = {}
     common = sorted(first.names(), key=lambda name: _informativeness(getattr(first, name)))
     for message in rest:
-        changed = {n: new for n, new in _differing(first, message) if new is not None}
-        field = min(changed, key=lambda n: len(_brief(n, changed[n])), default=common[-1])
-        if not names and not _is_place(changed.get(field)):
+        changed = {n: new for n, new in _changed_fields(first, message) if new is not None}
+        field = min(changed, key=lambda n: len(_format_field(n, changed[n])), default=common[-1])
+        if not names and not _is_numeric(changed.get(field)):
             common.append(field)
-        name = _brief(field, getattr(message, field))
-        names[short(getattr(message, field)) if name in names else name] = message
-    own = _brief(common[-1], getattr(first, common[-1])) if common else type(first).__name__
+        name = _format_field(field, getattr(message, field))
+        names[format_short(getattr(message, field)) if name in names else name] = message
+    own = _format_field(common[-1], getattr(first, common[-1])) if common else type(first).__name__
     if own in names:
-        own = short(getattr(first, common[-1]))
+        own = format_short(getattr(first, common[-1]))
     return {first: own, **{message: name for name, message in names.items()}}
 
 
 def _informativeness(value: Any) -> int:
     """Rank how well a value identifies a message: words best, numbers and empty sets worst."""
-    return 0 if _is_place(value) or value == frozenset() else 2 if isinstance(value, str) else 1
+    return 0 if _is_numeric(value) or value == frozenset() else 2 if isinstance(value, str) else 1
 
 
-def _differing(old: Message, new: Message) -> Iterator[tuple[str, Any]]:
+def _changed_fields(old: Message, new: Message) -> Iterator[tuple[str, Any]]:
     return ((n, getattr(new, n)) for n in new.names() if getattr(new, n) != getattr(old, n))
 
 
-def _brief(name: str, value: Any) -> str:
+def _format_field(name: str, value: Any) -> str:
     """Format a field briefly, without its signatures."""
     while isinstance(value, Signed):
         value = value.body
-    text = re.sub(r", signed \w+", "", brief(value))
+    text = re.sub(r", signed \w+", "", format_compact(value))
     return f"{name}={text}" if isinstance(value, int) else text

@@ -15,18 +15,18 @@ from typing import Annotated, Any, Literal, Union, get_args, get_origin
 from playground.protocol import Event, Instant, Map, Pid, Signed
 from playground.session.session import Session
 from playground.text import commands as c
-from playground.text.errors import BadInput, unknown
+from playground.text.errors import BadInput, describe_unknown
 from playground.text.grammar import parse
-from playground.text.notation import Classes, conform, fields_of, has_fields, name_of, read
+from playground.text.notation import Classes, conform, describe_type, fields_of, has_fields, read
 from playground.values import naturally, text
 
 Values = Mapping[str, str]
 
-LOOKED = 200
+MAX_SCANNED = 200
 """The number of messages in flight to scan for a field's recent values."""
 
 
-class Unfinished(BadInput):
+class IncompleteForm(BadInput):
     """The form's values are valid but do not yet make a command."""
 
 
@@ -92,14 +92,14 @@ class Form:
         return [parse(each) for each in self.spell(values).splitlines()]
 
 
-Maker = Callable[[Session, Values], Form]
+FormMaker = Callable[[Session, Values], Form]
 """Builds a form from its current values, which initially come from the selection."""
 
 
 # ---- fields of every kind
 
 
-def choice(
+def choice_field(
     key: str, name: str, choices: Sequence[str], values: Values, steers: bool = False
 ) -> FormField:
     """Return a single-choice field, set to the first choice unless `values` selects another."""
@@ -109,34 +109,34 @@ def choice(
 
     def check(chosen: str) -> None:
         if chosen not in choices:
-            raise BadInput(unknown(name, chosen, choices))
+            raise BadInput(describe_unknown(name, chosen, choices))
 
     return FormField(key, name, value, "", tuple(choices), False, steers, check=check)
 
 
-def several(
+def multi_choice_field(
     key: str, name: str, choices: Sequence[str], values: Values, steers: bool = False
 ) -> FormField:
     """Return a multiple-choice field that requires at least one choice."""
-    given = [v for v in split(values.get(key, "")) if v in choices]
+    given = [v for v in split_values(values.get(key, "")) if v in choices]
 
     def check(chosen: str) -> None:
-        for each in split(chosen):
+        for each in split_values(chosen):
             if each not in choices:
-                raise BadInput(unknown(name, each, choices))
-        if not split(chosen):
+                raise BadInput(describe_unknown(name, each, choices))
+        if not split_values(chosen):
             raise BadInput("choose at least one")
 
     return FormField(key, name, ",".join(given), "", tuple(choices), True, steers, check=check)
 
 
-def free(
+def text_field(
     key: str, name: str, value: str, hint: str, check: Callable[[str], object] = str
 ) -> FormField:
     return FormField(key, name, value, hint, check=check)
 
 
-def typed(
+def typed_field(
     key: str,
     name: str,
     kind: Any,
@@ -155,7 +155,9 @@ def typed(
     def check(typed_in: str) -> None:
         conform(read(typed_in), kind, known)
 
-    return FormField(key, name, value or (choices or ("",))[0], name_of(kind), choices, check=check)
+    return FormField(
+        key, name, value or (choices or ("",))[0], describe_type(kind), choices, check=check
+    )
 
 
 def _choices(kind: Any, pids: Sequence[Pid]) -> tuple[str, ...]:
@@ -169,31 +171,32 @@ def _choices(kind: Any, pids: Sequence[Pid]) -> tuple[str, ...]:
     return ("true", "false") if kind is bool else ()
 
 
-def example(kind: Any, pids: Sequence[Pid]) -> str:
+def example_value(kind: Any, pids: Sequence[Pid]) -> str:
     """Return a sample value of a type, as the default when there is none to copy."""
     origin, args = get_origin(kind), get_args(kind)
     if choices := _choices(kind, pids):
         return choices[0]
     if origin is Annotated:
-        return example(args[0], pids)
+        return example_value(args[0], pids)
     if origin in (Union, UnionType):
-        return "-" if NoneType in args else example(args[0], pids)
+        return "-" if NoneType in args else example_value(args[0], pids)
     if origin is tuple:
         if args[-1] is Ellipsis:  # of any length: one entry shows how to write it
-            return f"({example(args[0], pids)},)"
-        return "(" + ", ".join(example(part, pids) for part in args) + ")"
+            return f"({example_value(args[0], pids)},)"
+        return "(" + ", ".join(example_value(part, pids) for part in args) + ")"
     if origin in (frozenset, Map):
         return "{}"
     if kind is Signed:
         return f"Signed(A, {pids[0]})"
     if origin is Signed:
-        return f"Signed({example(args[0], pids)}, {pids[0]})"
+        return f"Signed({example_value(args[0], pids)}, {pids[0]})"
     if has_fields(kind):
-        return f"{kind.__name__}({', '.join(example(k, pids) for k in fields_of(kind).values())})"
+        values = ", ".join(example_value(k, pids) for k in fields_of(kind).values())
+        return f"{kind.__name__}({values})"
     return {int: "1", float: "1.0", Instant: "1", str: "A"}.get(kind, "-")
 
 
-def split(value: str) -> list[str]:
+def split_values(value: str) -> list[str]:
     return [part.strip() for part in value.split(",") if part.strip()]
 
 
@@ -206,10 +209,14 @@ def event_fields(
     for name, hint in fields_of(kind).items():
         key = f"field.{name}"
         recent = tuple(_recent_values(session, name, hint))
-        start = recent[0] if Signed in (hint, get_origin(hint)) and recent else example(hint, pids)
+        start = (
+            recent[0]
+            if Signed in (hint, get_origin(hint)) and recent
+            else example_value(hint, pids)
+        )
         copied = text(getattr(like, name)) if like is not None else start
         value = values.get(key, copied)
-        field = typed(key, name, hint, value, pids, session.protocol.classes)
+        field = typed_field(key, name, hint, value, pids, session.protocol.classes)
         found.append(replace(field, recent=recent))
     return found
 
@@ -219,16 +226,16 @@ def _recent_values(session: Session, name: str, kind: Any) -> Iterator[str]:
 
     For a signed field, also yield every value signed so far, since any node can replay those.
     """
-    flights = sorted(session.state.flights.values(), key=lambda f: -f.key)[:LOOKED]
+    flights = sorted(session.state.flights.values(), key=lambda f: -f.key)[:MAX_SCANNED]
     messages = [f.envelope.message for f in flights if name in f.envelope.message.names()]
     nodes = [node for node in session.world.nodes.values() if name in node.variables()]
     seen = [getattr(holder, name) for holder in (*messages, *nodes)]
     seen += naturally(session.world.spoken) if Signed in (kind, get_origin(kind)) else []
     values = dict.fromkeys(map(text, seen))
-    yield from (value for value in values if _fits(value, kind, session))
+    yield from (value for value in values if _has_type(value, kind, session))
 
 
-def _fits(value: str, kind: Any, session: Session) -> bool:
+def _has_type(value: str, kind: Any, session: Session) -> bool:
     try:
         conform(read(value), kind, session.protocol.classes)
     except BadInput:
@@ -236,7 +243,7 @@ def _fits(value: str, kind: Any, session: Session) -> bool:
     return True
 
 
-def assigned(values: Values, fields: Iterable[FormField]) -> str:
+def format_assignments(values: Values, fields: Iterable[FormField]) -> str:
     """Return an event's fields as assignments: " n=(1, p1) value=A"."""
     own = [f for f in fields if f.key.startswith("field.")]
     return "".join(f" {f.name}={values.get(f.key, f.value)}" for f in own)

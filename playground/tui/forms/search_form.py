@@ -15,14 +15,14 @@ from playground.search.request import (
     parse_limit,
     read,
 )
-from playground.session.playback.conditions import examples
+from playground.session.playback.conditions import example_conditions
 from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session
 from playground.text.property_names import full_title
-from playground.text.styled_text import Line, line, prose, visible
-from playground.tui.forms.form import Form, FormField, Values, choice, free
+from playground.text.styled_text import Line, line, make_visible, style_prose
+from playground.tui.forms.form import Form, FormField, Values, choice_field, text_field
 
-ANY = "any"
+ANY_PROPERTY = "any"
 """The choice that checks every property."""
 
 KINDS: dict[str, Verb] = {
@@ -39,14 +39,16 @@ def search_form(session: Session, values: Values) -> Form:
     """Build the search form. Its fields depend on the target, and its command names only the bounds
     that differ from the defaults.
     """
-    offered = [kind for kind in KINDS if kind == "a path to a condition" or _names(session, kind)]
-    kind = choice("kind", "look for", offered, values, steers=True)
+    offered = [
+        kind for kind in KINDS if kind == "a path to a condition" or _target_names(session, kind)
+    ]
+    kind = choice_field("kind", "look for", offered, values, steers=True)
     verb = KINDS[kind.value]
-    what = _what(session, kind.value, values)
+    what = _target_field(session, kind.value, values)
     shown = what.value if verb in ("reach", "show") else ""
     bounds = default_limits(session, SearchRequest(verb, shown))
     limits = [
-        _limit(name, format_limit(bounds[name]), values)
+        _limit_field(name, format_limit(bounds[name]), values)
         for name in SCREEN_OPTIONS
         if name in bounds
     ]
@@ -57,7 +59,7 @@ def search_form(session: Session, values: Values) -> Form:
             n: parse_limit(n, v.get(f"limit.{n}", format_limit(b))) for n, b in bounds.items()
         }
         given = Map((n, b) for n, b in limits.items() if b != bounds[n])
-        aim = SearchRequest(verb, "" if target == ANY else target, given)
+        aim = SearchRequest(verb, "" if target == ANY_PROPERTY else target, given)
         return str(read(session, str(aim)))
 
     return Form("search from here", (kind, what, *limits), spell)
@@ -66,33 +68,37 @@ def search_form(session: Session, values: Values) -> Form:
 def search_preview(session: Session, _: Form, values: Values) -> list[Line]:
     """Describe the chosen property, since its fixed name may not be the one in the literature."""
     return [
-        line((f"{visible(full_title(p.name, p.label))}  ", "strong"), *prose(p.doc))
+        line((f"{make_visible(full_title(p.name, p.label))}  ", "strong"), *style_prose(p.doc))
         for p in session.properties
         if p.name == values.get("what") and KINDS[values["kind"]] not in ("show", "way")
     ]
 
 
-def _names(session: Session, kind: str) -> list[str]:
+def _target_names(session: Session, kind: str) -> list[str]:
     match kind:
         case "a violation":
-            return [ANY, *(p.name for p in session.properties if p.kind != "eventually")]
+            return [ANY_PROPERTY, *(p.name for p in session.properties if p.kind != "eventually")]
         case "a bug, by fuzzing":
-            return [ANY, *(p.name for p in session.properties)]
+            return [ANY_PROPERTY, *(p.name for p in session.properties)]
         case "a showpiece":
             return list(session.protocol.showpieces)
     return goals(session)
 
 
-def _what(session: Session, kind: str, values: Values) -> FormField:
+def _target_field(session: Session, kind: str, values: Values) -> FormField:
     if kind == "a path to a condition":
         first = f"{session.world.rules.pids[0]} down"
         value = values.get("what", first)
-        known = [n for k in KINDS if k != kind for n in _names(session, k)]
-        return free("what", "condition", first if value in known else value,
-                    examples(session), partial(read_condition, session))  # fmt: skip
-    return choice("what", "which", _names(session, kind), values, steers=kind == "a showpiece")
+        known = [n for k in KINDS if k != kind for n in _target_names(session, k)]
+        return text_field("what", "condition", first if value in known else value,
+                    example_conditions(session), partial(read_condition, session))  # fmt: skip
+    return choice_field(
+        "what", "which", _target_names(session, kind), values, steers=kind == "a showpiece"
+    )
 
 
-def _limit(name: str, usual: str, values: Values) -> FormField:
+def _limit_field(name: str, usual: str, values: Values) -> FormField:
     value = values.get(f"limit.{name}", usual)
-    return free(f"limit.{name}", name, value, SCREEN_OPTIONS[name].hint, partial(parse_limit, name))
+    return text_field(
+        f"limit.{name}", name, value, SCREEN_OPTIONS[name].hint, partial(parse_limit, name)
+    )

@@ -9,15 +9,15 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, get_type_hints
 
-from playground.catalog.arguments import as_notation, setup_argument
+from playground.catalog.arguments import as_notation, convert_argument
 from playground.catalog.catalog import ProtocolFile
-from playground.catalog.modules import calling
-from playground.catalog.settings import playable_nodes, settings
+from playground.catalog.modules import report_errors
+from playground.catalog.settings import create_nodes, parse_settings
 from playground.protocol import Layers
 from playground.text.errors import BadInput
 from playground.text.property_names import full_titles
-from playground.text.styled_text import Line, line, prose, visible
-from playground.tui.forms.form import Form, FormField, Values, choice, free, typed
+from playground.text.styled_text import Line, line, make_visible, style_prose
+from playground.tui.forms.form import Form, FormField, Values, choice_field, text_field, typed_field
 from playground.values import text
 
 NO_BUG = "none"
@@ -28,18 +28,18 @@ def setup_form(protocol: ProtocolFile, current: Mapping[str, Any], values: Value
 
     The command names only non-default values. Raises BadInput if there is nothing to choose.
     """
-    with calling(protocol.module, "setup"):
+    with report_errors(protocol.module, "setup"):
         kinds = get_type_hints(protocol.module.setup)
-    defaults = {name: _default(p.default) for name, p in protocol.parameters.items()}
+    defaults = {name: _format_default(p.default) for name, p in protocol.parameters.items()}
     shown = {
         **defaults,
         **{k: v if isinstance(v, str) else as_notation(v) for k, v in current.items()},
     }
     shown |= values
-    fields = [_field(name, kinds[name], shown[name], defaults[name]) for name in defaults]
+    fields = [_make_field(name, kinds[name], shown[name], defaults[name]) for name in defaults]
     if protocol.bugs:
         defaults["bug"] = NO_BUG
-        fields.append(choice("bug", "known bug", [NO_BUG, *protocol.bugs], shown))
+        fields.append(choice_field("bug", "known bug", [NO_BUG, *protocol.bugs], shown))
     if not fields:
         raise BadInput(f"{protocol.name} has no sizes, options or known bugs")
 
@@ -50,26 +50,26 @@ def setup_form(protocol: ProtocolFile, current: Mapping[str, Any], values: Value
     return Form(f"set up {protocol.name}", tuple(fields), spell)
 
 
-def _default(value: Any) -> str:
+def _format_default(value: Any) -> str:
     return value.protocol if isinstance(value, Layers) else text(value)
 
 
-def _field(name: str, kind: Any, value: str, default: str) -> FormField:
+def _make_field(name: str, kind: Any, value: str, default: str) -> FormField:
     def check(entered: str) -> None:
         if not entered.strip():
             raise BadInput(f"enter a value, such as {default}")
         if kind is not Layers and entered.strip() != default:
-            setup_argument(entered, kind)
+            convert_argument(entered, kind)
 
     if kind is Layers:
-        return free(name, name, value, "a protocol", check)
-    return replace(typed(name, name, kind, value, ()), check=check)
+        return text_field(name, name, value, "a protocol", check)
+    return replace(typed_field(name, name, kind, value, ()), check=check)
 
 
 def read_setup(command: str) -> dict[str, Any]:
     """Parse the settings in `setup NAME=VALUE ...`. Raises BadInput."""
     try:
-        return settings(shlex.split(command)[1:], "setup")
+        return parse_settings(shlex.split(command)[1:], "setup")
     except ValueError:
         raise BadInput("a quotation mark is not closed") from None
 
@@ -77,10 +77,12 @@ def read_setup(command: str) -> dict[str, Any]:
 def setup_preview(protocol: ProtocolFile, form: Form, values: Values) -> list[Line]:
     """Describe the nodes, and the chosen bug or else the parameters.  Raises BadInput."""
     setup = read_setup(form.spell(values))
-    roles = Counter(type(node).__name__ for node in playable_nodes(protocol, setup))
-    nodes = line(("nodes ", "dim"), visible(", ".join(f"{n} {role}" for role, n in roles.items())))
+    roles = Counter(type(node).__name__ for node in create_nodes(protocol, setup))
+    nodes = line(
+        ("nodes ", "dim"), make_visible(", ".join(f"{n} {role}" for role, n in roles.items()))
+    )
     about = inspect.getdoc(protocol.module.setup) or ""
     if bug := protocol.bugs.get(setup.get("bug", "")):
         broken = full_titles(map(protocol.property, bug.breaks))
         about = f"{bug.doc} Violates {', '.join(broken.values())}."
-    return [nodes, prose(" ".join(about.split()))]
+    return [nodes, style_prose(" ".join(about.split()))]

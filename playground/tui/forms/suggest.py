@@ -11,97 +11,100 @@ from playground.core.network import Link
 from playground.protocol import Input
 from playground.search.request import VERBS
 from playground.session.events import spell
-from playground.session.schedule import why_not
+from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import InFlightMessage
 from playground.session.transitions import is_choice
-from playground.teaching.compare.lanes import HISTORY, SideBySide
+from playground.teaching.compare.lanes import HISTORY_COMMANDS, SideBySide
 from playground.text.errors import BadInput
-from playground.text.grammar import WORDS
+from playground.text.grammar import COMMAND_WORDS
 from playground.text.notation import ANY_NODE, link_text, name_text
-from playground.tui.forms.message_forms import ask
+from playground.tui.forms.message_forms import ask_form
 from playground.tui.forms.templates import templates
 from playground.values import naturally
 from playground.views.view import event_text
 
-SHOWN = 200
+MAX_MESSAGES = 200
 """The maximum number of messages in flight to suggest."""
 
 
-def possible(session: Session) -> Iterator[tuple[str, str]]:
+def possible_commands(session: Session) -> Iterator[tuple[str, str]]:
     """Yield the commands that are possible now, each with a short description."""
     state = session.state
-    flights = state.in_flight()[:SHOWN]
+    flights = state.in_flight()[:MAX_MESSAGES]
     for flight in flights:
-        if why_not(state, flight) is None:
-            yield f"deliver {flight.name}", f"{event_text(flight.envelope.message)} {_link(flight)}"
+        if why_not_deliverable(state, flight) is None:
+            yield (
+                f"deliver {flight.name}",
+                f"{event_text(flight.envelope.message)} {_format_link(flight)}",
+            )
     for pid, timer in naturally(state.world.timers):
         fire = Fire(pid, timer)
         yield spell(state, fire), "choose this option" if is_choice(fire) else "fire this timer"
-    yield from _asks(session)
+    yield from _ask_commands(session)
     for pid in state.world.rules.pids:
         if pid in state.world.down:
             yield f"recover {name_text(pid)}", "restart the node from its stable storage"
         else:
             yield f"crash {name_text(pid)}", "the node loses its volatile state"
     for flight in flights:
-        about = f"{event_text(flight.envelope.message)} {_link(flight)}"
+        about = f"{event_text(flight.envelope.message)} {_format_link(flight)}"
         for verb in ("drop", "duplicate", "release" if flight.held else "hold"):
             yield f"{verb} {flight.name}", about
     if state.world.cuts:
         yield "heal", "heal all links"
     for name in session.history.bookmarks:
         yield f"goto {name}", "a bookmark"
-    yield from _searches(session)
+    yield from _search_commands(session)
     for p in session.properties:
         word = "reached" if p.kind == "eventually" else "violated"
         if p.name not in state.goals:
             yield f"until {p.name} {word}", "run the fair schedule until this holds"
 
 
-def lines(session: Session, start: str) -> Iterator[str]:
+def suggest_lines(session: Session, start: str) -> Iterator[str]:
     """Yield the completions of `start`, or every possible command if it is empty."""
     if start.strip():
         yield from completions(session, start)
     else:
-        yield from (line for line, _ in possible(session))
+        yield from (line for line, _ in possible_commands(session))
 
 
 def completions(session: Session, start: str) -> Iterator[str]:
     """Yield the commands that begin with `start`, then single verbs."""
     if not start.strip():
         return
-    for line, _ in possible(session):
+    for line, _ in possible_commands(session):
         if line.startswith(start) and line != start:
             yield line
-    for line in dict.fromkeys((*_by_kind(session), *templates(session, start))):
+    for line in dict.fromkeys((*_commands_by_kind(session), *templates(session, start))):
         if line.startswith(start) and line != start:
             yield line
-    for word in (*WORDS, "until", "save", "setup", "changed", *VERBS):
+    for word in (*COMMAND_WORDS, "until", "save", "setup", "changed", *VERBS):
         if word.startswith(start) and word != start:
             yield word
 
 
-def _by_kind(session: Session) -> Iterator[str]:
+def _commands_by_kind(session: Session) -> Iterator[str]:
     """Yield commands that select messages by kind and link, as scenarios do.
 
     For each kind: one message, then wildcards, then the other messages. Patterns for any kind come
     last.
     """
-    envelopes = [flight.envelope for flight in session.state.in_flight()[:SHOWN]]
+    envelopes = [flight.envelope for flight in session.state.in_flight()[:MAX_MESSAGES]]
     links: dict[str, list[Link]] = {}
     for e in envelopes:
         links.setdefault(type(e.message).__name__, []).append((e.src, e.dst))
     lines: list[str] = []
     for kind, known in links.items():
         first, *others = dict.fromkeys(f"{kind} {link_text(src, dst)}" for src, dst in known)
-        lines += [first, *_together(kind, known), *others]
-    lines += _together("*", [(e.src, e.dst) for e in envelopes])
+        lines += [first, *_wildcard_patterns(kind, known), *others]
+    lines += _wildcard_patterns("*", [(e.src, e.dst) for e in envelopes])
     for verb in ("deliver", "drop", "duplicate", "hold", "release"):
         yield from (f"{verb} {line}" for line in lines)
 
 
-def _together(kind: str, links: Sequence[Link]) -> list[str]:
+def _wildcard_patterns(kind: str, links: Sequence[Link]) -> list[str]:
     """Return the wildcard patterns that match several of these messages, narrowest first."""
     wider = [
         link
@@ -113,7 +116,7 @@ def _together(kind: str, links: Sequence[Link]) -> list[str]:
     return sorted(several, key=lambda line: line.count("*"))
 
 
-def _searches(session: Session) -> Iterator[tuple[str, str]]:
+def _search_commands(session: Session) -> Iterator[tuple[str, str]]:
     yield "search", "find a run from here that violates any property"
     yield "fuzz", "random runs from here, with every fault that the model allows"
     for piece in session.protocol.showpieces.values():
@@ -127,19 +130,19 @@ def _searches(session: Session) -> Iterator[tuple[str, str]]:
             yield f"search {p.name}", f"find a run that violates {p.label or 'this property'}"
 
 
-def _asks(session: Session) -> Iterator[tuple[str, str]]:
+def _ask_commands(session: Session) -> Iterator[tuple[str, str]]:
     world = session.world
     for pid in (pid for pid in world.rules.pids if pid not in world.down):
         inputs = [e for e in world.nodes[pid].handlers if issubclass(e, Input)]
         for kind in islice(inputs, 3):
             try:
-                form = ask(session, {"pid": pid, "input": kind.__name__})
+                form = ask_form(session, {"pid": pid, "input": kind.__name__})
             except BadInput:
                 continue
             yield form.spell(form.values()), "submit this request"
 
 
-def _link(flight: InFlightMessage) -> str:
+def _format_link(flight: InFlightMessage) -> str:
     return link_text(flight.envelope.src, flight.envelope.dst)
 
 
@@ -148,11 +151,11 @@ def lane_lines(lanes: SideBySide, start: str, first: str) -> Iterator[str]:
     script = (line for step in lanes.comparison.step for line in step.do)
     begun = (line for line in script if line.startswith(start) and line != start)
     names = sorted(lanes.sessions, key=lambda name: name != first)
-    offered = chain(begun, *(lines(lanes.sessions[name], start) for name in names))
+    offered = chain(begun, *(suggest_lines(lanes.sessions[name], start) for name in names))
     seen: set[str] = set()
     for line in offered:
         verb = line.split()[0]
-        known = verb.startswith("$") or (verb in WORDS and verb not in HISTORY)
+        known = verb.startswith("$") or (verb in COMMAND_WORDS and verb not in HISTORY_COMMANDS)
         if known and line not in seen:
             seen.add(line)
             yield line

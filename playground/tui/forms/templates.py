@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from itertools import islice
 
-from playground.core.perfect_detector import beliefs
+from playground.core.perfect_detector import detector_inputs
 from playground.protocol import Message
 from playground.protocol.roles import variables
 from playground.session.session import Session
@@ -16,11 +16,11 @@ from playground.text.errors import BadInput
 from playground.text.notation import groups_text, link_text, name_text
 from playground.tui.forms import fault_forms as faults
 from playground.tui.forms.form import Form
-from playground.tui.forms.message_forms import forge, kinds
+from playground.tui.forms.message_forms import event_kinds, forge_form
 from playground.values import naturally, text
-from playground.views.view import addressed
+from playground.views.view import spell_envelope
 
-SHOWN = 50
+MAX_MESSAGES = 50
 """The maximum number of messages in flight to use as examples."""
 
 
@@ -30,37 +30,37 @@ def templates(session: Session, start: str) -> Iterator[str]:
     yield from TEMPLATES[verb](session, start) if verb in TEMPLATES else ()
 
 
-def _forge(session: Session, start: str) -> Iterator[str]:
+def _suggest_forge(session: Session, start: str) -> Iterator[str]:
     """Yield a forgery like each message in flight, then one of every kind.
 
     If `start` already names a kind and a link, yield only that forgery.
     """
     if named := re.match(r"forge (\w+) (\w+)>([\w,]+) ", start):
         kind, src, dst = named.groups()
-        yield from _forged(session, {"kind": kind, "src": src, "dst": dst})
+        yield from _default_forgery(session, {"kind": kind, "src": src, "dst": dst})
         return
-    for flight in islice(session.state.in_flight(), SHOWN):
-        yield f"forge {addressed(flight.envelope)}"
-    for kind in kinds(session, Message):
-        yield from _forged(session, {"kind": kind})
+    for flight in islice(session.state.in_flight(), MAX_MESSAGES):
+        yield f"forge {spell_envelope(flight.envelope)}"
+    for kind in event_kinds(session, Message):
+        yield from _default_forgery(session, {"kind": kind})
 
 
-def _forged(session: Session, values: dict[str, str]) -> Iterator[str]:
+def _default_forgery(session: Session, values: dict[str, str]) -> Iterator[str]:
     """Yield the forge command with the form's default values."""
     with suppress(BadInput):
-        form = forge(session, values)
+        form = forge_form(session, values)
         if not form.problems(form.values()):
-            yield _spelled(form)
+            yield _default_command(form)
 
 
-def _edit(session: Session, _: str) -> Iterator[str]:
-    for flight in islice(session.state.in_flight(), SHOWN):
+def _suggest_edit(session: Session, _: str) -> Iterator[str]:
+    for flight in islice(session.state.in_flight(), MAX_MESSAGES):
         message = flight.envelope.message
         for name in message.__struct_fields__:
             yield f"edit {flight.name} {name}={text(getattr(message, name))}"
 
 
-def _cut(session: Session, _: str) -> Iterator[str]:
+def _suggest_cut(session: Session, _: str) -> Iterator[str]:
     """Yield commands that isolate each node, then commands that cut one direction."""
     pids = session.world.rules.pids
     for pid in pids:
@@ -69,7 +69,7 @@ def _cut(session: Session, _: str) -> Iterator[str]:
     yield from (f"cut {link_text(src, dst)}" for src in pids for dst in pids if src != dst)
 
 
-def _corrupt(session: Session, _: str) -> Iterator[str]:
+def _suggest_corrupt(session: Session, _: str) -> Iterator[str]:
     world = session.world
     for pid in world.rules.pids:
         yield f"corrupt {name_text(pid)}"
@@ -80,78 +80,78 @@ def _corrupt(session: Session, _: str) -> Iterator[str]:
         )
 
 
-def _until(session: Session, _: str) -> Iterator[str]:
+def _suggest_until(session: Session, _: str) -> Iterator[str]:
     """Yield conditions. Those on variables compare them with their current values."""
     for pid, node in session.world.nodes.items():
         yield f"until {pid} decided"
         yield from (f"until {pid}.{name} == {text(now)}" for name, now, _ in variables(node))
-    for kind in kinds(session, Message):
+    for kind in event_kinds(session, Message):
         yield f"until {kind} in flight"
         yield f"until no {kind} in flight"
 
 
-def _crash(session: Session, _: str) -> Iterator[str]:
+def _suggest_crash(session: Session, _: str) -> Iterator[str]:
     """Yield crashes in the middle of a step."""
     world = session.world
     yield from (str(CrashCommand(p, 1)) for p in world.rules.pids if p not in world.down)
 
 
-def _recover(session: Session, _: str) -> Iterator[str]:
+def _suggest_recover(session: Session, _: str) -> Iterator[str]:
     """Yield recoveries with an empty disk."""
     world = session.world
     yield from (str(RecoverCommand(p, True)) for p in world.rules.pids if p in world.down)
 
 
-def _heal(session: Session, _: str) -> Iterator[str]:
+def _suggest_heal(session: Session, _: str) -> Iterator[str]:
     yield from (f"heal {link_text(src, dst)}" for src, dst in naturally(session.world.cuts))
 
 
-def _replay(session: Session, _: str) -> Iterator[str]:
+def _suggest_replay(session: Session, _: str) -> Iterator[str]:
     """Yield replays, newest message first."""
     sent = session.state.numbers
-    yield from (f"replay m{number}" for number in range(sent, max(sent - SHOWN, 0), -1))
+    yield from (f"replay m{number}" for number in range(sent, max(sent - MAX_MESSAGES, 0), -1))
 
 
-def _advance(session: Session, _: str) -> Iterator[str]:
+def _suggest_advance(session: Session, _: str) -> Iterator[str]:
     with suppress(BadInput):  # the model is untimed
-        yield _spelled(faults.advance(session, {}))
+        yield _default_command(faults.advance_form(session, {}))
 
 
-def _clock(session: Session, _: str) -> Iterator[str]:
+def _suggest_clock(session: Session, _: str) -> Iterator[str]:
     """Yield a rate change and an offset change for each node's clock."""
     for pid in session.world.rules.pids if session.world.time is not None else ():
         yield f"clock {name_text(pid)} rate=0.5"
         yield f"clock {name_text(pid)} offset=1"
 
 
-def _believe(session: Session, start: str) -> Iterator[str]:
+def _suggest_oracle(session: Session, start: str) -> Iterator[str]:
     """Yield commands that override a node's failure detector."""
     verb, world = start.split()[0], session.world
     for pid in world.rules.pids:
-        if pid not in world.down and verb in beliefs(world.nodes[pid]):
+        if pid not in world.down and verb in detector_inputs(world.nodes[pid]):
             yield from (f"{verb} {name_text(pid)} {name_text(who)}" for who in world.rules.pids)
 
 
-def _spelled(form: Form) -> str:
+def _default_command(form: Form) -> str:
     """Return the command that a form's initial values produce."""
     return form.spell(form.values())
 
 
 TEMPLATES: dict[str, Callable[[Session, str], Iterator[str]]] = {
-    "forge": _forge,
-    "edit": _edit,
-    "cut": _cut,
-    "heal": _heal,
-    "corrupt": _corrupt,
-    "crash": _crash,
-    "recover": _recover,
-    "replay": _replay,
-    "advance": _advance,
-    "clock": _clock,
-    "suspect": _believe,
-    "trust": _believe,
-    "leader": _believe,
+    "forge": _suggest_forge,
+    "edit": _suggest_edit,
+    "cut": _suggest_cut,
+    "heal": _suggest_heal,
+    "corrupt": _suggest_corrupt,
+    "crash": _suggest_crash,
+    "recover": _suggest_recover,
+    "replay": _suggest_replay,
+    "advance": _suggest_advance,
+    "clock": _suggest_clock,
+    "suspect": _suggest_oracle,
+    "trust": _suggest_oracle,
+    "leader": _suggest_oracle,
     "run": lambda *_: iter(["run fifo 20", "run live 100"]),
-    "seed": lambda session, _: iter([_spelled(faults.random(session, {}))]),
-    "until": _until,
+    "seed": lambda session, _: iter([_default_command(faults.random_form(session, {}))]),
+    "until": _suggest_until,
 }

@@ -16,20 +16,20 @@ from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight, advance
 from playground.text.commands import CorruptCommand, ReplayCommand
 from playground.text.errors import BadInput
-from playground.text.notation import snake
-from playground.tui.forms.forgeries import called, forgeries
-from playground.views.preview import Preview, arrival
+from playground.text.notation import to_snake_case
+from playground.tui.forms.forgeries import name_messages, suggest_forgeries
+from playground.views.preview import Preview, preview_arrival
 from playground.views.view import event_text
 
-NOTHING, NO_MORE, LATER, NOW = "nothing", "nothing more", "later", "now"
+NOTHING_LABEL, NO_MORE_LABEL, LATER_LABEL, NOW_LABEL = "nothing", "nothing more", "later", "now"
 """The options other than sending a different message."""
 
-AS_THEY_DO = "unchanged"
+UNCHANGED_LABEL = "unchanged"
 """The option that changes nothing, when several traitors have sent different messages."""
 
-BY_HAND = "by hand"
+BY_HAND_LABEL = "by hand"
 
-REPLAYED = 2
+MAX_REPLAYS = 2
 """The number of other nodes' recent messages to offer for replay."""
 
 
@@ -44,7 +44,7 @@ Options = dict[str, Option]
 """Options by name. The first one changes nothing."""
 
 
-class Moment(NamedTuple):
+class SendingState(NamedTuple):
     """The state in which the traitors send: now or, if nothing is in flight, the next round's
     start.
 
@@ -57,11 +57,11 @@ class Moment(NamedTuple):
     begun: tuple[str, ...] = ()
 
 
-def speaking(session: Session, traitors: Sequence[Pid], strategy: str) -> Moment:
+def find_sending_state(session: Session, traitors: Sequence[Pid], strategy: str) -> SendingState:
     """Return the state in which these nodes send, corrupting them first if necessary."""
     state, turned = session.state, list[str]()
     for pid in traitors:
-        new = strategy in strategies(session, pid) and strategy != followed(session, pid)
+        new = strategy in strategies(session, pid) and strategy != current_strategy(session, pid)
         follows = strategy if new else ""
         if follows or pid not in state.world.corrupt:
             command = CorruptCommand(pid, follows)
@@ -72,11 +72,11 @@ def speaking(session: Session, traitors: Sequence[Pid], strategy: str) -> Moment
         with suppress(CannotStep):
             after = advance(state, Tick(), session.monitor).state
             if any(flight.envelope.src in traitors for flight in after.in_flight()):
-                return Moment(after, tuple(turned), ("tick",))
-    return Moment(state, tuple(turned))
+                return SendingState(after, tuple(turned), ("tick",))
+    return SendingState(state, tuple(turned))
 
 
-def options(
+def receiver_options(
     session: Session,
     state: State,
     traitors: Sequence[Pid],
@@ -85,11 +85,11 @@ def options(
     like: Envelope | None,
 ) -> Options:
     """Return the traitors' options for one receiver and message kind. `like` selects a message."""
-    each = [_options(session, state, src, dst, kind, like) for src in traitors]
-    return each[0] if len(each) == 1 else _together(each)
+    each = [_traitor_options(session, state, src, dst, kind, like) for src in traitors]
+    return each[0] if len(each) == 1 else _merge_options(each)
 
 
-def _options(
+def _traitor_options(
     session: Session,
     state: State,
     src: Pid,
@@ -99,35 +99,43 @@ def _options(
 ) -> Options:
     """Return one traitor's options for one receiver."""
     flights = [f for f in state.in_flight() if (f.envelope.src, f.envelope.dst) == (src, dst)]
-    flight = _meant([f for f in flights if type(f.envelope.message) is kind], like)
+    flight = _most_similar_flight([f for f in flights if type(f.envelope.message) is kind], like)
     original = flight.envelope.message if flight else None
-    found = forgeries(session, state, src, dst, kind, original)
-    names = called([*([original] if original else []), *(forgery.message for forgery in found)])
+    found = suggest_forgeries(session, state, src, dst, kind, original)
+    names = name_messages(
+        [*([original] if original else []), *(forgery.message for forgery in found)]
+    )
     altered: Options = {}
     for forgery in found:
         m = forgery.message
         action = EditInFlight(flight.key, m) if flight else Forge(Envelope(src, dst, m))
-        altered[names[m]] = Option((spell(state, action),), _effect(forgery.reaction))
+        altered[names[m]] = Option((spell(state, action),), _describe_effect(forgery.reaction))
     silent = str(CorruptCommand(src, "silent", to=(dst,)))
     no_more = Option((*(f"drop {f.name}" for f in flights), silent))
     if flight is None or original is None:
         if dst in state.world.nodes[src]._ignores:
-            return {NO_MORE: Option(), **altered}
-        return {NOTHING: Option(), **altered, NO_MORE: no_more}
-    time = {NOW: Option((f"release {flight.name}",))} if flight.held else {}
-    time = time or {LATER: Option((f"hold {flight.name}",))}
+            return {NO_MORE_LABEL: Option(), **altered}
+        return {NOTHING_LABEL: Option(), **altered, NO_MORE_LABEL: no_more}
+    time = {NOW_LABEL: Option((f"release {flight.name}",))} if flight.held else {}
+    time = time or {LATER_LABEL: Option((f"hold {flight.name}",))}
     drop = Option((f"drop {flight.name}",))
-    return {names[original]: Option(), **altered, NOTHING: drop, NO_MORE: no_more, **time}
+    return {
+        names[original]: Option(),
+        **altered,
+        NOTHING_LABEL: drop,
+        NO_MORE_LABEL: no_more,
+        **time,
+    }
 
 
-def replays(
+def replay_options(
     session: Session, state: State, dst: Pid, kind: type[Message], sent: Sequence[InFlightMessage]
 ) -> Options:
     """Return the options that replay to `dst` what correct nodes have `sent` to others."""
-    return dict(islice(_replays(session, state, dst, kind, sent), REPLAYED))
+    return dict(islice(_find_replays(session, state, dst, kind, sent), MAX_REPLAYS))
 
 
-def _replays(
+def _find_replays(
     session: Session, state: State, dst: Pid, kind: type[Message], sent: Sequence[InFlightMessage]
 ) -> Iterator[tuple[str, Option]]:
     """Yield replays of signed messages, skipping those already in flight to `dst`."""
@@ -139,16 +147,16 @@ def _replays(
         if type(m) is kind and news and seal(m, src, auth):
             known.add((src, m))
             with suppress(BadInput):
-                _, reaction = arrival(session, state, Forge(Envelope(src, dst, m)))
+                _, reaction = preview_arrival(session, state, Forge(Envelope(src, dst, m)))
                 if not reaction.idle:
                     line = str(ReplayCommand(flight.name, dst))
                     yield (
                         f"{src}'s {flight.name}",
-                        Option((line,), f"{event_text(m)} {_effect(reaction)}"),
+                        Option((line,), f"{event_text(m)} {_describe_effect(reaction)}"),
                     )
 
 
-def _effect(reaction: Preview) -> str:
+def _describe_effect(reaction: Preview) -> str:
     """Describe the receiver's reaction: a violation, its reply, or its change of state."""
     if reaction.idle:
         why = next(iter((*reaction.alarms, *reaction.effects)), "never receives it")
@@ -157,7 +165,9 @@ def _effect(reaction: Preview) -> str:
     return f"→ {[*reaction.alarms, *answers, *reaction.effects][0]}"
 
 
-def _meant(flights: Sequence[InFlightMessage], like: Envelope | None) -> InFlightMessage | None:
+def _most_similar_flight(
+    flights: Sequence[InFlightMessage], like: Envelope | None
+) -> InFlightMessage | None:
     """Return the oldest of the messages that are most similar to `like`."""
 
     def alike(flight: InFlightMessage) -> int:
@@ -169,7 +179,7 @@ def _meant(flights: Sequence[InFlightMessage], like: Envelope | None) -> InFligh
     return max(flights, key=alike, default=None)
 
 
-def _together(options: Sequence[Options]) -> Options:
+def _merge_options(options: Sequence[Options]) -> Options:
     """Merge the options of several traitors for one receiver, by name.
 
     In a merged option, each traitor sends its message unless the receiver would reject it.
@@ -179,8 +189,8 @@ def _together(options: Sequence[Options]) -> Options:
         if option.lines and not option.effect.startswith("✗"):
             before = found.get(name, Option())
             found[name] = Option(before.lines + option.lines, before.effect or option.effect)
-    unchanged = {next(iter(own)) for own in options} - {NOTHING} or {NOTHING}
-    as_now = AS_THEY_DO if len(unchanged) > 1 or unchanged & found.keys() else unchanged.pop()
+    unchanged = {next(iter(own)) for own in options} - {NOTHING_LABEL} or {NOTHING_LABEL}
+    as_now = UNCHANGED_LABEL if len(unchanged) > 1 or unchanged & found.keys() else unchanged.pop()
     return {as_now: Option(), **found}
 
 
@@ -189,7 +199,7 @@ def strategies(session: Session, pid: Pid) -> dict[str, type[Role]]:
     return session.protocol.strategies(type(session.world.nodes[pid]))
 
 
-def followed(session: Session, pid: Pid) -> str:
+def current_strategy(session: Session, pid: Pid) -> str:
     """Return the name of the strategy that a node currently follows."""
-    name = snake(type(session.world.nodes[pid]).__name__)
-    return name if name in strategies(session, pid) else BY_HAND
+    name = to_snake_case(type(session.world.nodes[pid]).__name__)
+    return name if name in strategies(session, pid) else BY_HAND_LABEL

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 SPEEDS = (1, 2, 5, 10, 20, 50, 100, 200)
 """The run speeds, in steps per second."""
 
-FRAMES = 20
+MAX_FRAME_RATE = 20
 """The maximum frame rate during a run."""
 
 UNITS_PER_STEP = 2
@@ -34,11 +34,11 @@ Without a limit, an isolated node would resend at every step and flood the queue
 LONGEST_WAIT = 15
 """The maximum number of step intervals that a continuous run waits for the next timer."""
 
-WAITING = 3
+MAX_PENDING_WRITES = 3
 """The number of pending terminal writes, about one frame, above which no frame is drawn."""
 
 
-_ACTIONS: dict[Remedy, str] = {"run live 100": "run", "release": "hold"}
+_REMEDY_ACTIONS: dict[Remedy, str] = {"run live 100": "run", "release": "hold"}
 """The id of the action for each suggested command, where the two names differ."""
 
 
@@ -67,7 +67,7 @@ class AutoRun(Part):
 
     def step(self) -> None:
         """Take one step of the live schedule, or report why none is possible."""
-        if self._next() is not None:
+        if self._next_action() is not None:
             self.play.commands.act(c.RunCommand("live", 1))
         else:
             self.explain_idle()
@@ -80,13 +80,15 @@ class AutoRun(Part):
         if self._script_is_next:
             return f"the nodes are waiting for the script: `{key_of('next')}` continues it"
         session = self.play.opened.session
-        return why_idle(session.state, session.properties, lambda r: key_of(_ACTIONS.get(r, r)))
+        return why_idle(
+            session.state, session.properties, lambda r: key_of(_REMEDY_ACTIONS.get(r, r))
+        )
 
     @property
     def _script_is_next(self) -> bool:
         return self.play.opened.scripted and self.play.opened.left is None
 
-    def _next(self) -> SessionAction | None:
+    def _next_action(self) -> SessionAction | None:
         session = self.play.opened.session
         try:
             return session.schedule(c.RunCommand("live", 1)).next(session.state)
@@ -116,7 +118,7 @@ class AutoRun(Part):
             self.play.notice(f"speed: {SPEEDS[self._speed]} steps per second", wrong=False)
 
     def _start(self) -> None:
-        rate = min(SPEEDS[self._speed], FRAMES)
+        rate = min(SPEEDS[self._speed], MAX_FRAME_RATE)
         self._ticking = self.play.set_interval(1 / rate, self._tick)
 
     def _tick(self) -> None:
@@ -126,10 +128,10 @@ class AutoRun(Part):
         pause.
         """
         app = self.play.app
-        backed_up = count_unsent_writes(app) > WAITING
+        backed_up = count_unsent_writes(app) > MAX_PENDING_WRITES
         if not self.moving or backed_up or isinstance(app.screen, ModalScreen):
             return
-        steps, action = max(1, SPEEDS[self._speed] // FRAMES), self._next()
+        steps, action = max(1, SPEEDS[self._speed] // MAX_FRAME_RATE), self._next_action()
         self._ahead = max(0, self._ahead - steps)
         if self._ahead and isinstance(action, Fire):
             return

@@ -16,30 +16,30 @@ from textual.suggester import Suggester
 from textual.widget import Widget
 from textual.widgets import Input, Static
 
-from playground.session.journal.command_history import keep, typed
+from playground.session.journal.command_history import load_lines, save_lines
 from playground.session.session import Session
-from playground.text.styled_text import Cell, Line, clip_line, visible
-from playground.tui.lazy import later
+from playground.text.styled_text import Cell, Line, clip_line, make_visible
+from playground.tui.lazy import lazy_import
 from playground.tui.widgets.bars import Buttons
 
 if TYPE_CHECKING:
     from playground.tui.forms import suggest
 else:
-    suggest = later("playground.tui.forms.suggest")
+    suggest = lazy_import("playground.tui.forms.suggest")
 
 
-Find = Callable[[str], Iterator[str]]
+Completer = Callable[[str], Iterator[str]]
 """Yields the completions of a prefix, or every possible command for an empty one."""
 
 
-def lines_for(session: Session) -> Find:
-    return lambda start: suggest.lines(session, start)
+def make_completer(session: Session) -> Completer:
+    return lambda start: suggest.suggest_lines(session, start)
 
 
-class Possible(Suggester):
+class CommandSuggester(Suggester):
     """Suggests the first possible command that starts with the typed text."""
 
-    def __init__(self, find: Find) -> None:
+    def __init__(self, find: Completer) -> None:
         super().__init__(use_cache=False, case_sensitive=True)
         self._find = find
 
@@ -50,16 +50,16 @@ class Possible(Suggester):
 class Completions(Buttons):
     """A row of completions. Tab takes the first, and a click takes any."""
 
-    def __init__(self, find: Find) -> None:
+    def __init__(self, find: Completer) -> None:
         super().__init__(id="completions")
         self._find = find
         self._found: list[str] = []
         self._begun = False
 
-    def look(self, start: str) -> None:
+    def show_completions(self, start: str) -> None:
         """Show the completions of `start`, or every possible command if it is empty."""
         self._begun = bool(start.strip())
-        self._found = list(islice(self._find(start), MOST))
+        self._found = list(islice(self._find(start), MAX_COMPLETIONS))
         self.redraw()
 
     def draw(self, columns: int) -> Sequence[Line]:
@@ -67,16 +67,16 @@ class Completions(Buttons):
             ((("↑", "key"), (" history", "")), "older"),
             ((("esc", "key"), (" closes", "")), "close"),
         ]
-        found = [(((visible(each), ""),), str(n)) for n, each in enumerate(self._found)]
+        found = [(((make_visible(each), ""),), str(n)) for n, each in enumerate(self._found)]
         if found and self._begun:
-            first = visible(self._found[0])
+            first = make_visible(self._found[0])
             buttons = [((("tab", "key"), (f" {first}", "code")), "0"), *found[1:]]
         else:
             buttons += found
         return [clip_line(self.row(buttons, " · "), columns)]
 
     @on(Buttons.Pressed)
-    def _pressed(self, event: Buttons.Pressed) -> None:
+    def _handle_press(self, event: Buttons.Pressed) -> None:
         event.stop()
         command = self.screen.query_one(CommandLine)
         if event.action == "older":
@@ -87,7 +87,7 @@ class Completions(Buttons):
             command.fill(self._found[int(event.action)])
 
 
-MOST = 12
+MAX_COMPLETIONS = 12
 """The maximum number of completions."""
 
 
@@ -137,19 +137,19 @@ class CommandLine(Input):
     class Toggled(Message):
         """The command line was opened or closed."""
 
-    def __init__(self, find: Find, several: bool = False) -> None:
+    def __init__(self, find: Completer, several: bool = False) -> None:
         """If `several`, a multi-line paste is posted as a message; otherwise only its first line is
         used.
         """
         super().__init__(
             id="command",
             placeholder="deliver m1 · drop Accept p1>a2 · ask p1 Propose value=A · undo 10",
-            suggester=Possible(find),
+            suggester=CommandSuggester(find),
             compact=True,
             select_on_focus=False,
         )
         self._before: Widget | None = None
-        self._history = typed()
+        self._history = load_lines()
         self._at = 0
         self._begun = ""
         self._several = several
@@ -158,20 +158,20 @@ class CommandLine(Input):
         self._before = self.screen.focused
         self._at = 0
         self.value = ""
-        self.screen.query_one(Completions).look("")
+        self.screen.query_one(Completions).show_completions("")
         self.screen.add_class("-typing")
         self.focus()
         self.post_message(self.Toggled())
 
     def on_paste(self, event: events.Paste) -> None:
-        lines = _lines(event.text)
+        lines = _extract_commands(event.text)
         if self._several and len(lines) > 1:
             event.prevent_default().stop()
             self.post_message(self.Pasted(lines))
 
-    def take(self, pasted: str) -> None:
+    def take_paste(self, pasted: str) -> None:
         """Handle text pasted outside the input. A single line is shown for review, not executed."""
-        lines = _lines(pasted)
+        lines = _extract_commands(pasted)
         if lines:
             self.open()
             self.fill(lines[0])
@@ -193,10 +193,10 @@ class CommandLine(Input):
         self.value = text
         self.cursor_position = len(text)
 
-    def done(self, line: str) -> None:
+    def finish_command(self, line: str) -> None:
         """Add an executed command to the history and close the input."""
-        self._history = [*(each for each in typed() if each != line), line]
-        keep(self._history)
+        self._history = [*(each for each in load_lines() if each != line), line]
+        save_lines(self._history)
         self.close()
 
     def action_older(self, by: int) -> None:
@@ -207,22 +207,24 @@ class CommandLine(Input):
         self.fill(self._history[-self._at] if self._at else self._begun)
 
 
-def rows(session: Session) -> Iterator[Widget]:
+def input_rows(session: Session) -> Iterator[Widget]:
     """Yield the play screen's input rows, which stay hidden until opened."""
     yield Horizontal(
-        Static(":", id="colon"), CommandLine(lines_for(session), several=True), id="command-row"
+        Static(":", id="colon"),
+        CommandLine(make_completer(session), several=True),
+        id="command-row",
     )
     yield Horizontal(Static("/", id="slash"), FilterInput(), id="queue-filter-row")
-    yield Completions(lines_for(session))
+    yield Completions(make_completer(session))
 
 
-def _lines(pasted: str) -> list[str]:
+def _extract_commands(pasted: str) -> list[str]:
     """Extract commands from pasted text, which may come from a log or a scenario file."""
     lines = (line.strip().removeprefix(":").removeprefix("> ") for line in pasted.splitlines())
-    return [_unquoted(line) for line in lines if line]
+    return [_unquote(line) for line in lines if line]
 
 
-def _unquoted(line: str) -> str:
+def _unquote(line: str) -> str:
     """Unquote a command from a scenario file, whose string syntax matches JSON's."""
     if line.startswith('"'):
         with suppress(ValueError):

@@ -6,17 +6,17 @@ from typing import TYPE_CHECKING
 
 from textual.css.query import NoMatches
 
-from playground.text.styled_text import Line, line, visible
+from playground.text.styled_text import Line, line, make_visible
 from playground.tui.gestures.part import Part
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import Log
 from playground.tui.widgets.spacetime import SpaceTime
-from playground.views.view import happened
+from playground.views.view import summarize_step
 
 if TYPE_CHECKING:
     from playground.tui.screens.play import Play
 
-LISTED = 8
+MAX_LISTED_STEPS = 8
 """The most steps of one command that the log lists individually."""
 
 
@@ -35,7 +35,7 @@ class CommandLog(Part):
                 range(max(1, self._logged - 100), self._logged + 1)
             )
             for event in past:
-                self.play.query_one(Log).command(visible(event.command))
+                self.play.query_one(Log).command(make_visible(event.command))
         self.play.opened.session.listeners.append(self._on_command)
 
     def end(self) -> None:
@@ -52,15 +52,15 @@ class CommandLog(Part):
         except NoMatches:  # the screen is being taken down
             return
         step = self.play.opened.session.state.step
-        lines: list[Line] = [line(("> ", "now"), (visible(command), "code"))]
+        lines: list[Line] = [line(("> ", "now"), (make_visible(command), "code"))]
         if command.split()[0] in ("undo", "redo", "goto"):
             lines.append(line((f"  back at step {step}", "dim")))
-        elif step - self._logged > LISTED:
+        elif step - self._logged > MAX_LISTED_STEPS:
             lines.append(line((f"  {step - self._logged} steps", "dim")))
         else:
             for number in range(self._logged + 1, step + 1):
                 event = step_log[number].event
-                effects = visible(happened(event))
-                lines.append(line((f"  {number} ", "dim"), effects or visible(event.command)))
+                effects = make_visible(summarize_step(event))
+                lines.append(line((f"  {number} ", "dim"), effects or make_visible(event.command)))
         self._logged = step
         log.add(*lines)

@@ -11,10 +11,10 @@ from playground.session.waiting import NothingToDo
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.text.styled_text import line, visible
+from playground.text.styled_text import line, make_visible
 from playground.tui.gestures.part import Part
-from playground.tui.keys.actions import named
-from playground.tui.lazy import later
+from playground.tui.keys.actions import find_action
+from playground.tui.lazy import lazy_import
 from playground.tui.widgets.prose import Log
 from playground.tui.widgets.queue import Queue
 
@@ -25,14 +25,14 @@ if TYPE_CHECKING:
     from playground.session.playback import until
     from playground.tui.dialogs import long_run_screen
     from playground.tui.forms import suggest
-    from playground.tui.gestures.saving import Saving
+    from playground.tui.gestures.saving import SaveGestures
     from playground.tui.screens.play import Play
 else:
-    search_request = later("playground.search.request")
-    until = later("playground.session.playback.until")
-    long_run = later("playground.session.long_run")
-    suggest = later("playground.tui.forms.suggest")
-    long_run_screen = later("playground.tui.dialogs.long_run_screen")
+    search_request = lazy_import("playground.search.request")
+    until = lazy_import("playground.session.playback.until")
+    long_run = lazy_import("playground.session.long_run")
+    suggest = lazy_import("playground.tui.forms.suggest")
+    long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
 
 
 class Commands(Part):
@@ -61,7 +61,7 @@ class Commands(Part):
         except BadInput as error:
             idle = isinstance(error, NothingToDo)  # its advice names commands, not keys
             wrong = str(NothingToDo(self.play.auto.why_idle()) if idle else error)
-            self.play.query_one(Log).add(line(("✗ ", "bad"), visible(wrong)))
+            self.play.query_one(Log).add(line(("✗ ", "bad"), make_visible(wrong)))
             return wrong
         self.report_journal_error()
         if isinstance(command, c.UndoCommand | c.RedoCommand | c.GoToCommand):
@@ -72,7 +72,7 @@ class Commands(Part):
             if isinstance(command, c.RunCommand) and command.steps:
                 self.play.notice(self._why_ended(command), wrong=False)
         else:
-            self.did(began)
+            self.join_steps(began)
             self.play.commands.done = session.state, str(command)
             self.play.sync(first)
             if isinstance(command, c.EditCommand | c.ForgeCommand | c.ReplayCommand):
@@ -82,19 +82,19 @@ class Commands(Part):
     def _run_long(self, command: c.RunCommand) -> None:
         """Execute a long run behind a progress dialog. Stopping it keeps the steps taken so far."""
         self.play.auto.pause()  # nothing else may step the session meanwhile
-        parts = long_run.run_in_parts(self.play.opened.session, command)
+        parts = long_run.run_in_slices(self.play.opened.session, command)
         run = long_run.LongTask(str(command), command.steps, parts)
         first = self.play.opened.session.state.step
 
         def over(wrong: str | None) -> None:
             if wrong:
-                self.play.query_one(Log).add(line(("✗ ", "bad"), visible(wrong)))
+                self.play.query_one(Log).add(line(("✗ ", "bad"), make_visible(wrong)))
                 self.play.notice(wrong)
                 return
             taken = self.play.opened.session.state.step - first
             self.report_journal_error()
             if taken:
-                self.did(first)
+                self.join_steps(first)
             self.play.commands.done = self.play.opened.session.state, str(command)
             self.play.sync(first)
             if taken < command.steps:
@@ -130,7 +130,7 @@ class Commands(Part):
                 commands.append(parse(each))
             except BadInput as error:
                 refused.append(error.sentence)
-        total = sum(map(long_run.steps_of, commands))
+        total = sum(map(long_run.estimate_steps, commands))
         work = long_run.LongTask(
             f"{len(lines):,} commands",
             total,
@@ -143,7 +143,7 @@ class Commands(Part):
             self.report_journal_error()
             state = self.play.opened.session.state
             if state.step > before.step:
-                self.did(before.step)
+                self.join_steps(before.step)
                 self.play.sync(before.step)
                 if all(line.startswith("forge ") for line in lines):
                     self.pane(Queue).choose(before.keys)
@@ -153,7 +153,7 @@ class Commands(Part):
                 more = f" (and {len(refused) - 1} more)" if len(refused) > 1 else ""
                 self.play.notice(f"{refused[0]}{more}")
 
-        if long_run_screen.soon(work):
+        if long_run_screen.run_briefly(work):
             over()
         else:
             self.play.auto.pause()
@@ -186,7 +186,7 @@ class Commands(Part):
             return self.play.times.show_changes(since, " ".join(rest))
         if words and words[0] in search_request.VERBS:
             return self.play.searching.search(typed)
-        if len(words) == 1 and (action := named(words[0])) is not None:
+        if len(words) == 1 and (action := find_action(words[0])) is not None:
             self.play.call_later(self.play.run_action, action.id)
             return None
         more = next(suggest.completions(self.play.opened.session, typed), "")
@@ -196,15 +196,15 @@ class Commands(Part):
 
     def run_until(self, condition: str) -> str | None:
         """Run until a condition holds. Return an error message as `wait_for` does."""
-        ahead = until.looking(self.play.opened.session, condition)
+        ahead = until.look_ahead(self.play.opened.session, condition)
         looking = long_run.LongTask(f"until {condition}", until.MAX_STEPS, ahead)
         return self.wait_for(looking, lambda: self.do(looking.result) if looking.result else None)
 
     @cached_property
-    def saving(self) -> Saving:
-        from playground.tui.gestures.saving import Saving  # not needed for the first screen
+    def saving(self) -> SaveGestures:
+        from playground.tui.gestures.saving import SaveGestures  # not needed for the first screen
 
-        return Saving(self.play)
+        return SaveGestures(self.play)
 
     def wait_for(self, work: LongTask[Any], then: Callable[[], str | None]) -> str | None:
         """Run a task and then `then`, with a progress dialog if the task is slow.
@@ -213,7 +213,7 @@ class Commands(Part):
         notification.
         """
         try:
-            if long_run_screen.soon(work):
+            if long_run_screen.run_briefly(work):
                 return then()
         except BadInput as error:
             return error.brief
@@ -228,7 +228,7 @@ class Commands(Part):
         self.play.call_later(self.play.app.push_screen, waiting, over)
         return None
 
-    def did(self, first: int) -> None:
+    def join_steps(self, first: int) -> None:
         """Join all steps after step `first` into one command."""
         history = self.play.opened.session.history
         if history.branch.join(first, history.step):

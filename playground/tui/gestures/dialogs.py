@@ -10,19 +10,19 @@ from playground.protocol import Pid
 from playground.text.errors import BadInput
 from playground.text.styled_text import line
 from playground.tui.gestures.part import Part
-from playground.tui.keys.actions import PLAY
-from playground.tui.lazy import later
+from playground.tui.keys.actions import PLAY_ACTIONS
+from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
     from playground.tui.dialogs import form_screen, pages, pick_screen
-    from playground.tui.dialogs.form_screen import Looking
+    from playground.tui.dialogs.form_screen import FormPreview
     from playground.tui.dialogs.pick_screen import Item
-    from playground.tui.forms.form import Maker
+    from playground.tui.forms.form import FormMaker
     from playground.tui.screens.play import Play
 else:
-    form_screen = later("playground.tui.dialogs.form_screen")
-    pages = later("playground.tui.dialogs.pages")
-    pick_screen = later("playground.tui.dialogs.pick_screen")
+    form_screen = lazy_import("playground.tui.dialogs.form_screen")
+    pages = lazy_import("playground.tui.dialogs.pages")
+    pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
 
 
 class Dialogs(Part):
@@ -32,8 +32,11 @@ class Dialogs(Part):
         super().__init__(play)
         self._used: dict[str, list[str]] = {}  # earlier values of fields
 
-    def form(
-        self, maker: Maker, values: dict[str, str] | None = None, look: Looking | None = None
+    def open_form(
+        self,
+        maker: FormMaker,
+        values: dict[str, str] | None = None,
+        look: FormPreview | None = None,
     ) -> None:
         """Open a form, with `look` previewing its effect. A live run waits while it is open."""
         session = self.play.opened.session
@@ -51,15 +54,15 @@ class Dialogs(Part):
         """Open the page with a node's full state and its actions."""
         session = self.play.opened.session
         page = pages.node_page(session, pid, self.play.since)
-        self.page(f"{pid} at step {session.state.step}", page)
+        self.open_page(f"{pid} at step {session.state.step}", page)
 
     def help(self) -> None:
-        page = pages.help_page(PLAY, self.play.focused)
-        self.play.app.push_screen(pick_screen.HelpScreen(page), self.chosen)
+        page = pages.help_page(PLAY_ACTIONS, self.play.focused)
+        self.play.app.push_screen(pick_screen.HelpScreen(page), self.run_choice)
 
-    def offer(self, group: str) -> None:
+    def open_menu(self, group: str) -> None:
         """Open a context menu with the actions of a group."""
-        actions = [a for a in PLAY if a.group == group]
+        actions = [a for a in PLAY_ACTIONS if a.group == group]
         items = [
             pick_screen.Item(
                 line((f"{a.key:>6}  ", "key"), f"{a.label:<12}", (a.help, "dim")), a.id
@@ -69,15 +72,15 @@ class Dialogs(Part):
         keys = {key: a.id for a in actions for key in a.pressed.split(",")}
         for key in ("enter", "escape"):  # they choose and close, as in all lists
             keys.pop(key, None)
-        self.page(group, items, keys)
+        self.open_page(group, items, keys)
 
-    def page(
+    def open_page(
         self, title: str, items: Sequence[Item], keys: Mapping[str, str] | None = None
     ) -> None:
         """Open a page from which an action may be chosen."""
-        self.play.app.push_screen(pick_screen.PickScreen(title, items, keys=keys), self.chosen)
+        self.play.app.push_screen(pick_screen.PickScreen(title, items, keys=keys), self.run_choice)
 
-    def chosen(self, value: str | None) -> None:
+    def run_choice(self, value: str | None) -> None:
         """Run the chosen action, or the chosen command if it starts with a colon."""
         if value and value.startswith(":"):
             self.play.commands.act(value[1:])

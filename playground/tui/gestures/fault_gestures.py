@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING
 
 from playground.protocol import Pid
 from playground.tui.gestures.part import Part
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 from playground.tui.widgets.nodes import Nodes
 from playground.tui.widgets.queue import Queue
-from playground.views.partitions import CUT_OFF
+from playground.views.partitions import CUT_OFF_LABEL
 from playground.views.view import node_view
 
 if TYPE_CHECKING:
@@ -17,9 +17,9 @@ if TYPE_CHECKING:
     from playground.tui.forms import fault_forms as faults
     from playground.tui.forms import message_forms as messages
 else:
-    console = later("playground.tui.forms.console")
-    faults = later("playground.tui.forms.fault_forms")
-    messages = later("playground.tui.forms.message_forms")
+    console = lazy_import("playground.tui.forms.console")
+    faults = lazy_import("playground.tui.forms.fault_forms")
+    messages = lazy_import("playground.tui.forms.message_forms")
 
 
 class FaultGestures(Part):
@@ -49,20 +49,24 @@ class FaultGestures(Part):
         up = (
             node_view(p, None, state) for p in state.world.rules.pids if p not in state.world.down
         )
-        return next((view.pid for view in up if view.leads and view.cut != CUT_OFF), self.node)
+        return next(
+            (view.pid for view in up if view.leads and view.cut != CUT_OFF_LABEL), self.node
+        )
 
     def action_ask(self) -> None:
         nodes = self.pane(Nodes)
-        self.play.dialogs.form(messages.ask, {"pid": nodes.pid} if nodes.has_focus else {})
+        self.play.dialogs.open_form(
+            messages.ask_form, {"pid": nodes.pid} if nodes.has_focus else {}
+        )
 
     def action_fire(self) -> None:
-        self.play.dialogs.form(faults.fire, {"pid": self.node})
+        self.play.dialogs.open_form(faults.fire_form, {"pid": self.node})
 
     def action_crash(self) -> None:
-        self.play.dialogs.form(faults.crash, {"pid": self._victim})
+        self.play.dialogs.open_form(faults.crash_form, {"pid": self._victim})
 
     def action_recover(self) -> None:
-        self.play.dialogs.form(faults.recover, {"pid": self.node})
+        self.play.dialogs.open_form(faults.recover_form, {"pid": self.node})
 
     def action_corrupt(self) -> None:
         """Open the traitor console for the selected node, the current traitors, or else the sender
@@ -72,17 +76,17 @@ class FaultGestures(Part):
         session, like = self.play.opened.session, flight.envelope if flight else None
         start = nodes.pid if nodes.has_focus or like is None else like.src
         known = session.world.corrupt and not nodes.has_focus
-        self.play.dialogs.form(
-            lambda _, values: console.console(session, values, like),
+        self.play.dialogs.open_form(
+            lambda _, values: console.build_console(session, values, like),
             {} if known else {"src": start},
-            lambda form, values: console.notes(session, form, values),
+            lambda form, values: console.console_notes(session, form, values),
         )
 
     def action_cut(self) -> None:
-        self.play.dialogs.form(faults.cut, {"pid": self._victim})
+        self.play.dialogs.open_form(faults.partition_form, {"pid": self._victim})
 
     def action_heal(self) -> None:
-        self.play.dialogs.form(faults.heal)
+        self.play.dialogs.open_form(faults.heal_form)
 
     def action_step(self) -> None:
         self.play.commands.act("step")
@@ -91,16 +95,16 @@ class FaultGestures(Part):
         self.play.commands.act("tick")
 
     def action_advance(self) -> None:
-        self.play.dialogs.form(faults.advance)
+        self.play.dialogs.open_form(faults.advance_form)
 
     def action_clock(self) -> None:
-        self.play.dialogs.form(faults.clock, {"pid": self.node})
+        self.play.dialogs.open_form(faults.clock_form, {"pid": self.node})
 
     def action_random(self) -> None:
-        self.play.dialogs.form(faults.random)
+        self.play.dialogs.open_form(faults.random_form)
 
     def action_finish(self) -> None:
         self.play.commands.act("finish")
 
     def action_until(self) -> None:
-        self.play.dialogs.form(faults.until)
+        self.play.dialogs.open_form(faults.until_form)

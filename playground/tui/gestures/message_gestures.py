@@ -10,18 +10,18 @@ from playground.session.state import InFlightMessage
 from playground.text.styled_text import Line, line
 from playground.tui.gestures.part import Part
 from playground.tui.keys.actions import key_of
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
-from playground.views.preview import arrivals, preview_lines
+from playground.views.preview import preview_arrivals, preview_lines
 
 if TYPE_CHECKING:
     from playground.tui.forms import message_forms as messages
     from playground.tui.forms.form import Form
     from playground.tui.gestures import command_line as entry
 else:
-    entry = later("playground.tui.gestures.command_line")
-    messages = later("playground.tui.forms.message_forms")
+    entry = lazy_import("playground.tui.gestures.command_line")
+    messages = lazy_import("playground.tui.forms.message_forms")
 
 
 class MessageGestures(Part):
@@ -30,53 +30,53 @@ class MessageGestures(Part):
         self.play.panes.show_queue()
         return self.pane(Queue)
 
-    def _flight(self) -> InFlightMessage | None:
+    def _highlighted_flight(self) -> InFlightMessage | None:
         flight = self._queue().flight
         if flight is None:
             self.play.notice("nothing is in flight")
         return flight
 
-    def _to_messages(self, verb: str) -> None:
+    def _apply_to_messages(self, verb: str) -> None:
         """Apply a verb to the marked messages, or else to the highlighted one."""
         queue = self._queue()
         if marked := queue.marked():
             queue.unmark()
             self.play.commands.act_on_all([f"{verb} {flight.name}" for flight in marked])
-        elif flight := self._flight():
+        elif flight := self._highlighted_flight():
             self.play.commands.act(f"{verb} {flight.name}")
 
     def action_deliver(self) -> None:
-        self._to_messages("deliver")
+        self._apply_to_messages("deliver")
 
     def action_drop(self) -> None:
-        self._to_messages("drop")
+        self._apply_to_messages("drop")
 
     def action_duplicate(self) -> None:
-        self._to_messages("duplicate")
+        self._apply_to_messages("duplicate")
 
     def action_hold(self) -> None:
         queue = self._queue()
         meant = queue.marked() or ([queue.flight] if queue.flight else [])
         held = bool(meant) and all(flight.held for flight in meant)
-        self._to_messages("release" if held else "hold")
+        self._apply_to_messages("release" if held else "hold")
 
     def action_mark(self) -> None:
         """Toggle the highlighted message's mark and move to the next."""
         queue = self._queue()
         queue.mark()
         queue.action_move(1)
-        self.play.show_effect_anew()
+        self.play.refresh_effect()
 
     def action_mark_all(self) -> None:
         self._queue().mark_all()
-        self.play.show_effect_anew()
+        self.play.refresh_effect()
 
     def action_fold(self) -> None:
         self.set_filter(fold=not self._queue().folded)
 
     async def action_filter(self) -> None:
         self.play.panes.show_queue()
-        await self.play.ready_to_type()
+        await self.play.mount_inputs()
         self.play.query_one(entry.FilterInput).open()
 
     def show_all(self) -> None:
@@ -89,24 +89,29 @@ class MessageGestures(Part):
     def set_filter(self, words: str | None = None, fold: bool | None = None) -> None:
         """Filter the queue by `words`; with `fold`, show only the oldest message of each kind."""
         self._queue().set_filter(words, fold)
-        self.play.show_effect_anew()
+        self.play.refresh_effect()
 
     def action_edit(self) -> None:
-        if flight := self._flight():
-            form = self.play.dialogs.form
-            form(lambda session, v: messages.edit(session, v, flight), look=self._arrivals)
+        if flight := self._highlighted_flight():
+            form = self.play.dialogs.open_form
+            form(
+                lambda session, v: messages.edit_form(session, v, flight),
+                look=self._preview_arrivals,
+            )
 
     def action_forge(self) -> None:
-        flight, event = self._queue().flight, self._pointed()
+        flight, event = self._queue().flight, self._selected_step()
         like = event.envelope if event else flight.envelope if flight else None
-        form = self.play.dialogs.form
-        form(lambda session, v: messages.forge(session, v, like), look=self._arrivals)
+        form = self.play.dialogs.open_form
+        form(lambda session, v: messages.forge_form(session, v, like), look=self._preview_arrivals)
 
     def action_replay(self) -> None:
-        event = self._pointed()
-        self.play.dialogs.form(messages.replay, {"id": event.id} if event and event.id else {})
+        event = self._selected_step()
+        self.play.dialogs.open_form(
+            messages.replay_form, {"id": event.id} if event and event.id else {}
+        )
 
-    def _pointed(self) -> StepRecord | None:
+    def _selected_step(self) -> StepRecord | None:
         """Return the selected step, if the diagram has focus and the step has a message."""
         diagram = self.pane(SpaceTime)
         if not (diagram.has_focus and diagram.step):
@@ -114,12 +119,12 @@ class MessageGestures(Part):
         event = diagram.step_log[diagram.step].event
         return event if event.envelope else None
 
-    def _arrivals(self, form: Form, values: dict[str, str]) -> list[Line]:
+    def _preview_arrivals(self, form: Form, values: dict[str, str]) -> list[Line]:
         """Preview how each receiver would react to the form's message, grouping equal reactions."""
         commands = form.commands(values)
         alike: dict[tuple[Line, ...], list[Pid]] = {}
         for dst, found in (
-            a for each in commands for a in arrivals(self.play.opened.session, each)
+            a for each in commands for a in preview_arrivals(self.play.opened.session, each)
         ):
             preview = preview_lines(found)
             effects = tuple(part for part in preview if part and part[0][0] in ("→ ", "! "))

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from playground.text.styled_text import Line, line, visible
+from playground.text.styled_text import Line, line, make_visible
 from playground.tui.keys.actions import key_of
 from playground.tui.session.open_session import OpenSession
 from playground.views.timers import timer_views
 
 
-def what_else(opened: OpenSession) -> list[Line]:
+def describe_next_options(opened: OpenSession) -> list[Line]:
     state = opened.session.state
     timing = state.world.rules.model.timing
     timers = [f"{p} {t}" for p in state.world.rules.pids for t in timer_views(p, state, state)]
@@ -21,4 +21,6 @@ def what_else(opened: OpenSession) -> list[Line]:
         ("fire", f"{fires}: {', '.join(timers)}", bool(timers)),
         ("ask", "submits a request", True),
     ]
-    return [line((f"{key_of(id)} ", "key"), visible(text)) for id, text, can in possible if can]
+    return [
+        line((f"{key_of(id)} ", "key"), make_visible(text)) for id, text, can in possible if can
+    ]

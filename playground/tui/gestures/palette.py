@@ -10,23 +10,33 @@ from textual.command import DiscoveryHit, Hit, Hits, Provider
 from textual.content import Content
 from textual.fuzzy import Matcher
 
-from playground.text.styled_text import visible
+from playground.text.styled_text import make_visible
 from playground.text.terms import TERMS
-from playground.tui.keys.actions import COMPARE, COURSE, LECTURE, PLAY, offered
-from playground.tui.lazy import later
+from playground.tui.keys.actions import (
+    COMPARE_ACTIONS,
+    COURSE_ACTIONS,
+    LECTURE_ACTIONS,
+    PLAY_ACTIONS,
+    available_actions,
+)
+from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
     from playground.tui.forms import suggest
     from playground.tui.screens import play, presenter
 else:
-    suggest = later("playground.tui.forms.suggest")
-    play = later("playground.tui.screens.play")
-    presenter = later("playground.tui.screens.presenter")
+    suggest = lazy_import("playground.tui.forms.suggest")
+    play = lazy_import("playground.tui.screens.play")
+    presenter = lazy_import("playground.tui.screens.presenter")
 
 SCREENS = {
-    "Play": PLAY, "Lecture": LECTURE, "Compare": COMPARE, "CompareLecture": LECTURE,
-    "Contents": COURSE, "Page": COURSE,
-}  # fmt: skip
+    "Play": PLAY_ACTIONS,
+    "Lecture": LECTURE_ACTIONS,
+    "Compare": COMPARE_ACTIONS,
+    "CompareLecture": LECTURE_ACTIONS,
+    "Contents": COURSE_ACTIONS,
+    "Page": COURSE_ACTIONS,
+}
 """The actions of each screen, by the name of its class."""
 
 
@@ -35,21 +45,25 @@ class CommandProvider(Provider):
 
     def _entries(self) -> Iterator[tuple[str, Callable[[], Any], str]]:
         screen = self.screen
-        for action in offered(SCREENS.get(type(screen).__name__, ())):
+        for action in available_actions(SCREENS.get(type(screen).__name__, ())):
             if action.id != "app.command_palette":
                 name = f"{action.label} ({action.key})"
                 yield name, partial(screen.run_action, action.id), action.help
         if isinstance(screen, presenter.Presenter):
             for action in screen.BORROWED:
                 name = f"{action.label} ({action.key})"
-                yield name, partial(screen.picked, action.id), action.help
+                yield name, partial(screen.handle_pick, action.id), action.help
         if isinstance(screen, play.Play):
-            for command, about in suggest.possible(screen.opened.session):
-                yield visible(command), partial(screen.commands.act, command), visible(about)
+            for command, about in suggest.possible_commands(screen.opened.session):
+                yield (
+                    make_visible(command),
+                    partial(screen.commands.act, command),
+                    make_visible(about),
+                )
 
     async def discover(self) -> Hits:
         for name, act, about in self._entries():
-            yield DiscoveryHit(Content(name), act, text=name, help=_no_markup(about))
+            yield DiscoveryHit(Content(name), act, text=name, help=_escape_markup(about))
 
     async def search(self, query: str) -> Hits:
         matcher = self.matcher(query)
@@ -60,10 +74,16 @@ class CommandProvider(Provider):
         for name, act, about in self._entries():
             score = max(matcher.match(name), 0.7 * matcher.match(about))
             if score > 0:
-                yield Hit(score, _marked(matcher, name), act, text=name, help=_no_markup(about))
+                yield Hit(
+                    score,
+                    _highlight_match(matcher, name),
+                    act,
+                    text=name,
+                    help=_escape_markup(about),
+                )
 
 
-def _marked(matcher: Matcher, name: str) -> Content:
+def _highlight_match(matcher: Matcher, name: str) -> Content:
     """Highlight the matching characters, without interpreting the name as markup."""
     content = Content(name)
     for at in matcher.fuzzy_search.match(matcher.query, name)[1]:
@@ -71,6 +91,6 @@ def _marked(matcher: Matcher, name: str) -> Content:
     return content
 
 
-def _no_markup(text: str) -> str:
+def _escape_markup(text: str) -> str:
     """Escape help text, which Textual parses as markup."""
     return text.replace("[", r"\[")

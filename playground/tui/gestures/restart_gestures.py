@@ -10,18 +10,18 @@ from textual.message import Message
 from playground.text.errors import BadInput
 from playground.tui.gestures.part import Part
 from playground.tui.keys.actions import key_of
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import OpenSession
 
 if TYPE_CHECKING:
     from playground.session.journal import reload
     from playground.tui.dialogs import pick_screen, setup_screen
 else:
-    reload = later("playground.session.journal.reload")
-    pick_screen = later("playground.tui.dialogs.pick_screen")
-    setup_screen = later("playground.tui.dialogs.setup_screen")
+    reload = lazy_import("playground.session.journal.reload")
+    pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
+    setup_screen = lazy_import("playground.tui.dialogs.setup_screen")
 
-KEPT = "stays in the menu, under earlier runs"
+EARLIER_RUN_NOTE = "stays in the menu, under earlier runs"
 
 
 class Restarted(Message):
@@ -47,7 +47,7 @@ class RestartGestures(Part):
         if self._at_risk:
             remark += f" This one has no journal and is lost unless you save it ({key_of('save')})."
         elif opened.played:
-            remark += f" This one {KEPT}."
+            remark += f" This one {EARLIER_RUN_NOTE}."
         try:
             session = opened.session
             form = setup_screen.setup_screen(session.protocol, session.setup, self._start, remark)
@@ -76,7 +76,7 @@ class RestartGestures(Part):
         self._pause()
         if not old.played:
             old.journal.discard()
-        notice = f"the previous run {KEPT}" if old.journal.writing else ""
+        notice = f"the previous run {EARLIER_RUN_NOTE}" if old.journal.writing else ""
         self.play.post_message(Restarted(opened, notice))
         return None
 
@@ -86,13 +86,15 @@ class RestartGestures(Part):
         moves = old.unreplayed or reload.moves_of(old.session, old.playback)
         self.play.sync(self.play.since)  # reading the moves travels through the history
         task = reload.reload(old.session, old.playback, moves)
-        if error := self.play.commands.wait_for(task, lambda: self._reloaded(task.result, moves)):
+        if error := self.play.commands.wait_for(
+            task, lambda: self._finish_reload(task.result, moves)
+        ):
             advice = (
                 f"The run and its code are unchanged. Fix the file, then press {key_of('reload')}."
             )
             self.play.app.push_screen(pick_screen.text_page("not reloaded", [error, advice]))
 
-    def _reloaded(self, replay: reload.Replay | None, moves: Sequence[reload.Move]) -> None:
+    def _finish_reload(self, replay: reload.Replay | None, moves: Sequence[reload.Move]) -> None:
         if replay is None:
             self.play.notice("stopped; nothing was reloaded", wrong=False)
             return
@@ -102,7 +104,7 @@ class RestartGestures(Part):
         details = []
         if replay.problems:
             what = "The run" if replay.stopped else "Another branch of the run"
-            kept = f" It also {KEPT}." if old.unreplayed or old.journal.writing else ""
+            kept = f" It also {EARLIER_RUN_NOTE}." if old.unreplayed or old.journal.writing else ""
             details = [
                 f"{what} no longer replays in full:",
                 replay.stopped or replay.problems[0],
@@ -112,7 +114,7 @@ class RestartGestures(Part):
             f"The script expects {e.what} = {e.expected}, but it is {e.got}." for e in replay.unmet
         ]
         notice = f"reloaded and replayed to step {replay.session.state.step:,}"
-        self.play.post_message(Restarted(old.reloaded(replay, moves), notice, details))
+        self.play.post_message(Restarted(old.make_successor(replay, moves), notice, details))
 
     def _pause(self) -> None:
         if self.play.auto.running:

@@ -10,39 +10,39 @@ from typing import TYPE_CHECKING
 
 from playground.catalog import scenario
 from playground.session.playback.save import file_of
-from playground.text.encodings import text_or_nothing
+from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
-from playground.text.styled_text import Line, line, visible
+from playground.text.styled_text import Line, line, make_visible
 from playground.text.writing import has_content
 from playground.tui import host
 from playground.tui.dialogs.form_screen import FormScreen
 from playground.tui.dialogs.pick_screen import Item, PickScreen
-from playground.tui.forms.form import Form, free
+from playground.tui.forms.form import Form, text_field
 from playground.tui.gestures.part import Part
 from playground.tui.widgets.prose import Log
 
 if TYPE_CHECKING:
     from playground.tui.screens.play import Play
 
-MAX_STEM = 60
+MAX_STEM_LENGTH = 60
 """The maximum length of a proposed file name; file systems allow 255 bytes."""
 
 
-class Saving(Part):
+class SaveGestures(Part):
     def __init__(self, play: Play) -> None:
         super().__init__(play)
         self._saved: dict[Path, str] = {}  # what this session wrote to each file
 
     def open_form(self) -> None:
-        field = free("path", "file", self._unused_name(), "a .toml file", _required)
+        field = text_field("path", "file", self._unused_name(), "a .toml file", _require_name)
         form = Form("save as a scenario", (field,), lambda v: f"save {v.get('path', '')}")
         submit = self.play.commands.execute
-        self.play.app.push_screen(FormScreen(lambda _: form, submit, {}, self._warning))
+        self.play.app.push_screen(FormScreen(lambda _: form, submit, {}, self._overwrite_warning))
 
     def save(self, name: str) -> str | None:
         """Save under this name; return the message of an immediate error, if any."""
         try:
-            path = _target(name)
+            path = _target_path(name)
             if not self._needs_consent(path):
                 return self._write(path)
         except BadInput as error:
@@ -53,7 +53,7 @@ class Saving(Part):
 
     def _unused_name(self) -> str:
         opened = self.play.opened
-        stem = re.sub(r"\W+", "_", opened.title.lower())[:MAX_STEM].strip("_") or "scenario"
+        stem = re.sub(r"\W+", "_", opened.title.lower())[:MAX_STEM_LENGTH].strip("_") or "scenario"
         if opened.playback and opened.playback.file.solves:
             stem += "_solution"
         names = chain([f"{stem}.toml"], (f"{stem}_{n}.toml" for n in count(2)))
@@ -66,7 +66,7 @@ class Saving(Part):
         """
         if not has_content(path):
             return False
-        source = text_or_nothing(path)
+        source = try_read_text(path)
         if self._saved.get(path) == source:
             return False
         try:
@@ -77,12 +77,12 @@ class Saving(Part):
             raise BadInput(f"{path} is a challenge; choose another name")
         return True
 
-    def _warning(self, _: Form, values: dict[str, str]) -> list[Line]:
+    def _overwrite_warning(self, _: Form, values: dict[str, str]) -> list[Line]:
         try:
-            path = _target(values.get("path", ""))
+            path = _target_path(values.get("path", ""))
         except BadInput:  # reported when the form is applied
             return []
-        return [line(("! ", "warn"), visible(f"{path} exists"))] if has_content(path) else []
+        return [line(("! ", "warn"), make_visible(f"{path} exists"))] if has_content(path) else []
 
     def _confirm(self, path: Path) -> None:
         def answered(choice: str | None) -> None:
@@ -91,32 +91,32 @@ class Saving(Part):
 
         items = [
             Item(line(("n ", "key"), "keep the existing file"), "keep"),
-            Item(line(("y ", "key"), visible(f"replace {path}")), "replace"),
+            Item(line(("y ", "key"), make_visible(f"replace {path}")), "replace"),
         ]
         dialog = PickScreen("replace this scenario?", items, keys={"n": "keep", "y": "replace"})
         self.play.app.push_screen(dialog, answered)
 
     def _write(self, path: Path) -> str | None:
-        task = self.play.opened.saving(str(path))
+        task = self.play.opened.begin_save(str(path))
 
         def done() -> None:
             if task.result is None:
                 self.play.notice("stopped; nothing was saved")
                 return
-            self._saved[path] = text_or_nothing(path)
-            self.play.query_one(Log).add(line(("saved ", "good"), visible(str(path))))
-            self.play.notice(host.current.saved(path), wrong=False)
+            self._saved[path] = try_read_text(path)
+            self.play.query_one(Log).add(line(("saved ", "good"), make_visible(str(path))))
+            self.play.notice(host.current.announce_save(path), wrong=False)
 
         return self.play.commands.wait_for(task, done)
 
 
-def _target(name: str) -> Path:
+def _target_path(name: str) -> Path:
     """Return the file that a typed name saves to.  Raises BadInput."""
     path = file_of(name)
     host.current.check_save(path)
     return path
 
 
-def _required(value: str) -> None:
+def _require_name(value: str) -> None:
     if not value.strip():
         raise BadInput("enter a file name")

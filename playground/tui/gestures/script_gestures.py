@@ -7,20 +7,20 @@ from typing import TYPE_CHECKING
 
 from playground.text.commands import GoToCommand
 from playground.text.errors import BadInput
-from playground.text.styled_text import plain
+from playground.text.styled_text import plain_text
 from playground.tui.gestures.part import Part
-from playground.tui.lazy import later
-from playground.tui.session.divergence import diverged
+from playground.tui.lazy import lazy_import
+from playground.tui.session.divergence import divergence_line
 from playground.tui.widgets.bars import Tabs
 from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.spacetime import SpaceTime
 
 if TYPE_CHECKING:
     from playground.session.long_run import LongTask
-    from playground.session.playback.playback import Taken
+    from playground.session.playback.playback import ExecutedCommands
     from playground.tui.dialogs import long_run_screen
 else:
-    long_run_screen = later("playground.tui.dialogs.long_run_screen")
+    long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
 
 
 class ScriptGestures(Part):
@@ -58,21 +58,21 @@ class ScriptGestures(Part):
         first = self.play.opened.session.state.step
         try:
             begun = self.play.opened.begin()
-            over = partial(self._next_done, first, begun)
-            if long_run_screen.soon(begun):
+            over = partial(self._finish_step, first, begun)
+            if long_run_screen.run_briefly(begun):
                 over("")
             else:
                 self.play.auto.pause()
                 self.play.app.push_screen(long_run_screen.LongRunScreen(begun), over)
         except BadInput as error:
-            self._next_failed(first, error.brief)
+            self._report_failed_step(first, error.brief)
 
     def show_answer(self) -> None:
         """Show the revealed answer, and the step that proves it."""
         self.play.sync(self.play.since)
         self.play.query_one(Tabs).mark("story")
         if self.play.narrator.proof is not None:
-            self.pane(SpaceTime).point(self.play.narrator.proof)
+            self.pane(SpaceTime).mark_step(self.play.narrator.proof)
             self.play.query_one(Tabs).mark("diagram")
         self._reveal_narration()
 
@@ -94,14 +94,16 @@ class ScriptGestures(Part):
         if self.play.query_one("#story", Prose).hidden:
             self.play.panes.show("story")
 
-    def _next_failed(self, first: int, wrong: str) -> None:
+    def _report_failed_step(self, first: int, wrong: str) -> None:
         left = self.play.opened.left is not None
-        self.play.notice(f"{plain(diverged())}\n{wrong}" if left else wrong)
+        self.play.notice(f"{plain_text(divergence_line())}\n{wrong}" if left else wrong)
         if self.play.opened.session.state.step > first:  # the commands before the failed one
-            self.play.commands.did(first)
+            self.play.commands.join_steps(first)
             self.play.sync(first)
 
-    def _next_done(self, first: int, begun: LongTask[Taken], wrong: str | None) -> None:
+    def _finish_step(
+        self, first: int, begun: LongTask[ExecutedCommands], wrong: str | None
+    ) -> None:
         """Handle a step of the script that has finished or was stopped."""
         begun.end()
         try:
@@ -111,15 +113,15 @@ class ScriptGestures(Part):
         if played is None:
             steps = f"{self.play.opened.session.state.step - first:,} steps"
             stopped = f"stopped after {steps}; this step of the script is incomplete"
-            self._next_failed(first, wrong or stopped)
+            self._report_failed_step(first, wrong or stopped)
             return
         failed = self.play.narrator.record(played)
         failed += (
             [] if self.play.opened.scripted else [e for e in self.play.opened.end() if not e.ok]
         )
-        first = self.play.opened.since(first)
+        first = self.play.opened.step_start(first)
         if self.play.opened.session.state.step > first:
-            self.play.commands.did(first)
+            self.play.commands.join_steps(first)
             self.play.steps.begin(first)
         else:
             self.play.sync(self.play.since)

@@ -9,14 +9,14 @@ from typing import TYPE_CHECKING
 from playground.session.branch import Branch
 from playground.text import commands as c
 from playground.text.errors import BadInput
-from playground.text.styled_text import Line, line, visible
+from playground.text.styled_text import Line, line, make_visible
 from playground.tui import host
 from playground.tui.gestures.part import Part
 from playground.tui.keys.actions import key_of
-from playground.tui.lazy import later
-from playground.tui.widgets.bars import TABBED, Tabs
+from playground.tui.lazy import lazy_import
+from playground.tui.widgets.bars import MIN_UNTABBED_SIZE, Tabs
 from playground.tui.widgets.prose import Log
-from playground.tui.worker import Lost
+from playground.tui.worker import WorkerLost
 
 if TYPE_CHECKING:
     from playground.model_checker.result import Progress
@@ -33,12 +33,12 @@ if TYPE_CHECKING:
     from playground.tui.screens.play import Play
     from playground.tui.search_job import SearchTask
 else:
-    search_request = later("playground.search.request")
-    search_report = later("playground.search.report")
-    search_inputs = later("playground.search.inputs")
-    search_job = later("playground.tui.search_job")
-    search_form = later("playground.tui.forms.search_form")
-    pick_screen = later("playground.tui.dialogs.pick_screen")
+    search_request = lazy_import("playground.search.request")
+    search_report = lazy_import("playground.search.report")
+    search_inputs = lazy_import("playground.search.inputs")
+    search_job = lazy_import("playground.tui.search_job")
+    search_form = lazy_import("playground.tui.forms.search_form")
+    pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
 
 
 @dataclass
@@ -52,7 +52,7 @@ class BackgroundSearch:
     answer: SearchReport | None = None
 
 
-class Searching(Part):
+class SearchGestures(Part):
     """Runs searches in a separate process, so that they never delay a key press."""
 
     def __init__(self, play: Play) -> None:
@@ -69,14 +69,14 @@ class Searching(Part):
         self.play.auto.pause()  # the result is a branch from this state
         try:
             aim = search_request.read(session, typed)
-            moment = self.moment()
+            moment = self.take_snapshot()
         except BadInput as error:
             return error.sentence
         self._offer = None
         self._search = BackgroundSearch(aim, session.history.branch, session.state.step)
-        self.play.query_one(Log).add(line(("⌕ ", "now"), (visible(str(aim)), "code")))
-        pursuing = partial(self._pursue, self._search, search_job.SearchTask(moment, str(aim)))
-        self.play.in_background(pursuing)
+        self.play.query_one(Log).add(line(("⌕ ", "now"), (make_visible(str(aim)), "code")))
+        pursuing = partial(self._run_search, self._search, search_job.SearchTask(moment, str(aim)))
+        self.play.run_in_background(pursuing)
         self.play.show_title()
         return None
 
@@ -88,7 +88,7 @@ class Searching(Part):
             self._show_offer(self._offer)
         else:
             preview = partial(search_form.search_preview, self.play.opened.session)
-            self.play.dialogs.form(search_form.search_form, look=preview)
+            self.play.dialogs.open_form(search_form.search_form, look=preview)
 
     def action_show(self) -> None:
         """Search for one of the protocol's showpieces."""
@@ -99,9 +99,9 @@ class Searching(Part):
         elif len(pieces) == 1:
             self.play.commands.act(f"show {pieces[0].name}")
         else:
-            entries = [(_piece(p), f":show {p.name}") for p in pieces]
+            entries = [(_showpiece_line(p), f":show {p.name}") for p in pieces]
             items = [pick_screen.Item(cells, command, 21) for cells, command in entries]
-            self.play.dialogs.page("showpieces", items)
+            self.play.dialogs.open_page("showpieces", items)
 
     @property
     def under_way(self) -> bool:
@@ -128,7 +128,7 @@ class Searching(Part):
     @property
     def status(self) -> str:
         """The search's status for the title bar, or ""."""
-        brief = self.play.outer_size.width < TABBED[0]
+        brief = self.play.outer_size.width < MIN_UNTABBED_SIZE[0]
         if self._offer is not None:
             return "⌕ S: found" if brief else "⌕ S shows the search result"
         if self._search is None:
@@ -140,17 +140,17 @@ class Searching(Part):
             return f"⌕ fuzzing · {seen.states:,} steps · {seen.seconds:.0f} s · esc stops"
         return f"⌕ {search_report.progress_text(seen) if seen else 'starting'} · esc stops"
 
-    def moment(self) -> search_job.SessionSnapshot:
+    def take_snapshot(self) -> search_job.SessionSnapshot:
         """Snapshot the current state, with the script's remaining requests. Raises BadInput."""
         playback = self.play.opened.playback
         return search_job.SessionSnapshot.of(
-            self.play.opened.session, search_inputs.asks_left(playback) if playback else ()
+            self.play.opened.session, search_inputs.remaining_inputs(playback) if playback else ()
         )
 
-    async def _pursue(self, search: BackgroundSearch, request: SearchTask) -> None:
+    async def _run_search(self, search: BackgroundSearch, request: SearchTask) -> None:
         try:
-            update = await self._worker.ask(request, partial(self._seen, search))
-        except Lost as error:
+            update = await self._worker.ask(request, partial(self._show_progress, search))
+        except WorkerLost as error:
             if self._search is search and not self.play.gone:
                 self._search = None
                 self._log(error.sentence)
@@ -173,13 +173,13 @@ class Searching(Part):
                 self.play.notice(f"{update.what.head} S shows the result.", wrong=False)
         self.play.show_title()
 
-    def _seen(self, search: BackgroundSearch, progress: Progress) -> None:
+    def _show_progress(self, search: BackgroundSearch, progress: Progress) -> None:
         if self._search is search and not self.play.gone:
             search.progress = progress
             self.play.show_title()
 
     def _log(self, sentence: str) -> None:
-        self.play.query_one(Log).add(line(("  ", ""), (visible(sentence), "dim")))
+        self.play.query_one(Log).add(line(("  ", ""), (make_visible(sentence), "dim")))
 
     def _is_idle_at(self, search: BackgroundSearch) -> bool:
         """Return whether the session is still where the search began and the user is not typing."""
@@ -193,10 +193,10 @@ class Searching(Part):
         self._offer = None
         assert search.answer is not None
         page = pick_screen.PickScreen(str(search.aim), answer_page(search.answer))
-        self.play.app.push_screen(page, partial(self._taken, search))
+        self.play.app.push_screen(page, partial(self._adopt_trace, search))
         self.play.show_title()
 
-    def _taken(self, search: BackgroundSearch, where: str | None) -> None:
+    def _adopt_trace(self, search: BackgroundSearch, where: str | None) -> None:
         """Add the found trace as a branch, and go to its step number `where`."""
         if not where or search.answer is None:
             return
@@ -208,7 +208,7 @@ class Searching(Part):
             self.play.notice(error.sentence)
             return
         self.play.narrator.trail = trail
-        self.play.commands.did(trail.first)
+        self.play.commands.join_steps(trail.first)
         if back := trail.last - trail.first - int(where):
             session.do(c.UndoCommand(back))
         self.play.sync()
@@ -219,9 +219,9 @@ def answer_page(answer: SearchReport) -> list[Item]:
     """Return the page with a search's result, from which any step of its trace can be chosen."""
     tag = "bad" if answer.bug else "strong"
     start = "0" if answer.lines else ""
-    items = [pick_screen.Item(line((visible(answer.head), tag)), start, 2)]
+    items = [pick_screen.Item(line((make_visible(answer.head), tag)), start, 2)]
     for each in answer.grounds:
-        cells = line(" " * each.indent, (visible(each.text), each.tone or "dim"))
+        cells = line(" " * each.indent, (make_visible(each.text), each.tone or "dim"))
         items.append(pick_screen.Item(cells, start, 2))
     if answer.lines:
         how = line(
@@ -232,12 +232,12 @@ def answer_page(answer: SearchReport) -> list[Item]:
         )
         items += [pick_screen.Item(()), pick_screen.Item(how, "0", 2)]
     for number, (command, text) in enumerate(zip(answer.lines, answer.sentences, strict=True), 1):
-        head = line((f"{number:>3} ", "now"), (visible(command), "code"))
+        head = line((f"{number:>3} ", "now"), (make_visible(command), "code"))
         items.append(pick_screen.Item(head, str(number), 4))
-        items.append(pick_screen.Item(line("    ", (visible(text), "dim")), str(number), 4))
+        items.append(pick_screen.Item(line("    ", (make_visible(text), "dim")), str(number), 4))
     return items
 
 
-def _piece(piece: Showpiece) -> Line:
+def _showpiece_line(piece: Showpiece) -> Line:
     left = f" Outside the model: {', '.join(piece.leaves)}." if piece.leaves else ""
-    return line((f"{piece.name:<20} ", "name"), (visible(piece.about), "dim"), (left, "warn"))
+    return line((f"{piece.name:<20} ", "name"), (make_visible(piece.about), "dim"), (left, "warn"))

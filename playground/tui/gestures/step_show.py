@@ -9,14 +9,14 @@ from textual.timer import Timer
 
 from playground.session.session import Session
 
-LONGEST, SLOWEST = 1.5, 0.3
+MAX_TOTAL_SECONDS, MAX_STEP_SECONDS = 1.5, 0.3
 """The maximum duration in seconds of the whole animation, and of one step."""
 
-MOST = 40
+MAX_STEPS = 40
 """The most steps to animate; more would only flicker."""
 
 
-class StepShow:
+class StepAnimation:
     """Animates the display while the session is already in its final state.
 
     Any key ends the animation, and TEXTUAL_ANIMATIONS=none disables it.
@@ -36,17 +36,19 @@ class StepShow:
         """Show the steps after `first`."""
         self.stop()
         steps = self._session.state.step - first
-        if not 1 < steps <= MOST or self._screen.app.animation_level == "none":
+        if not 1 < steps <= MAX_STEPS or self._screen.app.animation_level == "none":
             self._show(first, None)
             return
         self._first = self._shown = first
         self._timers = [
-            self._screen.set_interval(min(LONGEST / steps, SLOWEST), self._next),
-            self._screen.set_timer(LONGEST, self.end),  # a slow terminal falls behind
+            self._screen.set_interval(
+                min(MAX_TOTAL_SECONDS / steps, MAX_STEP_SECONDS), self._show_next
+            ),
+            self._screen.set_timer(MAX_TOTAL_SECONDS, self.end),  # a slow terminal falls behind
         ]
-        self._next()
+        self._show_next()
 
-    def _next(self) -> None:
+    def _show_next(self) -> None:
         self._shown += 1
         if self._shown < self._session.state.step:
             self._show(self._first, self._shown)

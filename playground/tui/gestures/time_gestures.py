@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line
 from playground.tui.gestures.part import Part
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 from playground.tui.widgets.spacetime import SpaceTime
 
 if TYPE_CHECKING:
@@ -16,12 +16,12 @@ if TYPE_CHECKING:
     from playground.tui.forms.form import Form
     from playground.views import moments
 else:
-    faults = later("playground.tui.forms.fault_forms")
-    moments = later("playground.views.moments")
-    pages = later("playground.tui.dialogs.pages")
-    pick_screen = later("playground.tui.dialogs.pick_screen")
+    faults = lazy_import("playground.tui.forms.fault_forms")
+    moments = lazy_import("playground.views.moments")
+    pages = lazy_import("playground.tui.dialogs.pages")
+    pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
 
-FEW = 8
+MAX_PREVIEW_LINES = 8
 """The number of lines that fit below a form's fields."""
 
 
@@ -38,14 +38,14 @@ class TimeGestures(Part):
         self.play.commands.act("redo")
 
     def action_goto(self) -> None:
-        self.play.dialogs.form(faults.goto)
+        self.play.dialogs.open_form(faults.goto_form)
 
     def action_bookmark(self) -> None:
-        self.play.dialogs.form(faults.bookmark)
+        self.play.dialogs.open_form(faults.bookmark_form)
 
     def action_history(self) -> None:
         page = pages.history_page(self.play.opened.session)
-        self.play.dialogs.page("history", page)
+        self.play.dialogs.open_page("history", page)
 
     def action_changed(self) -> None:
         """Open the form that compares two steps. By default it compares the diagram's selected
@@ -54,14 +54,16 @@ class TimeGestures(Part):
         diagram, step = self.pane(SpaceTime), self.play.opened.session.state.step
         chosen = diagram.has_focus and diagram.step != step
         since = diagram.step if chosen else self.play.opened.began
-        self.play.dialogs.form(faults.changed, {"since": str(since)}, self._differences)
+        self.play.dialogs.open_form(
+            faults.changes_form, {"since": str(since)}, self._preview_differences
+        )
 
-    def _differences(self, form: Form, values: dict[str, str]) -> list[Line]:
+    def _preview_differences(self, form: Form, values: dict[str, str]) -> list[Line]:
         since, until = values["since"].strip(), values["until"].strip()
-        found = moments.changed(self.play.opened.session, since, until)
-        if len(found) > FEW:
-            more = f"… and {len(found) - FEW + 1} more lines; enter shows all"
-            return [*found[: FEW - 1], line((more, "dim"))]
+        found = moments.compare_steps(self.play.opened.session, since, until)
+        if len(found) > MAX_PREVIEW_LINES:
+            more = f"… and {len(found) - MAX_PREVIEW_LINES + 1} more lines; enter shows all"
+            return [*found[: MAX_PREVIEW_LINES - 1], line((more, "dim"))]
         return found or [line(("no differences", "dim"))]
 
     def show_changes(self, since: str, until: str) -> str | None:

@@ -11,20 +11,20 @@ from playground.protocol.observations import decisions
 from playground.text.errors import BadInput
 from playground.tui import host
 from playground.tui.gestures.part import Part
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
     from playground.tui import search_job
     from playground.tui.dialogs import long_run_screen
     from playground.tui.screens.play import Play
 else:
-    search_job = later("playground.tui.search_job")
-    long_run_screen = later("playground.tui.dialogs.long_run_screen")
+    search_job = lazy_import("playground.tui.search_job")
+    long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
 
-IDLE = 0.3
+IDLE_SECONDS = 0.3
 """The idle time in seconds before the valence is computed."""
 
-LONGEST = 10.0
+MAX_SECONDS = 10.0
 """The time limit in seconds for computing the valence."""
 
 
@@ -38,7 +38,7 @@ class Valence(Part):
         self._computing = False
         self._resting: Timer | None = None
 
-    def soon(self) -> None:
+    def schedule(self) -> None:
         """Show the valence if it is cached; otherwise schedule it for the next idle period."""
         if self._resting is not None:
             self._resting.stop()
@@ -49,7 +49,7 @@ class Valence(Part):
         words = self._known.get(self._here)
         self.play.show_valence(words or "valence …")
         if words is None and not self._computing:
-            self._resting = self.play.set_timer(IDLE, self._compute_soon)
+            self._resting = self.play.set_timer(IDLE_SECONDS, self._schedule_computation)
 
     async def close(self) -> None:
         await self._worker.close()
@@ -70,20 +70,20 @@ class Valence(Part):
         history = self.play.opened.session.history
         return history.branch.owner(history.step).number, history.step
 
-    def _compute_soon(self) -> None:
+    def _schedule_computation(self) -> None:
         """Start the computation, but not during a long command, whose states are not on screen."""
         if any(isinstance(s, long_run_screen.LongRunScreen) for s in self.play.app.screen_stack):
-            self._resting = self.play.set_timer(IDLE, self._compute_soon)
+            self._resting = self.play.set_timer(IDLE_SECONDS, self._schedule_computation)
             return
         self._computing = True
-        self.play.in_background(self._compute)
+        self.play.run_in_background(self._compute)
 
     async def _compute(self) -> None:
         """Compute the current state's valence, and restart if the state has changed meanwhile."""
         here = self._here
         try:
-            request = search_job.SearchTask(self.play.searching.moment())
-            update = await asyncio.wait_for(self._worker.ask(request), LONGEST)
+            request = search_job.SearchTask(self.play.searching.take_snapshot())
+            update = await asyncio.wait_for(self._worker.ask(request), MAX_SECONDS)
             words = update.what if update.kind == "valence" else "valence ?"
         except (TimeoutError, BadInput):
             self._worker.kill()
@@ -95,4 +95,4 @@ class Valence(Part):
         if here == self._here:
             self.play.show_valence(words)
         else:
-            self.soon()
+            self.schedule()

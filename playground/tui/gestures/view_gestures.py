@@ -5,31 +5,31 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from playground.tui.gestures.part import Part
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 from playground.tui.screens.play_layout import PANES
 from playground.tui.widgets.nodes import Nodes
 from playground.tui.widgets.prose import Log
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
-from playground.views.diagram import COUNTED
+from playground.views.diagram import MAX_CLOCKED_STEPS
 from playground.views.preview import preview, preview_lines
-from playground.views.view import addressed, node_view
+from playground.views.view import node_view, spell_envelope
 
 if TYPE_CHECKING:
     from playground.tui.dialogs import jump, pages, pick_screen
     from playground.tui.gestures import command_line as entry
     from playground.tui.screens import lecture
 else:
-    entry = later("playground.tui.gestures.command_line")
-    jump = later("playground.tui.dialogs.jump")
-    lecture = later("playground.tui.screens.lecture")
-    pick_screen = later("playground.tui.dialogs.pick_screen")
-    pages = later("playground.tui.dialogs.pages")
+    entry = lazy_import("playground.tui.gestures.command_line")
+    jump = lazy_import("playground.tui.dialogs.jump")
+    lecture = lazy_import("playground.tui.screens.lecture")
+    pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
+    pages = lazy_import("playground.tui.dialogs.pages")
 
 PAGE_MARGIN = 8
 """Columns around the text of a page."""
 
-COPIED = 1000
+MAX_COPIED_STEPS = 1000
 """The maximum number of recent steps to copy from the log."""
 
 
@@ -37,7 +37,7 @@ class ViewGestures(Part):
     """The actions that leave the session unchanged."""
 
     async def action_command(self) -> None:
-        await self.play.ready_to_type()
+        await self.play.mount_inputs()
         self.play.query_one(entry.CommandLine).open()
 
     def action_copy(self) -> None:
@@ -53,10 +53,10 @@ class ViewGestures(Part):
             text = diagram.step_log[diagram.step].event.command
         elif self.play.query_one(Log).has_focus or not flights:
             step = session.state.step
-            past = session.past(range(max(1, step - COPIED + 1), step + 1))
+            past = session.past(range(max(1, step - MAX_COPIED_STEPS + 1), step + 1))
             text = "\n".join(event.command for event in past)
         else:
-            text = "\n".join(addressed(flight.envelope) for flight in flights)
+            text = "\n".join(spell_envelope(flight.envelope) for flight in flights)
         self.play.app.copy_to_clipboard(text)
         lines = text.count("\n") + 1
         self.play.notice(f"copied: {text if lines == 1 else f'{lines} lines'}", wrong=False)
@@ -85,20 +85,22 @@ class ViewGestures(Part):
         """Maximise the focused pane, or restore all panes."""
         name = self.play.focused.id if self.play.focused is not None else ""
         panes = self.play.panes
-        panes.show_alone(name or "" if not panes.alone and name in PANES else "")
+        panes.maximise(name or "" if not panes.alone and name in PANES else "")
 
     def action_whole_queue(self) -> None:
         """Handle `esc`: stop a search, restore the panes, or clear the filter."""
         if self.play.searching.under_way:
             self.play.searching.stop_search()
         elif self.play.panes.alone:
-            self.play.panes.show_alone("")
+            self.play.panes.maximise("")
         else:
             self.play.panes.restore()
             self.play.messages.show_all()
 
     def action_jump(self) -> None:
-        self.play.app.push_screen(jump.Jump(jump.goals(self.play)), self.play.dialogs.chosen)
+        self.play.app.push_screen(
+            jump.Jump(jump.jump_targets(self.play)), self.play.dialogs.run_choice
+        )
 
     def action_node(self, index: int) -> None:
         """Focus the pane of a node."""
@@ -111,7 +113,7 @@ class ViewGestures(Part):
         diagram = self.play.query_one(SpaceTime)
         if not diagram.has_focus:
             self.action_panel("diagram")
-        if not diagram.along(by):
+        if not diagram.follow_arrow(by):
             end = "sent by an earlier step" if by < 0 else "that arrives later"
             self.play.notice(f"step {diagram.step} has no message {end}")
 
@@ -127,7 +129,7 @@ class ViewGestures(Part):
         diagram = self.play.query_one(SpaceTime)
         if not diagram.has_focus:
             self.action_panel("diagram")
-        mark = diagram.to_landmark(by)
+        mark = diagram.go_to_landmark(by)
         if mark is None:
             where = "after" if by > 0 else "before"
             self.play.notice(f"no fault, violation or bookmark {where} step {diagram.step}")
@@ -154,8 +156,8 @@ class ViewGestures(Part):
         diagram.sync()
         if diagram.clocks and diagram.size_of_row > 1:
             self.play.notice("vector clocks need one step per row; ) zooms in", wrong=False)
-        elif diagram.clocks and diagram.step > COUNTED:
-            self.play.notice(f"only the first {COUNTED:,} steps have vector clocks")
+        elif diagram.clocks and diagram.step > MAX_CLOCKED_STEPS:
+            self.play.notice(f"only the first {MAX_CLOCKED_STEPS:,} steps have vector clocks")
 
     def action_log(self) -> None:
         self.play.panes.toggle_log()
@@ -170,6 +172,6 @@ class ViewGestures(Part):
 
     def action_properties(self) -> None:
         words = self.play.opened.session.verdicts()
-        self.play.show_words(words)
+        self.play.show_verdicts(words)
         page = pages.verdict_page(self.play.opened.session, words)
-        self.play.dialogs.page("verdicts", page)
+        self.play.dialogs.open_page("verdicts", page)

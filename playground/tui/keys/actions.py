@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from textual.binding import Binding
 
 from playground.tui import host
-from playground.tui.keys.keynames import printed
+from playground.tui.keys.keynames import format_key
 from playground.values import Record, replace
 
 GROUPS: dict[str, str] = {
@@ -52,19 +52,19 @@ class UserAction(Record):
     @property
     def pressed(self) -> str:
         """The action's keys, after any remapping by the user."""
-        return REMAPPED.get(self.name, self.keys)
+        return REMAPPED_KEYS.get(self.name, self.keys)
 
     @property
     def key(self) -> str:
         """The first key, as it is printed on a keyboard."""
-        return printed(self.pressed.split(",")[0])
+        return format_key(self.pressed.split(",")[0])
 
 
-REMAPPED: dict[str, str] = {}
+REMAPPED_KEYS: dict[str, str] = {}
 """The user's keys by action name. Set once at startup."""
 
 
-PLAY: tuple[UserAction, ...] = (
+PLAY_ACTIONS: tuple[UserAction, ...] = (
     UserAction("script.next", "next", "space", "next",
                "Continue the script or show its answer; else step.", 90),
     UserAction("script.to_script", "return", "B", "to script",
@@ -175,7 +175,7 @@ PLAY: tuple[UserAction, ...] = (
                "Quit; --resume continues from here.", 44),
 )  # fmt: skip
 
-MENU: tuple[UserAction, ...] = (
+MENU_ACTIONS: tuple[UserAction, ...] = (
     UserAction("menu.open", "open", "enter", "open", "Open the highlighted entry.", 90),
     UserAction(
         "menu.setup",
@@ -213,13 +213,14 @@ MENU: tuple[UserAction, ...] = (
 )
 
 
-LECTURE: tuple[UserAction, ...] = (
+LECTURE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("script.forward", "forward", "space,pagedown,right,enter", "forward",
                "Show the answer, or take the next step."),
     UserAction("script.back", "back", "pageup,left,backspace", "back", "Go back one step."),
     UserAction("script.next_one", "app.following", "N", "next lesson",
                "Open the next part of the course."),
-    # Many presenter remotes send b for this: the one letter that means something else in PLAY.
+    # Many presenter remotes send b for this: the one letter that means something else in
+    # PLAY_ACTIONS.
     UserAction("view.blank", "blank", "full_stop,b", "blank", "Blank or restore the screen."),
     UserAction("view.picture", "picture", "M", "picture",
                "Maximise the picture, or restore all panes."),
@@ -254,7 +255,7 @@ LECTURE: tuple[UserAction, ...] = (
 )  # fmt: skip
 
 
-COMPARE: tuple[UserAction, ...] = (
+COMPARE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("script.next", "next", "space,pagedown", "next",
                "Continue the script in all lanes.", 90),
     UserAction("time.undo", "back", "u,pageup,backspace,ctrl+z", "undo", "Undo in all lanes.", 80),
@@ -296,7 +297,7 @@ COMPARE: tuple[UserAction, ...] = (
 )  # fmt: skip
 
 
-COURSE: tuple[UserAction, ...] = (
+COURSE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("script.go_on", "forward", "space,pagedown,right,enter", "continue",
                "Open the selected or next part.", 90),
     UserAction("script.back", "back", "pageup,left,backspace", "back", "Go back one part.", 80),
@@ -313,14 +314,14 @@ COURSE: tuple[UserAction, ...] = (
 )  # fmt: skip
 
 
-def suited(timing: str, scripted: bool, byzantine: bool = False) -> list[UserAction]:
+def prioritise_actions(timing: str, scripted: bool, byzantine: bool = False) -> list[UserAction]:
     """Return the play actions with footer priorities adapted to the model and the session.
 
     Ending a round, advancing time and corrupting a node move to the front where they apply.
     """
     time_action = {"rounds": "tick", "timed": "advance"}.get(timing)
     found = []
-    for action in PLAY:
+    for action in PLAY_ACTIONS:
         if action.id == time_action:
             action = replace(action, footer=82)
         elif action.id == "corrupt" and byzantine:
@@ -333,12 +334,12 @@ def suited(timing: str, scripted: bool, byzantine: bool = False) -> list[UserAct
     return found
 
 
-def offered(actions: Iterable[UserAction]) -> list[UserAction]:
+def available_actions(actions: Iterable[UserAction]) -> list[UserAction]:
     """Leave out the actions that can't work where the app runs."""
     return [action for action in actions if action.id not in host.current.hidden]
 
 
-def bindings(actions: Iterable[UserAction], priority: bool = False) -> list[Binding]:
+def make_bindings(actions: Iterable[UserAction], priority: bool = False) -> list[Binding]:
     """Return Textual bindings for the actions. Each has an id, so that it can be remapped."""
     return [
         Binding(
@@ -353,14 +354,14 @@ def bindings(actions: Iterable[UserAction], priority: bool = False) -> list[Bind
     ]
 
 
-def key_of(id: str, among: Iterable[UserAction] = PLAY) -> str:
+def key_of(id: str, among: Iterable[UserAction] = PLAY_ACTIONS) -> str:
     """Return the printed key of an action, after any remapping by the user."""
     return next(a.key for a in among if a.id == id)
 
 
-def named(word: str) -> UserAction | None:
+def find_action(word: str) -> UserAction | None:
     """Return the play action whose id or label is `word`, if any."""
-    for action in offered(PLAY):
+    for action in available_actions(PLAY_ACTIONS):
         if word.lower() in (action.id, action.label):
             return action
     return None

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from playground.tui.keys.actions import PLAY, UserAction
+from playground.tui.keys.actions import PLAY_ACTIONS, UserAction
 
-TYPED_FOR_LANES = {
+LANE_COMMAND_PREFIXES = {
     "drop": "drop ", "duplicate": "duplicate ", "hold": "hold ", "edit": "edit ",
     "forge": "forge ", "replay": "replay ", "ask": "ask ", "fire": "fire ", "crash": "crash ",
     "recover": "recover ", "corrupt": "corrupt ", "cut": "cut ", "heal": "heal",
@@ -21,14 +21,40 @@ TYPED_FOR_LANES = {
 A form would not work there, because each protocol has different nodes and messages.
 """
 
-ON_MESSAGE = frozenset({"deliver", "drop", "duplicate", "hold", "edit", "mark", "mark_all", "fold"})
+MESSAGE_ACTIONS = frozenset(
+    {"deliver", "drop", "duplicate", "hold", "edit", "mark", "mark_all", "fold"}
+)
 """Actions on the highlighted or marked messages."""
 
-_SHARED = {*TYPED_FOR_LANES, "command", "return", "undo", "undo_all", "step", "tick", "finish"}
-_ONE_RUN = {"redo", "goto", "history", "until", "random", "clock", "search", "show", "save", "code"}
+_SHARED_IDS = {
+    *LANE_COMMAND_PREFIXES,
+    "command",
+    "return",
+    "undo",
+    "undo_all",
+    "step",
+    "tick",
+    "finish",
+}
+_SINGLE_RUN_IDS = {
+    "redo",
+    "goto",
+    "history",
+    "until",
+    "random",
+    "clock",
+    "search",
+    "show",
+    "save",
+    "code",
+}
 
-IN_COMPARISON = tuple(action for action in PLAY if action.id in _SHARED)
-IN_LECTURE = tuple(action for action in PLAY if action.id in _SHARED | _ONE_RUN | ON_MESSAGE)
+COMPARISON_EXTRAS = tuple(action for action in PLAY_ACTIONS if action.id in _SHARED_IDS)
+LECTURE_EXTRAS = tuple(
+    action
+    for action in PLAY_ACTIONS
+    if action.id in _SHARED_IDS | _SINGLE_RUN_IDS | MESSAGE_ACTIONS
+)
 
 
 def action_for(key: str, actions: Iterable[UserAction]) -> str:

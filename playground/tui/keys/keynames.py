@@ -7,7 +7,7 @@ import unicodedata
 
 from textual.keys import KEY_NAME_REPLACEMENTS, Keys
 
-SIGNS = {
+KEY_LABELS = {
     "escape": "esc",
     "left": "←",
     "right": "→",
@@ -18,7 +18,7 @@ SIGNS = {
 }
 """The printed labels of keys that are not characters."""
 
-NAMES = frozenset(key.value for key in Keys if re.fullmatch(r"[a-z0-9]+", key.value))
+KEY_NAMES = frozenset(key.value for key in Keys if re.fullmatch(r"[a-z0-9]+", key.value))
 """The names of keys that are not characters."""
 
 MODIFIERS = frozenset({"ctrl", "shift", "alt"})
@@ -35,26 +35,26 @@ def key_name(character: str) -> str:
 CHARACTERS = {key_name(chr(n)): chr(n) for n in range(33, 256) if chr(n).isprintable()}
 """The printable Latin-1 characters, by key name."""
 
-_WRITTEN = {written: name for name, written in SIGNS.items()}
+_KEY_OF_LABEL = {written: name for name, written in KEY_LABELS.items()}
 
 
-def printed(key: str) -> str:
+def format_key(key: str) -> str:
     """Return a key's printed label: "^r" for "ctrl+r", "?" for "question_mark"."""
     if key.startswith("ctrl+"):
-        return f"^{printed(key.removeprefix('ctrl+'))}"
-    return SIGNS.get(key) or CHARACTERS.get(key, key)
+        return f"^{format_key(key.removeprefix('ctrl+'))}"
+    return KEY_LABELS.get(key) or CHARACTERS.get(key, key)
 
 
-def named(written: str) -> str | None:
+def parse_key(written: str) -> str | None:
     """Return Textual's name for a key given by name, character or label; None if unknown."""
     if written.startswith("^") and len(written) > 1:
         written = f"ctrl+{written[1:]}"
     *modifiers, base = re.split(r"\+(?=.)", written)
     if len(base) == 1:
-        base = _WRITTEN.get(base) or key_name(base)
+        base = _KEY_OF_LABEL.get(base) or key_name(base)
     else:
-        base = _WRITTEN.get(base.lower(), base.lower())
-        base = base if base in NAMES or base in CHARACTERS else ""
+        base = _KEY_OF_LABEL.get(base.lower(), base.lower())
+        base = base if base in KEY_NAMES or base in CHARACTERS else ""
     if not base or not MODIFIERS.issuperset(modifiers):
         return None
     if modifiers == ["shift"] and len(base) == 1:

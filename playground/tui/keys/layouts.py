@@ -7,21 +7,25 @@ from textual.dom import DOMNode
 
 from playground.tui.keys.keynames import key_name
 
-PLACES = (
+KEYBOARD_LAYOUTS = (
     ("qwertyuiop[]asdfghjkl;'zxcvbnm,.", "йцукенгшщзхъфывапролджэячсмитьбю"),
     ('QWERTYUIOP{}ASDFGHJKL:"ZXCVBNM<>', "ЙЦУКЕНГШЩЗХЪФЫВАПРОЛДЖЭЯЧСМИТЬБЮ"),
     ("s]'oS}\"O", "іїєўІЇЄЎ"),  # where Ukrainian and Belarusian keyboards differ from Russian ones
     ("wertyuiopasdfghjklzxcvbnm", "ςερτυθιοπασδφγηξκλζχψωβνμ"),
     ("ERTYUIOPASDFGHJKLZXCVBNM", "ΕΡΤΥΘΙΟΠΑΣΔΦΓΗΞΚΛΖΧΨΩΒΝΜ"),
 )
-LATIN = {letter: key for keys, letters in PLACES for key, letter in zip(keys, letters, strict=True)}
+LATIN_KEYS = {
+    letter: key
+    for keys, letters in KEYBOARD_LAYOUTS
+    for key, letter in zip(keys, letters, strict=True)
+}
 
 
-def meant(event: events.Key, where: DOMNode) -> events.Key:
+def to_latin_key(event: events.Key, where: DOMNode) -> events.Key:
     """Return the Latin key in the same position, unless the user is typing text."""
     if event.key == "ctrl+@":
         return events.Key("ctrl+space", None)  # most terminals send the same for both
-    latin = LATIN.get(event.character or "")
+    latin = LATIN_KEYS.get(event.character or "")
     if latin is None or where.check_consume_key(event.key, event.character):
         return event
     return events.Key(key_name(latin), latin)

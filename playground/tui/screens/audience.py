@@ -15,16 +15,16 @@ from textual.screen import Screen
 
 from playground.catalog import course, scenario, scenarios
 from playground.consent import NotAllowed
-from playground.session.journal.journal import Journal, Tail
+from playground.session.journal.journal import Journal, JournalFollower
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.lecture import place as lecture_place
-from playground.teaching.lecture.place import LecturePlace, Look
+from playground.teaching.lecture.place import DisplaySettings, LecturePlace
 from playground.text.errors import BadInput
-from playground.text.styled_text import line, visible
+from playground.text.styled_text import line, make_visible
 from playground.tui.screens.compare_lecture import ComparisonView
 from playground.tui.screens.course import Page
-from playground.tui.screens.lecture_layout import Alone
+from playground.tui.screens.lecture_layout import MaximisedPane
 from playground.tui.screens.lecture_view import LectureView
 from playground.tui.screens.presenter import Presenter
 from playground.tui.session.comparison_narrator import ComparisonNarrator
@@ -33,18 +33,18 @@ from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.queue import Queue
 
-PACE = 0.15
+POLL_SECONDS = 0.15
 """The interval in seconds at which the lecturer's position is polled."""
 
 
-class Watching:
+class AudienceMixin:
     """A mixin that disables the lecturer's actions on a follower's lecture screen."""
 
     def follow(self, here: LecturePlace) -> bool:
         """Show the lecturer's position, or return False if this screen can't. Raises BadInput."""
         return False
 
-    def lead(self, *_: object) -> None:
+    def publish_position(self, *_: object) -> None:
         """Do nothing: only the lecturer's screen publishes its position."""
 
     @property
@@ -65,7 +65,7 @@ class Watching:
         event.prevent_default()
 
 
-def _adopt(screen: Presenter, here: LecturePlace, before: Look) -> None:
+def _adopt(screen: Presenter, here: LecturePlace, before: DisplaySettings) -> None:
     """Copy the state of the question, the letter size and screen blanking from the lecturer."""
     screen.narrator.adopt(here.told, Counter(dict(here.votes)))
     screen.set_class(here.look.blank, "-blank")
@@ -73,9 +73,9 @@ def _adopt(screen: Presenter, here: LecturePlace, before: Look) -> None:
         screen._large = here.look.large
 
 
-class WatchedLecture(Watching, LectureView):
+class WatchedLecture(AudienceMixin, LectureView):
     def __init__(self, here: LecturePlace) -> None:
-        self._tail = Tail(Path(here.journal)) if here.journal else None
+        self._tail = JournalFollower(Path(here.journal)) if here.journal else None
         if self._tail is not None:
             self._tail.replay(here.size)
             session, playback, since = self._tail.session, self._tail.playback, here.since
@@ -87,7 +87,7 @@ class WatchedLecture(Watching, LectureView):
         opened = OpenSession(session, playback, Journal(Path()))
         super().__init__(opened, ScriptNarrator(opened), since)
         self.here = here
-        _adopt(self, here, Look())
+        _adopt(self, here, DisplaySettings())
 
     def follow(self, here: LecturePlace) -> bool:
         if self._tail is None or here.journal != self.here.journal:
@@ -104,14 +104,14 @@ class WatchedLecture(Watching, LectureView):
 
     def redraw(self) -> None:
         look = self.here.look
-        self.panes.alone, self.panes.with_nodes = cast(Alone, look.alone), look.nodes
+        self.panes.alone, self.panes.with_nodes = cast(MaximisedPane, look.alone), look.nodes
         self.selecting = look.selected is not None
         if look.selected is not None:
             self.query_one(Queue).choose(look.selected)
         super().redraw()
 
 
-class WatchedComparison(Watching, ComparisonView):
+class WatchedComparison(AudienceMixin, ComparisonView):
     def __init__(self, here: LecturePlace) -> None:
         lanes = SideBySide(Path(here.script))
         while lanes.done < min(here.step, lanes.total):
@@ -120,7 +120,7 @@ class WatchedComparison(Watching, ComparisonView):
             lanes.finish(lanes.begin(command or None))
         super().__init__(lanes, ComparisonNarrator(lanes), None)
         self.here = here
-        _adopt(self, here, Look())
+        _adopt(self, here, DisplaySettings())
         self._pictured = here.look.pictures
 
     def follow(self, here: LecturePlace) -> bool:
@@ -134,7 +134,7 @@ class WatchedComparison(Watching, ComparisonView):
         return True
 
 
-class WatchedPage(Watching, Page):
+class WatchedPage(AudienceMixin, Page):
     def __init__(self, here: LecturePlace) -> None:
         file = course.load(Path(here.course))
         if here.part >= len(file.course.part):
@@ -157,7 +157,7 @@ class Audience(Screen[None]):
 
     def on_mount(self) -> None:
         self.query_one(Prose).set_paragraphs([line("The lecture has not begun.")])
-        self.set_interval(PACE, self._follow)
+        self.set_interval(POLL_SECONDS, self._follow)
 
     async def _follow(self) -> None:
         found = lecture_place.read()
@@ -166,31 +166,35 @@ class Audience(Screen[None]):
             return
         self._here = here
         if here is None or here.paused:
-            await self._wait("The lecture is paused." if here else "The lecture has ended.")
+            await self._show_waiting("The lecture is paused." if here else "The lecture has ended.")
             return
         shown: object = self.app.screen
         try:
-            if not isinstance(shown, Watching):
-                await self.app.push_screen(_watched(here))
+            if not isinstance(shown, AudienceMixin):
+                await self.app.push_screen(_make_audience_screen(here))
             elif not shown.follow(here):
-                await self.app.switch_screen(_watched(here))
+                await self.app.switch_screen(_make_audience_screen(here))
         except NotAllowed:
-            await self._wait("This part of the lecture runs a program, and can't be followed.")
+            await self._show_waiting(
+                "This part of the lecture runs a program, and can't be followed."
+            )
         except BadInput as error:  # its place would give away the lecturer's folders
-            await self._wait(f"This part of the lecture can't be followed: {error.sentence}")
+            await self._show_waiting(
+                f"This part of the lecture can't be followed: {error.sentence}"
+            )
 
-    async def _wait(self, why: str) -> None:
-        self.query_one(Prose).set_paragraphs([line(visible(why))])
+    async def _show_waiting(self, why: str) -> None:
+        self.query_one(Prose).set_paragraphs([line(make_visible(why))])
         if self.app.screen is not self:
             await self.app.pop_screen()
 
 
-def _watched(here: LecturePlace) -> Screen[None]:
+def _make_audience_screen(here: LecturePlace) -> Screen[None]:
     """Build an audience screen for this position in a lecture. Raises BadInput."""
     if here.journal:
         return WatchedLecture(here)
     if here.script:
-        compared = scenarios.has(scenarios.LANE, Path(here.script))
+        compared = scenarios.has_pattern(scenarios.LANE_PATTERN, Path(here.script))
         return WatchedComparison(here) if compared else WatchedLecture(here)
     if here.course:
         return WatchedPage(here)

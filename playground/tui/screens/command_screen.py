@@ -11,7 +11,7 @@ from textual.containers import Horizontal
 from textual.screen import Screen
 from textual.widgets import Input, Static
 
-from playground.text.styled_text import visible
+from playground.text.styled_text import make_visible
 from playground.tui.gestures.command_line import CommandLine, Completions
 
 
@@ -22,29 +22,29 @@ class CommandScreen(Screen[None]):
     def execute(self, typed: str) -> str | None:
         """Execute one or more commands and return the error message, if any."""
 
-    def possible(self, start: str) -> Iterator[str]:
+    def complete_command(self, start: str) -> Iterator[str]:
         """Yield the completions of a line."""
         return iter(())
 
     def command_rows(self) -> ComposeResult:
         """Yield the widgets, which stay hidden until the command line opens."""
-        entry = CommandLine(self.possible, several=True)
+        entry = CommandLine(self.complete_command, several=True)
         yield Horizontal(Static(":", id="colon"), entry, id="command-row")
-        yield Completions(self.possible)
+        yield Completions(self.complete_command)
 
     @property
     def typing(self) -> bool:
         return self.has_class("-typing")
 
     def warn(self, sentence: str) -> None:
-        self.notify(visible(sentence, keep="\n"), severity="warning", markup=False)
+        self.notify(make_visible(sentence, keep="\n"), severity="warning", markup=False)
 
     def action_command(self) -> None:
         self.query_one(CommandLine).open()
 
     def on_paste(self, event: events.Paste) -> None:
         if self.check_action("command", ()):
-            self.query_one(CommandLine).take(event.text)
+            self.query_one(CommandLine).take_paste(event.text)
 
     def on_command_line_pasted(self, event: CommandLine.Pasted) -> None:
         self.query_one(CommandLine).close()
@@ -52,7 +52,7 @@ class CommandScreen(Screen[None]):
             self.warn(wrong)
 
     def on_input_changed(self, event: Input.Changed) -> None:
-        self.query_one(Completions).look(event.value)
+        self.query_one(Completions).show_completions(event.value)
 
     def on_input_submitted(self, event: Input.Submitted) -> None:
         entry = self.query_one(CommandLine)
@@ -61,4 +61,4 @@ class CommandScreen(Screen[None]):
         elif wrong := self.execute(event.value):
             self.warn(wrong)
         else:
-            entry.done(event.value)
+            entry.finish_command(event.value)

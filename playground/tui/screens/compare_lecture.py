@@ -8,28 +8,28 @@ from typing import TYPE_CHECKING
 from textual.app import ComposeResult
 
 from playground.catalog.course import CoursePlace
-from playground.teaching.compare.lane_traffic import traffic
+from playground.teaching.compare.lane_traffic import traffic_lines
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.verdict_table import VerdictTable, verdict_table
 from playground.tui.gestures.command_line import CommandLine
-from playground.tui.keys.actions import LECTURE, key_of
-from playground.tui.keys.borrowed import IN_COMPARISON, TYPED_FOR_LANES
+from playground.tui.keys.actions import LECTURE_ACTIONS, key_of
+from playground.tui.keys.borrowed import COMPARISON_EXTRAS, LANE_COMMAND_PREFIXES
 from playground.tui.screens.presenter import Presenter
 from playground.tui.session.comparison_narrator import ComparisonNarrator
-from playground.tui.session.leading import lead_lanes
+from playground.tui.session.leading import publish_lanes
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.board import Board
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.prose import Prose
-from playground.views.pictures import Drawings, drawings, stacked
+from playground.views.pictures import Drawings, drawings, stack_pictures
 
 if TYPE_CHECKING:
     from playground.tui.screens.compare import Compare
 
-PICTURE = 33
+PICTURE_COLUMNS = 33
 """The width at which most pictures are readable."""
 
-LEAST = 3
+MIN_ROW_HEIGHT = 3
 """The minimum number of screen rows per table row."""
 
 
@@ -67,17 +67,17 @@ class ComparisonView(Presenter):
         lanes = self.side_by_side
         noted = lanes.comparison.step[lanes.done - 1].notes if lanes.done else ""
         place = f"{lanes.done} of {lanes.total}"
-        self._fit(self.head(lanes.comparison.title, place, noted))
+        self._fit(self.show_heading(lanes.comparison.title, place, noted))
 
     def _fit(self, rest: int) -> None:
         """Allocate rows to the panes. Large letters get only rows that the lanes do not need."""
         columns = self.app.size.width
         table = verdict_table(self.side_by_side)
-        least = min(LEAST * (len(table.rows) + 1), rest // 2)
-        needed = LEAST + len(table.rows)
+        least = min(MIN_ROW_HEIGHT * (len(table.rows) + 1), rest // 2)
+        needed = MIN_ROW_HEIGHT + len(table.rows)
         if self._shows_pictures(table):
             each = (columns - 2) // len(self.side_by_side.sessions) - 2
-            needed = 2 + max(len(stacked(lane, each)) for lane in self._pictures().values())
+            needed = 2 + max(len(stack_pictures(lane, each)) for lane in self._pictures().values())
         height = min(self._narrate(min(rest * 2 // 5, rest - needed)), rest - least)
         set_height(self.query_one(Narration), height)
         rest -= height
@@ -94,9 +94,9 @@ class ComparisonView(Presenter):
         """Show the narration, in large letters if they fit in `most` rows; return its height."""
         narration, script = self.query_one(Narration), self.side_by_side.comparison
         if self.narrator.withheld:
-            narration.report(self.narrator.current_text(), self.app.size.width)
+            narration.show_status(self.narrator.current_text(), self.app.size.width)
             return narration.count()
-        text = self.asking(self.narrator.current_text())
+        text = self.add_question(self.narrator.current_text())
         if not self.side_by_side.done and any(step.ask for step in script.step):
             text = self.title_page(script.title)
         return narration.set_content(text, self.app.size, most, self._large and not self.typing)
@@ -107,7 +107,7 @@ class ComparisonView(Presenter):
         if rows > 0:
             refused = lanes.turns[-1].refused if lanes.turns else {}
             listed = {
-                name: traffic(session, refused.get(name, ()), rows - 1)
+                name: traffic_lines(session, refused.get(name, ()), rows - 1)
                 for name, session in lanes.sessions.items()
             }
             pane.list_messages(listed, self.app.size.width)
@@ -118,7 +118,7 @@ class ComparisonView(Presenter):
         if self._pictured is not None:
             return self._pictured
         sessions = self.side_by_side.sessions.values()
-        roomy = self.app.size.width >= PICTURE * len(sessions)
+        roomy = self.app.size.width >= PICTURE_COLUMNS * len(sessions)
         return table.alike and roomy and all(each.protocol.pictures for each in sessions)
 
     def _pictures(self) -> dict[str, Drawings]:
@@ -132,7 +132,7 @@ class ComparisonView(Presenter):
 class CompareLecture(ComparisonView):
     """A comparison's lecture. The comparison screen below it executes its actions."""
 
-    BORROWED = IN_COMPARISON
+    BORROWED = COMPARISON_EXTRAS
 
     def __init__(self, compare: Compare) -> None:
         super().__init__(compare.side_by_side, compare.narrator, compare.place)
@@ -146,10 +146,10 @@ class CompareLecture(ComparisonView):
     def redraw(self) -> None:
         super().redraw()
         look = self.look._replace(pictures=self._pictured)
-        lead_lanes(self.place, self.side_by_side, self.narrator, look)
+        publish_lanes(self.place, self.side_by_side, self.narrator, look)
 
-    def possible(self, start: str) -> Iterator[str]:
-        return self._compare.possible(start)
+    def complete_command(self, start: str) -> Iterator[str]:
+        return self._compare.complete_command(start)
 
     def execute(self, typed: str) -> str | None:
         wrong = self._compare.execute(typed)
@@ -157,9 +157,9 @@ class CompareLecture(ComparisonView):
         return wrong
 
     async def borrow(self, action: str) -> None:
-        if action in TYPED_FOR_LANES:
+        if action in LANE_COMMAND_PREFIXES:
             self.action_command()
-            self.query_one(CommandLine).fill(TYPED_FOR_LANES[action])
+            self.query_one(CommandLine).fill(LANE_COMMAND_PREFIXES[action])
         elif action == "return":
             self._compare.action_return()
             self.redraw()
@@ -180,16 +180,16 @@ class CompareLecture(ComparisonView):
             self.action_blank()
         elif self.narrator.reveal():
             self.redraw()
-            self._wait_again()
+            self._restart_timer()
         elif self.ahead:
             if wrong := self._compare.advance():
-                self._stop()
+                self._stop_timer()
                 self.warn(wrong)
             self.redraw()
-            self._wait_again()
-        elif not self.go_on():
-            self._stop()
-            self.inform(f"end of the script; {key_of('leave', LECTURE)} leaves the lecture")
+            self._restart_timer()
+        elif not self.open_next_part():
+            self._stop_timer()
+            self.inform(f"end of the script; {key_of('leave', LECTURE_ACTIONS)} leaves the lecture")
 
     def action_back(self) -> None:
         if self.has_class("-blank"):
@@ -197,7 +197,7 @@ class CompareLecture(ComparisonView):
         elif self.side_by_side.back():
             self.redraw()
         else:
-            self.go_back()
+            self.open_previous_part()
 
     @property
     def ahead(self) -> bool:

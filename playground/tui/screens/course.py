@@ -12,14 +12,14 @@ from textual.message import Message
 from textual.screen import Screen
 
 from playground.catalog.course import CoursePlace
-from playground.text.markdown import paragraphs
-from playground.text.styled_text import Line, line, pad, visible
-from playground.tui.keys.actions import COURSE, PLAY, bindings
+from playground.text.markdown import parse_paragraphs
+from playground.text.styled_text import Line, line, make_visible, pad
+from playground.tui.keys.actions import COURSE_ACTIONS, PLAY_ACTIONS, make_bindings
 from playground.tui.keys.borrowed import action_for
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.widgets.backdrop import Backdrop, set_height
-from playground.tui.widgets.bars import Buttons, KeyBar, TwoEnds
+from playground.tui.widgets.bars import Buttons, KeyBar, SplitBar
 from playground.tui.widgets.lines import CursorLines, Lines
 from playground.tui.widgets.narration import Narration
 from playground.tui.widgets.narration_layout import NarrationText
@@ -29,11 +29,11 @@ if TYPE_CHECKING:
     from playground.tui.dialogs import pages, pick_screen
     from playground.tui.session import leading
 else:
-    leading = later("playground.tui.session.leading")
-    pages = later("playground.tui.dialogs.pages")
-    pick_screen = later("playground.tui.dialogs.pick_screen")
+    leading = lazy_import("playground.tui.session.leading")
+    pages = lazy_import("playground.tui.dialogs.pages")
+    pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
 
-BARS = 2
+BAR_ROWS = 2
 """The rows of the title and the footer."""
 
 
@@ -42,7 +42,7 @@ class CourseScreen(Screen[None]):
 
     CSS_PATH: ClassVar[list[str | PurePath]] = ["course.tcss"]
     AUTO_FOCUS = ""
-    BINDINGS: ClassVar[list[BindingType]] = [*bindings(COURSE)]
+    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(COURSE_ACTIONS)]
 
     class Chosen(Message):
         """Asks the app to open a part of the course."""
@@ -59,18 +59,20 @@ class CourseScreen(Screen[None]):
     def following(self) -> CoursePlace | None:
         return self.place.following
 
-    def entitle(self, where: str) -> None:
-        title = line((f" {visible(self.place.file.course.title)}", "strong"))
-        self.query_one("#title", TwoEnds).set_content(title, line((f"{where} ", "dim")))
+    def set_title(self, where: str) -> None:
+        title = line((f" {make_visible(self.place.file.course.title)}", "strong"))
+        self.query_one("#title", SplitBar).set_content(title, line((f"{where} ", "dim")))
 
     @on(Buttons.Pressed)
-    async def _pressed(self, event: Buttons.Pressed) -> None:
+    async def _handle_press(self, event: Buttons.Pressed) -> None:
         await self.run_action(event.action)
 
     def action_help(self) -> None:
-        self.app.push_screen(pick_screen.HelpScreen(pages.help_page(COURSE)), self._picked)
+        self.app.push_screen(
+            pick_screen.HelpScreen(pages.help_page(COURSE_ACTIONS)), self._handle_pick
+        )
 
-    def _picked(self, action: str | None) -> None:
+    def _handle_pick(self, action: str | None) -> None:
         if action:
             self.call_later(self.run_action, action)
 
@@ -81,7 +83,7 @@ class CourseScreen(Screen[None]):
         self.app.exit(0)
 
 
-class Parts(CursorLines, can_focus=False):
+class PartList(CursorLines, can_focus=False):
     """The parts of a course, of which one is highlighted."""
 
     def line(self, index: int) -> Line:
@@ -92,19 +94,19 @@ class Contents(CourseScreen):
     """The table of contents, from which any part can be opened."""
 
     def compose(self) -> ComposeResult:
-        yield TwoEnds(id="title")
+        yield SplitBar(id="title")
         yield Prose(id="lesson", indent=1)
-        yield Parts(id="parts")
-        yield KeyBar(COURSE)
+        yield PartList(id="parts")
+        yield KeyBar(COURSE_ACTIONS)
 
     def on_mount(self) -> None:
         file = self.place.file
-        self.entitle(f"{file.minutes} minutes")
+        self.set_title(f"{file.minutes} minutes")
         self.query_one("#lesson", Prose).set_paragraphs(
-            [line(" ", *each) for each in paragraphs(file.course.lesson)]
+            [line(" ", *each) for each in parse_paragraphs(file.course.lesson)]
         )
-        parts = self.query_one(Parts)
-        parts.show([self._line(number) for number in range(len(file.course.part))])
+        parts = self.query_one(PartList)
+        parts.show([self._part_line(number) for number in range(len(file.course.part))])
         parts.cursor = self.place.number
 
     def on_resize(self) -> None:
@@ -113,31 +115,31 @@ class Contents(CourseScreen):
     def _fit(self) -> None:
         lesson = self.query_one("#lesson", Prose)
         set_height(lesson, lesson.count() + 1)
-        self.query_one(Parts).reveal(self.place.number)
+        self.query_one(PartList).reveal(self.place.number)
 
-    def _line(self, number: int) -> Line:
+    def _part_line(self, number: int) -> Line:
         """Return a part's start time, title and duration."""
         place = CoursePlace(self.place.file, number)
         page = place.script is None
         return line(
             (f"{place.began:3}′  ", "dim"),
-            (pad(visible(place.title), 60), "" if page else "strong"),
+            (pad(make_visible(place.title), 60), "" if page else "strong"),
             (f"{place.part.minutes:3} min", "dim"),
         )
 
     def action_forward(self) -> None:
-        number = self.query_one(Parts).cursor
+        number = self.query_one(PartList).cursor
         self.post_message(self.Chosen(CoursePlace(self.place.file, number)))
 
     def action_back(self) -> None:
         self.action_move(-1)
 
     def action_move(self, by: int) -> None:
-        parts = self.query_one(Parts)
+        parts = self.query_one(PartList)
         parts.cursor = max(0, min(parts.cursor + by, parts.count() - 1))
 
     @on(Lines.Chosen, "#parts")
-    def _clicked(self, event: Lines.Chosen) -> None:
+    def _handle_click(self, event: Lines.Chosen) -> None:
         if event.chain == 2:
             self.action_forward()
 
@@ -148,46 +150,49 @@ class Page(CourseScreen, CommandScreen):
     CSS_PATH: ClassVar[list[str | PurePath]] = ["course.tcss", "play.tcss", "lecture.tcss"]
 
     def compose(self) -> ComposeResult:
-        yield TwoEnds(id="title")
+        yield SplitBar(id="title")
         with Backdrop(id="page"):
             yield Narration()
         yield from self.command_rows()
-        yield KeyBar(COURSE)
+        yield KeyBar(COURSE_ACTIONS)
 
     def on_mount(self) -> None:
         place, parts = self.place, len(self.place.file.course.part)
-        self.entitle(f"{place.number + 1} of {parts} · {place.began}′ · {place.part.minutes} min")
-        self.lead()
+        self.set_title(f"{place.number + 1} of {parts} · {place.began}′ · {place.part.minutes} min")
+        self.publish_position()
 
     async def on_key(self, event: events.Key) -> None:
         """Open the command line on its key, so that a typed command does not trigger shortcuts."""
-        if action_for(event.key, (*COURSE, *PLAY)) == "command" and not self.typing:
+        if action_for(event.key, (*COURSE_ACTIONS, *PLAY_ACTIONS)) == "command" and not self.typing:
             await self.run_action("command")
 
     def execute(self, typed: str) -> str:
         return "this is a text page, with no run for commands; esc closes the command line"
 
-    def lead(self) -> None:
+    def publish_position(self) -> None:
         """Publish the position for followers on other terminals."""
-        leading.lead_page(self.place)
+        leading.publish_page(self.place)
 
     def on_resize(self) -> None:
         columns, rows = self.app.size
-        title = line((visible(self.place.title), "now"))
-        content = NarrationText([title, *paragraphs(self.place.part.text)])
+        title = line((make_visible(self.place.title), "now"))
+        content = NarrationText([title, *parse_paragraphs(self.place.part.text)])
         narration = self.query_one(Narration)
         set_height(
             narration,
-            min(narration.set_content(content, (columns, rows), rows - BARS, True), rows - BARS),
+            min(
+                narration.set_content(content, (columns, rows), rows - BAR_ROWS, True),
+                rows - BAR_ROWS,
+            ),
         )
 
     def action_forward(self) -> None:
-        self._go(self.following)
+        self._open_part(self.following)
 
     def action_back(self) -> None:
-        self._go(self.place.before)
+        self._open_part(self.place.before)
 
-    def _go(self, place: CoursePlace | None) -> None:
+    def _open_part(self, place: CoursePlace | None) -> None:
         """Open another part, or the table of contents if there is none."""
         if place is None:
             self.action_menu()

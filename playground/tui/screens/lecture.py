@@ -9,13 +9,13 @@ from textual import events, on
 from textual.app import ComposeResult
 
 from playground.text import commands as c
-from playground.text.grammar import WORDS
-from playground.tui.gestures.command_line import lines_for
-from playground.tui.keys.actions import LECTURE, key_of, named
-from playground.tui.keys.borrowed import IN_LECTURE, ON_MESSAGE, action_for
-from playground.tui.screens.lecture_layout import Alone
+from playground.text.grammar import COMMAND_WORDS
+from playground.tui.gestures.command_line import make_completer
+from playground.tui.keys.actions import LECTURE_ACTIONS, find_action, key_of
+from playground.tui.keys.borrowed import LECTURE_EXTRAS, MESSAGE_ACTIONS, action_for
+from playground.tui.screens.lecture_layout import MaximisedPane
 from playground.tui.screens.lecture_view import LectureView
-from playground.tui.session.leading import lead_run
+from playground.tui.session.leading import publish_run
 from playground.tui.widgets.bars import KeyBar
 from playground.tui.widgets.cluster import ClusterPane
 from playground.tui.widgets.lines import Lines
@@ -31,7 +31,7 @@ ARROWS = {"up": -1, "down": 1}
 
 
 class Lecture(LectureView):
-    BORROWED = IN_LECTURE
+    BORROWED = LECTURE_EXTRAS
 
     def __init__(self, play: Play) -> None:
         super().__init__(play.opened, play.narrator, play.since)
@@ -41,7 +41,9 @@ class Lecture(LectureView):
     def compose(self) -> ComposeResult:
         yield from super().compose()
         yield from self.command_rows()
-        yield KeyBar([*self.BORROWED, *(replace(a, footer=62) for a in LECTURE if a.id == "auto")])
+        yield KeyBar(
+            [*self.BORROWED, *(replace(a, footer=62) for a in LECTURE_ACTIONS if a.id == "auto")]
+        )
 
     def on_mount(self) -> None:
         self.play.lecture = self
@@ -60,7 +62,7 @@ class Lecture(LectureView):
     def sync(self, since: int, until: int | None = None) -> None:
         super().sync(since, until)
         if until is None:
-            self._wait_again()
+            self._restart_timer()
 
     def redraw(self) -> None:
         self.query_one(KeyBar).display = self._shows_keys
@@ -70,8 +72,8 @@ class Lecture(LectureView):
     def _shows_keys(self) -> bool:
         return self.shows_queue and not self.typing and not self.has_class("-small")
 
-    def head(self, title: str, place: str, noted: str) -> int:
-        return super().head(title, place, noted) - self._shows_keys
+    def show_heading(self, title: str, place: str, noted: str) -> int:
+        return super().show_heading(title, place, noted) - self._shows_keys
 
     @property
     def running(self) -> str:
@@ -89,7 +91,7 @@ class Lecture(LectureView):
         panes = self.panes
         look = self.look._replace(alone=panes.alone, nodes=panes.with_nodes, selected=selected)
         if self.play.lecture is self:
-            lead_run(self.opened, self.narrator, self.since, look)
+            publish_run(self.opened, self.narrator, self.since, look)
 
     # ---- moving through the script
 
@@ -105,10 +107,10 @@ class Lecture(LectureView):
             self.play.script.action_next()
             if self._auto and before == (narrator.place, narrator.open) and self.app.screen is self:
                 self.action_auto()  # the step has failed, and would fail again
-        elif not self.go_on():
-            self._stop()
+        elif not self.open_next_part():
+            self._stop_timer()
             self.redraw()
-            back, leave = key_of("back", LECTURE), key_of("leave", LECTURE)
+            back, leave = key_of("back", LECTURE_ACTIONS), key_of("leave", LECTURE_ACTIONS)
             self.inform(f"end of the script; {back} goes back, {leave} leaves the lecture")
 
     def action_back(self) -> None:
@@ -123,7 +125,7 @@ class Lecture(LectureView):
         elif self.opened.back():
             self.play.sync(script.began if script is not None and script.total else None)
         else:
-            self.go_back()
+            self.open_previous_part()
 
     @property
     def ahead(self) -> bool:
@@ -147,20 +149,23 @@ class Lecture(LectureView):
 
     # ---- leaving the script
 
-    def possible(self, start: str) -> Iterator[str]:
-        return lines_for(self.opened.session)(start)
+    def complete_command(self, start: str) -> Iterator[str]:
+        return make_completer(self.opened.session)(start)
 
     def execute(self, typed: str) -> str | None:
-        action = None if typed.strip() in WORDS else named(typed.strip())
+        action = None if typed.strip() in COMMAND_WORDS else find_action(typed.strip())
         if action is None:
             return self.play.commands.execute(typed)
-        if action.id not in {each.id for each in (*self.BORROWED, *LECTURE)}:
-            return f"{typed!r} needs the play screen; {key_of('leave', LECTURE)} leaves the lecture"
-        self.picked(action.id)
+        if action.id not in {each.id for each in (*self.BORROWED, *LECTURE_ACTIONS)}:
+            return (
+                f"{typed!r} needs the play screen; "
+                f"{key_of('leave', LECTURE_ACTIONS)} leaves the lecture"
+            )
+        self.handle_pick(action.id)
         return None
 
     async def borrow(self, action: str) -> None:
-        if action in ON_MESSAGE and not self.shows_queue:
+        if action in MESSAGE_ACTIONS and not self.shows_queue:
             self._select(0)  # no key acts on a message that the audience cannot see
             if self.query_one(Queue).flight is not None:
                 self.inform(f"↑ ↓ choose a message, then press {key_of(action)} again")
@@ -182,7 +187,7 @@ class Lecture(LectureView):
         return super().borrowed_action(key)
 
     async def on_key(self, event: events.Key) -> None:
-        if event.key in ARROWS and not self.typing and not action_for(event.key, LECTURE):
+        if event.key in ARROWS and not self.typing and not action_for(event.key, LECTURE_ACTIONS):
             self._select(ARROWS[event.key])
 
     def _select(self, by: int) -> None:
@@ -190,20 +195,20 @@ class Lecture(LectureView):
         if self.shows_queue:
             self.query_one(Queue).action_move(by)
         self.selecting = True
-        self._stop()
+        self._stop_timer()
         self.redraw()
 
     @on(Lines.Moved, "#queue")
-    def _highlighted(self) -> None:
+    def _handle_highlight(self) -> None:
         self.show_selection()
 
     @on(Lines.Chosen, "#queue")
-    def _message_clicked(self, event: Lines.Chosen) -> None:
+    def _handle_message_click(self, event: Lines.Chosen) -> None:
         if event.chain == 2:
-            self.picked("deliver")
+            self.handle_pick("deliver")
 
     @on(ClusterPane.Selected)
-    def _cluster_clicked(self, event: ClusterPane.Selected) -> None:
+    def _handle_cluster_click(self, event: ClusterPane.Selected) -> None:
         if isinstance(event.target, int):
             self.query_one(Queue).choose(event.target)
             self._select(0)
@@ -211,7 +216,7 @@ class Lecture(LectureView):
             self.play.dialogs.inspect(event.target)
 
     @on(SpaceTime.Travel)
-    def _travel(self, event: SpaceTime.Travel) -> None:
+    def _go_to_step(self, event: SpaceTime.Travel) -> None:
         self.play.commands.act(f"goto {event.step}")
 
     # ---- choosing what is shown
@@ -225,7 +230,7 @@ class Lecture(LectureView):
     def action_cluster(self) -> None:
         self._toggle("cluster")
 
-    def _toggle(self, pane: Alone) -> None:
+    def _toggle(self, pane: MaximisedPane) -> None:
         self.panes.alone = "" if self.panes.alone == pane else pane
         self.redraw()
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from textual.app import ComposeResult
 
-from playground.session.verdicts import Word, quick_words
-from playground.text.styled_text import Line, line, visible
+from playground.session.verdicts import Status, quick_verdicts
+from playground.text.styled_text import Line, line, make_visible
 from playground.tui.screens.lecture_layout import LectureLayout
 from playground.tui.screens.presenter import Presenter
 from playground.tui.session.idle_verdicts import IdleVerdicts
@@ -22,7 +22,7 @@ from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.pictures import drawings
-from playground.views.view import NodeViews, happened, node_view, property_rows
+from playground.views.view import NodeViews, node_view, property_rows, summarize_step
 
 
 class LectureView(Presenter):
@@ -35,7 +35,7 @@ class LectureView(Presenter):
         super().__init__(opened.place)
         self.opened = opened
         self.hues = opened.hues
-        self.verdicts = IdleVerdicts(self, opened, self.show_words)
+        self.verdicts = IdleVerdicts(self, opened, self.show_verdicts)
         self.narrator = narrator
         self.since = since
         self.panes = LectureLayout(self, opened.hues)
@@ -90,39 +90,41 @@ class LectureView(Presenter):
         queue.show_state(state)
         self.query_one(ClusterPane).draw(state, views, queue.key)
         self.query_one(SpaceTime).follow(state.step)  # without the steps that were undone
-        self.show_words({**quick_words(state, session.properties)})
+        self.show_verdicts({**quick_verdicts(state, session.properties)})
         if until is None and not self.running:
-            self.verdicts.soon()
+            self.verdicts.schedule()
         else:
             self.verdicts.cancel()
 
-    def show_words(self, words: dict[str, Word]) -> None:
+    def show_verdicts(self, words: dict[str, Status]) -> None:
         self.query_one(PropertyBar).set_content(property_rows(self.opened.session, words))
         self.redraw()  # a violation takes more rows
 
     def show_selection(self) -> None:
         queue = self.query_one(Queue)
-        queue.entitle("in flight", queue.remark())
+        queue.set_title("in flight", queue.remark())
         self.query_one(ClusterPane).select(queue.key)
 
     def redraw(self) -> None:
         """Show the heading, the narration and the notes, and lay out the panes."""
         script, state = self.opened.playback, self.opened.session.state
         noted = script.scenario.step[script.done - 1].notes if script and script.done else ""
-        rest = self.head(self.opened.title, self.narrator.place or f"step {state.step}", noted)
+        rest = self.show_heading(
+            self.opened.title, self.narrator.place or f"step {state.step}", noted
+        )
         rest -= self.query_one(PropertyBar).count()
         if self.has_class("-small"):
             self.panes.hide()
         elif self.unnarrated:
-            status = [*self._last_step(), *filter(None, [self.narrator.withheld])]
-            self.panes.free(
+            status = [*self._describe_last_step(), *filter(None, [self.narrator.withheld])]
+            self.panes.lay_out_free(
                 rest, status, cluster_first=not self.has_script or bool(state.world.cuts)
             )
         else:
-            self.panes.narrated(rest, self.current_text(), self._large, self.shows_queue)
+            self.panes.lay_out_narrated(rest, self.current_text(), self._large, self.shows_queue)
         self.show_selection()
         if (proof := self.narrator.proof) is not None:
-            self.query_one(SpaceTime).point(proof)
+            self.query_one(SpaceTime).mark_step(proof)
 
     def current_text(self) -> NarrationText:
         """Return the narration, with the question and the votes so far."""
@@ -132,16 +134,18 @@ class LectureView(Presenter):
         if not playback.done and any(step.ask for step in playback.scenario.step):
             return self.title_page(playback.scenario.title)
         lines = self.narrator.current_text()
-        return self.asking(lines if lines or self.narrator.question else self._last_step())
+        return self.add_question(
+            lines if lines or self.narrator.question else self._describe_last_step()
+        )
 
-    def _last_step(self) -> list[Line]:
+    def _describe_last_step(self) -> list[Line]:
         """Return two lines: the last command, and the effects of its last step."""
         step = self.opened.session.state.step
         if not step:
-            return [line(visible(self.opened.session.protocol.title)), ()]
+            return [line(make_visible(self.opened.session.protocol.title)), ()]
         last = self.query_one(SpaceTime).step_log[step].event
         command = self.last_command or last.command
-        return [line((visible(command), "now")), line(visible(happened(last)))]
+        return [line((make_visible(command), "now")), line(make_visible(summarize_step(last)))]
 
     @property
     def last_command(self) -> str:

@@ -15,12 +15,12 @@ from textual.timer import Timer
 from textual.widgets import Input
 
 from playground.text.errors import BadInput
-from playground.text.styled_text import Line, clip_line, line, pad, visible
-from playground.text.terms import TERMS, explained, term_of
-from playground.tui.keys.actions import MENU, bindings
-from playground.tui.lazy import later
-from playground.tui.screens.menu_entries import YOURS, MenuEntry, all_entries, preview
-from playground.tui.widgets.bars import Buttons, KeyBar, TwoEnds
+from playground.text.styled_text import Line, clip_line, line, make_visible, pad
+from playground.text.terms import TERMS, explain_term, term_of
+from playground.tui.keys.actions import MENU_ACTIONS, make_bindings
+from playground.tui.lazy import lazy_import
+from playground.tui.screens.menu_entries import LOCAL_FAMILY, MenuEntry, all_entries, preview
+from playground.tui.widgets.bars import Buttons, KeyBar, SplitBar
 from playground.tui.widgets.lines import CursorLines, Lines
 from playground.tui.widgets.prose import Prose
 
@@ -29,17 +29,17 @@ if TYPE_CHECKING:
     from playground.tui.screens import menu_preview, menu_search
     from playground.tui.session import open_session
 else:
-    open_session = later("playground.tui.session.open_session")
-    setup_screen = later("playground.tui.dialogs.setup_screen")
-    menu_preview = later("playground.tui.screens.menu_preview")
-    menu_search = later("playground.tui.screens.menu_search")
-    pages = later("playground.tui.dialogs.pages")
-    pick_screen = later("playground.tui.dialogs.pick_screen")
+    open_session = lazy_import("playground.tui.session.open_session")
+    setup_screen = lazy_import("playground.tui.dialogs.setup_screen")
+    menu_preview = lazy_import("playground.tui.screens.menu_preview")
+    menu_search = lazy_import("playground.tui.screens.menu_search")
+    pages = lazy_import("playground.tui.dialogs.pages")
+    pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
 
-ALL = "all"
-NARROW = 100
+ALL_FAMILIES = "all"
+NARROW_COLUMNS = 100
 
-SOON, REST = 0.02, 0.1
+PREVIEW_DELAY, FIRST_SCREEN_DELAY = 0.02, 0.1
 """The delays in seconds before the first preview loads a protocol, and before a highlighted
 scenario is played to preview its first screen.
 """
@@ -74,7 +74,7 @@ class EntryList(CursorLines, can_focus=False):
         self._rows: list[MenuEntry | str] = []
         self._words = ""
 
-    def put(self, found: list[MenuEntry], words: str = "") -> None:
+    def set_entries(self, found: list[MenuEntry], words: str = "") -> None:
         """Show these entries. The highlight stays on its entry unless `words` have changed."""
         here = self.entry if words == self._words else None
         self._words = words
@@ -118,19 +118,19 @@ class EntryList(CursorLines, can_focus=False):
     def _entry_line(self, row: MenuEntry, here: bool) -> Line:
         mark = ("▸ " if here else "  ", "now")
         if row.kind == "course":
-            return line(mark, (visible(row.title), "strong"), (f"  {row.more}", "dim"))
+            return line(mark, (make_visible(row.title), "strong"), (f"  {row.more}", "dim"))
         if row.kind in ("scenario", "comparison"):
-            file = f"  {visible(row.name)}" if row.family == YOURS else ""
-            return line(mark, ("  ", ""), visible(row.title), (file, "dim"))
+            file = f"  {make_visible(row.name)}" if row.family == LOCAL_FAMILY else ""
+            return line(mark, ("  ", ""), make_visible(row.title), (file, "dim"))
         if row.kind == "continue":
-            return line(mark, (visible(row.title), "now"), (f"  {row.about}", "dim"))
-        about = visible(row.about)
+            return line(mark, (make_visible(row.title), "now"), (f"  {row.about}", "dim"))
+        about = make_visible(row.about)
         return line(mark, (pad(row.title, 20), "strong"), " ", (about, "dim"))
 
 
 class Menu(Screen[None]):
     CSS_PATH = "menu.tcss"
-    BINDINGS: ClassVar[list[BindingType]] = [*bindings(MENU, priority=True)]
+    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(MENU_ACTIONS, priority=True)]
 
     class Opened(Message):
         """An entry was chosen."""
@@ -156,10 +156,10 @@ class Menu(Screen[None]):
         self._chosen = chosen
         self._looking = False
         self._resting: Timer | None = None
-        self._families = [ALL, *dict.fromkeys(b.family for b in self._entries if b.family)]
+        self._families = [ALL_FAMILIES, *dict.fromkeys(b.family for b in self._entries if b.family)]
 
     def compose(self) -> ComposeResult:
-        yield TwoEnds(id="title")
+        yield SplitBar(id="title")
         yield Input(
             placeholder="type to filter: paxos, livelock, quorum …", id="filter", compact=True
         )
@@ -167,11 +167,11 @@ class Menu(Screen[None]):
             yield Families(self._families)
             yield EntryList()
             yield Prose(id="preview", title="about")
-        yield KeyBar(MENU)
+        yield KeyBar(MENU_ACTIONS)
         yield Prose(id="too-small")
 
     def on_mount(self) -> None:
-        self.query_one("#title", TwoEnds).set_content(
+        self.query_one("#title", SplitBar).set_content(
             line((" Protocol Playground", "strong"), (" · take a protocol apart", "dim")),
             line((f"{len({b.name for b in self._entries})} entries ", "dim")),
         )
@@ -183,12 +183,12 @@ class Menu(Screen[None]):
             if isinstance(row, MenuEntry) and row.name == self._chosen:
                 entry_list.cursor = index
                 break
-        self.set_timer(SOON, self._begin_to_look)
+        self.set_timer(PREVIEW_DELAY, self._start_previews)
 
     def on_resize(self) -> None:
         columns, rows = self.app.size
         self.set_class(columns < 60 or rows < 16, "-small")
-        self.set_class(columns < NARROW, "-narrow")
+        self.set_class(columns < NARROW_COLUMNS, "-narrow")
         self.query_one("#too-small", Prose).set_paragraphs(
             [line(f"{columns}x{rows} is too small; enlarge the terminal to 60x16.")]
         )
@@ -198,58 +198,62 @@ class Menu(Screen[None]):
         words = self.query_one(Input).value.removeprefix("/")  # a habit from other screens
         family = self.query_one(Families).family
         found = menu_search.search(self._entries, words) if words else self._entries
-        shown = [b for b in found if family in (ALL, b.family or ALL)]
+        shown = [b for b in found if family in (ALL_FAMILIES, b.family or ALL_FAMILIES)]
         term = TERMS.get(term_of(words))
-        if term is not None and family == ALL:
+        if term is not None and family == ALL_FAMILIES:
             example = [b for b in self._entries if b.name == term.scenario][-1:]
             shown = [*example, *(b for b in shown if b not in example)]
-        self.query_one(EntryList).put(shown, words)
-        self._look()
+        self.query_one(EntryList).set_entries(shown, words)
+        self._update_preview()
 
     @on(Lines.Moved, "#families")
-    def _family(self) -> None:
+    def _handle_family_change(self) -> None:
         self._filter()
 
     @on(Lines.Moved, "#entries")
-    def _look(self) -> None:
+    def _update_preview(self) -> None:
         entry_list = self.query_one(EntryList)
         count = len({row.name for row in entry_list._rows if isinstance(row, MenuEntry)})
-        entry_list.entitle("choose", str(count))
+        entry_list.set_title("choose", str(count))
         if not self._looking:
             return
         entry = entry_list.entry
         nothing = (line(("No matches; esc clears the filter.", "dim")),)
-        self.query_one("#preview", Prose).set_paragraphs(self._about(entry) if entry else nothing)
+        self.query_one("#preview", Prose).set_paragraphs(
+            self._describe_entry(entry) if entry else nothing
+        )
         if self._resting is not None:
             self._resting.stop()
-        if entry is not None and entry.kind == "scenario" and entry.family != YOURS:
+        if entry is not None and entry.kind == "scenario" and entry.family != LOCAL_FAMILY:
             # Previewing a file from an untrusted folder must not run its protocol.
-            self._resting = self.set_timer(REST, partial(self._show_first_screen, entry))
+            self._resting = self.set_timer(
+                FIRST_SCREEN_DELAY, partial(self._show_first_screen, entry)
+            )
 
-    def _about(self, entry: MenuEntry) -> tuple[Line, ...]:
+    def _describe_entry(self, entry: MenuEntry) -> tuple[Line, ...]:
         """Return an entry's preview, preceded by the definition of the typed term, if any."""
         term = term_of(self.query_one(Input).value.removeprefix("/"))
-        return (explained(term), (), *preview(entry)) if term else preview(entry)
+        return (explain_term(term), (), *preview(entry)) if term else preview(entry)
 
     def _show_first_screen(self, entry: MenuEntry) -> None:
         """Add the scenario's first screen below its description."""
         seen = menu_preview.first_screen(entry.name)
         if seen and self.query_one(EntryList).entry == entry:
             self.query_one("#preview", Prose).set_paragraphs(
-                (*self._about(entry), (), *seen), top=False
+                (*self._describe_entry(entry), (), *seen), top=False
             )
 
-    def _begin_to_look(self) -> None:
+    def _start_previews(self) -> None:
         self._looking = True
-        self._look()
+        self._update_preview()
 
     @on(Lines.Chosen, "#entries")
-    def _clicked(self, event: Lines.Chosen) -> None:
+    def _handle_click(self, event: Lines.Chosen) -> None:
         if event.chain == 2:
             self.action_open()
 
     @on(Buttons.Pressed)
-    async def _pressed(self, event: Buttons.Pressed) -> None:
+    async def _handle_press(self, event: Buttons.Pressed) -> None:
         await self.run_action(event.action)
 
     def action_open(self) -> None:
@@ -271,7 +275,7 @@ class Menu(Screen[None]):
                 protocol, setup, start, "Starts a run without a script."
             )
         except BadInput as error:
-            self.notify(visible(error.brief), severity="warning", markup=False)
+            self.notify(make_visible(error.brief), severity="warning", markup=False)
         else:
             self.app.push_screen(form)
 
@@ -294,10 +298,10 @@ class Menu(Screen[None]):
         families.cursor = 0
 
     def action_help(self) -> None:
-        help = pick_screen.HelpScreen(pages.help_page(MENU))
-        self.app.push_screen(help, self._picked)
+        help = pick_screen.HelpScreen(pages.help_page(MENU_ACTIONS))
+        self.app.push_screen(help, self._handle_pick)
 
-    def _picked(self, action: str | None) -> None:
+    def _handle_pick(self, action: str | None) -> None:
         if action:
             self.call_later(self.run_action, action)
 

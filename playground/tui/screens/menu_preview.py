@@ -10,12 +10,12 @@ from playground.session.playback.playback import Playback
 from playground.session.state import InFlightMessage
 from playground.teaching.compare.lane_view import nonempty_fields
 from playground.text.errors import BadInput
-from playground.text.styled_text import Cell, Line, line, pad, visible
-from playground.tui.dialogs.long_run_screen import soon
+from playground.text.styled_text import Cell, Line, line, make_visible, pad
+from playground.tui.dialogs.long_run_screen import run_briefly
 from playground.tui.screens.menu_entries import MenuEntry
 from playground.views.view import NodeView, event_text, node_view
 
-NODES, MESSAGES = 9, 6
+MAX_NODES, MAX_MESSAGES = 9, 6
 """The most nodes and messages to list; the rest are counted."""
 
 
@@ -36,34 +36,35 @@ def first_screen(name: str) -> tuple[Line, ...]:
     try:
         playback = Playback(scenario.load(scenarios.find(name)))
         if playback.total:
-            soon(playback.begin())
+            run_briefly(playback.begin())
     except BadInput:
         return ()
     session = playback.session
     state = session.state
-    nodes = [_node(node_view(pid, None, state)) for pid in session.world.rules.pids]
-    flights = [_flight(flight) for flight in state.flights.values()]
-    lines = [line(("The first screen:", "dim")), *_few(nodes, NODES, "node")]
+    nodes = [_node_line(node_view(pid, None, state)) for pid in session.world.rules.pids]
+    flights = [_flight_line(flight) for flight in state.flights.values()]
+    lines = [line(("The first screen:", "dim")), *_limit_lines(nodes, MAX_NODES, "node")]
     if flights:
-        lines += [line(("in flight:", "dim")), *_few(flights, MESSAGES, "message")]
+        lines += [line(("in flight:", "dim")), *_limit_lines(flights, MAX_MESSAGES, "message")]
     return tuple(lines)
 
 
-def _node(view: NodeView) -> Line:
+def _node_line(view: NodeView) -> Line:
     mark: Cell = ("✖ ", "bad") if not view.up else ("☠ ", "bad") if view.corrupt else ("  ", "")
-    decided: Cell = (f"{visible(view.outcome)} ", "good") if view.decision else ("", "")
+    decided: Cell = (f"{make_visible(view.outcome)} ", "good") if view.decision else ("", "")
     head = line(mark, (f"{view.pid} ", "name"), (f"{view.role} ", "dim"), decided)
     return head + nonempty_fields(view, "")
 
 
-def _flight(flight: InFlightMessage) -> Line:
+def _flight_line(flight: InFlightMessage) -> Line:
     link = f"{flight.envelope.src} > {flight.envelope.dst}"
     return line(
-        f"  {pad(flight.name, 4)} {pad(link, 9)} ", visible(event_text(flight.envelope.message))
+        f"  {pad(flight.name, 4)} {pad(link, 9)} ",
+        make_visible(event_text(flight.envelope.message)),
     )
 
 
-def _few(lines: list[Line], most: int, what: str) -> list[Line]:
+def _limit_lines(lines: list[Line], most: int, what: str) -> list[Line]:
     more = len(lines) - most
     if more <= 0:
         return lines

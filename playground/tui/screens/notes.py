@@ -13,11 +13,11 @@ from playground.teaching.lecture import place as lecture_place
 from playground.teaching.lecture.notes import LectureNotes, notes_at
 from playground.teaching.lecture.place import LecturePlace
 from playground.text.errors import BadInput
-from playground.text.styled_text import line, visible
-from playground.tui.widgets.bars import TwoEnds
+from playground.text.styled_text import line, make_visible
+from playground.tui.widgets.bars import SplitBar
 from playground.tui.widgets.prose import Prose
 
-PACE = 0.2
+POLL_SECONDS = 0.2
 """The interval in seconds at which the lecture's position is polled."""
 
 
@@ -36,8 +36,8 @@ class Notes(Screen[None]):
         self._zero = 0.0  # when the clock showed 0:00
 
     def compose(self) -> ComposeResult:
-        yield TwoEnds(id="title")
-        yield TwoEnds(id="plan")
+        yield SplitBar(id="title")
+        yield SplitBar(id="plan")
         yield Prose(id="now", title="notes")
         yield Prose(id="next", title="next")
 
@@ -45,7 +45,7 @@ class Notes(Screen[None]):
         self.query_one("#now", Prose).set_paragraphs(
             [line("Start a lecture in another terminal: press L in a scenario or a course.")]
         )
-        self.set_interval(PACE, self._follow)
+        self.set_interval(POLL_SECONDS, self._follow)
         self._follow()
 
     def _follow(self) -> None:
@@ -58,8 +58,8 @@ class Notes(Screen[None]):
         if here != self._here:
             self._show(here)
         minutes, seconds = divmod(max(int(time.time() - self._zero), 0), 60)
-        title = line((f" {visible(self._notes.title)}", "strong"))
-        self.query_one("#title", TwoEnds).set_content(
+        title = line((f" {make_visible(self._notes.title)}", "strong"))
+        self.query_one("#title", SplitBar).set_content(
             title, line((f"{minutes}:{seconds:02} ", "now"))
         )
 
@@ -69,9 +69,9 @@ class Notes(Screen[None]):
             self._notes = notes_at(here)
         except (BadInput, IndexError) as error:
             why = str(error) if isinstance(error, BadInput) else "The file has been changed."
-            self._notes = LectureNotes("", "", [line(visible(why))], [])
+            self._notes = LectureNotes("", "", [line(make_visible(why))], [])
         keys = line(("r ", "key"), ("reset clock  ", "dim"), ("q ", "key"), ("quit ", "dim"))
-        self.query_one("#plan", TwoEnds).set_content(line(f" {self._notes.plan}"), keys)
+        self.query_one("#plan", SplitBar).set_content(line(f" {self._notes.plan}"), keys)
         self.query_one("#now", Prose).set_paragraphs(self._notes.now)
         self.query_one("#next", Prose).set_paragraphs(self._notes.following)
 

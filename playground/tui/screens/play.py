@@ -14,25 +14,25 @@ from textual.widget import AwaitMount
 from playground.session.events import StepRecord
 from playground.session.oracle import DetectorChecker
 from playground.session.state import State
-from playground.session.verdicts import Word, quick_words
-from playground.text.styled_text import Line, line, visible
+from playground.session.verdicts import Status, quick_verdicts
+from playground.text.styled_text import Line, line, make_visible
 from playground.tui.gestures.auto_run import AutoRun
 from playground.tui.gestures.command_log import CommandLog
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.fault_gestures import FaultGestures
 from playground.tui.gestures.message_gestures import MessageGestures
-from playground.tui.gestures.next_options import what_else
+from playground.tui.gestures.next_options import describe_next_options
 from playground.tui.gestures.part import Part
 from playground.tui.gestures.restart_gestures import RestartGestures
 from playground.tui.gestures.script_gestures import ScriptGestures
-from playground.tui.gestures.search_gestures import Searching
-from playground.tui.gestures.step_show import StepShow
+from playground.tui.gestures.search_gestures import SearchGestures
+from playground.tui.gestures.step_show import StepAnimation
 from playground.tui.gestures.time_gestures import TimeGestures
 from playground.tui.gestures.valence import Valence
 from playground.tui.gestures.view_gestures import ViewGestures
-from playground.tui.keys.actions import PLAY, bindings, key_of, suited
-from playground.tui.lazy import later
+from playground.tui.keys.actions import PLAY_ACTIONS, key_of, make_bindings, prioritise_actions
+from playground.tui.lazy import lazy_import
 from playground.tui.screens.play_layout import PlayLayout
 from playground.tui.screens.play_title import cluster_title, title_ends
 from playground.tui.screens.quiz import QuizScreen
@@ -40,7 +40,7 @@ from playground.tui.session.idle_verdicts import IdleVerdicts
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.tutorial import narrator_for
-from playground.tui.widgets.bars import Buttons, KeyBar, PropertyBar, Tabs, Title, TwoEnds
+from playground.tui.widgets.bars import Buttons, KeyBar, PropertyBar, SplitBar, Tabs, Title
 from playground.tui.widgets.cluster import ClusterPane
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.nodes import Nodes
@@ -52,11 +52,11 @@ from playground.tui.widgets.tiles import Tiles
 from playground.views.preview import COLUMNS, preview, preview_lines
 from playground.views.view import (
     NodeViews,
-    badges,
-    happened,
+    describe_origin,
+    detector_badges,
     node_view,
-    origin,
     property_rows,
+    summarize_step,
 )
 
 if TYPE_CHECKING:
@@ -66,8 +66,8 @@ if TYPE_CHECKING:
     from playground.tui.screens.lecture import Lecture
     from playground.tui.session import leading
 else:
-    leading = later("playground.tui.session.leading")
-    entry = later("playground.tui.gestures.command_line")
+    leading = lazy_import("playground.tui.session.leading")
+    entry = lazy_import("playground.tui.gestures.command_line")
 
 
 class Play(QuizScreen):
@@ -76,7 +76,7 @@ class Play(QuizScreen):
     BLANK = True
     CSS_PATH = "play.tcss"
     AUTO_FOCUS = "#queue"
-    BINDINGS: ClassVar[list[BindingType]] = [*bindings(PLAY)]
+    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(PLAY_ACTIONS)]
     narrator: ScriptNarrator
 
     def __init__(self, opened: OpenSession) -> None:
@@ -89,12 +89,12 @@ class Play(QuizScreen):
         self.lecture: Lecture | None = None
         """The lecture screen that covers this one, if any. Actions and redraws then go to it."""
         self.script = ScriptGestures(self)
-        self.verdicts = IdleVerdicts(self, opened, self.show_words)
+        self.verdicts = IdleVerdicts(self, opened, self.show_verdicts)
         self.command_log = CommandLog(self)
         self.commands, self.auto, self.dialogs = Commands(self), AutoRun(self), Dialogs(self)
         self.messages, self.faults = MessageGestures(self), FaultGestures(self)
-        self.times, self.searching = TimeGestures(self), Searching(self)
-        self.valence, self.steps = Valence(self), StepShow(self, opened.session, self.sync)
+        self.times, self.searching = TimeGestures(self), SearchGestures(self)
+        self.valence, self.steps = Valence(self), StepAnimation(self, opened.session, self.sync)
         self.restart = RestartGestures(self)
         self._actors: tuple[Part, ...] = (
             *(self.messages, self.faults, self.times, self.searching, self.auto),
@@ -102,7 +102,7 @@ class Play(QuizScreen):
         )
         self.panes = PlayLayout(self, self.narrator, opened)
         self._shown: State | None = None
-        self._words: dict[str, Word] = {}
+        self._words: dict[str, Status] = {}
         self._effect: tuple[State, int | None, int, int, tuple[int, int]] | None = None
         self._pids = opened.session.world.rules.pids
         self._views = NodeViews()
@@ -134,10 +134,10 @@ class Play(QuizScreen):
             yield Prose(id="moment", indent=3)
             yield Log()
         yield PropertyBar()
-        yield TwoEnds(id="last")
+        yield SplitBar(id="last")
         model = session.world.rules.model
         scripted = self.opened.playback is not None
-        yield KeyBar(suited(model.timing, scripted, byzantine=model.byzantine > 0))
+        yield KeyBar(prioritise_actions(model.timing, scripted, byzantine=model.byzantine > 0))
         yield Prose(id="too-small")
 
     def on_mount(self) -> None:
@@ -145,14 +145,14 @@ class Play(QuizScreen):
         self.panes.lay_out(*self.app.size)
         self.sync(self.opened.began)
         self.commands.report_journal_error()
-        self.call_after_refresh(self.ready_to_type)
+        self.call_after_refresh(self.mount_inputs)
 
     async def on_unmount(self) -> None:
         self.command_log.end()
         await asyncio.gather(self.searching.close(), self.valence.close())
 
     @work(description="search")
-    async def in_background(self, job: Callable[[], Coroutine[Any, Any, None]]) -> None:
+    async def run_in_background(self, job: Callable[[], Coroutine[Any, Any, None]]) -> None:
         await job()
 
     @property
@@ -160,17 +160,19 @@ class Play(QuizScreen):
         """Whether the screen is being closed. Its panes are removed first."""
         return not (self.display and self.is_attached)
 
-    async def ready_to_type(self) -> None:
+    async def mount_inputs(self) -> None:
         """Mount the command line and the filter, which are deferred to speed up the first frame."""
         if self._typing is None and self.is_attached:  # it may have been killed at once
-            self._typing = self.mount(*entry.rows(self.opened.session), before="#keys")
+            self._typing = self.mount(*entry.input_rows(self.opened.session), before="#keys")
         if self._typing is not None:
             await self._typing
 
     def notice(self, text: str, wrong: bool = True) -> None:
         """Show a temporary notification."""
         self.notify(
-            visible(text, keep="\n"), severity="warning" if wrong else "information", markup=False
+            make_visible(text, keep="\n"),
+            severity="warning" if wrong else "information",
+            markup=False,
         )
 
     def on_screen_resume(self, event: events.ScreenResume) -> None:
@@ -201,7 +203,7 @@ class Play(QuizScreen):
         before = session.history.at(first)
         diagram = self.query_one(SpaceTime)
         last = diagram.step_log[state.step].event if state.step else None
-        self._words = {**quick_words(state, session.properties)}
+        self._words = {**quick_verdicts(state, session.properties)}
         self.show_title()
         views, down_since = self._views.of(session, before, state)
         self.query_one(Nodes).show(views, down_since)
@@ -210,10 +212,10 @@ class Play(QuizScreen):
         queue.show_state(state)
         self.query_one(ClusterPane).draw(state, views, queue.key)
         diagram.follow(until)
-        diagram.entitle("space-time", f"{state.step} of {len(diagram.step_log)}")
+        diagram.set_title("space-time", f"{state.step} of {len(diagram.step_log)}")
         self._shown = state
         self._show_effect()
-        self._show_verdicts()
+        self._update_verdict_bar()
         self._show_narration()
         self._show_last(last, state.step - first)
         if until is None:
@@ -247,81 +249,81 @@ class Play(QuizScreen):
             return
         self._effect = shown
         self.query_one(ClusterPane).select(queue.key)
-        queue.entitle("in flight", queue.remark())
+        queue.set_title("in flight", queue.remark())
         if step:
             self._show_moment(*diagram.describe(columns))
         elif queue.flight is None:
             some = "No message matches the filter; esc clears it."
             nothing = line((some if state.flights else "Nothing is in flight.", "dim"))
-            self._prose("effect", "preview", [nothing, *what_else(self.opened)])
+            self._show_prose("effect", "preview", [nothing, *describe_next_options(self.opened)])
         else:
             found = preview(self.opened.session, queue.flight)
             title = f"what {queue.flight.name} would do · {found.title}"
-            lines = preview_lines(found, columns, queue.cut())
-            self._prose("effect", title, lines, origin(queue.flight))
+            lines = preview_lines(found, columns, queue.truncated_text())
+            self._show_prose("effect", title, lines, describe_origin(queue.flight))
 
     def _show_moment(self, title: str, lines: list[Line]) -> None:
         """Describe the selected steps, beside the diagram or in its tab."""
         hint = f"{key_of('code')} shows all"
-        self._prose("effect", title, lines, hint)
+        self._show_prose("effect", title, lines, hint)
         first = line((f" {title}: ", "now"), *lines[0], (f" · {hint}", "dim"))
         self.query_one("#moment", Prose).set_paragraphs(
             [first, *(line(" ", *each) for each in lines[1:])]
         )
 
-    def show_effect_anew(self) -> None:
+    def refresh_effect(self) -> None:
         self._effect = None
         self._show_effect()
 
-    def _prose(self, id: str, title: str, paragraphs: list[Line], about: str = "") -> None:
+    def _show_prose(self, id: str, title: str, paragraphs: list[Line], about: str = "") -> None:
         """Show paragraphs in a pane, with a hint if they overflow it."""
         prose = self.query_one(f"#{id}", Prose)
         prose.set_paragraphs(paragraphs, about=about)
-        prose.entitle(visible(title), prose.more)
+        prose.set_title(make_visible(title), prose.more)
 
-    def _show_verdicts(self) -> None:
+    def _update_verdict_bar(self) -> None:
         self.query_one(PropertyBar).set_content(property_rows(self.opened.session, self._words))
 
     def _show_narration(self) -> None:
-        self._prose("story", self.narrator.heading, self.narrator.lines(), self.narrator.hint)
-        self.panes.share()
+        self._show_prose("story", self.narrator.heading, self.narrator.lines(), self.narrator.hint)
+        self.panes.place_panes()
         if self.opened.place is not None or self.narrator.lectured:
-            leading.lead_run(self.opened, self.narrator, self.since)
+            leading.publish_run(self.opened, self.narrator, self.since)
 
     def _show_last(self, last: StepRecord | None, steps: int) -> None:
-        bar = self.query_one("#last", TwoEnds)
+        bar = self.query_one("#last", SplitBar)
         if last is None:
             keys = f"{key_of('undo')} undo, {key_of('command')} command "
             bar.set_content(line((" last: ", "dim"), "nothing yet"), line((keys, "dim")))
             return
-        effects = visible(happened(last))
-        command = line((" last: ", "dim"), (visible(last.command), "now"))
+        effects = make_visible(summarize_step(last))
+        command = line((" last: ", "dim"), (make_visible(last.command), "now"))
         if steps > 1:
             state, whole = self.commands.done
             known = state is self.opened.session.state and whole != last.command
-            head = line((visible(whole), "now"), f" ({steps} steps) · ") if known else ()
+            head = line((make_visible(whole), "now"), f" ({steps} steps) · ") if known else ()
             more = "" if known else f" ({steps} steps)"
             command = line(command[0], *head, command[1], more)
-        bar.set_content(line(*command, f" · {effects}" if effects else ""), self._badges())
+        bar.set_content(line(*command, f" · {effects}" if effects else ""), self._detector_badges())
 
-    def _badges(self) -> Line:
+    def _detector_badges(self) -> Line:
         """Return the failure detector classes that fit the detector's outputs so far."""
         possible = self._witness.classes() if self._witness.needed else None
-        return badges(possible) if possible is not None else ()
+        return detector_badges(possible) if possible is not None else ()
 
     # ---- verdicts that need lookahead are computed when idle
 
-    def show_words(self, words: dict[str, Word]) -> None:
+    def show_verdicts(self, words: dict[str, Status]) -> None:
         self._words = words
-        self._show_verdicts()
+        self._update_verdict_bar()
 
     def schedule_verdicts(self) -> None:
         """Compute the valence and, unless a live run is active, the verdicts when next idle."""
         if self.auto.moving:
             self.verdicts.cancel()
         else:
-            self.verdicts.soon()
-        self.valence.soon()
+            self.verdicts.schedule()
+        self.valence.schedule()
 
     def show_valence(self, words: str) -> None:
         """Show the valence, unless it might give away the answer to an open question."""
@@ -332,7 +334,7 @@ class Play(QuizScreen):
     @on(Lines.Moved, "#queue")
     @on(Lines.Moved, "#diagram")
     @on(SpaceTime.Zoomed)
-    def _highlighted(self) -> None:
+    def _handle_highlight(self) -> None:
         """Update the preview when the selection moves."""
         self._show_effect()
 
@@ -340,20 +342,20 @@ class Play(QuizScreen):
         self._show_effect()
         self.call_after_refresh(self._show_effect)  # its tab may only now get its columns
         if self.focused is not None:
-            self.query_one(KeyBar).enter(self.focused.id or "")
+            self.query_one(KeyBar).set_enter_label(self.focused.id or "")
 
     @on(Lines.Chosen, "#queue")
-    def _message_clicked(self, event: Lines.Chosen) -> None:
+    def _handle_message_click(self, event: Lines.Chosen) -> None:
         if event.button == 3:
-            self.dialogs.offer("message")
+            self.dialogs.open_menu("message")
         elif event.ctrl:
             self.query_one(Queue).mark()
-            self.show_effect_anew()
+            self.refresh_effect()
         elif event.chain == 2:
             self.action_deliver()
 
     @on(ClusterPane.Selected)
-    def _cluster_clicked(self, event: ClusterPane.Selected) -> None:
+    def _handle_cluster_click(self, event: ClusterPane.Selected) -> None:
         """Handle a click on a node or message in the cluster view as its own pane would."""
         queue, nodes, target = self.query_one(Queue), self.query_one(Nodes), event.target
         if isinstance(target, int):
@@ -366,24 +368,24 @@ class Play(QuizScreen):
             nodes.selected = self._pids.index(target)
             self.panes.go_to("nodes")
         if event.button == 3:
-            self.dialogs.offer("message" if isinstance(target, int) else "node")
+            self.dialogs.open_menu("message" if isinstance(target, int) else "node")
         elif event.chain == 2 and isinstance(target, str):
             self.dialogs.inspect(target)
         elif event.chain == 2:
             self.action_deliver()
 
     @on(Lines.Chosen, "#story")
-    def _narration_clicked(self, event: Lines.Chosen) -> None:
+    def _handle_narration_click(self, event: Lines.Chosen) -> None:
         if event.chain == 2:
             self.action_next()
 
     @on(Lines.Chosen, "#diagram")
-    def _step_clicked(self, event: Lines.Chosen) -> None:
+    def _handle_step_click(self, event: Lines.Chosen) -> None:
         if event.chain == 2:
             self.query_one(SpaceTime).action_travel()
 
     @on(SpaceTime.Travel)
-    def _travel(self, event: SpaceTime.Travel) -> None:
+    def _go_to_step(self, event: SpaceTime.Travel) -> None:
         self.commands.do(f"goto {event.step}")
 
     @on(Nodes.Inspect)
@@ -391,16 +393,16 @@ class Play(QuizScreen):
         self.dialogs.inspect(event.pid)
 
     @on(Nodes.Offer)
-    def _node_offered(self) -> None:
-        self.dialogs.offer("node")
+    def _open_node_menu(self) -> None:
+        self.dialogs.open_menu("node")
 
     @on(Buttons.Pressed)
-    async def _pressed(self, event: Buttons.Pressed) -> None:
+    async def _handle_press(self, event: Buttons.Pressed) -> None:
         await self.run_action(event.action)
 
     async def on_paste(self, event: events.Paste) -> None:
-        await self.ready_to_type()
-        self.query_one(entry.CommandLine).take(event.text)
+        await self.mount_inputs()
+        self.query_one(entry.CommandLine).take_paste(event.text)
 
     def on_command_line_pasted(self, event: entry.CommandLine.Pasted) -> None:
         self.query_one(entry.CommandLine).close()
@@ -410,7 +412,7 @@ class Play(QuizScreen):
         if event.input.id == "queue-filter":
             self.messages.set_filter(event.value)
         else:
-            self.query_one(entry.Completions).look(event.value)
+            self.query_one(entry.Completions).show_completions(event.value)
 
     def on_input_submitted(self, event: Input.Submitted) -> None:
         if event.input.id == "queue-filter":
@@ -422,4 +424,4 @@ class Play(QuizScreen):
         elif wrong := self.commands.execute(event.value):
             self.notice(wrong)
         else:
-            command.done(event.value)
+            command.finish_command(event.value)

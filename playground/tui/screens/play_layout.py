@@ -16,31 +16,31 @@ from playground.tui.screens.play_plan import (
     QUEUE_COLUMNS,
     SHORT_QUEUE_COLUMNS,
     LayoutChoices,
-    Needs,
     Plan,
-    alone_plan,
+    SpaceNeeds,
     compact_plan,
     full_plan,
+    maximised_plan,
 )
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
-from playground.tui.widgets.bars import TABBED, PropertyBar, Tabs
-from playground.tui.widgets.lines import FRAME
+from playground.tui.widgets.bars import MIN_UNTABBED_SIZE, PropertyBar, Tabs
+from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.nodes import Nodes
 from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.tiles import Tiles
 
-SMALL = (60, 16)
+MIN_SIZE = (60, 16)
 
 PANES = ("story", "cluster", "picture", "nodes", "queue", "effect", "diagram", "log")
 
-TAB_OF = {"effect": "queue", "log": "diagram"}
+TAB_OF_PANE = {"effect": "queue", "log": "diagram"}
 """The tabs of the panes that have none of their own."""
 
-EDGES = 2
+FRAME_ROWS = 2
 """The rows that a frame takes."""
 
-BARS = 5
+BAR_ROWS = 5
 """The rows of the bars around the panes."""
 
 PICTURE_ROWS = range(8, 12)
@@ -57,11 +57,13 @@ class PlayLayout:
             len(opened.session.world.rules.pids),
             bool(opened.session.protocol.pictures),
         )
-        self._needs = Needs(
+        self._needs = SpaceNeeds(
             nodes,
-            cache(lambda columns: narrator.longest(columns - FRAME) + EDGES) if scripted else None,
+            cache(lambda columns: narrator.max_step_lines(columns - FRAME_COLUMNS) + FRAME_ROWS)
+            if scripted
+            else None,
             cache(lambda columns, most: screen.query_one(Nodes).height_in(columns, most)),
-            min(max(nodes + 1 + EDGES, PICTURE_ROWS[0]), PICTURE_ROWS[-1]) if pictured else 0,
+            min(max(nodes + 1 + FRAME_ROWS, PICTURE_ROWS[0]), PICTURE_ROWS[-1]) if pictured else 0,
             _queue_columns(opened.session.nodes),
         )
         self._size = Size()
@@ -77,15 +79,17 @@ class PlayLayout:
         """Adapt to a screen of this size."""
         screen, was_compact = self._screen, self._compact
         self._size = Size(columns, rows)
-        small, was_small = columns < SMALL[0] or rows < SMALL[1], screen.has_class("-small")
+        small, was_small = columns < MIN_SIZE[0] or rows < MIN_SIZE[1], screen.has_class("-small")
         if not was_small and screen.focused is not None and screen.focused.id in PANES:
             self._focused = screen.focused.id
         screen.set_class(small, "-small")
-        sentence = f"{columns}x{rows} is too small; enlarge the terminal to {SMALL[0]}x{SMALL[1]}."
+        sentence = (
+            f"{columns}x{rows} is too small; enlarge the terminal to {MIN_SIZE[0]}x{MIN_SIZE[1]}."
+        )
         screen.query_one("#too-small", Prose).set_paragraphs([line(sentence)])
         if self._compact and not was_compact and self._focused != "queue":
-            self._tab = TAB_OF.get(self._focused, self._focused)
-        self.share()
+            self._tab = TAB_OF_PANE.get(self._focused, self._focused)
+        self.place_panes()
         if was_small and not small and self._focused in self._plan:
             screen.call_after_refresh(screen.query_one(f"#{self._focused}").focus)
 
@@ -97,44 +101,44 @@ class PlayLayout:
 
     def show(self, name: str) -> None:
         """Bring a pane into view."""
-        self._tab = TAB_OF.get(name, name)
+        self._tab = TAB_OF_PANE.get(name, name)
         if name in ("picture", "cluster"):
             self._companion = name
         if name in ("diagram", "log"):
             self._log = name == "log"
-        self.show_alone(name if self.alone else "")
+        self.maximise(name if self.alone else "")
 
-    def show_alone(self, name: str) -> None:
+    def maximise(self, name: str) -> None:
         """Maximise this pane; an empty name restores the other panes."""
         self.alone = name
-        self.share()
+        self.place_panes()
 
     def show_queue(self) -> None:
         """Make the queue visible. Only a maximised pane can hide it."""
         if "queue" not in self._plan:
-            self.show_alone("")
+            self.maximise("")
 
     def restore(self) -> None:
         """Shrink a pane that was enlarged over the nodes."""
         if not self._compact and "nodes" not in self._plan:
             self._tab = self._home
-            self.share()
+            self.place_panes()
 
     def toggle_log(self) -> None:
         self.show("diagram" if "log" in self._plan else "log")
 
-    def share(self) -> None:
+    def place_panes(self) -> None:
         """Position the panes. Call this after a resize or a change of the session's state."""
         screen = self._screen
         if screen.has_class("-small") or not self._size:
             return
-        area = Region(0, 0, self._size.width, self._size.height - BARS)
-        plan = self._planned(area)
+        area = Region(0, 0, self._size.width, self._size.height - BAR_ROWS)
+        plan = self._make_plan(area)
         # A violation takes rows from the lowest pane, which must not be all of the queue.
         bottom = area.height - (max(screen.query_one(PropertyBar).count(), 1) - 1)
         if "queue" in plan and bottom - plan["queue"].y < MIN_QUEUE_ROWS:
-            plan = self._planned(area._replace(height=bottom))
-        screen.query_one(Tabs).choose(self._tab, {TAB_OF.get(name, name) for name in plan})
+            plan = self._make_plan(area._replace(height=bottom))
+        screen.query_one(Tabs).choose(self._tab, {TAB_OF_PANE.get(name, name) for name in plan})
         if "story" in plan and self._narrator.answered:  # the answer is at the end
             hidden = self._narration_rows(plan["story"].width) - plan["story"].height
             screen.query_one("#story", Prose).jump(hidden)
@@ -152,11 +156,11 @@ class PlayLayout:
 
     @property
     def _compact(self) -> bool:
-        return self._size.width < TABBED[0] or self._size.height < TABBED[1]
+        return self._size.width < MIN_UNTABBED_SIZE[0] or self._size.height < MIN_UNTABBED_SIZE[1]
 
-    def _planned(self, area: Region) -> Plan:
+    def _make_plan(self, area: Region) -> Plan:
         if self.alone:
-            return alone_plan(self.alone, area)
+            return maximised_plan(self.alone, area)
         narrated = self._needs.narration_rows or self._narrator.walked is not None
         choices = LayoutChoices(
             self._tab, self._narration_rows if narrated else None, self._companion, self._log
@@ -165,7 +169,9 @@ class PlayLayout:
 
     def _narration_rows(self, columns: int) -> int:
         pane = self._screen.query_one("#story", Prose)
-        return pane.takes(self._narrator.needed(), columns - FRAME) + EDGES
+        return (
+            pane.count_lines(self._narrator.required_lines(), columns - FRAME_COLUMNS) + FRAME_ROWS
+        )
 
 
 def _queue_columns(nodes: Iterable[Role]) -> int:

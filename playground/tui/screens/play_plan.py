@@ -12,7 +12,7 @@ from typing import NamedTuple
 from textual.geometry import Region
 
 from playground.tui.widgets.nodes import LINE_COLUMNS
-from playground.views.canvas import GOOD_PITCH
+from playground.views.canvas import PREFERRED_PITCH
 
 Plan = dict[str, Region]
 
@@ -32,14 +32,14 @@ MIN_SCROLLING_ROWS = 4
 DIAGRAM_MARGINS = 35
 """Columns of the diagram besides its lanes: frame, step numbers and notes."""
 
-WIDE = 160
+WIDE_COLUMNS = 160
 """The minimum width at which the log is shown as well as the diagram."""
 
 NODE_COLUMNS = 11
 """Columns that a node needs in the cluster view."""
 
 
-class Needs(NamedTuple):
+class SpaceNeeds(NamedTuple):
     """The space that a session needs throughout its run.
 
     narration_rows  the height of the longest narration at a given width; None in free play
@@ -70,21 +70,21 @@ class LayoutChoices(NamedTuple):
     log: bool = False
 
 
-def alone_plan(name: str, area: Region) -> Plan:
+def maximised_plan(name: str, area: Region) -> Plan:
     if name != "diagram" or area.height < DIAGRAM_ROWS + MOMENT_ROWS:
         return {name: area}
     rows = max(MOMENT_ROWS, min(area.height // 3, area.height - DIAGRAM_ROWS - 2))
     return dict(zip(("diagram", "moment"), area.split_horizontal(-rows), strict=True))
 
 
-def compact_plan(area: Region, needs: Needs, choices: LayoutChoices) -> Plan:
+def compact_plan(area: Region, needs: SpaceNeeds, choices: LayoutChoices) -> Plan:
     """Place the queue at the bottom and the chosen tab above it."""
     usual = area.height * 3 // 8
     left = area.height - needs.narration_rows(area.width) if needs.narration_rows else usual
     upper, queue = area.split_horizontal(-max(min(usual, left), usual - 2, MIN_QUEUE_ROWS))
     name = {"queue": "effect", "diagram": "log" if choices.log else "diagram"}.get(choices.tab)
     name = name or choices.tab
-    plan = {"queue": queue, **alone_plan(name, upper)}
+    plan = {"queue": queue, **maximised_plan(name, upper)}
     if name == "effect" or (name == "story" and choices.narration_rows):
         narration = choices.narration_rows if name == "story" else None
         spare = upper.height - (narration(area.width) if narration else MIN_TOP_ROWS)
@@ -97,7 +97,7 @@ def compact_plan(area: Region, needs: Needs, choices: LayoutChoices) -> Plan:
     return plan
 
 
-def full_plan(area: Region, needs: Needs, choices: LayoutChoices) -> Plan:
+def full_plan(area: Region, needs: SpaceNeeds, choices: LayoutChoices) -> Plan:
     """Stack the narration or cluster view, the nodes, the queue and, if it fits, the diagram."""
     columns, rows = area.size
     if needs.narration_rows:
@@ -114,13 +114,13 @@ def full_plan(area: Region, needs: Needs, choices: LayoutChoices) -> Plan:
     if 0 < missing <= 2 and needs.narration_rows and top - missing >= needs.picture_rows:
         top -= missing  # keep the diagram; the rare long narration borrows from the nodes
     upper, lower = area.split_horizontal(top + nodes)
-    plan = _lower(lower, needs, choices)
+    plan = _plan_lower(lower, needs, choices)
     history = "log" if choices.log else "diagram"
     if choices.tab == "picture":
-        return plan | _enlarged("picture", upper, choices)
+        return plan | _plan_enlarged("picture", upper, choices)
     if choices.tab == "diagram" and history not in plan:
-        return plan | _enlarged(history, upper, choices)
-    return plan | _upper(upper, top, needs, choices)
+        return plan | _plan_enlarged(history, upper, choices)
+    return plan | _plan_upper(upper, top, needs, choices)
 
 
 def _narration_columns(columns: int) -> int:
@@ -131,7 +131,7 @@ def _queue_columns(columns: int) -> int:
     return min(max(QUEUE_COLUMNS, columns * 9 // 20), columns - MIN_PREVIEW_COLUMNS)
 
 
-def _upper(area: Region, top: int, needs: Needs, choices: LayoutChoices) -> Plan:
+def _plan_upper(area: Region, top: int, needs: SpaceNeeds, choices: LayoutChoices) -> Plan:
     plan: Plan = {}
     if choices.narration_rows:
         top = max(top, choices.narration_rows(_narration_columns(area.width)))
@@ -152,7 +152,7 @@ def _upper(area: Region, top: int, needs: Needs, choices: LayoutChoices) -> Plan
     return plan | {"cluster": area}
 
 
-def _enlarged(name: str, area: Region, choices: LayoutChoices) -> Plan:
+def _plan_enlarged(name: str, area: Region, choices: LayoutChoices) -> Plan:
     """Give one pane the area, below the narration if both fit."""
     rows = choices.narration_rows(area.width) if choices.narration_rows else 0
     if not rows or area.height - rows < DIAGRAM_ROWS:
@@ -160,14 +160,14 @@ def _enlarged(name: str, area: Region, choices: LayoutChoices) -> Plan:
     return dict(zip(("story", name), area.split_horizontal(rows), strict=True))
 
 
-def _lower(area: Region, needs: Needs, choices: LayoutChoices) -> Plan:
+def _plan_lower(area: Region, needs: SpaceNeeds, choices: LayoutChoices) -> Plan:
     plan: Plan = {}
     history = "log" if choices.log else "diagram"
-    beside = area.width - DIAGRAM_MARGINS - needs.nodes * GOOD_PITCH
+    beside = area.width - DIAGRAM_MARGINS - needs.nodes * PREFERRED_PITCH
     if beside >= needs.queue_columns and area.height >= 2 * DIAGRAM_ROWS:
         left, right = area.split_vertical(min(beside, max(area.width // 2, needs.queue_columns)))
         plan["queue"], plan["effect"] = left.split_horizontal(-(area.height // 2))
-        if area.width < WIDE or area.height < 3 * DIAGRAM_ROWS:
+        if area.width < WIDE_COLUMNS or area.height < 3 * DIAGRAM_ROWS:
             return plan | {history: right}
         plan["diagram"], plan["log"] = right.split_horizontal(-(area.height // 3))
         return plan

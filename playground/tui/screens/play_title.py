@@ -5,12 +5,12 @@ from __future__ import annotations
 from itertools import product
 
 from playground.session.session import Session
-from playground.text.styled_text import Cell, Line, length, line, visible
+from playground.text.styled_text import Cell, Line, line, line_width, make_visible
 from playground.tui.keys.actions import key_of
 from playground.views.partitions import fault_summaries
-from playground.views.view import assumptions, spent
+from playground.views.view import describe_assumptions, status_texts
 
-MIN_TITLE = 16
+MIN_TITLE_COLUMNS = 16
 """The minimum width of the title when the title bar also lists faults."""
 
 
@@ -34,11 +34,11 @@ def title_ends(
 
     If space is short, the model's summary is omitted first and the current faults last.
     """
-    left = line((f" {visible(title)}", "strong"))
-    right = _fit_status(session, searching, running, columns, length(left))
+    left = line((f" {make_visible(title)}", "strong"))
+    right = _fit_status(session, searching, running, columns, line_width(left))
     name = session.protocol.name
-    named = line(*left, (f" · {visible(name)}" if name != title else "", "dim"))
-    return named if length(named) + 2 + length(right) <= columns else left, right
+    named = line(*left, (f" · {make_visible(name)}" if name != title else "", "dim"))
+    return named if line_width(named) + 2 + line_width(right) <= columns else left, right
 
 
 def _fit_status(
@@ -57,11 +57,11 @@ def _fit_status(
         return line(*(cell for part in parts if part[0] for cell in (part, (" · ", "dim"))), place)
 
     summaries = fault_summaries(world)
-    models = () if searching else (assumptions(world), " · ".join(spent(world)))
+    models = () if searching else (describe_assumptions(world), " · ".join(status_texts(world)))
     for faults, model in product(summaries, (*models, "")):
         status = build_status(faults, model)
         # The title is shortened for the faults, but not for the model.
-        reserved = title_width if model else min(title_width, MIN_TITLE)
-        if reserved + 1 + length(status) <= columns:
+        reserved = title_width if model else min(title_width, MIN_TITLE_COLUMNS)
+        if reserved + 1 + line_width(status) <= columns:
             return status
     return build_status(summaries[-1], "")

@@ -10,43 +10,43 @@ from textual import events, on
 from textual.binding import BindingType
 
 from playground.catalog.course import CoursePlace
-from playground.teaching.lecture.place import Look
-from playground.text.markdown import paragraphs
-from playground.text.styled_text import Line, line, prose, visible, wrap
+from playground.teaching.lecture.place import DisplaySettings
+from playground.text.markdown import parse_paragraphs
+from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
 from playground.tui.dialogs.pages import help_page
 from playground.tui.dialogs.pick_screen import HelpScreen
-from playground.tui.keys.actions import LECTURE, UserAction, bindings
+from playground.tui.keys.actions import LECTURE_ACTIONS, UserAction, make_bindings
 from playground.tui.keys.borrowed import action_for
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 from playground.tui.screens.command_screen import CommandScreen
-from playground.tui.session.pacing import Pacing
+from playground.tui.session.pacing import PacedScreen
 from playground.tui.session.questions import Questions
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import Buttons
 from playground.tui.widgets.narration import Heading, Narration
-from playground.tui.widgets.narration_layout import NarrationText, bar
+from playground.tui.widgets.narration_layout import NarrationText, vote_bar
 from playground.tui.widgets.prose import Prose
 
 if TYPE_CHECKING:
     from playground.tui.dialogs import form_screen, vote_form
 else:
-    form_screen = later("playground.tui.dialogs.form_screen")
-    vote_form = later("playground.tui.dialogs.vote_form")
+    form_screen = lazy_import("playground.tui.dialogs.form_screen")
+    vote_form = lazy_import("playground.tui.dialogs.vote_form")
 
-SMALL = (60, 16)
+MIN_SIZE = (60, 16)
 
 COMMAND_ROWS = 2
 
-NOTES, FRAME = 8, 4
+NOTES_ROWS, FRAME_COLUMNS = 8, 4
 """The maximum height of the notes, and the columns that their frame takes."""
 
 
-class Presenter(Pacing, CommandScreen):
+class Presenter(PacedScreen, CommandScreen):
     """The base class of the screens that present a lecture to an audience."""
 
     CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "lecture.tcss"]
     AUTO_FOCUS = ""
-    BINDINGS: ClassVar[list[BindingType]] = [*bindings(LECTURE)]
+    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(LECTURE_ACTIONS)]
     BORROWED: ClassVar[Sequence[UserAction]] = ()
     """The actions of the play screen that are also available in this lecture screen."""
     narrator: Questions
@@ -60,8 +60,10 @@ class Presenter(Pacing, CommandScreen):
 
     def on_resize(self, event: events.Resize) -> None:
         columns, rows = event.size
-        self.set_class(columns < SMALL[0] or rows < SMALL[1], "-small")
-        sentence = f"{columns}x{rows} is too small; enlarge the terminal to {SMALL[0]}x{SMALL[1]}."
+        self.set_class(columns < MIN_SIZE[0] or rows < MIN_SIZE[1], "-small")
+        sentence = (
+            f"{columns}x{rows} is too small; enlarge the terminal to {MIN_SIZE[0]}x{MIN_SIZE[1]}."
+        )
         self.query_one("#too-small", Prose).set_paragraphs([line(sentence)])
         self.redraw()
 
@@ -71,21 +73,24 @@ class Presenter(Pacing, CommandScreen):
         return ""
 
     @property
-    def look(self) -> Look:
+    def look(self) -> DisplaySettings:
         """The lecturer's display choices, for followers."""
-        return Look(self.has_class("-blank"), self._large, running=self.running)
+        return DisplaySettings(self.has_class("-blank"), self._large, running=self.running)
 
-    def head(self, title: str, place: str, noted: str) -> int:
+    def show_heading(self, title: str, place: str, noted: str) -> int:
         """Show the heading and the notes, and return the number of remaining rows."""
         remark = self.running or ("▶ auto" if self._auto else "")
-        self.query_one(Heading).announce(visible(title), place, remark)
+        self.query_one(Heading).show_title(make_visible(title), place, remark)
         self.set_class(self._notes, "-notes")
         noted = noted or (self.place.part.notes if self.place is not None else "")
-        notes, pane = paragraphs(noted) or [line("no notes")], self.query_one("#notes-pane", Prose)
+        notes, pane = (
+            parse_paragraphs(noted) or [line("no notes")],
+            self.query_one("#notes-pane", Prose),
+        )
         pane.set_paragraphs(notes)
         columns, rows = self.app.size
-        needed = sum(len(wrap(each, columns - FRAME)) for each in notes) + 2
-        taken = min(needed, NOTES) if self._notes else 0
+        needed = sum(len(wrap(each, columns - FRAME_COLUMNS)) for each in notes) + 2
+        taken = min(needed, NOTES_ROWS) if self._notes else 0
         set_height(pane, taken)
         return rows - 1 - taken - COMMAND_ROWS * self.typing
 
@@ -94,17 +99,17 @@ class Presenter(Pacing, CommandScreen):
 
         It is used for a script with questions, whose summary would reveal the answers.
         """
-        return NarrationText([line(visible(title))])
+        return NarrationText([line(make_visible(title))])
 
-    def asking(self, lines: list[Line]) -> NarrationText:
+    def add_question(self, lines: list[Line]) -> NarrationText:
         """Combine the narration with the current question and its votes."""
         question = self.narrator.question
         if question is None:
             return NarrationText(lines)
-        words = ((text, tag or "strong") for text, tag in prose(question.question))
-        return NarrationText(lines, line(*words), self._choices(question.choices))
+        words = ((text, tag or "strong") for text, tag in style_prose(question.question))
+        return NarrationText(lines, line(*words), self._choice_lines(question.choices))
 
-    def _choices(self, choices: list[str]) -> list[Line]:
+    def _choice_lines(self, choices: list[str]) -> list[Line]:
         lines: list[Line] = []
         question, cast = self.narrator.question, self.narrator.votes
         most = max(cast.values(), default=0)
@@ -112,15 +117,17 @@ class Presenter(Pacing, CommandScreen):
             right = self.narrator.answered and question is not None and choice == question.answer
             mark = ("✓", "good") if right else (f"{number}", "key")
             votes = cast[number]
-            tally = ((f"  {bar(votes, most)}", "now"), (f" {votes}", "now")) if votes else ()
-            lines.append(line("  ", mark, "  ", (visible(choice), "good" if right else ""), *tally))
+            tally = ((f"  {vote_bar(votes, most)}", "now"), (f" {votes}", "now")) if votes else ()
+            lines.append(
+                line("  ", mark, "  ", (make_visible(choice), "good" if right else ""), *tally)
+            )
         return lines
 
     # ---- presenter actions
 
     def borrowed_action(self, key: str) -> str:
         """Return the play screen's action for a key that the lecture does not use itself."""
-        return "" if action_for(key, LECTURE) else action_for(key, self.BORROWED)
+        return "" if action_for(key, LECTURE_ACTIONS) else action_for(key, self.BORROWED)
 
     async def borrow(self, action: str) -> None:
         """Run a play screen action that is available in the lecture (see BORROWED)."""
@@ -136,7 +143,7 @@ class Presenter(Pacing, CommandScreen):
         if all(each.id != action for each in self.BORROWED):
             await self.run_action(action)
             return
-        self._stop()
+        self._stop_timer()
         if action == "command":
             self.remove_class("-blank")
             self.action_command()
@@ -146,7 +153,7 @@ class Presenter(Pacing, CommandScreen):
             await self.borrow(action)
 
     def on_command_line_toggled(self) -> None:
-        self._stop()
+        self._stop_timer()
         if self.typing and self.has_class("-blank"):  # text was pasted
             self.action_blank()
             self.query_one("#command").focus()
@@ -158,17 +165,17 @@ class Presenter(Pacing, CommandScreen):
     def action_picture(self) -> None:
         self.inform("there is no picture to show")
 
-    def go_on(self) -> bool:
+    def open_next_part(self) -> bool:
         """Open the next part of the course. Return False outside a course."""
         if self.place is not None:
-            self._stop()
+            self._stop_timer()
             self.app.call_later(self.app.run_action, "following")
         return self.place is not None
 
-    def go_back(self) -> None:
+    def open_previous_part(self) -> None:
         """Open the previous part of the course, if this is one."""
         if self.place is not None:
-            self._stop()
+            self._stop_timer()
             self.app.call_later(self.app.run_action, "previous")
 
     def action_vote(self, number: int) -> None:
@@ -183,10 +190,10 @@ class Presenter(Pacing, CommandScreen):
         if question is None:
             self.inform("this step has no question")
             return
-        form = vote_form.form(question, self.narrator.votes)
+        form = vote_form.build_form(question, self.narrator.votes)
 
         def counted(_: str) -> None:
-            self.narrator.votes = vote_form.counted(screen.filled)
+            self.narrator.votes = vote_form.read_counts(screen.filled)
             self.redraw()
 
         screen = form_screen.FormScreen(lambda _: form, counted, {})
@@ -228,7 +235,7 @@ class Presenter(Pacing, CommandScreen):
             self.action_forward()
 
     @on(Buttons.Pressed)
-    async def _pressed(self, event: Buttons.Pressed) -> None:
+    async def _handle_press(self, event: Buttons.Pressed) -> None:
         await self._run(event.action)
 
     def action_blank(self) -> None:
@@ -241,15 +248,17 @@ class Presenter(Pacing, CommandScreen):
         self.redraw()
 
     def action_help(self) -> None:
-        self.app.push_screen(HelpScreen(help_page((*LECTURE, *self.BORROWED))), self.picked)
+        self.app.push_screen(
+            HelpScreen(help_page((*LECTURE_ACTIONS, *self.BORROWED))), self.handle_pick
+        )
 
-    def picked(self, value: str | None) -> None:
+    def handle_pick(self, value: str | None) -> None:
         """Run the action that was chosen from the help or the palette."""
         if value:
             self.call_later(self._run, value)
 
     def action_leave(self) -> None:
-        self._stop()
+        self._stop_timer()
         self.dismiss()
 
     def action_quit(self) -> None:

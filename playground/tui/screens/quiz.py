@@ -7,7 +7,7 @@ from abc import abstractmethod
 from textual import events
 from textual.screen import Screen
 
-from playground.tui.keys.actions import REMAPPED
+from playground.tui.keys.actions import REMAPPED_KEYS
 from playground.tui.session.questions import Questions
 from playground.tui.widgets.prose import NarrationPane
 
@@ -24,7 +24,7 @@ class QuizScreen(Screen[None]):
     def on_key(self, event: events.Key) -> None:
         if not event.key.isdecimal() or self.query_one(NarrationPane).hidden:
             return
-        remapped = any(event.key in keys.split(",") for keys in REMAPPED.values())
+        remapped = any(event.key in keys.split(",") for keys in REMAPPED_KEYS.values())
         if not remapped and self.narrator.pick(int(event.key)):
             event.stop()
             self.show_answer()

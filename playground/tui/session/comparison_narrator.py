@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from playground.catalog.comparison import Comparison
 from playground.catalog.scenario import Question
 from playground.teaching.compare.lanes import SideBySide
-from playground.text.markdown import paragraphs
-from playground.text.styled_text import Line, line, visible
-from playground.tui.session.divergence import CONTRADICTED, diverged
+from playground.text.markdown import parse_paragraphs
+from playground.text.styled_text import Line, line, make_visible
+from playground.tui.session.divergence import CONTRADICTION_LINE, divergence_line
 from playground.tui.session.questions import Questions
 from playground.views.hues import Hues
 
@@ -30,23 +30,23 @@ class ComparisonNarrator(Questions):
     @property
     def withheld(self) -> Line:
         if self.left is not None:
-            return diverged()
+            return divergence_line()
         met = all(e.ok for row in self._lanes.rows[-1:] for _, e in row.expectations)
-        return () if met else CONTRADICTED
+        return () if met else CONTRADICTION_LINE
 
-    def _last_turn(self) -> Line:
+    def _describe_last_turn(self) -> Line:
         lanes = self._lanes
         turn = lanes.turns[-1]
         commands = lanes.comparison.step[lanes.done - 1].do if turn.complete else []
         done = " · ".join(commands) or turn.heading.replace("\n", " · ")
-        return line(("in all lanes: ", "dim"), (visible(done), "code"))
+        return line(("in all lanes: ", "dim"), (make_visible(done), "code"))
 
     def current_text(self) -> list[Line]:
         """Return the current step's narration or, before the first step, the lesson's summary."""
         if reason := self.withheld:
-            return [self._last_turn(), reason]
+            return [self._describe_last_turn(), reason]
         comparison, done = self._lanes.comparison, self._lanes.done
-        return paragraphs(comparison.step[done - 1].say if done else comparison.lesson)
+        return parse_paragraphs(comparison.step[done - 1].say if done else comparison.lesson)
 
     def _question(self) -> tuple[Question | None, int]:
         done = self._lanes.done

@@ -7,20 +7,20 @@ from __future__ import annotations
 
 from playground.core import World
 from playground.session.branch import Branch
-from playground.session.playback.expectations import Expectation, compare, flat
-from playground.session.playback.playback import Playback, Played
+from playground.session.playback.expectations import Expectation, compare, flatten
+from playground.session.playback.playback import Playback, PlayedStep
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line
 from playground.tui.keys.actions import key_of
 from playground.values import replace
 
-COMPARED = 500
+MAX_COMPARED_STEPS = 500
 """The maximum length of a run that is compared with the script; longer replays are too slow."""
 
-CONTRADICTED = line(("This run contradicts the script, so its narration is hidden.", "warn"))
+CONTRADICTION_LINE = line(("This run contradicts the script, so its narration is hidden.", "warn"))
 
 
-def diverged() -> Line:
+def divergence_line() -> Line:
     """Return the line that replaces the narration after the user has changed the run."""
     return line(
         "This run has diverged from the script. ", (key_of("return"), "key"), " returns to it."
@@ -43,13 +43,13 @@ class Divergence:
         if not playback.total or playback.scenario.challenge is not None:
             return ()  # a challenge narrates its task, which the user's moves do not change
         if playback.left is not None:
-            return () if self._matches(playback.left) and not self.failed else diverged()
+            return () if self._matches(playback.left) and not self.failed else divergence_line()
         if playback.passed:
             partly = f"Step {playback.done + 1} of the script is partly undone. "
             return line(partly, (key_of("next"), "key"), " completes it.")
-        return CONTRADICTED if self.failed else ()
+        return CONTRADICTION_LINE if self.failed else ()
 
-    def record(self, played: Played) -> None:
+    def record(self, played: PlayedStep) -> None:
         """Keep the results of the step just played, so that they are not computed twice."""
         self._failed[self._position] = [e for e in played.expectations if not e.ok]
 
@@ -69,7 +69,7 @@ class Divergence:
         session, done = self._playback.session, self._playback.done
         table = self._playback.scenario.step[done - 1].expect if done else {}
         results = []
-        for what, expected in flat(session, table):
+        for what, expected in flatten(session, table):
             try:
                 results += compare(session, done, what, expected)
             except BadInput as error:  # such as a field of a traitor's strategy
@@ -82,17 +82,19 @@ class Divergence:
         Duplicates of messages in flight are ignored.
         """
         playback, session = self._playback, self._playback.session
-        if session.state.step > COMPARED:
+        if session.state.step > MAX_COMPARED_STEPS:
             return False
         try:
-            scripted = self._scripted() if playback.first > left else session.history.at(left).world
+            scripted = (
+                self._replay_script() if playback.first > left else session.history.at(left).world
+            )
         except BadInput:
             return False
         world = session.world
         same = replace(scripted, rules=world.rules, network=world.network) == world
         return same and set(scripted.network) == set(world.network)
 
-    def _scripted(self) -> World:
+    def _replay_script(self) -> World:
         """Replay the script alone up to the current step."""
         if self._replay is None:
             self._replay = Playback(self._playback.file, again=False)

@@ -7,22 +7,24 @@ from pathlib import Path
 
 from playground.catalog.course import CoursePlace
 from playground.teaching.compare.lanes import SideBySide
-from playground.teaching.lecture.place import LecturePlace, Look, publish
+from playground.teaching.lecture.place import DisplaySettings, LecturePlace, publish
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.questions import Questions
 
-USUAL = Look()
+DEFAULT_SETTINGS = DisplaySettings()
 
 
-def lead_page(part: CoursePlace) -> None:
-    publish(_place(part, None))
+def publish_page(part: CoursePlace) -> None:
+    publish(_make_place(part, None))
 
 
-def lead_run(opened: OpenSession, narrator: Questions, since: int, look: Look = USUAL) -> None:
+def publish_run(
+    opened: OpenSession, narrator: Questions, since: int, look: DisplaySettings = DEFAULT_SETTINGS
+) -> None:
     """Publish a single run.  Followers replay its journal, so it may diverge from the script."""
     script = opened.playback
-    place = _asking(_place(opened.place, script.file.path if script else None), narrator)
+    place = _add_question(_make_place(opened.place, script.file.path if script else None), narrator)
     if script is not None:
         done, left = script.done, script.left
         if left is not None:
@@ -35,20 +37,25 @@ def lead_run(opened: OpenSession, narrator: Questions, since: int, look: Look = 
     publish(place._replace(since=since, look=look))
 
 
-def lead_lanes(
-    part: CoursePlace | None, lanes: SideBySide, narrator: ComparisonNarrator, look: Look = USUAL
+def publish_lanes(
+    part: CoursePlace | None,
+    lanes: SideBySide,
+    narrator: ComparisonNarrator,
+    look: DisplaySettings = DEFAULT_SETTINGS,
 ) -> None:
     done = lanes.done if narrator.left is None else narrator.left
     detour = tuple("" if turn.complete else turn.heading for turn in lanes.turns[done:])
     publish(
-        _asking(_place(part, lanes.path), narrator)._replace(step=done, detour=detour, look=look)
+        _add_question(_make_place(part, lanes.path), narrator)._replace(
+            step=done, detour=detour, look=look
+        )
     )
 
 
-def _place(part: CoursePlace | None, script: Path | None) -> LecturePlace:
+def _make_place(part: CoursePlace | None, script: Path | None) -> LecturePlace:
     place = LecturePlace(str(script.resolve()) if script else "")
     return place._replace(course=str(part.file.path.resolve()), part=part.number) if part else place
 
 
-def _asking(place: LecturePlace, narrator: Questions) -> LecturePlace:
+def _add_question(place: LecturePlace, narrator: Questions) -> LecturePlace:
     return place._replace(told=narrator.answered, votes=tuple(sorted(narrator.votes.items())))

@@ -10,12 +10,19 @@ from typing import TYPE_CHECKING
 
 from playground.catalog.scenario import Question, Scenario
 from playground.session.playback.expectations import Expectation
-from playground.session.playback.playback import Played
+from playground.session.playback.playback import PlayedStep
 from playground.text.elision import elide
-from playground.text.markdown import paragraphs
-from playground.text.styled_text import Line, length, line, plain, prose, visible
+from playground.text.markdown import parse_paragraphs
+from playground.text.styled_text import (
+    Line,
+    line,
+    line_width,
+    make_visible,
+    plain_text,
+    style_prose,
+)
 from playground.tui.keys.actions import key_of
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 from playground.tui.session.divergence import Divergence
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.questions import Questions
@@ -30,20 +37,20 @@ if TYPE_CHECKING:
     from playground.teaching.grading.challenge import Grade, Task
     from playground.views.explain import page_text
 else:
-    grading = later("playground.teaching.grading.challenge")
-    page_text = later("playground.views.explain.page_text")
+    grading = lazy_import("playground.teaching.grading.challenge")
+    page_text = lazy_import("playground.views.explain.page_text")
 
-LONGEST = 200
+MAX_GRADED_STEPS = 200
 """The length in steps up to which a challenge attempt is graded after every step."""
 
-RECAP = 140
+RECAP_LENGTH = 140
 """The maximum width of the commands that stand in for a missing recap."""
 
-BRIGHT = {"": "strong", "strong": "kind", "code": "kind"}
+BRIGHT_TAGS = {"": "strong", "strong": "kind", "code": "kind"}
 
-END = line(("End of the script. Continue on your own.", "kind"))
+END_LINE = line(("End of the script. Continue on your own.", "kind"))
 
-SHORT = 45
+MAX_SHORT_LENGTH = 45
 """The total width up to which choices share a line; every narration pane is wider."""
 
 
@@ -65,20 +72,22 @@ class ScriptNarrator(Questions):
         """The number of steps taken along the search's trace, or None if the run is not on it."""
         return self.trail.at(self._opened.session) if self.trail is not None else None
 
-    def longest(self, columns: int) -> int:
+    def max_step_lines(self, columns: int) -> int:
         """Estimate the lines of the script's longest step, with its question."""
         script = self._opened.playback
         assert script is not None
         pages = [[script.scenario.title, *script.scenario.lesson.split("\n\n"), ""]]
         for step in script.scenario.step:
-            page = [*step.say.split("\n\n"), *map(plain, self._rules())]
+            page = [*step.say.split("\n\n"), *map(plain_text, self._rule_lines())]
             if step.ask:
                 choices = [f"  · {choice}" for choice in step.ask.choices]
-                beside = sum(map(len, choices)) <= SHORT
+                beside = sum(map(len, choices)) <= MAX_SHORT_LENGTH
                 page += ["", f"? {step.ask.question}", *([""] if beside else choices)]
             pages.append(page)
-        pages[script.scenario.start] += map(plain, recap(script.scenario, script.scenario.start))
-        pages[-1].append(plain(END))
+        pages[script.scenario.start] += map(
+            plain_text, recap(script.scenario, script.scenario.start)
+        )
+        pages[-1].append(plain_text(END_LINE))
         # Wrapping every step would delay the start; it wastes about three columns of a line.
         return max(sum(len(text.strip()) // (columns - 3) + 1 for text in page) for page in pages)
 
@@ -111,11 +120,11 @@ class ScriptNarrator(Questions):
         back = f" · off script, {key_of('return')} returns" if left else ""
         return f"narration · {self.place}{back}" if self.place else "narration"
 
-    def record(self, played: Played) -> list[Expectation]:
+    def record(self, played: PlayedStep) -> list[Expectation]:
         """Record the result of a step and return its unmet expectations."""
         assert self._divergence is not None
         self._divergence.record(played)
-        self.ask_anew(played.number)
+        self.reset_question(played.number)
         return [*self._divergence.failed]
 
     @property
@@ -136,8 +145,8 @@ class ScriptNarrator(Questions):
         if reason := self.withheld:
             return [reason]
         if not playback.done:
-            return paragraphs(playback.scenario.lesson)
-        return paragraphs(playback.scenario.step[playback.done - 1].say)
+            return parse_paragraphs(playback.scenario.lesson)
+        return parse_paragraphs(playback.scenario.step[playback.done - 1].say)
 
     def _question(self) -> tuple[Question | None, int]:
         playback = self._opened.playback
@@ -147,7 +156,7 @@ class ScriptNarrator(Questions):
 
     def lines(self) -> list[Line]:
         playback = self._opened.playback
-        lines = self.needed()
+        lines = self.required_lines()
         if self.walked is not None or self._grade:
             return lines
         if playback is None:
@@ -156,11 +165,11 @@ class ScriptNarrator(Questions):
             return [*lines, *self._continuations()]
         done = playback.done
         if not done:
-            return [*lines, *sources(playback.scenario.seeds)]
+            return [*lines, *format_sources(playback.scenario.seeds)]
         if self._divergence and not playback.passed:
-            lines += map(failure, self._divergence.failed)
+            lines += map(failure_line, self._divergence.failed)
         did = playback.scenario.step[done - 1].do
-        lines += [line((visible(" · ".join(did)), "dim"))] if did else []
+        lines += [line((make_visible(" · ".join(did)), "dim"))] if did else []
         if done == playback.scenario.start and not playback.left:
             lines += [
                 line((f"{key_of('undo_all')} ", "key"), ("goes back to the earlier steps", "dim")),
@@ -174,7 +183,7 @@ class ScriptNarrator(Questions):
             return
         yield line((f"{key_of('run')} ", "key"), ("runs the protocol from here.", "dim"))
         if self._opened.scripted:
-            commands = visible(" · ".join(playback.scenario.step[playback.done].do))
+            commands = make_visible(" · ".join(playback.scenario.step[playback.done].do))
             tries = "tries the script's next step" + (f": {commands}" if commands else ".")
             yield line((f"{key_of('next')} ", "key"), (tries, "dim"))
 
@@ -185,12 +194,12 @@ class ScriptNarrator(Questions):
             return None
         return grading.Task(playback.file)
 
-    def _rules(self) -> list[Line]:
+    def _rule_lines(self) -> list[Line]:
         """Return a challenge's goal and its allowed moves."""
         task = self._task
         if task is None:
             return []
-        goal = line(("goal ", "dim"), (visible(task.goal), "now"))
+        goal = line(("goal ", "dim"), (make_visible(task.goal), "now"))
         rules = line(("allowed ", "dim"), task.means, (" · par ", "dim"), str(task.challenge.par))
         return [goal, rules]
 
@@ -201,24 +210,24 @@ class ScriptNarrator(Questions):
         if task is None:
             return None
         state = session.state
-        if state.step > task.start.step + LONGEST:
+        if state.step > task.start.step + MAX_GRADED_STEPS:
             # Grading would delay the keys, but a violation that was graded still stands.
             if not (
                 self._graded and state.broken and self._graded[0].broken[:1] == state.broken[:1]
             ):
                 return None
         elif self._graded is None or self._graded[0] is not state:
-            self._graded = state, task.judge(session)
+            self._graded = state, task.grade_session(session)
         return self._graded[1] if self._graded[1].reached else None
 
-    def _result(self, grade: Grade) -> list[Line]:
+    def _result_lines(self, grade: Grade) -> list[Line]:
         """Return the text that replaces a challenge's task once its goal is reached."""
         if grade.wrong:
             again = line((f"{key_of('undo')} ", "key"), "undoes a step.")
             return [
-                line((f"✗ This does not count: {visible(grade.wrong)}.", "bad")),
+                line((f"✗ This does not count: {make_visible(grade.wrong)}.", "bad")),
                 again,
-                *self._rules(),
+                *self._rule_lines(),
             ]
         moves = f"{grade.moves} move{'s' * (grade.moves != 1)}"
         par = f"Par is {grade.par}: can you find a shorter solution?"
@@ -227,7 +236,7 @@ class ScriptNarrator(Questions):
                 (f"✓ Solved in {moves}. ", "good"),
                 par if grade.moves > grade.par else "You made par.",
             ),
-            self._rules()[0],
+            self._rule_lines()[0],
             line(
                 *((f"{key_of('save')} ", "key"), "saves your solution, "),
                 *((f"{key_of('return')} ", "key"), "starts over, "),
@@ -251,7 +260,7 @@ class ScriptNarrator(Questions):
         playback = self._opened.playback
         return self.walked is None and playback is not None and playback.passed
 
-    def needed(self) -> list[Line]:
+    def required_lines(self) -> list[Line]:
         """Return the lines that must be visible before the user continues: the narration and all
         choices of its question, or the position in a search's trace.
         """
@@ -261,11 +270,11 @@ class ScriptNarrator(Questions):
         if playback is None:
             return []
         if grade := self._grade:
-            return self._result(grade)
+            return self._result_lines(grade)
         if reason := self.withheld:
-            return [bright(reason)]
+            return [brighten(reason)]
         if not playback.done:
-            title = line((visible(playback.scenario.title), "strong"))
+            title = line((make_visible(playback.scenario.title), "strong"))
             return [
                 title,
                 *self.current_text(),
@@ -275,26 +284,26 @@ class ScriptNarrator(Questions):
         before = recap(playback.scenario, playback.done) if self._preloaded else []
         return [
             *before,
-            *map(bright, self.current_text()),
-            *asked(self),
-            *self._rules(),
-            *([END] * over),
+            *map(brighten, self.current_text()),
+            *question_lines(self),
+            *self._rule_lines(),
+            *([END_LINE] * over),
         ]
 
     @property
     def hint(self) -> str:
         """The keys that answer the open question or, at the end, continue the course."""
         if self.open:
-            return how_to_answer(self, key_of("next"))
+            return answer_hint(self, key_of("next"))
         playback = self._opened.playback
         over = playback is not None and 0 < playback.total == playback.done
-        return next_one(self._opened.following) if over and self.walked is None else ""
+        return next_part_hint(self._opened.following) if over and self.walked is None else ""
 
     @cached_property
     def _protocol(self) -> list[Line]:
         """The text for free play: the first keys to try, and the protocol's description."""
         protocol = self._opened.session.protocol
-        lines = [line((visible(protocol.title), "strong")), *promise(protocol)]
+        lines = [line((make_visible(protocol.title), "strong")), *docstring_lines(protocol)]
         hint = line(
             (f"{key_of('next')} ", "key"),
             "takes a step, ",
@@ -311,35 +320,37 @@ def recap(script: Scenario | Comparison, done: int) -> list[Line]:
     if done != script.start or not (done > 1 or script.recap):
         return []
     commands = " · ".join(each for step in script.step[: done - 1] for each in step.do)
-    summary = paragraphs(script.recap) if script.recap else []
-    first, *rest = summary or [line(elide(visible(commands), RECAP) or "only narration.")]
+    summary = parse_paragraphs(script.recap) if script.recap else []
+    first, *rest = summary or [
+        line(elide(make_visible(commands), RECAP_LENGTH) or "only narration.")
+    ]
     return [line(("So far: ", "now"), *first), *rest]
 
 
-def asked(narrator: Questions) -> list[Line]:
+def question_lines(narrator: Questions) -> list[Line]:
     """Return the current step's question and its choices."""
     question = narrator.question
     if question is None:
         return []
-    choices = [_choice(narrator, question, n + 1) for n in range(len(question.choices))]
+    choices = [_choice_line(narrator, question, n + 1) for n in range(len(question.choices))]
     beside = line(*chain.from_iterable(choices))
-    together = [beside] if length(beside) <= SHORT else choices
-    asking = line(("? ", "now"), *bright(prose(question.question)))
-    return [_feedback(narrator, question), asking, *together]
+    together = [beside] if line_width(beside) <= MAX_SHORT_LENGTH else choices
+    asking = line(("? ", "now"), *brighten(style_prose(question.question)))
+    return [_feedback_line(narrator, question), asking, *together]
 
 
-def _choice(narrator: Questions, question: Question, number: int) -> Line:
+def _choice_line(narrator: Questions, question: Question, number: int) -> Line:
     choice = question.choices[number - 1]
     if not narrator.answered:
-        return line("  ", (str(number), "key"), " ", visible(choice))
+        return line("  ", (str(number), "key"), " ", make_visible(choice))
     if choice == question.answer:
-        return line((f"  ✓ {visible(choice)}", "good"))
+        return line((f"  ✓ {make_visible(choice)}", "good"))
     if number == narrator.picked:
-        return line((f"  ✗ {visible(choice)}", "bad"))
-    return line(("  · ", "dim"), visible(choice))
+        return line((f"  ✗ {make_visible(choice)}", "bad"))
+    return line(("  · ", "dim"), make_visible(choice))
 
 
-def _feedback(narrator: Questions, question: Question) -> Line:
+def _feedback_line(narrator: Questions, question: Question) -> Line:
     """Return a line that says whether the user's answer is correct, or () without an answer."""
     if narrator.picked is None:
         return ()
@@ -348,41 +359,41 @@ def _feedback(narrator: Questions, question: Question) -> Line:
     return line(("Incorrect: ✓ marks the answer.", "bad"))
 
 
-def how_to_answer(narrator: Questions, reveal_key: str) -> str:
+def answer_hint(narrator: Questions, reveal_key: str) -> str:
     """Return the keys for the open question."""
     choices = min(len(narrator.question.choices), 9) if narrator.question else 0
     return f"pick 1-{choices} · {reveal_key} shows the answer"
 
 
-def sources(seeds: Iterable[str]) -> list[Line]:
+def format_sources(seeds: Iterable[str]) -> list[Line]:
     """Return a script's sources, without line codes such as A:404, which readers cannot resolve."""
-    named = [visible(seed) for seed in seeds if not re.fullmatch(r"[A-Z]:[\d-]+", seed)]
+    named = [make_visible(seed) for seed in seeds if not re.fullmatch(r"[A-Z]:[\d-]+", seed)]
     return [(), line((f"From {', '.join(named)}.", "dim"))] if named else []
 
 
-def bright(paragraph: Line) -> Line:
+def brighten(paragraph: Line) -> Line:
     """Brighten a paragraph, so that the current narration stands out on the screen."""
-    return tuple((text, BRIGHT.get(tag, tag)) for text, tag in paragraph)
+    return tuple((text, BRIGHT_TAGS.get(tag, tag)) for text, tag in paragraph)
 
 
-def promise(protocol: ProtocolFile) -> list[Line]:
+def docstring_lines(protocol: ProtocolFile) -> list[Line]:
     """Return a protocol's docstring, with a line for each paragraph and section."""
     lines: list[Line] = []
-    for label, texts in page_text.sections(protocol.doc):
+    for label, texts in page_text.split_sections(protocol.doc):
         head = line((f"{label}. " if label else "", "strong"))
-        lines += [(), (*head, *prose(texts[0])), *map(prose, texts[1:])]
+        lines += [(), (*head, *style_prose(texts[0])), *map(style_prose, texts[1:])]
     return lines
 
 
 def trace_lines(answer: SearchReport, done: int) -> list[Line]:
     """Describe a position in a search's trace: the last step and the next one."""
     total = len(answer.sentences)
-    head = line((visible(answer.head), "bad" if answer.bug else "strong"))
-    lines = [prose(answer.sentences[done - 1])] if done else [head]
+    head = line((make_visible(answer.head), "bad" if answer.bug else "strong"))
+    lines = [style_prose(answer.sentences[done - 1])] if done else [head]
     if done < total:
-        following = (visible(answer.lines[done]), "code"), (f", {done + 1} of {total}", "dim")
+        following = (make_visible(answer.lines[done]), "code"), (f", {done + 1} of {total}", "dim")
         return [*lines, (), line((f"{key_of('next')} ", "key"), *following)]
-    grounds = [line((visible(each.text), "dim")) for each in answer.grounds]
+    grounds = [line((make_visible(each.text), "dim")) for each in answer.grounds]
     return [
         *lines,
         (),
@@ -392,15 +403,15 @@ def trace_lines(answer: SearchReport, done: int) -> list[Line]:
     ]
 
 
-def next_one(following: CoursePlace | None) -> str:
+def next_part_hint(following: CoursePlace | None) -> str:
     """Return the hint that leads to the next part of a course, or "" if there is none."""
-    return f"{key_of('app.following')} next: {visible(following.title)}" if following else ""
+    return f"{key_of('app.following')} next: {make_visible(following.title)}" if following else ""
 
 
-def failure(expected: Expectation) -> Line:
+def failure_line(expected: Expectation) -> Line:
     return line(
         ("✗ expected ", "bad"),
-        f"{visible(expected.what)} = {visible(expected.expected)}, ",
+        f"{make_visible(expected.what)} = {make_visible(expected.expected)}, ",
         ("but got ", "bad"),
-        visible(expected.got),
+        make_visible(expected.got),
     )

@@ -7,15 +7,15 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from playground.catalog import catalog, scenario, scenarios
-from playground.catalog.settings import assignments, playable_nodes
-from playground.session.journal.journal import Journal, Resumed
+from playground.catalog.settings import create_nodes, format_settings
+from playground.session.journal.journal import Journal, ResumedSession
 from playground.session.long_run import LongTask
 from playground.session.playback.expectations import Expectation
-from playground.session.playback.playback import Playback, Played, Taken
+from playground.session.playback.playback import ExecutedCommands, Playback, PlayedStep
 from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 from playground.views.hues import Hues
 
 if TYPE_CHECKING:
@@ -23,13 +23,13 @@ if TYPE_CHECKING:
     from playground.session.journal.reload import Move, Replay
     from playground.tui.forms import setup_form
 else:
-    setup_form = later("playground.tui.forms.setup_form")
-    course = later("playground.catalog.course")
+    setup_form = lazy_import("playground.tui.forms.setup_form")
+    course = lazy_import("playground.catalog.course")
 
-EARLY = 100
+MAX_EARLY_STEPS = 100
 """The number of initial steps to scan for values to colour."""
 
-CONTINUED = ", continued"
+CONTINUED_SUFFIX = ", continued"
 """The suffix of a saved scenario's title."""
 
 
@@ -51,7 +51,7 @@ class OpenSession:
         self.place: course.CoursePlace | None = None
         """The session's position in a course, if it was opened from one."""
         script = playback.scenario.step if playback else ()
-        past = session.past(range(1, min(session.state.step, EARLY) + 1))
+        past = session.past(range(1, min(session.state.step, MAX_EARLY_STEPS) + 1))
         self.hues = Hues((*(do for step in script for do in step.do), *(e.command for e in past)))
         self.hues.complete(session.protocol)
 
@@ -88,10 +88,10 @@ class OpenSession:
     def set_up(cls, protocol: catalog.ProtocolFile, command: str) -> OpenSession:
         """Start free play with the arguments of `setup NAME=VALUE ...`.  Raises BadInput."""
         setup = setup_form.read_setup(command)
-        playable_nodes(protocol, setup)
+        create_nodes(protocol, setup)
         return cls.free_play(protocol, setup)
 
-    def reloaded(self, replay: Replay, moves: Sequence[Move]) -> OpenSession:
+    def make_successor(self, replay: Replay, moves: Sequence[Move]) -> OpenSession:
         """Return this session's successor, after `moves` were replayed on edited files."""
         session, playback = replay.session, replay.playback
         log = self.journal
@@ -115,7 +115,7 @@ class OpenSession:
         return len(self.session.transcript) > self._preloaded
 
     @classmethod
-    def example(cls, name: str) -> OpenSession:
+    def open_example(cls, name: str) -> OpenSession:
         """Open a scenario as an example, in front of the current session.
 
         The example belongs to no course and writes no journal, so `--resume` ignores it.
@@ -130,22 +130,22 @@ class OpenSession:
         """Execute the script up to step `number`. These steps can be undone."""
         while self.scripted and self.playback is not None and self.playback.done < number:
             self.playback.skip()
-            self.journal.script(self.playback.done, self.playback.first)
+            self.journal.record_script(self.playback.done, self.playback.first)
         self._preloaded = len(self.session.transcript)
 
     @classmethod
-    def resumed(cls, resuming: LongTask[Resumed]) -> OpenSession:
+    def from_journal(cls, resuming: LongTask[ResumedSession]) -> OpenSession:
         """Return an earlier session, as far as its journal could be replayed."""
         resumed = resuming.end()
         assert resumed is not None, "even a stopped task has a result"
-        log = Journal.go_on(resumed)
+        log = Journal.resume(resumed)
         log.renew()
         opened = cls(resumed.session, resumed.playback, log)
         opened.journal.problem = opened.journal.problem or resumed.problem
         return opened
 
     @classmethod
-    def of_lane(cls, title: str, session: Session, past: Sequence[str]) -> OpenSession:
+    def from_lane(cls, title: str, session: Session, past: Sequence[str]) -> OpenSession:
         """Open a comparison's lane as its own session. `past` holds the lane's commands so far."""
         return cls(session, None, Journal.begin(session, None, past=past), title)
 
@@ -156,7 +156,7 @@ class OpenSession:
         if self.playback:
             return self.playback.scenario.title
         name = self.session.protocol.title.partition(":")[0]
-        setup = ", ".join(assignments(self.session.setup))
+        setup = ", ".join(format_settings(self.session.setup))
         return f"{name} ({setup})" if setup else name
 
     @property
@@ -164,25 +164,25 @@ class OpenSession:
         """The next part of the course, if any."""
         if self.playback is None or self._is_example:
             return None
-        return course.after(self.playback.file.path, self.place)
+        return course.find_next_part(self.playback.file.path, self.place)
 
     @property
     def scripted(self) -> bool:
         """Whether the script has any steps left."""
         return self.playback is not None and self.playback.done < self.playback.total
 
-    def begin(self) -> LongTask[Taken]:
+    def begin(self) -> LongTask[ExecutedCommands]:
         """Start the next step of the script, as a task to complete before calling `finish`."""
         if self.playback is None:
             raise BadInput("there is no script; s takes a step of the schedule")
         self.left = self.playback.left
         return self.playback.begin()
 
-    def finish(self, begun: LongTask[Taken]) -> Played:
+    def finish(self, begun: LongTask[ExecutedCommands]) -> PlayedStep:
         """Record that the next step of the script is complete, and return its result."""
         assert self.playback is not None, "begin() needs a script"
         played = self.playback.finish(begun)
-        self.journal.script(played.number, self.playback.first)
+        self.journal.record_script(played.number, self.playback.first)
         return played
 
     def end(self) -> list[Expectation]:
@@ -191,7 +191,7 @@ class OpenSession:
             return []
         return self.playback.end()
 
-    def saving(self, name: str) -> LongTask[Path]:
+    def begin_save(self, name: str) -> LongTask[Path]:
         """Return a task that saves the run so far as a scenario and yields its path.
 
         Raises BadInput for an invalid file name.
@@ -199,16 +199,18 @@ class OpenSession:
         from playground.session.playback.save import file_of
 
         path = file_of(name)
-        return LongTask(f"save {path.name}", self.session.state.step, self._saving(path))
+        return LongTask(f"save {path.name}", self.session.state.step, self._save_in_slices(path))
 
-    def _saving(self, path: Path) -> Generator[int, None, Path]:
-        from playground.session.playback.save import saving
+    def _save_in_slices(self, path: Path) -> Generator[int, None, Path]:
+        from playground.session.playback.save import save_in_slices
 
         lesson = self.playback.scenario.lesson if self.playback else self.session.protocol.title
         script = self.playback.executed if self.playback else []
-        title = self.title.removesuffix(CONTINUED)
+        title = self.title.removesuffix(CONTINUED_SUFFIX)
         solves = self.playback.file.solves if self.playback else ""
-        yield from saving(self.session, path, f"{title}{CONTINUED}", lesson, script, solves)
+        yield from save_in_slices(
+            self.session, path, f"{title}{CONTINUED_SUFFIX}", lesson, script, solves
+        )
         return path
 
     @property
@@ -219,7 +221,7 @@ class OpenSession:
         steps = [taken[0] - 1 for taken, _ in script if taken and taken[-1] == here]
         return max(steps or [end for end in self.session.ends() if end < here], default=0)
 
-    def since(self, first: int) -> int:
+    def step_start(self, first: int) -> int:
         """Return the session step after which the script step that has just run began.
 
         That is `first`, or an earlier step if part of the script step had been executed before.
@@ -238,7 +240,7 @@ class OpenSession:
             return False
         else:  # the current step had no effect to undo
             script.unmark()
-            self.journal.script(script.done, script.first)
+            self.journal.record_script(script.done, script.first)
         return True
 
     def close(self) -> None:

@@ -10,11 +10,11 @@ from textual.timer import Timer
 PACES = (0.5, 0.7, 1.0, 1.4, 2.0)
 """The reading speeds, as multiples of the default."""
 
-READ, LEAST = 0.4, 4.0
+SECONDS_PER_WORD, MIN_SECONDS = 0.4, 4.0
 """The reading time per word and the minimum time per step, in seconds."""
 
 
-class Pacing(Screen[None]):
+class PacedScreen(Screen[None]):
     """A screen that can advance automatically."""
 
     def __init__(self) -> None:
@@ -48,42 +48,42 @@ class Pacing(Screen[None]):
     def action_auto(self) -> None:
         """Toggle auto-advance."""
         if self._auto is None:
-            self._wait()
+            self._start_timer()
         else:
-            self._stop()
+            self._stop_timer()
         self.redraw()
 
     def action_pace(self, by: int) -> None:
         self._pace = max(0, min(len(PACES) - 1, self._pace + by))
-        self._wait_again()
+        self._restart_timer()
         self.notify(f"auto-advance at {PACES[self._pace]:g} times the normal speed", markup=False)
 
     @property
     def seconds(self) -> float:
         """The time for which auto-advance shows the current step."""
-        return max(LEAST, READ * len(self.read.split())) / PACES[self._pace]
+        return max(MIN_SECONDS, SECONDS_PER_WORD * len(self.read.split())) / PACES[self._pace]
 
-    def _wait(self) -> None:
-        self._stop()
-        self._auto = self.set_timer(self.seconds, self._go_on)
+    def _start_timer(self) -> None:
+        self._stop_timer()
+        self._auto = self.set_timer(self.seconds, self._advance)
 
-    def _wait_again(self) -> None:
+    def _restart_timer(self) -> None:
         """Restart the timer after any step, manual or automatic. Stop at the last step."""
         if self._auto is None:
             return
         if self.ahead:
-            self._wait()
+            self._start_timer()
         else:
-            self._stop()
+            self._stop_timer()
             self.redraw()
 
-    def _go_on(self) -> None:
+    def _advance(self) -> None:
         if self.looked_at:
             self.action_forward()
         else:
-            self._wait()
+            self._start_timer()
 
-    def _stop(self) -> None:
+    def _stop_timer(self) -> None:
         if self._auto is not None:
             self._auto.stop()
             self._auto = None

@@ -53,12 +53,12 @@ class Questions(ABC):
 
     def adopt(self, answered: bool, votes: Counter[int]) -> None:
         """Copy the state of the current question from the lecturer's screen."""
-        self.ask_anew(self._question()[1])
+        self.reset_question(self._question()[1])
         self.votes = votes
         if answered:
             self.reveal()
 
-    def ask_anew(self, number: int) -> None:
+    def reset_question(self, number: int) -> None:
         """Reset the question of a step that has just been executed."""
         self._answered.discard(number)
         self._picked.pop(number, None)

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from playground.catalog.scenario import Exercise
 from playground.session.playback.playback import Playback
-from playground.session.schedule import why_not
-from playground.text.markdown import paragraphs
-from playground.text.styled_text import Line, line, prose, visible, wrap
+from playground.session.schedule import why_not_deliverable
+from playground.text.markdown import parse_paragraphs
+from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
 from playground.tui.keys.actions import key_of
-from playground.tui.session.narrator import ScriptNarrator, bright
+from playground.tui.session.narrator import ScriptNarrator, brighten
 from playground.tui.session.open_session import OpenSession
 
 INSTRUCTIONS = {
@@ -53,7 +53,7 @@ class TutorialNarrator(ScriptNarrator):
             self._read += 1
             if action == self._exercises[self._completed].action:
                 self._completed += 1
-                self._feedback = line((f"✓ {visible(str(command))}", "good"))
+                self._feedback = line((f"✓ {make_visible(str(command))}", "good"))
             elif back:
                 self._feedback = ()
             else:
@@ -70,7 +70,7 @@ class TutorialNarrator(ScriptNarrator):
     @property
     def exercise(self) -> list[Line]:
         waiting = self._waiting if self._active else None
-        return [*map(bright, paragraphs(waiting.say))] if waiting else []
+        return [*map(brighten, parse_paragraphs(waiting.say))] if waiting else []
 
     @property
     def withheld(self) -> Line:
@@ -95,40 +95,44 @@ class TutorialNarrator(ScriptNarrator):
         if not self._active:
             return super().current_text()
         if (exercise := self._waiting) is None:
-            return _farewell()
+            return _closing_lines()
         feedback = [self._feedback] if self._feedback else []
         return [*feedback, *self.exercise, self._instruction(exercise)]
 
-    def needed(self) -> list[Line]:
-        return self.current_text() if self._active else super().needed()
+    def required_lines(self) -> list[Line]:
+        return self.current_text() if self._active else super().required_lines()
 
     def lines(self) -> list[Line]:
         return self.current_text() if self._active else super().lines()
 
-    def longest(self, columns: int) -> int:
-        pages = [[(), *paragraphs(each.say), ()] for each in self._exercises] + [_farewell()]
+    def max_step_lines(self, columns: int) -> int:
+        pages = [[(), *parse_paragraphs(each.say), ()] for each in self._exercises] + [
+            _closing_lines()
+        ]
         rows = (sum(len(wrap(cells, columns)) for cells in page) for page in pages)
-        return max(super().longest(columns), *rows)
+        return max(super().max_step_lines(columns), *rows)
 
     def _instruction(self, exercise: Exercise) -> Line:
         """Name the key for the exercise, or how to continue if it has become impossible."""
         state, action = self._opened.session.state, exercise.action
         messages = (
-            f for f in state.flights.values() if action != "deliver" or not why_not(state, f)
+            f
+            for f in state.flights.values()
+            if action != "deliver" or not why_not_deliverable(state, f)
         )
         if action in ("deliver", "drop", "duplicate") and next(messages, None) is None:
-            return _press("return", f"reset the run: there is no message to {action}")
-        return _press(action, INSTRUCTIONS[action])
+            return _key_prompt("return", f"reset the run: there is no message to {action}")
+        return _key_prompt(action, INSTRUCTIONS[action])
 
 
-def _press(action: str, purpose: str) -> Line:
+def _key_prompt(action: str, purpose: str) -> Line:
     return line(("▸ Press ", "now"), (key_of(action), "key"), (f" to {purpose}.", "now"))
 
 
-def _farewell() -> list[Line]:
+def _closing_lines() -> list[Line]:
     more = (
         f"`{key_of('heal')}` heals a partition, `{key_of('crash')}` crashes a node, "
         f"`{key_of('run')}` lets the protocol run, and `{key_of('help')}` lists all keys."
     )
     done = line(("✓ Done. These keys work in every protocol.", "good"))
-    return [done, prose(more), _press("menu", "choose a lesson from the menu")]
+    return [done, style_prose(more), _key_prompt("menu", "choose a lesson from the menu")]

@@ -7,7 +7,7 @@ from unicodedata import normalize
 
 Picture = tuple[str, ...]
 
-ABOVE = {
+MARKS_ABOVE = {
     "\u0300": "##..",
     "\u0301": "..##",
     "\u0302": ".##.",
@@ -20,46 +20,48 @@ ABOVE = {
     "\u030b": ".##.##",
     "\u030c": "#..#",
 }
-BELOW = {"\u0323": "##", "\u0326": ".##", "\u0327": ".##", "\u0328": ".##"}
+MARKS_BELOW = {"\u0323": "##", "\u0326": ".##", "\u0327": ".##", "\u0328": ".##"}
 """A row of dots for each combining mark."""
 
-DOTTED = "ij"
+DOTTED_LETTERS = "ij"
 """The letters that lose their dot under an accent."""
 
-ALIKE = str.maketrans(
+LOOKALIKES = str.maketrans(
     "\u2018\u2019\u201a\u201c\u201d\u201e\u00ab\u00bb\u2010\u2011\u2212", '\'\',"""""---'
 )
 """Maps typographic quotation marks, hyphens and the minus sign to ASCII."""
 
 
-def made(char: str, pictures: Mapping[str, Picture]) -> Picture:
+def compose_bitmap(char: str, pictures: Mapping[str, Picture]) -> Picture:
     """Compose the bitmap of a character that has none; return () if that is impossible."""
-    parts = normalize("NFD", char.translate(ALIKE))
+    parts = normalize("NFD", char.translate(LOOKALIKES))
     letter = parts[0]
     found = pictures.get(letter, ())
     for mark in parts[1:]:
-        if mark in ABOVE and found:
-            found = _above(_undotted(found) if letter in DOTTED else found, ABOVE[mark])
-        elif mark in BELOW and found:
-            width = max(len(found[0]), len(BELOW[mark]))
-            found = _set([*found[:-1], BELOW[mark]], width)
+        if mark in MARKS_ABOVE and found:
+            found = _add_mark_above(
+                _remove_dot(found) if letter in DOTTED_LETTERS else found, MARKS_ABOVE[mark]
+            )
+        elif mark in MARKS_BELOW and found:
+            width = max(len(found[0]), len(MARKS_BELOW[mark]))
+            found = _centre_rows([*found[:-1], MARKS_BELOW[mark]], width)
         else:
             return ()
     return found
 
 
-def _undotted(rows: Picture) -> Picture:
+def _remove_dot(rows: Picture) -> Picture:
     blank = "." * len(rows[0])
     return (blank, blank, *rows[2:])
 
 
-def _above(rows: Picture, mark: str) -> Picture:
+def _add_mark_above(rows: Picture, mark: str) -> Picture:
     """Put a mark above a letter. A tall letter's third row is removed to make space."""
     tall = "#" in rows[0] + rows[1]
     letter = (rows[0], rows[1], *rows[3:]) if tall else rows[1:]
-    return _set([mark, *letter], max(len(mark), len(rows[0])))
+    return _centre_rows([mark, *letter], max(len(mark), len(rows[0])))
 
 
-def _set(rows: list[str], width: int) -> Picture:
+def _centre_rows(rows: list[str], width: int) -> Picture:
     """Centre each row."""
     return tuple(row.center(width, ".") for row in rows)

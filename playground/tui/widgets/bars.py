@@ -14,18 +14,18 @@ from playground.text.styled_text import (
     Cell,
     Line,
     clip_line,
-    length,
+    justify,
     line,
+    line_width,
+    make_visible,
     pad,
-    plain,
-    spread,
-    visible,
+    plain_text,
     width,
     wrap,
 )
 from playground.text.terms import term_of
-from playground.tui.keys.actions import UserAction, key_of, offered
-from playground.tui.lazy import later
+from playground.tui.keys.actions import UserAction, available_actions, key_of
+from playground.tui.lazy import lazy_import
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.lines import Lines
 from playground.values import replace
@@ -34,15 +34,15 @@ if TYPE_CHECKING:
     from playground.views import view
     from playground.views.view import PropertyRow
 else:
-    view = later("playground.views.view")
+    view = lazy_import("playground.views.view")
 
-TABBED = (100, 30)
+MIN_UNTABBED_SIZE = (100, 30)
 """The screen size below which panes become tabs and the bars are abbreviated."""
 
-ROOMY_TABS = 70
+WIDE_TABS_COLUMNS = 70
 """The minimum width at which the tabs have margins."""
 
-APART = "   "
+SEPARATOR = "   "
 """The gap between two hints."""
 
 
@@ -55,14 +55,14 @@ class Bar(Lines, can_focus=False):
     def redraw(self) -> None:
         self.show(self.draw(self.columns))
 
-    def fit_in(self) -> None:
+    def fit_to_size(self) -> None:
         self.redraw()
 
     def on_mount(self) -> None:
         self.redraw()
 
 
-class TwoEnds(Bar):
+class SplitBar(Bar):
     """A line with text at both ends. The left end is truncated if they do not fit."""
 
     def __init__(self, *, id: str) -> None:
@@ -76,7 +76,7 @@ class TwoEnds(Bar):
 
     def draw(self, columns: int) -> Sequence[Line]:
         left, right = self._ends
-        return [spread(elide_line(left, max(columns - length(right) - 1, 0)), right, columns)]
+        return [justify(elide_line(left, max(columns - line_width(right) - 1, 0)), right, columns)]
 
 
 TITLE_TERMS = {
@@ -87,7 +87,7 @@ TITLE_TERMS = {
 }
 
 
-class Title(TwoEnds):
+class Title(SplitBar):
     """The first line of a screen."""
 
     PROSE: ClassVar[bool] = True
@@ -99,7 +99,7 @@ class Title(TwoEnds):
         """Explain a clicked term in the model summary at the right end."""
         word = self.word_under(event)
         term = term_of(TITLE_TERMS.get(word, word))
-        if term and event.x >= self.columns - length(self._ends[1]):
+        if term and event.x >= self.columns - line_width(self._ends[1]):
             event.stop()
             self.explain(term)
 
@@ -160,7 +160,7 @@ class Hints(Buttons):
     @property
     def breadth(self) -> int:
         """The width needed to show all hints."""
-        return sum(width(f"{key} {label}{APART}") for key, label, _ in self._hints)
+        return sum(width(f"{key} {label}{SEPARATOR}") for key, label, _ in self._hints)
 
     def draw(self, columns: int) -> Sequence[Line]:
         buttons: list[tuple[Sequence[Cell], str]] = []
@@ -170,11 +170,11 @@ class Hints(Buttons):
             if used > columns:
                 break
             buttons.append((((key, "key"), (f" {label}", "dim")), action))
-            used += len(APART)
-        return [self.row(buttons, APART, indent=0)]
+            used += len(SEPARATOR)
+        return [self.row(buttons, SEPARATOR, indent=0)]
 
 
-ENTER = {
+ENTER_LABELS = {
     "queue": ("deliver", "deliver"),
     "nodes": ("details", "focused.inspect"),
     "diagram": ("go there", "focused.travel"),
@@ -182,7 +182,7 @@ ENTER = {
 """The label and the action of enter in each pane."""
 
 
-TYPING = (
+TYPING_HINTS = (
     (("enter", "keep the filter"), "focused.keep"),
     (("esc", "clear the filter"), "focused.close"),
 )
@@ -194,13 +194,13 @@ class KeyBar(Buttons):
 
     def __init__(self, actions: Sequence[UserAction]) -> None:
         super().__init__(id="keys")
-        self._actions = offered(actions)
+        self._actions = available_actions(actions)
         self._typing = False
 
-    def enter(self, pane: str) -> None:
+    def set_enter_label(self, pane: str) -> None:
         """Update the label of enter for the focused pane."""
         self._typing = pane == "queue-filter"
-        label, action = ENTER.get(pane, ENTER["queue"])
+        label, action = ENTER_LABELS.get(pane, ENTER_LABELS["queue"])
         self._actions = [
             replace(a, label=label, id=action) if a.key == "enter" and a.group == "message" else a
             for a in self._actions
@@ -208,13 +208,15 @@ class KeyBar(Buttons):
         self.redraw()
 
     def draw(self, columns: int) -> Sequence[Line]:
-        shown = fitting(self._actions, columns + 1)  # the last key needs no gap after it
-        parts = TYPING if self._typing else [((a.key, a.label), a.id) for a in shown]
+        shown = select_footer_actions(
+            self._actions, columns + 1
+        )  # the last key needs no gap after it
+        parts = TYPING_HINTS if self._typing else [((a.key, a.label), a.id) for a in shown]
         buttons = [(((key, "key"), (f" {label}", "")), action) for (key, label), action in parts]
         return [self.row(buttons, "  ")]
 
 
-def fitting(actions: Sequence[UserAction], columns: int) -> list[UserAction]:
+def select_footer_actions(actions: Sequence[UserAction], columns: int) -> list[UserAction]:
     """Return the most important footer actions that fit, in their original order."""
     chosen: list[UserAction] = []
     for action in sorted(actions, key=lambda a: -a.footer):
@@ -250,7 +252,7 @@ class Tabs(Buttons):
 
     def draw(self, columns: int) -> Sequence[Line]:
         buttons: list[tuple[Sequence[Cell], str]] = []
-        margin = " " * (columns >= ROOMY_TABS)
+        margin = " " * (columns >= WIDE_TABS_COLUMNS)
         for name, action in self._actions.items():
             here, news = name == self.chosen, name in self._news
             word = f"{key_of(action)} {name.capitalize()}"
@@ -295,10 +297,12 @@ class PropertyBar(Bar):
 
     def draw(self, columns: int) -> Sequence[Line]:
         if self.violated:
-            return self._broken(columns)
+            return self._draw_violation(columns)
         if not self._rows and not self._valence:
             return [line((" this protocol declares no properties", "dim"))]
-        parts = (cell for verdict in self._calm(columns - 1) for cell in (*verdict, ("  ", "")))
+        parts = (
+            cell for verdict in self._draw_verdicts(columns - 1) for cell in (*verdict, ("  ", ""))
+        )
         return [clip_line(line(" ", *parts), columns)]
 
     def on_click(self, event: events.Click) -> None:
@@ -309,19 +313,19 @@ class PropertyBar(Bar):
         else:
             self.post_message(Buttons.Pressed("properties"))
 
-    def _broken(self, columns: int) -> list[Line]:
+    def _draw_violation(self, columns: int) -> list[Line]:
         first = self.violated[0]
-        name = visible(first.label or first.name.replace("_", " ")).upper()
+        name = make_visible(first.label or first.name.replace("_", " ")).upper()
         if name.startswith("NO"):  # NO DEADLOCK is violated would read as good news
             name = f'"{name}"'
         if first.title != first.name:
             name += f" ({first.name})"
-        head = f" ✗ {name} is violated since step {first.step}: {visible(first.why)}"
+        head = f" ✗ {name} is violated since step {first.step}: {make_visible(first.why)}"
         others = len(self.violated) - 1
         more = f"{others} more: press {key_of('properties')} " if others else ""
         explanation = first.blame.clause()
         verdict = f"{explanation[0].upper()}{explanation[1:]}"
-        begun = plain(wrap(line(head), columns)[0])
+        begun = plain_text(wrap(line(head), columns)[0])
         rest = head.removeprefix(begun).strip()
         if not rest:
             parts = [verdict]
@@ -333,14 +337,14 @@ class PropertyBar(Bar):
         last = pad(last, columns - len(more)) + more
         return [((pad(text, columns), "alarm"),) for text in (*above, last)]
 
-    def _calm(self, columns: int) -> list[Line]:
+    def _draw_verdicts(self, columns: int) -> list[Line]:
         """Render the verdict bar without violations: goals, then safety properties that fit."""
         goals = [r for r in self._rows if r.goal]
         safe = [r for r in self._rows if not r.goal]
         labels = self._label_width(safe, goals) <= columns
-        right = self._right(goals, labels, words=True)
+        right = self._right_cells(goals, labels, words=True)
         if safe and _width(right) + len(f"✓ {len(safe)} properties hold") > columns:
-            right = self._right(goals, labels, words=False)
+            right = self._right_cells(goals, labels, words=False)
         used = _width(right)
         left: list[Line] = []
         for index, row in enumerate(safe):
@@ -366,7 +370,7 @@ class PropertyBar(Bar):
         parts += [self._valence.ljust(len("bivalent A|B"))] * bool(self._valence)
         return sum(width(part) + 2 for part in parts)
 
-    def _right(self, goals: Iterable[PropertyRow], labels: bool, words: bool) -> list[Line]:
+    def _right_cells(self, goals: Iterable[PropertyRow], labels: bool, words: bool) -> list[Line]:
         """Return the goals, with or without their verdict `words`, and the valence."""
         tags = {"reached": "good", "livelock": "bad", "blocked": "bad", "open": "warn"}
         right: list[Line] = []
@@ -375,13 +379,13 @@ class PropertyBar(Bar):
             named = [(f"{title}{':' * labels} ", ""), (row.word, tag)] if words else [(title, "")]
             right.append(((f"{row.sign} ", tag), *named))
         if self._valence:
-            right.append(((visible(self._valence), "strong"),))
+            right.append(((make_visible(self._valence), "strong"),))
         return right
 
 
 def _title(row: PropertyRow, label: bool) -> str:
-    return visible(row.label if label and row.label else row.name)
+    return make_visible(row.label if label and row.label else row.name)
 
 
 def _width(verdicts: Iterable[Line]) -> int:
-    return sum(length(cells) + 2 for cells in verdicts)
+    return sum(line_width(cells) + 2 for cells in verdicts)

@@ -10,7 +10,7 @@ from textual.message import Message
 
 from playground.protocol import Pid
 from playground.session.state import State
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 from playground.tui.widgets.lines import Lines
 from playground.views.view import NodeView
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from playground.views import cluster
     from playground.views.cluster_map import Row
 else:
-    cluster = later("playground.views.cluster")
+    cluster = lazy_import("playground.views.cluster")
 
 
 class ClusterPane(Lines):
@@ -44,21 +44,21 @@ class ClusterPane(Lines):
     def draw(self, state: State, views: Sequence[NodeView], selected: int | None = None) -> None:
         """Show this state and its nodes, marking the message with the `selected` key."""
         self._moment, self._selected = (state, views), selected
-        self.fit_in()
+        self.fit_to_size()
 
     def select(self, key: int | None) -> None:
         if key != self._selected:
             self._selected = key
-            self.fit_in()
+            self.fit_to_size()
 
-    def fit_in(self) -> None:
+    def fit_to_size(self) -> None:
         if self.hidden or self._moment is None or not self.columns:
             return
-        self._rows, summary = cluster.cluster(
+        self._rows, summary = cluster.draw_cluster(
             *self._moment, self.columns, self.rows, self._selected
         )
         self.show([row.cells for row in self._rows])
-        self.entitle(self._title, summary)
+        self.set_title(self._title, summary)
 
     def on_click(self, event: events.Click) -> None:
         x, y = event.offset - self.corner

@@ -14,7 +14,7 @@ from playground.session.session import Session
 from playground.teaching.compare.lane_view import lane_lines, lane_remark
 from playground.teaching.compare.partition_status import PartitionStatus
 from playground.text.elision import elide_line
-from playground.text.styled_text import Line, clip, visible, wrap
+from playground.text.styled_text import Line, clip, make_visible, wrap
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.spacetime import SpaceTime
 
@@ -30,9 +30,9 @@ class LaneState(Lines, can_focus=False):
     def set_paragraphs(self, title: str, draw_in: Callable[[int], list[Line]], about: str) -> None:
         """Set the content. `draw_in` renders the lines for a width; `about` appears below them."""
         self._title, self._draw_in, self._about = title, draw_in, about
-        self.fit_in()
+        self.fit_to_size()
 
-    def fit_in(self) -> None:
+    def fit_to_size(self) -> None:
         if not self.columns:
             return
         lines = self._draw_in(self.columns)
@@ -40,7 +40,7 @@ class LaneState(Lines, can_focus=False):
         clipped = [elide_line(cells, self.columns) for cells in lines]
         self.show(wrapped if len(wrapped) <= self.rows else clipped)
         more = " · ↓ more" if self.count() > self.rows else ""
-        self.entitle(self._title, clip(self._about, self.columns - len(more) - 2) + more)
+        self.set_title(self._title, clip(self._about, self.columns - len(more) - 2) + more)
 
 
 class LaneView(Container):
@@ -68,18 +68,18 @@ class LaneView(Container):
 
     def _heading(self, chosen: bool) -> str:
         protocol = self.session.protocol.name
-        return f"{'▶ ' if chosen else ''}{self.number} {visible(self.title)} · {protocol}"
+        return f"{'▶ ' if chosen else ''}{self.number} {make_visible(self.title)} · {protocol}"
 
     def sync(self, chosen: bool) -> None:
         """Show the current state, marking changes since step `self.since`."""
         state = self.session.state
         before = self.session.history.at(min(self.since, state.step))
         lines = cache(partial(lane_lines, self.session, before, self.past))
-        remark = visible(lane_remark(self.session))
+        remark = make_visible(lane_remark(self.session))
         self.query_one(LaneState).set_paragraphs(self._heading(chosen), lines, remark)
         diagram = self.query_one(SpaceTime)
         diagram.follow()
-        diagram.entitle("space-time", f"{state.step} of {diagram.count()}")
+        diagram.set_title("space-time", f"{state.step} of {diagram.count()}")
 
     def on_click(self, event: events.Click) -> None:
         event.stop()

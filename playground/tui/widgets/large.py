@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from playground.text.styled_text import Line
-from playground.tui.widgets.accents import ALIKE, Picture, made
+from playground.tui.widgets.accents import LOOKALIKES, Picture, compose_bitmap
 
 
 class Font(NamedTuple):
@@ -29,16 +29,16 @@ class Font(NamedTuple):
         return self.height // 2
 
 
-LARGE, MEDIUM = Font("large", 8, 4), Font("medium", 6, 3)
-FONTS = LARGE, MEDIUM
+LARGE_FONT, MEDIUM_FONT = Font("large", 8, 4), Font("medium", 6, 3)
+FONTS = LARGE_FONT, MEDIUM_FONT
 
-BETWEEN = 1
+LETTER_GAP = 1
 """The gap in dots between two letters, and between two lines."""
 
-FIXED = "\u00a0"
+FIXED_SPACE = "\u00a0"
 """A non-breaking space."""
 
-QUARTERS = " ▘▝▀▖▌▞▛▗▚▐▜▄▙▟█"
+QUARTER_BLOCKS = " ▘▝▀▖▌▞▛▗▚▐▜▄▙▟█"
 """The quarter blocks, indexed by bits: 1 upper left, 2 upper right, 4 lower left, 8 lower right."""
 
 Dots = list[list[str | None]]
@@ -48,7 +48,7 @@ Letter = tuple[str, str]
 
 
 @cache
-def pictures(font: Font = LARGE) -> dict[str, Picture]:
+def load_bitmaps(font: Font = LARGE_FONT) -> dict[str, Picture]:
     """Load the bitmap of each character in a font."""
     source = Path(__file__).with_name(f"{font.name}.txt").read_text(encoding="utf-8")
     found = {}
@@ -57,31 +57,33 @@ def pictures(font: Font = LARGE) -> dict[str, Picture]:
         places = [i for i, char in enumerate(names) if char != " "]
         for start, end in zip(places, [*places[1:], None], strict=True):
             found[names[start]] = tuple(row[start:end].strip() for row in rows)
-    return found | dict.fromkeys((" ", FIXED), ("." * (font.blank - BETWEEN),) * font.height)
+    return found | dict.fromkeys(
+        (" ", FIXED_SPACE), ("." * (font.blank - LETTER_GAP),) * font.height
+    )
 
 
 @cache
-def picture(char: str, font: Font = LARGE) -> Picture:
+def bitmap_of(char: str, font: Font = LARGE_FONT) -> Picture:
     """Return the bitmap of a character, or () if it cannot be drawn large."""
-    if font is MEDIUM:  # this font is too small for accents
-        return pictures(font).get(char.translate(ALIKE), ())
-    return pictures().get(char) or made(char, pictures())
+    if font is MEDIUM_FONT:  # this font is too small for accents
+        return load_bitmaps(font).get(char.translate(LOOKALIKES), ())
+    return load_bitmaps().get(char) or compose_bitmap(char, load_bitmaps())
 
 
 @lru_cache(maxsize=64)  # a lecture sets the same text at every frame of a step
-def large(cells: Line, columns: int, font: Font = LARGE) -> list[Line] | None:
+def draw_large(cells: Line, columns: int, font: Font = LARGE_FONT) -> list[Line] | None:
     """Draw a paragraph in large letters, wrapped to `columns`.
 
     Return None if a character has no bitmap or a word is too long.
     """
-    words = list(_words(cells))
-    if not all(picture(char, font) for word in words for char, _ in word):
+    words = list(_split_words(cells))
+    if not all(bitmap_of(char, font) for word in words for char, _ in word):
         return None
-    broken = _broken(words, 2 * columns, font)
-    return _drawn(broken, font) if broken is not None else None
+    broken = _wrap_words(words, 2 * columns, font)
+    return _draw_lines(broken, font) if broken is not None else None
 
 
-def _words(cells: Line) -> Iterator[list[Letter]]:
+def _split_words(cells: Line) -> Iterator[list[Letter]]:
     word: list[Letter] = []
     for text, tag in cells:
         for char in text:
@@ -94,52 +96,52 @@ def _words(cells: Line) -> Iterator[list[Letter]]:
         yield word
 
 
-def _breadth(letters: Sequence[Letter], font: Font) -> int:
+def _width_in_dots(letters: Sequence[Letter], font: Font) -> int:
     """Return the width of the letters in dots."""
-    return sum(len(picture(char, font)[0]) + BETWEEN for char, _ in letters)
+    return sum(len(bitmap_of(char, font)[0]) + LETTER_GAP for char, _ in letters)
 
 
-def _broken(words: list[list[Letter]], breadth: int, font: Font) -> list[list[Letter]] | None:
+def _wrap_words(words: list[list[Letter]], breadth: int, font: Font) -> list[list[Letter]] | None:
     """Wrap words into lines of at most `breadth` dots; return None if a word is too long."""
     lines: list[list[Letter]] = []
     for word in words:
-        if _breadth(word, font) > breadth:
+        if _width_in_dots(word, font) > breadth:
             return None
-        if lines and _breadth([*lines[-1], (" ", ""), *word], font) <= breadth:
+        if lines and _width_in_dots([*lines[-1], (" ", ""), *word], font) <= breadth:
             lines[-1] += [(" ", ""), *word]
         else:
             lines.append([*word])
     return lines
 
 
-def _drawn(lines: list[list[Letter]], font: Font) -> list[Line]:
-    breadth = max((_breadth(letters, font) for letters in lines), default=0)
-    pitch = font.height + BETWEEN
-    rows = pitch * len(lines) - BETWEEN
+def _draw_lines(lines: list[list[Letter]], font: Font) -> list[Line]:
+    breadth = max((_width_in_dots(letters, font) for letters in lines), default=0)
+    pitch = font.height + LETTER_GAP
+    rows = pitch * len(lines) - LETTER_GAP
     dots: Dots = [[None] * (breadth + breadth % 2) for _ in range(rows + rows % 2)]
     for number, letters in enumerate(lines):
-        _set(dots, pitch * number, letters, font)
-    return [_row(dots[y], dots[y + 1]) for y in range(0, rows, 2)]
+        _draw_letters(dots, pitch * number, letters, font)
+    return [_to_blocks(dots[y], dots[y + 1]) for y in range(0, rows, 2)]
 
 
-def _set(dots: Dots, top: int, letters: list[Letter], font: Font) -> None:
+def _draw_letters(dots: Dots, top: int, letters: list[Letter], font: Font) -> None:
     left = 0
     for char, tag in letters:
-        for y, row in enumerate(picture(char, font)):
+        for y, row in enumerate(bitmap_of(char, font)):
             for x, dot in enumerate(row):
                 if dot == "#":
                     dots[top + y][left + x] = tag
-        left += _breadth([(char, tag)], font)
+        left += _width_in_dots([(char, tag)], font)
 
 
-def _row(upper: list[str | None], lower: list[str | None]) -> Line:
+def _to_blocks(upper: list[str | None], lower: list[str | None]) -> Line:
     """Convert two rows of dots into one row of quarter blocks."""
     cells: list[Letter] = []
     for x in range(0, len(upper), 2):
         four = (upper[x], upper[x + 1], lower[x], lower[x + 1])
         tags = [tag for tag in four if tag is not None]
         bits = sum(1 << n for n, tag in enumerate(four) if tag is not None)
-        cells.append((QUARTERS[bits], tags[0] if tags else ""))
+        cells.append((QUARTER_BLOCKS[bits], tags[0] if tags else ""))
     grouped = groupby(cells, key=lambda cell: cell[1])
     row = [("".join(char for char, _ in group), tag) for tag, group in grouped]
     while row and not row[-1][0].strip():

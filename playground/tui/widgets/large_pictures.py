@@ -5,110 +5,119 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from playground.protocol.pictures import Drawing, Network, Table
-from playground.text.styled_text import HUES, Cell, Line, length, line, pad, plain
-from playground.tui.widgets.large import LARGE, large
-from playground.tui.widgets.lines import TINTED
+from playground.text.styled_text import HUES, Cell, Line, line, line_width, pad, plain_text
+from playground.tui.widgets.large import LARGE_FONT, draw_large
+from playground.tui.widgets.lines import BACKGROUND_PREFIX
 from playground.views.hues import Hues
-from playground.views.pictures import NEW, Drawings, figure, fitted, note_lines
+from playground.views.pictures import NEW_MARKER, Drawings, draw_figure, fit_pictures, note_lines
 
-WIDEST = 24
+MAX_TILE_COLUMNS = 24
 """The width to which a tile with short text may grow."""
 
 
-def large_pictures(pictures: Drawings, columns: int, rows: int, hues: Hues) -> list[Line]:
+def draw_large_pictures(pictures: Drawings, columns: int, rows: int, hues: Hues) -> list[Line]:
     """Draw the pictures centred in `columns`, within `rows`."""
     notes = [note_lines(now, columns) for now, _ in pictures]
     room = rows - sum(map(len, notes)) - len(pictures) + 1
-    needed = sum(len(figure(*both, columns)) for both in pictures)
+    needed = sum(len(draw_figure(*both, columns)) for both in pictures)
     if needed > room:
-        return _centred(_abridged(pictures, columns, rows), columns)
-    height = min(room // max(needed, 1), LARGE.rows + 1)
+        return _centre(_abridge(pictures, columns, rows), columns)
+    height = min(room // max(needed, 1), LARGE_FONT.rows + 1)
     lines: list[Line] = []
     for both, note in zip(pictures, notes, strict=True):
-        enlarged = _enlarged(*both, columns, height, hues)
-        lines += [(), *_centred(enlarged, columns), *_centred(note, columns)]
+        enlarged = _enlarge(*both, columns, height, hues)
+        lines += [(), *_centre(enlarged, columns), *_centre(note, columns)]
     return lines[1:]
 
 
-def _abridged(pictures: Drawings, columns: int, rows: int) -> list[Line]:
-    kept, more = fitted(pictures, columns, rows)
+def _abridge(pictures: Drawings, columns: int, rows: int) -> list[Line]:
+    kept, more = fit_pictures(pictures, columns, rows)
     if not more:
         return kept
-    kept, more = fitted(pictures, columns, rows - 1)
+    kept, more = fit_pictures(pictures, columns, rows - 1)
     return [*kept, line((f"… {more} more", "dim"))]
 
 
-def _enlarged(now: Drawing, then: Drawing, columns: int, height: int, hues: Hues) -> list[Line]:
+def _enlarge(now: Drawing, then: Drawing, columns: int, height: int, hues: Hues) -> list[Line]:
     """Draw one picture with each of its lines `height` rows tall."""
-    lines = figure(now, then, columns)
+    lines = draw_figure(now, then, columns)
     if isinstance(now, Network):
-        return figure(now, then, columns, height * len(lines), large=True)
+        return draw_figure(now, then, columns, height * len(lines), large=True)
     if not isinstance(now, Table):
-        return [part for lane in lines for part in _bars(lane, min(height, LARGE.rows), hues)]
+        return [
+            part for lane in lines for part in _draw_bars(lane, min(height, LARGE_FONT.rows), hues)
+        ]
     if not now.rows or len(lines[-1]) < len(lines[0]):  # not even small letters fit
         return lines
     grid = [[(text.strip(), tag) for text, tag in row] for row in lines]
-    if height > LARGE.rows and (found := _table(grid, columns, height, hues)):
+    if height > LARGE_FONT.rows and (found := _draw_table(grid, columns, height, hues)):
         return found
-    return _table(grid, columns, min(height, LARGE.rows), hues) or lines
+    return _draw_table(grid, columns, min(height, LARGE_FONT.rows), hues) or lines
 
 
-def _table(grid: list[list[Cell]], columns: int, height: int, hues: Hues) -> list[Line]:
+def _draw_table(grid: list[list[Cell]], columns: int, height: int, hues: Hues) -> list[Line]:
     """Draw a table as tiles, in large letters if its rows are tall enough; [] if it is too wide."""
-    texts = [[_written(cell, height > LARGE.rows) for cell in row] for row in grid]
-    needed = [max(map(_breadth, column)) + 1 for column in zip(*texts, strict=True)]
+    texts = [[_draw_cell(cell, height > LARGE_FONT.rows) for cell in row] for row in grid]
+    needed = [max(map(_max_width, column)) + 1 for column in zip(*texts, strict=True)]
     spare = (columns - sum(needed)) // len(needed) - 1
     if spare < 0:
         return []
-    widths = [min(least + spare, max(least + 3, WIDEST)) for least in needed]
+    widths = [min(least + spare, max(least + 3, MAX_TILE_COLUMNS)) for least in needed]
     lines: list[Line] = []
     for y, row in enumerate(grid):
-        tags = [_colour(cell, hues, tinted=x > 0 and y > 0) for x, cell in enumerate(row)]
-        tiles = [_tile(*each, height) for each in zip(texts[y], tags, widths, strict=True)]
-        lines += map(_apart, zip(*tiles, strict=True))
+        tags = [_cell_colour(cell, hues, tinted=x > 0 and y > 0) for x, cell in enumerate(row)]
+        tiles = [_draw_tile(*each, height) for each in zip(texts[y], tags, widths, strict=True)]
+        lines += map(_space_out, zip(*tiles, strict=True))
     return lines
 
 
-def _apart(cells: Line) -> Line:
+def _space_out(cells: Line) -> Line:
     return tuple(part for cell in cells for part in (cell, (" ", "")))
 
 
-def _bars(lane: Line, height: int, hues: Hues) -> list[Line]:
+def _draw_bars(lane: Line, height: int, hues: Hues) -> list[Line]:
     """Draw one row of a timeline picture, with its bars `height` rows thick."""
     tiles = [
-        _tile([(cell,)], _colour(cell, hues, cell[0].startswith("├")), length((cell,)), height)
+        _draw_tile(
+            [(cell,)],
+            _cell_colour(cell, hues, cell[0].startswith("├")),
+            line_width((cell,)),
+            height,
+        )
         for cell in lane
     ]
     return [*zip(*tiles, strict=True)]
 
 
-def _written(cell: Cell, enlarge: bool) -> list[Line]:
-    return (large(((cell[0].removeprefix(NEW), cell[1]),), 1_000) if enlarge else None) or [(cell,)]
+def _draw_cell(cell: Cell, enlarge: bool) -> list[Line]:
+    return (
+        draw_large(((cell[0].removeprefix(NEW_MARKER), cell[1]),), 1_000) if enlarge else None
+    ) or [(cell,)]
 
 
-def _colour(cell: Cell, hues: Hues, tinted: bool) -> str:
+def _cell_colour(cell: Cell, hues: Hues, tinted: bool) -> str:
     """Return the colour of a cell's value, unless the cell is marked as bad or uncertain."""
     text, tag = cell
     values = {hue for _, hue in hues.paint((cell,)) if hue in HUES}
     colour = values.pop() if len(values) == 1 else tag or "strong"
     if tinted and text:
-        return f"{TINTED}{colour}"
+        return f"{BACKGROUND_PREFIX}{colour}"
     return "strong" if colour == "dim" else colour
 
 
-def _tile(text: Sequence[Line], tag: str, columns: int, height: int) -> list[Cell]:
+def _draw_tile(text: Sequence[Line], tag: str, columns: int, height: int) -> list[Cell]:
     """Return a cell for each row of a tile. The last row separates it from the tile below."""
     inner = max(height - 1, 1)
-    left, above = (columns - _breadth(text)) // 2, (inner - len(text)) // 2
+    left, above = (columns - _max_width(text)) // 2, (inner - len(text)) // 2
     rows = [*[()] * above, *text, *[()] * (inner - above - len(text))]
-    filled = [(pad(" " * left + plain(row), columns), tag) for row in rows]
+    filled = [(pad(" " * left + plain_text(row), columns), tag) for row in rows]
     return filled + [(" " * columns, "")] * (height - inner)
 
 
-def _breadth(lines: Sequence[Line]) -> int:
-    return max(map(length, lines), default=0)
+def _max_width(lines: Sequence[Line]) -> int:
+    return max(map(line_width, lines), default=0)
 
 
-def _centred(lines: Sequence[Line], columns: int) -> list[Line]:
-    margin = " " * ((columns - _breadth(lines)) // 2)
+def _centre(lines: Sequence[Line], columns: int) -> list[Line]:
+    margin = " " * ((columns - _max_width(lines)) // 2)
     return [line(margin, *row) for row in lines]

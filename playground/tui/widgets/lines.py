@@ -23,30 +23,30 @@ from textual.widget import Widget
 
 from playground.text.elision import elide
 from playground.text.styled_text import (
-    LINK,
+    LINK_PREFIX,
     TAGS,
     Cell,
     Line,
+    justify,
     line,
-    spread,
-    visible,
+    make_visible,
     width,
     word_at,
 )
-from playground.tui.widgets.scrolling import Scrolling
+from playground.tui.widgets.scrolling import InstantScrollView
 
 if TYPE_CHECKING:
     from playground.views.hues import Hues
 
-CACHED = 4096
+MAX_CACHED_STRIPS = 4096
 
-FRAME = 4
+FRAME_COLUMNS = 4
 """The columns that a frame and its padding take."""
 
-TINTED = "on "
+BACKGROUND_PREFIX = "on "
 """A tag prefix that tints the background with the tag's colour."""
 
-LOOKS = {f"lines--{tag}" for tag in TAGS}
+STYLE_CLASSES = {f"lines--{tag}" for tag in TAGS}
 """The component classes. The app defines them, because defining them per widget is slow."""
 
 
@@ -59,17 +59,17 @@ class _Row:
     edge: bool = False
     strip: Strip | None = None
 
-    def like(self, other: _Row) -> bool:
+    def is_same(self, other: _Row) -> bool:
         same = self.cells is other.cells or self.cells == other.cells
         return same and self.cursor == other.cursor and self.edge == other.edge
 
 
-def _columns(text: str) -> int:
+def _text_width(text: str) -> int:
     """Return the width of a text as Textual measures it."""
     return len(text) if text.isascii() else cell_len(text)
 
 
-class Lines(Scrolling):
+class Lines(InstantScrollView):
     """Draws the lines given to `show`, or the visible ones of a subclass's `count` and `line`."""
 
     ALLOW_SELECT = False
@@ -111,7 +111,7 @@ class Lines(Scrolling):
     def word_under(self, mouse: events.MouseEvent) -> str:
         """Return the word under the mouse, or "" on the frame or between words."""
         x, y = mouse.offset - self.corner
-        cells = self._line(y + self.scroll_offset.y) if 0 <= y < self.rows else ()
+        cells = self._cached_line(y + self.scroll_offset.y) if 0 <= y < self.rows else ()
         return word_at(cells, x + self.scroll_offset.x)
 
     def explain(self, term: str) -> None:
@@ -130,16 +130,16 @@ class Lines(Scrolling):
         self._lines = lines
         self.sync()
 
-    def entitle(self, title: str, remark: str = "") -> None:
+    def set_title(self, title: str, remark: str = "") -> None:
         """Set the texts in the upper and the lower edge of the frame."""
         if (title, remark) != (self._title, self._remark):
             self._title, self._remark = title, remark
-            self.changed()
+            self.mark_stale()
 
     @property
     def columns(self) -> int:
         """The width available to a line."""
-        return max(self.outer_size.width - (FRAME if self.framed else 0), 0)
+        return max(self.outer_size.width - (FRAME_COLUMNS if self.framed else 0), 0)
 
     @property
     def rows(self) -> int:
@@ -159,12 +159,12 @@ class Lines(Scrolling):
     def corner(self) -> tuple[int, int]:
         return 2 * self.framed, self._above
 
-    def moved(self) -> None:
+    def handle_move(self) -> None:
         self._known.clear()  # a line may say that it is highlighted
-        self.changed()
+        self.mark_stale()
 
-    def scrolled(self) -> None:
-        self.changed()
+    def handle_scroll(self) -> None:
+        self.mark_stale()
 
     def sync(self) -> None:
         """Redraw the visible lines that differ. Call this after the lines have changed."""
@@ -176,12 +176,12 @@ class Lines(Scrolling):
         if size != self.virtual_size:
             self.set_reactive(Widget.virtual_size, size)  # without asking for layout
         if self.cursor >= count:
-            self.set_reactive(Scrolling.cursor, max(count - 1, 0))
+            self.set_reactive(InstantScrollView.cursor, max(count - 1, 0))
         if self.scroll_offset.y > self.max_scroll_y:
             self.jump(self.max_scroll_y)
-        self.changed()
+        self.mark_stale()
 
-    def changed(self) -> None:
+    def mark_stale(self) -> None:
         """Mark the rows as stale."""
         self._stale = True
         if not self.hidden:  # else a refresh would make the compositor look for it
@@ -191,7 +191,7 @@ class Lines(Scrolling):
         """Refresh the rows that differ, once all pending updates have been applied."""
         if self.hidden:
             return
-        rows, (drawn, old) = self._now(), self._drawn
+        rows, (drawn, old) = self._current_rows(), self._drawn
         self._drawn = self._seen, rows
         if self._seen != drawn:
             self.refresh()
@@ -200,31 +200,31 @@ class Lines(Scrolling):
             if differ := [y for y, (was, now) in pairs if was is not now]:
                 self.refresh(*(Region(0, y, self.outer_size.width, 1) for y in differ))
 
-    def _now(self) -> list[_Row]:
+    def _current_rows(self) -> list[_Row]:
         """Return the rows to show. Unchanged rows keep their identity."""
         if not self._stale and self._room == self.outer_size:
             return self._current
         self._room, self._stale = self.outer_size, False
         view = self.scroll_x, self._room, self.has_focus
         if view != self._seen:
-            self._seen, self._current = view, list(self._picture())
+            self._seen, self._current = view, list(self._build_rows())
         else:
-            pairs = zip(self._current, self._picture(), strict=True)
-            self._current = [was if was.like(now) else now for was, now in pairs]
+            pairs = zip(self._current, self._build_rows(), strict=True)
+            self._current = [was if was.is_same(now) else now for was, now in pairs]
         return self._current
 
-    def _picture(self) -> Iterator[_Row]:
+    def _build_rows(self) -> Iterator[_Row]:
         if self.framed:
             yield _Row(self.edge(upper=True), edge=True)
         if self.HEADED:
             yield _Row(self.head())
         top = self.scroll_offset.y
         for index in range(top, top + self.rows):
-            yield _Row(self._line(index), self.highlighted(index))
+            yield _Row(self._cached_line(index), self.is_highlighted(index))
         if self.framed:
             yield _Row(self.edge(upper=False), edge=True)
 
-    def _line(self, index: int) -> Line:
+    def _cached_line(self, index: int) -> Line:
         known = self._known.get(index)
         if known is None:
             known = self.line(index) if 0 <= index < self.count() else ()
@@ -238,7 +238,7 @@ class Lines(Scrolling):
         tag = "focus" if self.has_focus else "frame"
         if not self.RULED:
             cells = line((text, "focus" if upper and self.has_focus else "dim"))
-            blank = spread(cells, (), room) if upper else spread((), cells, room)
+            blank = justify(cells, (), room) if upper else justify((), cells, room)
             return line(self._side, " ", *blank, "  ")
         text = f" {elide(text, room - 2)} " if text and room > 2 else ""
         rule = "─" * (room - width(text))
@@ -263,13 +263,13 @@ class Lines(Scrolling):
 
     def _appear(self) -> None:
         self.hidden = False
-        self.fit_in()
+        self.fit_to_size()
 
     def on_hide(self) -> None:
         over = [node for node in self.ancestors_with_self if isinstance(node, Widget)]
         self.hidden = not all(node.display and node.visible for node in over)
 
-    def fit_in(self) -> None:
+    def fit_to_size(self) -> None:
         """Adapt to a new size, or to becoming visible again."""
         self.sync()
         self._reveal_cursor()
@@ -279,10 +279,10 @@ class Lines(Scrolling):
             self.reveal(self.cursor)
 
     def on_focus(self) -> None:
-        self.changed()
+        self.mark_stale()
 
     def on_blur(self) -> None:
-        self.changed()
+        self.mark_stale()
 
     # ---- drawing
 
@@ -298,18 +298,18 @@ class Lines(Scrolling):
 
     def render_lines(self, crop: Region) -> list[Strip]:
         """Render the rows directly, since Textual's cache creates new Strips for equal lines."""
-        rows = self._now()
+        rows = self._current_rows()
         rows = [*rows, *[_Row(())] * (crop.bottom - len(rows))]  # it may be about to shrink
-        strips = [rows[y].strip or self._strip(rows[y]) for y in crop.line_range]
+        strips = [rows[y].strip or self._cached_strip(rows[y]) for y in crop.line_range]
         if crop.column_span != (0, self.outer_size.width):
             strips = [strip.crop(*crop.column_span) for strip in strips]
         return strips
 
-    def _strip(self, row: _Row) -> Strip:
+    def _cached_strip(self, row: _Row) -> Strip:
         key = row.cells, row.cursor, row.edge, self._seen
         strip = self._strips.get(key)
         if strip is None:
-            if len(self._strips) >= CACHED:
+            if len(self._strips) >= MAX_CACHED_STRIPS:
                 self._strips.clear()
             strip = self._strips[key] = self._draw(row)
         row.strip = strip
@@ -323,11 +323,11 @@ class Lines(Scrolling):
     def _draw(self, row: _Row) -> Strip:
         hues = self.hues
         cells = hues.paint(row.cells, self.PROSE) if hues else row.cells
-        segments = [Segment(visible(t), self._look(tag, row.cursor)) for t, tag in cells]
-        strip = Strip(segments, sum([_columns(segment.text) for segment in segments]))
+        segments = [Segment(make_visible(t), self._tag_style(tag, row.cursor)) for t, tag in cells]
+        strip = Strip(segments, sum([_text_width(segment.text) for segment in segments]))
         if row.edge:
             return strip
-        background, room = self._look("", row.cursor), self.columns
+        background, room = self._tag_style("", row.cursor), self.columns
         left, free = self.scroll_offset.x, room - strip.cell_length
         if free >= 0 and not left:
             inner = Strip([*segments, Segment(" " * free, background)], room)
@@ -338,21 +338,25 @@ class Lines(Scrolling):
         if not self.framed:
             return inner
         sign, tag = self._side
-        side = self._look(tag, False)
+        side = self._tag_style(tag, False)
         right = sign if self.RULED else " "
-        return Strip([Segment(f"{sign} ", side), *inner, Segment(f" {right}", side)], room + FRAME)
+        return Strip(
+            [Segment(f"{sign} ", side), *inner, Segment(f" {right}", side)], room + FRAME_COLUMNS
+        )
 
-    def _look(self, tag: str, cursor: bool) -> Style:
+    def _tag_style(self, tag: str, cursor: bool) -> Style:
         """Return the style of a tag on this terminal, on or off the cursor line."""
-        if tag.startswith(LINK):
-            return self._look(tag.removeprefix(LINK), cursor) + Style(underline=True)
+        if tag.startswith(LINK_PREFIX):
+            return self._tag_style(tag.removeprefix(LINK_PREFIX), cursor) + Style(underline=True)
         look = self._looks.get((tag, cursor))
         if look is None:
             self._plain = self._plain or (self.rich_style, self.background_colors[1])
             look, background = self._plain
             if tag:
-                styles = self.app.get_component_styles(f"lines--{tag.removeprefix(TINTED)}")
-                if tag.startswith(TINTED):
+                styles = self.app.get_component_styles(
+                    f"lines--{tag.removeprefix(BACKGROUND_PREFIX)}"
+                )
+                if tag.startswith(BACKGROUND_PREFIX):
                     coloured = styles.has_rule("color")
                     tint = styles.color if coloured else self.styles.color
                     background += tint.multiply_alpha(0.25 if coloured else 0.12)

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 
 from playground.core.network import Link
 from playground.protocol import Pid
-from playground.session.schedule import flows, why_not
+from playground.session.schedule import is_unobstructed, why_not_deliverable
 from playground.session.state import InFlightMessage, State
-from playground.views.view import in_brief, queue_row, spelled
+from playground.views.view import queue_row, shorten_reason, spell_event
 
 
 class MessageFilter:
@@ -28,38 +28,40 @@ class MessageFilter:
     def set_words(self, words: str) -> None:
         """Set the filter's words."""
         self.words = tuple(words.lower().split())
-        self._sought = [self._meant(word) for word in self.words]
+        self._sought = [self._search_text(word) for word in self.words]
         self._lacking = {}
 
-    def among(self, keys: Sequence[int], state: State) -> list[int]:
+    def filter_keys(self, keys: Sequence[int], state: State) -> list[int]:
         """Return the keys of the matching messages, in the given order."""
         if len(self._texts) > 2 * len(keys):
             self._texts, self._lacking = {}, {}  # most of them have arrived
         flights, lacking = state.flights, self._lacking
-        stuck = not flows(state.world)
+        stuck = not is_unobstructed(state.world)
         reasons: dict[Link | int, str] = {}
         found = []
         for key in keys:
             flight = flights[key]
             known = lacking.get(key)
             if known is None or known[0] is not flight:
-                known = lacking[key] = flight, self._lacks(state, flight)
-            if not known[1] or (stuck and _fits(known[1], _reason(state, flight, reasons))):
+                known = lacking[key] = flight, self._missing_words(state, flight)
+            if not known[1] or (
+                stuck and _has_all_words(known[1], _blocking_reason(state, flight, reasons))
+            ):
                 found.append(key)
         return found
 
-    def _lacks(self, state: State, flight: InFlightMessage) -> list[str]:
+    def _missing_words(self, state: State, flight: InFlightMessage) -> list[str]:
         """Return the words that appear neither in a message's fields nor in the fixed part of its
         row.
         """
         known = self._texts.get(flight.key)
         if known is None or known[0] is not flight:
-            row, fields = queue_row(state, flight), spelled(flight.envelope.message)
+            row, fields = queue_row(state, flight), spell_event(flight.envelope.message)
             parts = (row.id, f"{row.src}>{row.dst}", row.label, row.what, fields, *row.flags)
             known = self._texts[flight.key] = flight, f" {' '.join(parts)} ".lower()
         return [word for word in self._sought if word not in known[1]]
 
-    def _meant(self, word: str) -> str:
+    def _search_text(self, word: str) -> str:
         """Return the text to search for. In a link, * is a wildcard and a1 does not match a10."""
         src, arrow, dst = word.partition(">")
         if not arrow:
@@ -68,11 +70,11 @@ class MessageFilter:
         return f"{before}{src.removeprefix('*')}>{dst.removesuffix('*')}{after}"
 
 
-def _fits(words: Sequence[str], text: str) -> bool:
+def _has_all_words(words: Sequence[str], text: str) -> bool:
     return all(word in text for word in words)
 
 
-def _reason(state: State, flight: InFlightMessage, known: dict[Link | int, str]) -> str:
+def _blocking_reason(state: State, flight: InFlightMessage, known: dict[Link | int, str]) -> str:
     """Return why a message cannot be delivered, in full and in brief.
 
     On a non-FIFO link, all messages that are not held share one cached reason.
@@ -82,6 +84,6 @@ def _reason(state: State, flight: InFlightMessage, known: dict[Link | int, str])
     key = flight.key if fifo else (envelope.src, envelope.dst)
     text = known.get(key)
     if text is None:
-        why = why_not(state, flight) or ""
-        text = known[key] = f" {why} {in_brief(why)} ".lower()
+        why = why_not_deliverable(state, flight) or ""
+        text = known[key] = f" {why} {shorten_reason(why)} ".lower()
     return text

@@ -6,12 +6,12 @@ from collections.abc import Iterator, Sequence
 from typing import ClassVar
 
 from playground.text.elision import elide_line
-from playground.text.styled_text import Line, line, plain
+from playground.text.styled_text import Line, line, plain_text
 from playground.tui.widgets.bars import Title
 from playground.tui.widgets.lines import Lines
-from playground.tui.widgets.narration_layout import NarrationText, arranged
+from playground.tui.widgets.narration_layout import NarrationText, arrange
 
-LARGE = (100, 30)
+MIN_LARGE_SIZE = (100, 30)
 """The smallest screen that gets large letters; a smaller one already implies a large font."""
 
 
@@ -36,12 +36,12 @@ class Narration(Lines, can_focus=False):
             content = content._replace(paragraphs=painted)
         self._content = content
         columns = size[0]
-        letters = enlarge and size[0] >= LARGE[0] and size[1] >= LARGE[1]
-        found, self._choices = arranged(content, columns, most, letters)
+        letters = enlarge and size[0] >= MIN_LARGE_SIZE[0] and size[1] >= MIN_LARGE_SIZE[1]
+        found, self._choices = arrange(content, columns, most, letters)
         self.show(found)
         return len(found)
 
-    def report(self, status: Sequence[Line], columns: int) -> None:
+    def show_status(self, status: Sequence[Line], columns: int) -> None:
         """Show status lines instead of narration, one row each, to keep the layout stable."""
         self._content, self._choices = NarrationText(status), ()
         bold = (line(" ", *((text, tag or "strong") for text, tag in each)) for each in status)
@@ -61,12 +61,12 @@ class Narration(Lines, can_focus=False):
     def text(self) -> str:
         """The narration as plain text."""
         content = (*self._content.paragraphs, self._content.asked, *self._content.choices)
-        return "\n".join(plain(each) for each in content if each)
+        return "\n".join(plain_text(each) for each in content if each)
 
 
 class Heading(Title):
     """The title and the position in the script, kept small to leave space for the narration."""
 
-    def announce(self, title: str, place: str, remark: str = "") -> None:
+    def show_title(self, title: str, place: str, remark: str = "") -> None:
         right = line((f"{remark} · " if remark else "", "now"), (f"{place} ", "strong"))
         self.set_content(line((f" {title}", "strong")), right)

@@ -8,25 +8,27 @@ from itertools import product
 from typing import NamedTuple
 
 from playground.text.markdown import BULLET
-from playground.text.styled_text import Line, between, length, line, plain, wrap
-from playground.tui.widgets.large import FIXED, FONTS, MEDIUM, Font, large
+from playground.text.styled_text import Line, line, line_width, plain_text, slice_line, wrap
+from playground.tui.widgets.large import FIXED_SPACE, FONTS, MEDIUM_FONT, Font, draw_large
 
-MEASURE, WIDE_MEASURE = 68, 92
+TEXT_COLUMNS, WIDE_TEXT_COLUMNS = 68, 92
 """A comfortable line width, and a wider one that saves rows for large letters."""
 
-HEADLINE = 3
+MIN_HEADLINE_WORDS = 3
 """The minimum number of words for setting the start of a paragraph in large letters."""
 
-APART = f"{FIXED * 3} "
+CHOICE_GAP = f"{FIXED_SPACE * 3} "
 """The gap between choices on one line."""
 
-BLOCK, LONGEST = "▇", 6
+VOTE_BLOCK, MAX_BAR_LENGTH = "▇", 6
 """The character of a vote bar, and the bar's maximum length."""
 
 
-def bar(votes: int, most: int) -> str:
+def vote_bar(votes: int, most: int) -> str:
     """Return a bar with one block per vote, scaled down if the highest count, `most`, is large."""
-    return BLOCK * (votes if most <= LONGEST else max(round(votes * LONGEST / most), 1))
+    return VOTE_BLOCK * (
+        votes if most <= MAX_BAR_LENGTH else max(round(votes * MAX_BAR_LENGTH / most), 1)
+    )
 
 
 class NarrationText(NamedTuple):
@@ -44,116 +46,128 @@ class Block(NamedTuple):
     choices: Sequence[tuple[range, range]] = ()
 
 
-BLANK = Block([()])
+BLANK_BLOCK = Block([()])
 
 
-def arranged(content: NarrationText, columns: int, most: int, enlarge: bool) -> Block:
+def arrange(content: NarrationText, columns: int, most: int, enlarge: bool) -> Block:
     """Return the largest layout within `most` rows, or else one in normal letters."""
-    setter = _Setter(columns, max(columns // 25, 2), WIDE_MEASURE)
+    setter = _Typesetter(columns, max(columns // 25, 2), WIDE_TEXT_COLUMNS)
     settings = (
-        setter.questions(content) if content.choices else setter.statements(content.paragraphs)
+        setter.question_layouts(content)
+        if content.choices
+        else setter.statement_layouts(content.paragraphs)
     )
     tight = None  # without blank lines: the last resort before plain letters
-    for blocks in settings if enlarge and most >= MEDIUM.rows else ():
+    for blocks in settings if enlarge and most >= MEDIUM_FONT.rows else ():
         drawn = [block for block in blocks if block is not None]
         if len(drawn) < len(blocks):
             continue
-        if len((whole := _spaced(drawn)).lines) <= most:
+        if len((whole := _stack_with_gaps(drawn)).lines) <= most:
             return whole
-        if len((whole := _stacked(drawn)).lines) <= most:
+        if len((whole := _stack(drawn)).lines) <= most:
             tight = whole
     if tight is not None:
         return tight
-    roomy = _spaced(_plain(content, columns, MEASURE))
-    return roomy if len(roomy.lines) <= most else _stacked(_plain(content, columns, WIDE_MEASURE))
+    roomy = _stack_with_gaps(_plain_layouts(content, columns, TEXT_COLUMNS))
+    return (
+        roomy
+        if len(roomy.lines) <= most
+        else _stack(_plain_layouts(content, columns, WIDE_TEXT_COLUMNS))
+    )
 
 
-def _plain(content: NarrationText, columns: int, measure: int) -> list[Block]:
-    setter = _Setter(columns, max((columns - measure) // 2, 2), measure)
-    asked = [_stacked([setter.small(content.asked), setter.listed(content.choices)])]
-    return [*map(setter.small, content.paragraphs), *(asked if content.choices else ())]
+def _plain_layouts(content: NarrationText, columns: int, measure: int) -> list[Block]:
+    setter = _Typesetter(columns, max((columns - measure) // 2, 2), measure)
+    asked = [_stack([setter.set_small(content.asked), setter.list_choices(content.choices)])]
+    return [*map(setter.set_small, content.paragraphs), *(asked if content.choices else ())]
 
 
-class _Setter(NamedTuple):
+class _Typesetter(NamedTuple):
     """Typesets text between two margins.  A block is None if its font can't draw it."""
 
     columns: int
     margin: int
     measure: int
 
-    def statements(self, paragraphs: Sequence[Line]) -> Iterator[Sequence[Block | None]]:
+    def statement_layouts(self, paragraphs: Sequence[Line]) -> Iterator[Sequence[Block | None]]:
         """Yield layouts that enlarge everything, the first paragraph, or its first sentences."""
         for font in FONTS:
-            yield [self.large(each, font) for each in paragraphs]
-        others = [*map(self.small, paragraphs[1:])]
+            yield [self.set_large(each, font) for each in paragraphs]
+        others = [*map(self.set_small, paragraphs[1:])]
         for font in FONTS if others else ():
-            yield [self.large(paragraphs[0], font), *others]
-        for head, tail in _headlines(paragraphs[0] if paragraphs else ()):
-            yield [self.large(head, MEDIUM), self.small(tail), *others]
+            yield [self.set_large(paragraphs[0], font), *others]
+        for head, tail in _split_headlines(paragraphs[0] if paragraphs else ()):
+            yield [self.set_large(head, MEDIUM_FONT), self.set_small(tail), *others]
 
-    def questions(self, content: NarrationText) -> Iterator[Sequence[Block | None]]:
+    def question_layouts(self, content: NarrationText) -> Iterator[Sequence[Block | None]]:
         """Yield layouts that enlarge the question and choices first, since they are voted on."""
-        paragraphs = [*map(self.small, content.paragraphs)]
+        paragraphs = [*map(self.set_small, content.paragraphs)]
         for font in FONTS:
-            asked = [self.large(content.asked, font), self.choices(content.choices, font)]
-            yield [*(self.large(each, font) for each in content.paragraphs), *asked]
+            asked = [self.set_large(content.asked, font), self.set_choices(content.choices, font)]
+            yield [*(self.set_large(each, font) for each in content.paragraphs), *asked]
             yield [*paragraphs, *asked]
         for font in FONTS:
-            yield [*paragraphs, self.large(content.asked, font), self.listed(content.choices)]
+            yield [
+                *paragraphs,
+                self.set_large(content.asked, font),
+                self.list_choices(content.choices),
+            ]
 
-    def choices(self, choices: Sequence[Line], font: Font) -> Block | None:
+    def set_choices(self, choices: Sequence[Line], font: Font) -> Block | None:
         """Set the choices side by side, without their vote bars if necessary, or else stacked."""
-        bare = [tuple(cell for cell in each if BLOCK not in cell[0]) for each in choices]
-        for row, letters in product((choices, bare), (font, MEDIUM)):
-            begun = [self.large(_beside(row[: n + 1]), letters) for n in range(len(row))]
+        bare = [tuple(cell for cell in each if VOTE_BLOCK not in cell[0]) for each in choices]
+        for row, letters in product((choices, bare), (font, MEDIUM_FONT)):
+            begun = [self.set_large(_join_choices(row[: n + 1]), letters) for n in range(len(row))]
             if begun and (whole := begun[-1]) and len(whole.lines) <= letters.rows:
-                ends = [max(map(length, each.lines)) for each in begun if each]
+                ends = [max(map(line_width, each.lines)) for each in begun if each]
                 spans = map(range, [0, *ends], ends)
                 return Block(whole.lines, [(range(letters.rows), span) for span in spans])
-        blocks = [self._choice(block) for each in choices if (block := self.large(each, font))]
-        return _stacked(blocks) if len(blocks) == len(choices) else None
+        blocks = [
+            self._mark_as_choice(block) for each in choices if (block := self.set_large(each, font))
+        ]
+        return _stack(blocks) if len(blocks) == len(choices) else None
 
-    def listed(self, choices: Sequence[Line]) -> Block:
-        return _stacked([self._choice(self.small(each, indent=5)) for each in choices])
+    def list_choices(self, choices: Sequence[Line]) -> Block:
+        return _stack([self._mark_as_choice(self.set_small(each, indent=5)) for each in choices])
 
-    def _choice(self, block: Block) -> Block:
+    def _mark_as_choice(self, block: Block) -> Block:
         return Block(block.lines, [(range(len(block.lines)), range(self.columns))])
 
-    def large(self, paragraph: Line, font: Font) -> Block | None:
+    def set_large(self, paragraph: Line, font: Font) -> Block | None:
         emphatic = tuple((text, "now" if tag == "strong" else tag) for text, tag in paragraph)
-        lines = large(emphatic, self.columns - 2 * self.margin, font)
-        return None if lines is None else self._indented(lines)
+        lines = draw_large(emphatic, self.columns - 2 * self.margin, font)
+        return None if lines is None else self._indent(lines)
 
-    def small(self, paragraph: Line, indent: int = 0) -> Block:
+    def set_small(self, paragraph: Line, indent: int = 0) -> Block:
         """Set a paragraph in normal letters, but bold."""
         brighter = {"": "strong", "strong": "now", "code": "kind"}
         bold = tuple((text, brighter.get(tag, tag)) for text, tag in paragraph)
-        indent = indent or 2 * plain(paragraph).startswith(BULLET)
-        return self._indented(wrap(bold, min(self.measure, self.columns - 2 * self.margin), indent))
+        indent = indent or 2 * plain_text(paragraph).startswith(BULLET)
+        return self._indent(wrap(bold, min(self.measure, self.columns - 2 * self.margin), indent))
 
-    def _indented(self, lines: Sequence[Line]) -> Block:
+    def _indent(self, lines: Sequence[Line]) -> Block:
         return Block([line(" " * self.margin, *each) for each in lines])
 
 
-def _headlines(paragraph: Line) -> Iterator[tuple[Line, Line]]:
+def _split_headlines(paragraph: Line) -> Iterator[tuple[Line, Line]]:
     """Yield splits of a paragraph after a sentence, then after a colon, longest head first."""
-    text = plain(paragraph)
+    text = plain_text(paragraph)
     for mark in (r'[.!?]"?(?=\s)', r"[:;](?=\s)"):
         for end in reversed([found.end() for found in re.finditer(mark, text)]):
-            if len(text[:end].split()) >= HEADLINE:
-                yield between(paragraph, 0, end), between(paragraph, end + 1, len(text))
+            if len(text[:end].split()) >= MIN_HEADLINE_WORDS:
+                yield slice_line(paragraph, 0, end), slice_line(paragraph, end + 1, len(text))
 
 
-def _beside(choices: Sequence[Line]) -> Line:
-    return line(*(cell for each in choices for cell in (*each, (APART, ""))))
+def _join_choices(choices: Sequence[Line]) -> Line:
+    return line(*(cell for each in choices for cell in (*each, (CHOICE_GAP, ""))))
 
 
-def _spaced(blocks: Sequence[Block]) -> Block:
+def _stack_with_gaps(blocks: Sequence[Block]) -> Block:
     """Stack the blocks with blank lines around and between them."""
-    return _stacked([BLANK, *(each for block in blocks for each in (block, BLANK))])
+    return _stack([BLANK_BLOCK, *(each for block in blocks for each in (block, BLANK_BLOCK))])
 
 
-def _stacked(blocks: Sequence[Block]) -> Block:
+def _stack(blocks: Sequence[Block]) -> Block:
     lines: list[Line] = []
     choices: list[tuple[range, range]] = []
     for block in blocks:

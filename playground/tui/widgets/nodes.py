@@ -26,7 +26,7 @@ PANE_COLUMNS, LINE_COLUMNS = 24, 58
 MIN_ROWS, USEFUL_ROWS, MAX_ROWS = 3, 5, 8
 """Heights of a framed pane.  Below USEFUL_ROWS, one line per node shows more."""
 
-_PLAIN = re.compile(r"[\w-]+", re.ASCII)
+_PLAIN_NAME = re.compile(r"[\w-]+", re.ASCII)
 """The node names that are valid in a widget id."""
 
 
@@ -34,7 +34,7 @@ class NodePane(Lines, can_focus=False):
     """One node, with a frame of its own."""
 
     def __init__(self, view: NodeView) -> None:
-        super().__init__(id=f"node-{view.pid}" if _PLAIN.fullmatch(view.pid) else None)
+        super().__init__(id=f"node-{view.pid}" if _PLAIN_NAME.fullmatch(view.pid) else None)
         self.view = view
         self.selected = False
         self.since: int | None = None
@@ -52,7 +52,7 @@ class NodePane(Lines, can_focus=False):
         lines = pane_lines(self.view, columns, rows, self.since, self.selected, self.alone)
         self.show(lines)
 
-    def fit_in(self) -> None:
+    def fit_to_size(self) -> None:
         self.redraw()
 
 
@@ -81,7 +81,7 @@ class Nodes(Backdrop, can_focus=True):
     def __init__(self, views: Sequence[NodeView]) -> None:
         super().__init__(id="nodes")
         self.panes = [NodePane(view) for view in views]
-        self._clients = _clients(self.panes)
+        self._clients = _client_panes(self.panes)
         self._rows: list[list[NodePane]] = []
         self.alone = False
         """Whether only the selected node is shown."""
@@ -124,7 +124,7 @@ class Nodes(Backdrop, can_focus=True):
 
     def full_height(self, columns: int) -> int:
         """Return the rows in which no pane is shortened."""
-        return sum(self._framed(columns)[1])
+        return sum(self._framed_arrangement(columns)[1])
 
     def _place(self, rows: list[list[NodePane]]) -> None:
         """Place the panes in the grid. If clients have their own row, every row fills the width."""
@@ -146,36 +146,36 @@ class Nodes(Backdrop, can_focus=True):
 
     def _arrangement(self, columns: int, most: int) -> tuple[list[list[NodePane]], list[int]]:
         """Return rows of panes and their heights: framed panes if they fit, else single lines."""
-        rows, heights = self._framed(columns)
+        rows, heights = self._framed_arrangement(columns)
         while sum(heights) > most and max(heights) > USEFUL_ROWS:
             heights[heights.index(max(heights))] -= 1
         if sum(heights) <= most:
             return rows, heights
         if len(rows) == 1 and MIN_ROWS <= most < len(self.panes):
             return rows, [most]
-        rows = _evenly(self.panes, 1 if len(self.panes) <= most else columns // LINE_COLUMNS)
+        rows = _distribute(self.panes, 1 if len(self.panes) <= most else columns // LINE_COLUMNS)
         return rows, [1] * len(rows)
 
-    def _framed(self, columns: int) -> tuple[list[list[NodePane]], list[int]]:
+    def _framed_arrangement(self, columns: int) -> tuple[list[list[NodePane]], list[int]]:
         """Return rows of framed panes and their heights. Clients get their own rows if that adds
         none.
         """
         across = columns // PANE_COLUMNS
         kinds = [[*alike] for _, alike in groupby(self.panes, key=self._clients.__contains__)]
-        apart = [row for kind in kinds for row in _evenly(kind, across)]
-        rows = min(apart, _evenly(self.panes, across), key=len)
+        apart = [row for kind in kinds for row in _distribute(kind, across)]
+        rows = min(apart, _distribute(self.panes, across), key=len)
         return rows, [max(pane.preferred_rows for pane in row) for row in rows]
 
     def watch_selected(self) -> None:
         self._show_selected()
-        self._mark()
+        self._mark_selected()
         self.panes[self.selected].scroll_visible(animate=False)
 
     def watch_has_focus(self, has_focus: bool) -> None:
         super().watch_has_focus(has_focus)
-        self._mark()
+        self._mark_selected()
 
-    def _mark(self) -> None:
+    def _mark_selected(self) -> None:
         for index, pane in enumerate(self.panes):
             chosen = self.has_focus and index == self.selected
             pane.show_node(pane.view, pane.since, chosen)
@@ -209,7 +209,7 @@ class Nodes(Backdrop, can_focus=True):
             self.action_inspect()
 
 
-def _clients(panes: Sequence[NodePane]) -> set[NodePane]:
+def _client_panes(panes: Sequence[NodePane]) -> set[NodePane]:
     """Return the panes of the clients, which may be placed in a row of their own.
 
     Clients with at least twice as many fields as any server, as in a register, are excluded.
@@ -219,7 +219,7 @@ def _clients(panes: Sequence[NodePane]) -> set[NodePane]:
     return {pane for pane in clients if len(pane.view.rows) < 2 * most}
 
 
-def _evenly(panes: list[NodePane], most: int) -> list[list[NodePane]]:
+def _distribute(panes: list[NodePane], most: int) -> list[list[NodePane]]:
     """Distribute the panes evenly over the fewest rows of at most `most` panes."""
     rows = -(-len(panes) // max(most, 1))
     across = -(-len(panes) // rows)

@@ -13,7 +13,7 @@ from textual.geometry import Size
 from textual.message import Message
 from textual.widget import Widget
 
-from playground.text.styled_text import HUES, visible, width
+from playground.text.styled_text import HUES, make_visible, width
 from playground.views.hues import Hues
 
 
@@ -51,29 +51,29 @@ class Picks(Widget, can_focus=True):
         return ",".join(self.chosen)
 
     def get_content_height(self, container: Size, viewport: Size, width: int) -> int:
-        return max((y for _, _, y in self._places(width)), default=0) + 1
+        return max((y for _, _, y in self._option_positions(width)), default=0) + 1
 
     def render(self) -> Text:
         text = Text(no_wrap=True)
         row = 0
-        for index, _, y in self._places(self.size.width):
+        for index, _, y in self._option_positions(self.size.width):
             if y > row:
                 text.append("\n")
                 row = y
-            text.append(self._option(index), self._look(index))
+            text.append(self._option_text(index), self._option_style(index))
             text.append("  ")
         return text
 
     def action_move(self, by: int) -> None:
-        self._go(max(0, min(len(self.choices) - 1, self.here + by)))
+        self._move_to(max(0, min(len(self.choices) - 1, self.here + by)))
 
     def action_take(self) -> None:
-        self._take(self.here)
+        self._select(self.here)
 
     def action_take_all(self) -> None:
         """Select all choices, or none if all are already selected."""
         if self.many:
-            self._choose([] if self.chosen == self.choices else [*self.choices])
+            self._set_chosen([] if self.chosen == self.choices else [*self.choices])
 
     def on_key(self, event: events.Key) -> None:
         if event.character and event.character.isalnum():
@@ -81,15 +81,15 @@ class Picks(Widget, can_focus=True):
             for index in order:
                 if self.choices[index].lower().startswith(event.character.lower()):
                     event.stop()
-                    self._go(index)
+                    self._move_to(index)
                     return
 
     def on_click(self, event: events.Click) -> None:
-        for index, x, y in self._places(self.size.width):
-            if event.y == y and x <= event.x < x + width(self._option(index)):
-                self._go(index)
+        for index, x, y in self._option_positions(self.size.width):
+            if event.y == y and x <= event.x < x + width(self._option_text(index)):
+                self._move_to(index)
                 if self.many:
-                    self._take(index)
+                    self._select(index)
 
     def on_focus(self) -> None:
         self.refresh()
@@ -97,13 +97,13 @@ class Picks(Widget, can_focus=True):
     def on_blur(self) -> None:
         self.refresh()
 
-    def _go(self, index: int) -> None:
+    def _move_to(self, index: int) -> None:
         self.here = index
         if not self.many:
-            self._take(index)
+            self._select(index)
         self.refresh()
 
-    def _take(self, index: int) -> None:
+    def _select(self, index: int) -> None:
         choice = self.choices[index]
         if not self.many:
             chosen = [choice]
@@ -111,34 +111,34 @@ class Picks(Widget, can_focus=True):
             chosen = [c for c in self.chosen if c != choice]
         else:
             chosen = [c for c in self.choices if c in (*self.chosen, choice)]
-        self._choose(chosen)
+        self._set_chosen(chosen)
 
-    def _choose(self, chosen: list[str]) -> None:
+    def _set_chosen(self, chosen: list[str]) -> None:
         if chosen != self.chosen:
             self.chosen = chosen
             self.post_message(self.Changed(self))
         self.refresh()
 
-    def _option(self, index: int) -> str:
+    def _option_text(self, index: int) -> str:
         """Return a choice with a symbol that shows without colour whether it is selected."""
         choice = self.choices[index]
         sign = ("[x]" if self.many else "(•)") if choice in self.chosen else "[ ]"
         if not self.many and choice not in self.chosen:
             sign = "( )"
-        return f"{sign} {visible(choice)}"
+        return f"{sign} {make_visible(choice)}"
 
-    def _look(self, index: int) -> Style:
+    def _option_style(self, index: int) -> Style:
         if self.has_focus and index == self.here:
             return self.get_component_rich_style("picks--here")
         if self.choices[index] in self.chosen:
             return self.get_component_rich_style("picks--chosen")
         return Style.null()
 
-    def _places(self, columns: int) -> Iterator[tuple[int, int, int]]:
+    def _option_positions(self, columns: int) -> Iterator[tuple[int, int, int]]:
         """Yield the index, x and y of each choice."""
         x = y = 0
         for index in range(len(self.choices)):
-            size = width(self._option(index))
+            size = width(self._option_text(index))
             if x and x + size > columns:
                 x, y = 0, y + 1
             yield index, x, y
@@ -151,27 +151,27 @@ class Dial(Picks):
     COMPONENT_CLASSES: ClassVar[set[str]] = {f"lines--{hue}" for hue in HUES}
 
     def action_move(self, by: int) -> None:
-        self._go((self.here + by) % len(self.choices))
+        self._move_to((self.here + by) % len(self.choices))
 
-    def _option(self, index: int) -> str:
-        name = visible(self.choices[index])
+    def _option_text(self, index: int) -> str:
+        name = make_visible(self.choices[index])
         if index != self.here:
             return name
         return f"{'▸' if self.has_focus else ' '} {name}".ljust(max(map(len, self.choices)) + 3)
 
-    def _look(self, index: int) -> Style:
+    def _option_style(self, index: int) -> Style:
         if index != self.here:
             return self.get_component_rich_style("picks--aside")
         hues: Hues | None = getattr(self.screen, "hues", None)
         cells = hues.paint(((self.choices[index], "strong"),)) if hues else ()
         own = [f"lines--{tag}" for _, tag in cells if tag in HUES]
-        return super()._look(index) + self.get_component_rich_style(*own[:1], partial=True)
+        return super()._option_style(index) + self.get_component_rich_style(*own[:1], partial=True)
 
-    def _places(self, columns: int) -> Iterator[tuple[int, int, int]]:
+    def _option_positions(self, columns: int) -> Iterator[tuple[int, int, int]]:
         """Yield the positions of as many choices as fit on one line."""
         x = 0
         for index in (*range(self.here, len(self.choices)), *range(self.here)):
-            size = width(self._option(index))
+            size = width(self._option_text(index))
             if x + size > columns > 0:
                 return
             yield index, x, 0

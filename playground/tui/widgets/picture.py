@@ -9,7 +9,13 @@ from playground.session.state import State
 from playground.text.styled_text import Line
 from playground.tui.keys.actions import key_of
 from playground.tui.widgets.lines import Lines
-from playground.views.pictures import drawings, fitted, is_cut, stacked, unfolded
+from playground.views.pictures import (
+    drawings,
+    fit_pictures,
+    is_truncated,
+    split_wide_tables,
+    stack_pictures,
+)
 
 
 class PicturePane(Lines):
@@ -30,26 +36,26 @@ class PicturePane(Lines):
     def draw(self, before: State, state: State) -> None:
         """Show the pictures of `state`, marking changes since `before`."""
         self._moments = before, state
-        self.fit_in()
+        self.fit_to_size()
 
-    def fit_in(self) -> None:
+    def fit_to_size(self) -> None:
         if self.hidden or not self.columns:
             return
         before, state = self._moments
         pictures = drawings(self._session, before, state)
-        self.whole = stacked(pictures, self.columns)
-        parts = unfolded(pictures, self.columns)
+        self.whole = stack_pictures(pictures, self.columns)
+        parts = split_wide_tables(pictures, self.columns)
         if self.has_focus:
-            lines = stacked(parts, self.columns)
+            lines = stack_pictures(parts, self.columns)
             hint = f"↓ shows all {len(lines)} rows" if len(lines) > self.rows else ""
         else:
             tall = len(self.whole) > self.rows
-            lines = fitted(pictures, self.columns, self.rows)[0] if tall else self.whole
-            cut = tall or len(parts) > len(pictures) or is_cut(self.whole)
+            lines = fit_pictures(pictures, self.columns, self.rows)[0] if tall else self.whole
+            cut = tall or len(parts) > len(pictures) or is_truncated(self.whole)
             hint = f"{key_of('picture')} shows all" if cut else ""
         self.show(lines)
-        self.entitle(self._title, hint)
+        self.set_title(self._title, hint)
 
     def watch_has_focus(self, has_focus: bool) -> None:
         super().watch_has_focus(has_focus)
-        self.fit_in()
+        self.fit_to_size()

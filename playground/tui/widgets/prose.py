@@ -8,20 +8,20 @@ from typing import ClassVar
 from textual import events
 from textual.message import Message
 
-from playground.text.styled_text import Line, length, line, plain, wrap
-from playground.text.terms import linked, links, term_of
+from playground.text.styled_text import Line, line, line_width, plain_text, wrap
+from playground.text.terms import link_terms, linked_terms, term_of
 from playground.tui.widgets.lines import Lines
 
-KEPT = 5_000
+MAX_LOG_ENTRIES = 5_000
 """The maximum number of lines in the log."""
 
-HANGING = 2
+HANGING_INDENT = 2
 """The extra indent of an indented paragraph's continuation lines."""
 
 
 class Prose(Lines):
     """Wrapped paragraphs. Continuation lines are indented by `indent` or, in an indented paragraph,
-    by `HANGING` more than its first line.
+    by `HANGING_INDENT` more than its first line.
     """
 
     def __init__(self, *, id: str, indent: int = 0, title: str | None = None) -> None:
@@ -39,7 +39,7 @@ class Prose(Lines):
             self._paragraphs = paragraphs
             self._wrap()
 
-    def fit_in(self) -> None:
+    def fit_to_size(self) -> None:
         self._wrap()
 
     @property
@@ -48,23 +48,27 @@ class Prose(Lines):
         more = "↓ more" if self.count() > self.rows else ""
         return " · ".join(filter(None, (self._about, more)))
 
-    def takes(self, paragraphs: Sequence[Line], columns: int) -> int:
+    def count_lines(self, paragraphs: Sequence[Line], columns: int) -> int:
         """Return the number of lines that the paragraphs take at a given width."""
-        return len(self._broken(paragraphs, columns))
+        return len(self._wrap_paragraphs(paragraphs, columns))
 
     def _wrap(self) -> None:
-        self.show(self._broken(self._paragraphs, self.columns))
-        self.entitle(self._title, self.more)
+        self.show(self._wrap_paragraphs(self._paragraphs, self.columns))
+        self.set_title(self._title, self.more)
 
-    def _broken(self, paragraphs: Sequence[Line], columns: int) -> list[Line]:
+    def _wrap_paragraphs(self, paragraphs: Sequence[Line], columns: int) -> list[Line]:
         columns = max(columns, 8)
-        return [part for p in paragraphs for part in wrap(p, columns, self._indent or _hanging(p))]
+        return [
+            part
+            for p in paragraphs
+            for part in wrap(p, columns, self._indent or _hanging_indent(p))
+        ]
 
 
-def _hanging(paragraph: Line) -> int:
-    text = plain(paragraph)
+def _hanging_indent(paragraph: Line) -> int:
+    text = plain_text(paragraph)
     own = len(text) - len(text.lstrip())
-    return own + HANGING if own else 0
+    return own + HANGING_INDENT if own else 0
 
 
 class NarrationPane(Prose):
@@ -87,21 +91,21 @@ class NarrationPane(Prose):
 
     def set_paragraphs(self, paragraphs: Sequence[Line], top: bool = True, about: str = "") -> None:
         same, self._unlinked = paragraphs == self._unlinked, paragraphs
-        super().set_paragraphs(self._paragraphs if same else linked(paragraphs), top, about)
+        super().set_paragraphs(self._paragraphs if same else link_terms(paragraphs), top, about)
 
     @property
     def terms(self) -> list[str]:
-        return links(self._paragraphs)
+        return linked_terms(self._paragraphs)
 
     def _choice_under(self, mouse: events.MouseEvent) -> int:
         """Return the number of the choice under the mouse, or 0. Choices are indented lines."""
         x, y = mouse.offset - self.corner
         row = y + self.scroll_offset.y
-        if not 0 <= y < self.rows or row >= self.count() or x >= length(self.line(row)):
+        if not 0 <= y < self.rows or row >= self.count() or x >= line_width(self.line(row)):
             return 0
-        while row >= 0 and plain(cells := self.line(row)).startswith(" "):
+        while row >= 0 and plain_text(cells := self.line(row)).startswith(" "):
             for at, (text, tag) in reversed([*enumerate(cells)]):
-                if tag == "key" and text.isdecimal() and length(cells[:at]) <= x:
+                if tag == "key" and text.isdecimal() and line_width(cells[:at]) <= x:
                     return int(text)
             row -= 1  # a long choice begins on an earlier line
         return 0
@@ -129,15 +133,15 @@ class Log(Prose):
 
     def add(self, *lines: Line) -> None:
         self._entries += lines
-        if len(self._entries) > KEPT:
-            del self._entries[: KEPT // 4]
+        if len(self._entries) > MAX_LOG_ENTRIES:
+            del self._entries[: MAX_LOG_ENTRIES // 4]
             self._wrap()
         elif self.columns and not self.hidden:
-            self._wrapped += self._broken(lines, self.columns)
+            self._wrapped += self._wrap_paragraphs(lines, self.columns)
             self._show_end()
 
     def _wrap(self) -> None:
-        self._wrapped = self._broken(self._entries, self.columns) if self.columns else []
+        self._wrapped = self._wrap_paragraphs(self._entries, self.columns) if self.columns else []
         self._show_end()
 
     @property

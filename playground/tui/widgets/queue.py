@@ -9,24 +9,24 @@ from playground.text.elision import elide, elide_line
 from playground.text.styled_text import (
     Cell,
     Line,
-    length,
+    justify,
     line,
+    line_width,
+    make_visible,
     pad,
-    plain,
-    spread,
-    visible,
+    plain_text,
     width,
 )
 from playground.tui.widgets.lines import CursorLines
 from playground.tui.widgets.message_filter import MessageFilter
-from playground.views.view import QueueRow, addressed, event_text, in_brief, queue_row
+from playground.views.view import QueueRow, event_text, queue_row, shorten_reason, spell_envelope
 
-HEAD = ("id", "src > dst", "message", "age")
+HEADINGS = ("id", "src > dst", "message", "age")
 
-AGE = 5
+AGE_COLUMNS = 5
 """The width of the age column."""
 
-FEW = 500
+MAX_SORTED_MESSAGES = 500
 """The queue length up to which sorting is as fast as an incremental update."""
 
 
@@ -42,14 +42,14 @@ class Queue(CursorLines):
         super().__init__(id="queue", title="in flight")
         self.state = state
         self._all: list[int] = sorted(state.flights)
-        self.keys = _waiting_last(self._all, state)
+        self.keys = _move_blocked_last(self._all, state)
         self._filter = MessageFilter(state.world.rules.pids)
         self.folded = False
         self._marked: set[int] = set()
         self._alike: dict[str, int] = {}
         self._ids = len(f"m{state.numbers}'")
         pids = max(width(pid) for pid in state.world.rules.pids)
-        self._link = max(2 * pids + 3, len(HEAD[1]))
+        self._link = max(2 * pids + 3, len(HEADINGS[1]))
 
     def show_state(self, state: State) -> None:
         """Show a new state, keeping the highlight on its message or, if that is gone, at its
@@ -58,9 +58,9 @@ class Queue(CursorLines):
         If all messages were blocked, the highlight moves to the first deliverable one.
         """
         here = self.key
-        if here is not None and not self.cursor and _waits(self.state, here):
+        if here is not None and not self.cursor and _is_blocked(self.state, here):
             here = None
-        self._all = _gone_on(self._all, self.state, state)
+        self._all = _update_keys(self._all, self.state, state)
         self.state = state
         self._marked = {key for key in self._marked if key in state.flights}
         self.keys = self._visible_keys()
@@ -88,7 +88,7 @@ class Queue(CursorLines):
         self._stay_at(here)
 
     def _visible_keys(self) -> list[int]:
-        keys = _waiting_last(self._fitting(), self.state)
+        keys = _move_blocked_last(self._matching_keys(), self.state)
         if self.folded:
             oldest: list[int] = []
             alike: dict[str, int] = {}
@@ -100,9 +100,9 @@ class Queue(CursorLines):
             keys, self._alike = oldest, alike
         return keys
 
-    def _fitting(self) -> list[int]:
+    def _matching_keys(self) -> list[int]:
         """Return the keys that match the filter, including folded ones."""
-        return self._filter.among(self._all, self.state) if self._filter.words else self._all
+        return self._filter.filter_keys(self._all, self.state) if self._filter.words else self._all
 
     def _kind(self, key: int) -> str:
         return type(self.state.flights[key].envelope.message).__name__
@@ -111,13 +111,17 @@ class Queue(CursorLines):
         """Toggle the mark of the highlighted message and of those folded into its row."""
         if (here := self.key) is not None:
             kind = self._kind(here)
-            row = {k for k in self._fitting() if self._kind(k) == kind} if self.folded else {here}
+            row = (
+                {k for k in self._matching_keys() if self._kind(k) == kind}
+                if self.folded
+                else {here}
+            )
             self._marked = self._marked - row if here in self._marked else self._marked | row
             self.sync()
 
     def mark_all(self) -> None:
         """Mark all matching messages, or unmark them if all are already marked."""
-        shown = set(self._fitting())
+        shown = set(self._matching_keys())
         self._marked = self._marked - shown if shown <= self._marked else self._marked | shown
         self.sync()
 
@@ -146,12 +150,14 @@ class Queue(CursorLines):
         """The highlighted message."""
         return self.state.flights.get(self.key) if self.key is not None else None
 
-    def cut(self) -> str:
+    def truncated_text(self) -> str:
         """Return the highlighted message in full if its row truncates it, or else ""."""
         flight = self.flight
-        if flight is None or event_text(flight.envelope.message) in plain(self.line(self.cursor)):
+        if flight is None or event_text(flight.envelope.message) in plain_text(
+            self.line(self.cursor)
+        ):
             return ""
-        return visible(addressed(flight.envelope))
+        return make_visible(spell_envelope(flight.envelope))
 
     def choose(self, key: int) -> None:
         if key in self.keys:
@@ -163,39 +169,39 @@ class Queue(CursorLines):
     def line(self, index: int) -> Line:
         flight = self.state.flights[self.keys[index]]
         alike = self._alike[self._kind(flight.key)] if self.folded else 1
-        mark = "▸" if self.highlighted(index) else " "
+        mark = "▸" if self.is_highlighted(index) else " "
         mark += "*" if flight.key in self._marked else " "
         row = queue_row(self.state, flight)
-        drawn = queue_line(row, self._widths(), self.columns - AGE, mark, alike)
-        return (*drawn, (f"{self.state.step - flight.step:>{AGE}}", "dim"))
+        drawn = queue_line(row, self._widths(), self.columns - AGE_COLUMNS, mark, alike)
+        return (*drawn, (f"{self.state.step - flight.step:>{AGE_COLUMNS}}", "dim"))
 
     def head(self) -> Line:
         """Return the column headings."""
         ids, link = self._widths()
-        left = f"  {pad(HEAD[0], ids)} {pad(HEAD[1], link)} {HEAD[2]}"
-        return spread(line((left, "dim")), line((HEAD[3], "dim")), self.columns)
+        left = f"  {pad(HEADINGS[0], ids)} {pad(HEADINGS[1], link)} {HEADINGS[2]}"
+        return justify(line((left, "dim")), line((HEADINGS[3], "dim")), self.columns)
 
     def _widths(self) -> tuple[int, int]:
         """Return the widths of the id and link columns."""
         return self._ids, self._link
 
 
-def _waits(state: State, key: int) -> bool:
+def _is_blocked(state: State, key: int) -> bool:
     envelope, world = state.flights[key].envelope, state.world
     return envelope.dst in world.down or (envelope.src, envelope.dst) in world.cuts
 
 
-def _waiting_last(keys: list[int], state: State) -> list[int]:
+def _move_blocked_last(keys: list[int], state: State) -> list[int]:
     """Move blocked messages to the end, except in a very long queue, where that would be slow."""
-    if len(keys) > FEW or not (state.world.down or state.world.cuts):
+    if len(keys) > MAX_SORTED_MESSAGES or not (state.world.down or state.world.cuts):
         return keys
-    return sorted(keys, key=lambda key: _waits(state, key))
+    return sorted(keys, key=lambda key: _is_blocked(state, key))
 
 
-def _gone_on(keys: list[int], before: State, now: State) -> list[int]:
+def _update_keys(keys: list[int], before: State, now: State) -> list[int]:
     """Update the sorted keys of the messages in flight incrementally, from an adjacent state."""
     flights = now.flights
-    if len(flights) < FEW or not 0 <= now.keys - before.keys <= len(flights) // 4:
+    if len(flights) < MAX_SORTED_MESSAGES or not 0 <= now.keys - before.keys <= len(flights) // 4:
         return sorted(flights)
     new = [key for key in range(before.keys, now.keys) if key in flights]
     if keys and keys[0] not in flights and len(keys) - 1 + len(new) == len(flights):
@@ -214,10 +220,10 @@ def queue_line(
     head = line((mark, "now"), (pad(row.id, ids), stuck), " ", route, " ")
     alias = f"{row.label} " if row.label else ""
     count = (f" ×{alike}" if alike > 1 else "", "now")
-    right = line(*_flags(row, row.why), count)
-    if length(head + right) + width(alias + row.what) > columns:
-        right = line(*_flags(row, in_brief(row.why), brief=True), count)
-    room = columns - length(head + right)
+    right = line(*_draw_flags(row, row.why), count)
+    if line_width(head + right) + width(alias + row.what) > columns:
+        right = line(*_draw_flags(row, shorten_reason(row.why), brief=True), count)
+    room = columns - line_width(head + right)
     if width(alias + row.what) > room:
         alias = ""  # the fields matter more than the message's name in the paper
     kind = row.what.partition(" ")[0]
@@ -228,16 +234,16 @@ def queue_line(
         (kind, stuck or ("refusal" if row.refusal else "kind")),
         (f" {rest}".rstrip(), stuck),
     )
-    right = elide_line(right, columns - length(left))
-    cells = elide_line(line(*left, " " * (columns - length(left + right)), *right), columns)
-    return line(*cells, " " * (columns - length(cells)))
+    right = elide_line(right, columns - line_width(left))
+    cells = elide_line(line(*left, " " * (columns - line_width(left + right)), *right), columns)
+    return line(*cells, " " * (columns - line_width(cells)))
 
 
-SIGNS = {"held": "‖", "copy": "‶", "replay": "‶", "forged": "!", "edited": "~", "bad": "✗"}
+FLAG_SYMBOLS = {"held": "‖", "copy": "‶", "replay": "‶", "forged": "!", "edited": "~", "bad": "✗"}
 """The symbol for each flag, by its first word."""
 
 
-def _flags(row: QueueRow, why: str, brief: bool = False) -> list[Cell]:
+def _draw_flags(row: QueueRow, why: str, brief: bool = False) -> list[Cell]:
     """Render a row's flags. If `brief`, "copy of m7" becomes "‶ m7"."""
     flags: list[Cell] = []
     for flag in row.flags:
@@ -247,7 +253,7 @@ def _flags(row: QueueRow, why: str, brief: bool = False) -> list[Cell]:
             continue
         text = rest[-1] if brief and len(rest) > 1 else flag
         tag = "bad" if what in ("forged", "edited", "bad") else "warn"
-        flags.append((f" {SIGNS[what]} {text}", tag))
+        flags.append((f" {FLAG_SYMBOLS[what]} {text}", tag))
     if why:
         flags.append((f" ✖ {why}", "bad"))
     return flags

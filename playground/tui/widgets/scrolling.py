@@ -12,13 +12,13 @@ from textual.reactive import reactive
 
 from playground.tui.textual_internals import HookedScrollView
 
-FAR = 1_000_000_000
+MAX_DISTANCE = 1_000_000_000
 
-TWICE = 1.0
+DOUBLE_CLICK_SECONDS = 1.0
 """The maximum interval in seconds between the clicks of a double click."""
 
 
-class Scrolling(HookedScrollView, can_focus=True):
+class InstantScrollView(HookedScrollView, can_focus=True):
     """Scrolls within the current frame. Textual's own scrolling would cost a second frame."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -26,8 +26,8 @@ class Scrolling(HookedScrollView, can_focus=True):
         Binding("up,k", "move(-1)", "up", show=False),
         Binding("pagedown", "page(1)", "page down", show=False),
         Binding("pageup", "page(-1)", "page up", show=False),
-        Binding("home", f"move(-{FAR})", "first", show=False),
-        Binding("end", f"move({FAR})", "last", show=False),
+        Binding("home", f"move(-{MAX_DISTANCE})", "first", show=False),
+        Binding("end", f"move({MAX_DISTANCE})", "last", show=False),
     ]
     CURSOR: ClassVar[bool] = False
     """Whether a line is highlighted; otherwise the keys scroll."""
@@ -41,7 +41,13 @@ class Scrolling(HookedScrollView, can_focus=True):
         """
 
         def __init__(
-            self, lines: Scrolling, index: int, column: int, button: int, chain: int, ctrl: bool
+            self,
+            lines: InstantScrollView,
+            index: int,
+            column: int,
+            button: int,
+            chain: int,
+            ctrl: bool,
         ) -> None:
             super().__init__()
             self.lines = lines
@@ -52,18 +58,18 @@ class Scrolling(HookedScrollView, can_focus=True):
             self.ctrl = ctrl
 
         @property
-        def control(self) -> Scrolling:
+        def control(self) -> InstantScrollView:
             return self.lines
 
     class Moved(Message):
         """The highlight has moved."""
 
-        def __init__(self, lines: Scrolling) -> None:
+        def __init__(self, lines: InstantScrollView) -> None:
             super().__init__()
             self.lines = lines
 
         @property
-        def control(self) -> Scrolling:
+        def control(self) -> InstantScrollView:
             return self.lines
 
     @abstractmethod
@@ -86,14 +92,14 @@ class Scrolling(HookedScrollView, can_focus=True):
         return 0, 0
 
     @abstractmethod
-    def moved(self) -> None:
+    def handle_move(self) -> None:
         """Handle a move of the highlight."""
 
     @abstractmethod
-    def scrolled(self) -> None:
+    def handle_scroll(self) -> None:
         """Handle a change of the scroll position."""
 
-    def highlighted(self, index: int) -> bool:
+    def is_highlighted(self, index: int) -> bool:
         """Return whether a line is drawn with the cursor."""
         return self.CURSOR and index == self.cursor and index < self.count()
 
@@ -108,7 +114,7 @@ class Scrolling(HookedScrollView, can_focus=True):
 
     def watch_cursor(self, old: int, new: int) -> None:
         self.reveal(new)
-        self.moved()
+        self.handle_move()
         self.post_message(self.Moved(self))
 
     def reveal(self, index: int) -> None:
@@ -125,14 +131,14 @@ class Scrolling(HookedScrollView, can_focus=True):
 
     def watch_scroll_x(self, old_value: float, new_value: float) -> None:
         """Handle scrolling without refreshing scrollbars, since there are none."""
-        self.scrolled()
+        self.handle_scroll()
 
     def watch_scroll_y(self, old_value: float, new_value: float) -> None:
-        self.scrolled()
+        self.handle_scroll()
 
     def place(self, cursor: int) -> None:
         """Highlight a line before `sync`, without posting a message."""
-        self.set_reactive(Scrolling.cursor, max(cursor, 0))
+        self.set_reactive(InstantScrollView.cursor, max(cursor, 0))
 
     @property
     def allow_vertical_scroll(self) -> bool:
@@ -153,6 +159,8 @@ class Scrolling(HookedScrollView, can_focus=True):
             self.cursor = index
         column = event.x - left + self.scroll_offset.x
         (before, when), self._clicked = self._clicked, (index, event.time)
-        again = before == index and event.time - when < TWICE  # else the first click closed a list
+        again = (
+            before == index and event.time - when < DOUBLE_CLICK_SECONDS
+        )  # else the first click closed a list
         chain = event.chain if again else 1
         self.post_message(self.Chosen(self, index, column, event.button, chain, event.ctrl))

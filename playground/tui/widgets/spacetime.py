@@ -16,7 +16,7 @@ from playground.tui.widgets.lines import CursorLines
 from playground.views.canvas import Lanes
 from playground.views.diagram import DiagramStep, StepLog, diagram_line
 from playground.views.overview import (
-    ZOOMS,
+    ZOOM_LEVELS,
     Landmark,
     Overview,
     Span,
@@ -27,7 +27,7 @@ from playground.views.overview import (
 )
 from playground.views.preview import COLUMNS, past_lines
 
-KEPT = 1_000
+MAX_CACHED_ROWS = 1_000
 """The maximum number of cached rows."""
 
 
@@ -103,18 +103,18 @@ class SpaceTime(CursorLines):
         moves.
         """
         self._pointing, self._until = False, until
-        self._put(self._present)
+        self._place_cursor(self._present)
         self.sync()
         self.reveal(self.cursor)
 
-    def point(self, step: int) -> None:
+    def mark_step(self, step: int) -> None:
         """Mark a step with its causes and effects until the session moves."""
         self._pointing = True
-        self._put(step)
+        self._place_cursor(step)
         self.reveal(self.cursor)
         self.sync()
 
-    def _put(self, step: int) -> None:
+    def _place_cursor(self, step: int) -> None:
         """Highlight a step's row without posting a message."""
         self._exact = step
         self.place((step - 1) // self.size_of_row)
@@ -126,12 +126,14 @@ class SpaceTime(CursorLines):
 
     def zoom(self, by: int) -> bool:
         """Zoom out (1) or in (-1). Return False at the limit."""
-        index = ZOOMS.index(self.size_of_row) + by
-        enough = index <= 0 or (ZOOMS[index - 1 :] and ZOOMS[index - 1] < len(self.step_log))
-        if not (0 <= index < len(ZOOMS) and enough):
+        index = ZOOM_LEVELS.index(self.size_of_row) + by
+        enough = index <= 0 or (
+            ZOOM_LEVELS[index - 1 :] and ZOOM_LEVELS[index - 1] < len(self.step_log)
+        )
+        if not (0 <= index < len(ZOOM_LEVELS) and enough):
             return False
-        step, self.size_of_row = self.step, ZOOMS[index]
-        self._put(step)
+        step, self.size_of_row = self.step, ZOOM_LEVELS[index]
+        self._place_cursor(step)
         self.sync()
         self.jump(self.cursor - self.rows // 2)
         self.post_message(self.Zoomed())
@@ -164,7 +166,7 @@ class SpaceTime(CursorLines):
     def line(self, index: int) -> Line:
         now = self._present
         if self.size_of_row > 1:
-            chosen = self.highlighted(index)
+            chosen = self.is_highlighted(index)
             row = overview_line(self.lanes, self._span(index), self.size_of_row, now, chosen)
             return elide_line(row, self.measure())
         step = index + 1
@@ -178,12 +180,12 @@ class SpaceTime(CursorLines):
         if known is None or known[0] is not moment or known[1] != seen:
             row = diagram_line(self.lanes, moment, now, order, clock, room)
             row = elide_line(row, self.measure())
-            if len(self._cache) >= KEPT:
+            if len(self._cache) >= MAX_CACHED_ROWS:
                 self._cache.clear()
             known = self._cache[step] = moment, seen, row
         return known[2]
 
-    def _mark(self) -> None:
+    def _mark_causality(self) -> None:
         """Compute the causal order of the visible steps relative to the selected one."""
         self._orders = {}
         if self._selecting and self.step and self.size_of_row == 1:
@@ -193,32 +195,32 @@ class SpaceTime(CursorLines):
                 self._orders = self.step_log.orders(self.step, range(first, last + 1))
 
     def sync(self) -> None:
-        self._mark()
+        self._mark_causality()
         super().sync()
 
-    def moved(self) -> None:
-        self._mark()
-        super().moved()
+    def handle_move(self) -> None:
+        self._mark_causality()
+        super().handle_move()
 
-    def scrolled(self) -> None:
-        self._mark()
+    def handle_scroll(self) -> None:
+        self._mark_causality()
         self._known.clear()
-        super().scrolled()
+        super().handle_scroll()
 
     def watch_has_focus(self, has_focus: bool) -> None:
         super().watch_has_focus(has_focus)
         self.sync()
 
-    def along(self, by: int) -> bool:
+    def follow_arrow(self, by: int) -> bool:
         """Follow the selected step's arrow to its sender or receiver. Return False if there is
         none.
         """
-        other = self.step_log.along(self.step, by) if self.step else None
+        other = self.step_log.other_end(self.step, by) if self.step else None
         if other is not None:
             self.choose(other)
         return other is not None
 
-    def to_landmark(self, by: int) -> Landmark | None:
+    def go_to_landmark(self, by: int) -> Landmark | None:
         """Select and return the next or previous landmark, if there is one."""
         marks = self.overview.landmarks()
         ahead = [m for m in marks if m.step > self.step] if by > 0 else []
@@ -245,9 +247,9 @@ class SpaceTime(CursorLines):
         more = self.lanes.columns + self.columns // 3 - self.columns
         return self.columns + max(-(-more // self.lanes.pitch), 0) * self.lanes.pitch
 
-    def highlighted(self, index: int) -> bool:
+    def is_highlighted(self, index: int) -> bool:
         """Show the cursor only while a step is selected; the current step has its own marker."""
-        return self._selecting and super().highlighted(index)
+        return self._selecting and super().is_highlighted(index)
 
     def action_scroll_left(self) -> None:
         self.shift(-1)
@@ -277,7 +279,7 @@ class SpaceTime(CursorLines):
 
     def edge(self, upper: bool) -> Line:
         if upper:
-            return self._hinted(super().edge(upper))
+            return self._add_hint(super().edge(upper))
         tag = "focus" if self.has_focus else "frame"
         chosen = self.step if self._selecting else self._present
         bar = time_bar(self.overview, self._present, chosen, self._bar)
@@ -285,7 +287,7 @@ class SpaceTime(CursorLines):
             ("╰─", tag), *bar, (f" {self._remark} " if self._remark else "", "dim"), ("─╯", tag)
         )
 
-    def _hinted(self, edge: Line) -> Line:
+    def _add_hint(self, edge: Line) -> Line:
         """Add a hint to the upper edge if some lanes are not visible."""
         *head, (rule, tag) = edge
         last, hint = self.lanes.pids[-1], " ^→ more lanes "

@@ -12,14 +12,14 @@ from typing import Any, Literal, get_args, get_origin, get_type_hints
 
 from playground.catalog import scenarios
 from playground.catalog.catalog import ProtocolFile
-from playground.catalog.searched import searched
+from playground.catalog.searched import load_searches
 from playground.protocol import Event, Input, Message, Model, Output, Role, Timer
 from playground.protocol.model import Assumption
 from playground.session.session import Session
 from playground.session.simulate import Plan, run
 from playground.text.errors import BadInput
-from playground.text.native import native
-from playground.text.notation import fields_of, name_of, snake
+from playground.text.native import to_json
+from playground.text.notation import describe_type, fields_of, to_snake_case
 from playground.values import text
 
 
@@ -110,32 +110,32 @@ class ProtocolPage:
 
     def report(self) -> dict[str, Any]:
         """Return the page as a JSON object."""
-        model = {name: native(value) for name, value in vars(self.model).items()}
+        model = {name: to_json(value) for name, value in vars(self.model).items()}
         among = self.model.among and self.model.among.__name__
         return {**asdict(self), "model": {**model, "among": among}}
 
 
-def page(protocol: ProtocolFile) -> ProtocolPage:
+def build_page(protocol: ProtocolFile) -> ProtocolPage:
     """Build a protocol's page. Raises BadInput if the protocol can't be set up."""
     session = Session(protocol)
     module = protocol.module
-    roles = [r for r in protocol.roles if _belongs_on_page(r, module.__name__)]
-    senders = {role: _sends(role) for role in roles}
+    roles = [r for r in protocol.roles if _is_on_page(r, module.__name__)]
+    senders = {role: _called_names(role) for role in roles}
     return ProtocolPage(
         name=protocol.name,
         title=protocol.title,
         doc=protocol.doc,
         model=session.world.rules.model,
-        events=[_kind(e, senders) for e in _in_order(protocol)],
-        roles=[_role(protocol, role) for role in roles],
+        events=[_event_page(e, senders) for e in _ordered_events(protocol)],
+        roles=[_role_page(protocol, role) for role in roles],
         properties=[
             PropertyPage(p.name, list(p.ids), p.kind, p.doc, sorted(p.needs), p.label)
             for p in protocol.properties
         ],
         setup=_parameters(protocol),
         setup_doc=inspect.cleandoc(module.setup.__doc__ or ""),
-        costs=list(_costs(protocol)),
-        searched=_searched(protocol.name),
+        costs=list(_measure_costs(protocol)),
+        searched=_recorded_search(protocol.name),
         bugs=[
             {"name": b.name, "role": b.role.__mro__[1].__name__, "breaks": list(b.breaks)}
             | {"doc": b.doc, "search": b.command(protocol.name, b.breaks[0])}
@@ -147,20 +147,20 @@ def page(protocol: ProtocolFile) -> ProtocolPage:
             {"name": s.name, "doc": s.doc, "leaves": list(s.leaves)}
             for s in protocol.showpieces.values()
         ],
-        scenarios=_scenarios(protocol.name),
+        scenarios=_scenario_titles(protocol.name),
         source=str(module.__file__),
     )
 
 
-def _searched(name: str) -> dict[str, Any] | None:
+def _recorded_search(name: str) -> dict[str, Any] | None:
     """Return the recorded search that found no violation in this protocol, or None."""
-    covered = searched().get(name)
+    covered = load_searches().get(name)
     if covered is None:
         return None
     return {"search": f"playground search {name} {covered.options}", "states": covered.states}
 
 
-def _belongs_on_page(role: type[Role], module: str) -> bool:
+def _is_on_page(role: type[Role], module: str) -> bool:
     """Check whether a role belongs on this page: it is defined in the protocol's file, or in a
     shared module (named with a leading underscore) that has no page of its own.
     """
@@ -176,7 +176,7 @@ def _strategies(protocol: ProtocolFile, roles: list[type[Role]]) -> Iterator[dic
                 yield {"name": name, "role": role.__name__, "doc": doc}
 
 
-def _in_order(protocol: ProtocolFile) -> list[type[Event]]:
+def _ordered_events(protocol: ProtocolFile) -> list[type[Event]]:
     """Return the events in the file's order, followed by those that it uses without naming them."""
     named = list(vars(protocol.module).values())
     handled = {e for role in protocol.roles for e in role.handlers}
@@ -185,7 +185,7 @@ def _in_order(protocol: ProtocolFile) -> list[type[Event]]:
     return sorted(events, key=lambda e: named.index(e) if e in named else len(named))
 
 
-def _kind(event: type[Event], senders: Mapping[type[Role], set[str]]) -> EventPage:
+def _event_page(event: type[Event], senders: Mapping[type[Role], set[str]]) -> EventPage:
     bases = (Message, Timer, Input, Output)
     what = next((b.__name__ for b in bases if issubclass(event, b)), event.__name__)
     return EventPage(
@@ -193,13 +193,13 @@ def _kind(event: type[Event], senders: Mapping[type[Role], set[str]]) -> EventPa
         what=what.lower(),
         label="" if event.label == event.__name__ else event.label,
         doc=_own_doc(event),
-        fields={name: name_of(kind) for name, kind in fields_of(event).items()},
+        fields={name: describe_type(kind) for name, kind in fields_of(event).items()},
         sent_by=[r.__name__ for r, names in senders.items() if event.__name__ in names],
-        handled_by=[r.__name__ for r in senders if _handles_itself(r, event, senders)],
+        handled_by=[r.__name__ for r in senders if _has_own_handler(r, event, senders)],
     )
 
 
-def _handles_itself(role: type[Role], event: type[Event], shown: Collection[type[Role]]) -> bool:
+def _has_own_handler(role: type[Role], event: type[Event], shown: Collection[type[Role]]) -> bool:
     """Check whether a role handles an event, unless it inherits the handler from a role on the
     page.
     """
@@ -215,7 +215,7 @@ def _own_doc(cls: type) -> str:
     return "" if doc.startswith(f"{cls.__name__}(") else doc
 
 
-def _sends(role: type[Role]) -> set[str]:
+def _called_names(role: type[Role]) -> set[str]:
     """Return the names that a role's code calls. Constructing a message counts as sending it."""
     tree = ast.parse(dedent(inspect.getsource(role)))
     called = [node.func for node in ast.walk(tree) if isinstance(node, ast.Call)]
@@ -223,12 +223,12 @@ def _sends(role: type[Role]) -> set[str]:
     return plain | {f.attr for f in called if isinstance(f, ast.Attribute)}
 
 
-def _role(protocol: ProtocolFile, role: type[Role]) -> RolePage:
+def _role_page(protocol: ProtocolFile, role: type[Role]) -> RolePage:
     own = {e: name for e, name in role.handlers.items() if name in vars(role)}
     return RolePage(
         name=role.__name__,
         doc=_own_doc(role),
-        fields=list(_fields(role)),
+        fields=list(_field_pages(role)),
         handlers=[
             HandlerPage(e.__name__, name, _doc_of(role, name), protocol.source(role, e))
             for e, name in own.items()
@@ -241,7 +241,7 @@ def _doc_of(role: type[Role], name: str) -> str:
     return inspect.cleandoc(getattr(role, name).__doc__ or "")
 
 
-def _fields(role: type[Role]) -> Iterator[FieldPage]:
+def _field_pages(role: type[Role]) -> Iterator[FieldPage]:
     defaults = role.__dataclass_fields__
     for name, kind in fields_of(role).items():
         if name == "pid":
@@ -251,38 +251,38 @@ def _fields(role: type[Role]) -> Iterator[FieldPage]:
             memory = "stable" if name in role.stable_fields else "volatile"
             default = defaults[name].default  # missing if setup() gives it, or it is computed
             first = None if default is MISSING else text(default)
-            yield FieldPage(name, name_of(kind), memory, first)
+            yield FieldPage(name, describe_type(kind), memory, first)
         else:
-            yield FieldPage(name, name_of(kind), "constant", None)
+            yield FieldPage(name, describe_type(kind), "constant", None)
 
 
 def _parameters(protocol: ProtocolFile) -> list[Parameter]:
     hints = get_type_hints(protocol.module.setup, include_extras=True)
     return [
-        Parameter(name, name_of(hints[name]), text(p.default))
+        Parameter(name, describe_type(hints[name]), text(p.default))
         for name, p in protocol.parameters.items()
     ]
 
 
-def _costs(protocol: ProtocolFile) -> Iterator[Cost]:
+def _measure_costs(protocol: ProtocolFile) -> Iterator[Cost]:
     """Yield the default set-up's cost, then that of each one-parameter change that alters it."""
-    base = _cost(protocol, {})
+    base = _measure_cost(protocol, {})
     yield base
     for name, values in _variations(protocol):
         for value in values:
             try:
-                cost = _cost(protocol, {name: value})
+                cost = _measure_cost(protocol, {name: value})
             except BadInput:  # the parameters may depend on each other
                 continue
-            if _numbers(cost) != _numbers(base):
+            if _cost_numbers(cost) != _cost_numbers(base):
                 yield cost
 
 
-def _numbers(cost: Cost) -> tuple[int | None, ...]:
+def _cost_numbers(cost: Cost) -> tuple[int | None, ...]:
     return cost.messages, cost.delays, cost.stable_writes
 
 
-def _cost(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Cost:
+def _measure_cost(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Cost:
     cost = run(Plan(protocol, setup)).cost
     name = ", ".join(f"{k}={text(v)}" for k, v in setup.items()) or "by default"
     return Cost(name, cost["total"], cost["delays"], cost["stable_writes"])
@@ -300,13 +300,13 @@ def _variations(protocol: ProtocolFile) -> Iterator[tuple[str, list[Any]]]:
             yield name, [value for value in get_args(kind) if value != default]
 
 
-def _scenarios(name: str) -> dict[str, str]:
+def _scenario_titles(name: str) -> dict[str, str]:
     """Return the titles of this protocol's scenarios, by name."""
     of = re.compile(rf"""^protocol\s*=\s*["']{re.escape(name)}["']""", re.MULTILINE)
     return {
-        lesson: scenarios.title(path)
+        lesson: scenarios.read_title(path)
         for lesson, path in scenarios.files().items()
-        if scenarios.has(of, path)
+        if scenarios.has_pattern(of, path)
     }
 
 
@@ -315,20 +315,20 @@ def model_sentences(model: Model) -> list[str]:
     faults = [word for word in ("lossy", "duplicating") if word in model.links]
     links = " and ".join(faults) if faults else "reliable"
     order = "keep their order (FIFO)" if model.fifo else "arrive in any order"
-    node = "node" if model.among is None else snake(model.among.__name__).replace("_", " ")
+    node = "node" if model.among is None else to_snake_case(model.among.__name__).replace("_", " ")
     nodes = f"1 {node} is" if model.crashes == 1 else f"{model.crashes} {node}s are"
     back = "may recover with their stable storage" if model.recovery else "never recover"
     byzantine = f"1 {node} is" if model.byzantine == 1 else f"{model.byzantine} {node}s are"
     others = ", and any number of other nodes" if model.among else ""
     else_down = "A crashed node counts as Byzantine." if model.byzantine else ""
     sentences = [
-        _TIMING[model.timing],
+        _TIMING_SENTENCES[model.timing],
         f"Links are {links}; messages {order}.",
         f"At most {nodes} down at a time{others}; crashed nodes {back}."
         if model.crashes
         else else_down or "No node crashes.",
         f"At most {byzantine} Byzantine{others}." if model.byzantine else "No node is Byzantine.",
-        _AUTH[model.auth],
+        _AUTH_SENTENCES[model.auth],
     ]
     if model.capacity:
         sentences.append(f"A link holds at most {model.capacity} of each message kind.")
@@ -341,12 +341,12 @@ def model_sentences(model: Model) -> list[str]:
     return sentences
 
 
-_TIMING = {
+_TIMING_SENTENCES = {
     "async": "Asynchronous: a message or a step may take arbitrarily long.",
     "rounds": "Synchronous, in rounds: a message arrives in the round in which it is sent.",
     "timed": "Each node has a clock.",
 }
-_AUTH = {
+_AUTH_SENTENCES = {
     "none": "A sender may impersonate another node.",
     "channel": "Channels are authenticated: a receiver knows the sender of each message.",
     "mac": "Messages carry authentication codes.",

@@ -28,7 +28,7 @@ class Address:
         host = host.removeprefix("[").removesuffix("]")
         if "/" in host or (":" in host and not _is_numeric(host)):
             raise BadInput(f"--host takes a name or an IP address, not {host}; see --public-url")
-        if public and (_origin(public) is None or set("?#{}") & set(public)):
+        if public and (_parse_origin(public) is None or set("?#{}") & set(public)):
             like = "https://example.org/playground/"
             raise BadInput(f"--public-url takes the address of the page, such as {like}")
         return cls(host, port, f"{public.rstrip('/')}/" if public else "")
@@ -50,16 +50,16 @@ class Address:
         name of their own at this machine (DNS rebinding).  So a name must be known to be ours, or
         come from a proxy: a page can't add headers to the request for a WebSocket.
         """
-        page = _origin(origin)
+        page = _parse_origin(origin)
         if page is None:
             return False
         scheme, name, _ = page
         proxy = forwarded.partition(",")[0].strip()
-        if page in (_origin(self.public), _origin(f"{scheme}://{proxy}")):
+        if page in (_parse_origin(self.public), _parse_origin(f"{scheme}://{proxy}")):
             return True
-        return page == _origin(f"{scheme}://{asked}") and self._is_ours(name)
+        return page == _parse_origin(f"{scheme}://{asked}") and self._is_own_host(name)
 
-    def _is_ours(self, name: str) -> bool:
+    def _is_own_host(self, name: str) -> bool:
         machine = socket.gethostname().lower()
         short = machine.partition(".")[0]
         if _is_numeric(name) or name in (
@@ -78,7 +78,7 @@ class Address:
         return socket.getfqdn().lower()
 
 
-def _origin(url: str) -> tuple[str, str, int] | None:
+def _parse_origin(url: str) -> tuple[str, str, int] | None:
     try:
         parts = urlsplit(url)
         if parts.scheme in PORTS and parts.hostname:

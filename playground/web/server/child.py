@@ -13,14 +13,14 @@ from subprocess import PIPE
 from typing import Any
 
 COMMAND = "import sys; sys.path[:] = sys.argv[1:]; import playground.web.server.main as m; m.main()"
-TERMINAL = {"TERM": "xterm-256color", "COLORTERM": "truecolor"}
+TERMINAL_VARIABLES = {"TERM": "xterm-256color", "COLORTERM": "truecolor"}
 
-MAX_LINE = 2**26
-START, GRACE = 120.0, 3.0
+MAX_LINE_BYTES = 2**26
+START_TIMEOUT, GRACE_SECONDS = 120.0, 3.0
 """Seconds that a child has for its first message, and to exit before it is killed."""
 
 
-class Failed(Exception):
+class ChildFailed(Exception):
     """The app has ended or never started.  The details are for the server's owner."""
 
 
@@ -35,25 +35,25 @@ class Child:
             await self._input.drain()
 
     async def messages(self) -> AsyncIterator[tuple[str, Any]]:
-        """Yield what the app sends.  Raises Failed, since it never ends by itself."""
+        """Yield what the app sends.  Raises ChildFailed, since it never ends by itself."""
         try:
-            line = await asyncio.wait_for(self._output.readline(), START)
+            line = await asyncio.wait_for(self._output.readline(), START_TIMEOUT)
             while line.endswith(b"\n"):
                 kind, value = json.loads(line)
                 if kind == "ended":
-                    raise Failed(value)
+                    raise ChildFailed(value)
                 yield kind, value
                 line = await self._output.readline()
         except TimeoutError:
-            raise Failed(f"it showed nothing within {START:.0f} seconds") from None
+            raise ChildFailed(f"it showed nothing within {START_TIMEOUT:.0f} seconds") from None
         except ValueError as error:
-            raise Failed(f"its output can't be read: {error}") from None
-        raise Failed(f"its process ended with status {await self._process.wait()}")
+            raise ChildFailed(f"its output can't be read: {error}") from None
+        raise ChildFailed(f"its process ended with status {await self._process.wait()}")
 
     async def stop(self) -> None:
         self._input.close()
         try:
-            await asyncio.wait_for(self._process.communicate(), GRACE)
+            await asyncio.wait_for(self._process.communicate(), GRACE_SECONDS)
         except (TimeoutError, RuntimeError):
             with suppress(ProcessLookupError):
                 self._process.kill()
@@ -61,22 +61,22 @@ class Child:
 
 
 @asynccontextmanager
-async def running(
+async def run_child(
     role: str, start: Any, folder: Path | None = None, environment: Mapping[str, str] = {}
 ) -> AsyncIterator[Child]:
-    """Run a child as a "visitor" or as the "audience".  Raises Failed."""
+    """Run a child as a "visitor" or as the "audience".  Raises ChildFailed."""
     try:
         process = await asyncio.create_subprocess_exec(
             *(sys.executable, "-c", COMMAND, *(str(Path(entry).absolute()) for entry in sys.path)),
             stdin=PIPE,
             stdout=PIPE,
             cwd=folder,
-            env={**os.environ, **TERMINAL, **environment},
-            limit=MAX_LINE,
+            env={**os.environ, **TERMINAL_VARIABLES, **environment},
+            limit=MAX_LINE_BYTES,
             start_new_session=True,  # ctrl+c is for the server, which then ends its children
         )
     except OSError as error:
-        raise Failed(f"its process can't be started: {error}") from None
+        raise ChildFailed(f"its process can't be started: {error}") from None
     child = Child(process)
     try:
         await child.send(role, start)

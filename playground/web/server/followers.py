@@ -5,13 +5,13 @@ from __future__ import annotations
 import asyncio
 from itertools import zip_longest
 
-from playground.web.server.child import Failed, running
-from playground.web.server.viewer import Viewer, until_first
+from playground.web.server.child import ChildFailed, run_child
+from playground.web.server.viewer import Viewer, run_until_first
 
-WIDE, NARROW = (120, 34), (80, 24)
+WIDE_SIZE, NARROW_SIZE = (120, 34), (80, 24)
 """The sizes in which the lecture is rendered.  The page scales one of them to its window."""
 
-CLEAR = b"\x1b[?25l\x1b[?7l\x1b[0m\x1b[2J"
+CLEAR_SEQUENCE = b"\x1b[?25l\x1b[?7l\x1b[0m\x1b[2J"
 
 
 class Broadcast:
@@ -23,29 +23,32 @@ class Broadcast:
         self._whole = self._difference = b""
         self._changed = asyncio.Event()
         self.rendering = asyncio.create_task(self._render(width, height))
-        self._failure: Failed | None = None
+        self._failure: ChildFailed | None = None
 
     async def _render(self, width: int, height: int) -> None:
         try:
-            async with running(
+            async with run_child(
                 "audience", {"arrival": {"width": width, "height": height}}
             ) as child:
                 async for _, rows in child.messages():
                     if rows != self._rows:
                         self._publish(rows)
-        except Failed as failure:
+        except ChildFailed as failure:
             self._failure = failure
             self._changed.set()
 
     def _publish(self, rows: list[str]) -> None:
-        self._whole, self._difference = CLEAR + _drawn(rows, []), _drawn(rows, self._rows)
+        self._whole, self._difference = (
+            CLEAR_SEQUENCE + _diff_frames(rows, []),
+            _diff_frames(rows, self._rows),
+        )
         self._rows = rows
         self._number += 1
         changed, self._changed = self._changed, asyncio.Event()
         changed.set()
 
     async def show(self, viewer: Viewer) -> None:
-        """Keep the viewer up to date.  Raises Failed."""
+        """Keep the viewer up to date.  Raises ChildFailed."""
         seen = 0
         while self._failure is None:
             if seen == self._number:
@@ -57,7 +60,7 @@ class Broadcast:
         raise self._failure
 
 
-def _drawn(rows: list[str], before: list[str]) -> bytes:
+def _diff_frames(rows: list[str], before: list[str]) -> bytes:
     """Return the output that turns one frame into the next."""
     pairs = enumerate(zip_longest(rows, before[: len(rows)]), 1)
     changed = (f"\x1b[{number};1H{row}" for number, (row, old) in pairs if row != old)
@@ -69,7 +72,7 @@ class Followers:
         self._broadcasts: dict[tuple[int, int], Broadcast] = {}
 
     async def serve(self, viewer: Viewer) -> None:
-        """Return when the viewer has left.  Raises Failed."""
+        """Return when the viewer has left.  Raises ChildFailed."""
 
         async def until_resized() -> None:
             async for kind, _ in viewer.messages():  # nothing else reaches the lecture
@@ -77,10 +80,14 @@ class Followers:
                     return
 
         while not viewer.socket.closed:
-            await until_first(until_resized(), self._broadcast(viewer).show(viewer))
+            await run_until_first(until_resized(), self._broadcast_for(viewer).show(viewer))
 
-    def _broadcast(self, viewer: Viewer) -> Broadcast:
-        size = WIDE if viewer.width >= WIDE[0] and viewer.height >= WIDE[1] else NARROW
+    def _broadcast_for(self, viewer: Viewer) -> Broadcast:
+        size = (
+            WIDE_SIZE
+            if viewer.width >= WIDE_SIZE[0] and viewer.height >= WIDE_SIZE[1]
+            else NARROW_SIZE
+        )
         if size not in self._broadcasts or self._broadcasts[size].rendering.done():
             self._broadcasts[size] = Broadcast(*size)
         return self._broadcasts[size]

@@ -13,7 +13,7 @@ from playground.web.visitor.app import STYLES
 from playground.web.visitor.driver import PageDriver
 from playground.web.visitor.page import Page
 
-SETTLE = 0.04
+FRAME_DELAY = 0.04
 """Seconds for which changes are gathered into one frame."""
 
 
@@ -32,7 +32,7 @@ class FrameApp(Playground):
     def post_display_hook(self) -> None:
         if not self._due:
             self._due = True
-            asyncio.get_running_loop().call_later(SETTLE, self.call_later, self._send_frame)
+            asyncio.get_running_loop().call_later(FRAME_DELAY, self.call_later, self._send_frame)
 
     def _send_frame(self) -> None:
         self._due = False

@@ -19,18 +19,18 @@ from aiohttp import WSCloseCode, web
 
 from playground.text.errors import BadInput
 from playground.web.server.access import Address
-from playground.web.server.child import Failed
-from playground.web.server.followers import NARROW, WIDE, Followers
+from playground.web.server.child import ChildFailed
+from playground.web.server.followers import NARROW_SIZE, WIDE_SIZE, Followers
 from playground.web.server.viewer import Viewer
 from playground.web.server.visitors import Visitors
 
-STATIC = Path(__file__).parents[1] / "static"
+STATIC_FOLDER = Path(__file__).parents[1] / "static"
 
-HEARTBEAT = 30.0
+HEARTBEAT_SECONDS = 30.0
 """Seconds between pings, which keep proxies from closing a socket and free the place of a viewer
 that has vanished."""
 
-MAX_MESSAGE = 2**20
+MAX_MESSAGE_BYTES = 2**20
 MAX_REQUEST_LINE = 2**16
 """A link is part of the request for a socket."""
 
@@ -57,13 +57,13 @@ class Server:
         terminal = str(files("textual_serve") / "static")
         # A proxy may or may not remove its path, and the page uses relative addresses only.
         for prefix in dict.fromkeys((self._address.prefix, "")):
-            app.router.add_get(f"{prefix}/", self._page)
-            app.router.add_get(f"{prefix}/ws", self._socket)
-            app.router.add_get(f"{prefix}/download/{{key}}", self._download)
+            app.router.add_get(f"{prefix}/", self._serve_page)
+            app.router.add_get(f"{prefix}/ws", self._serve_socket)
+            app.router.add_get(f"{prefix}/download/{{key}}", self._serve_download)
             app.router.add_static(f"{prefix}/static", terminal)
-            app.router.add_static(f"{prefix}/page", STATIC)
+            app.router.add_static(f"{prefix}/page", STATIC_FOLDER)
             if prefix:
-                app.router.add_get(prefix, self._page)
+                app.router.add_get(prefix, self._serve_page)
         app.on_shutdown.append(self._shut_down)
         return app
 
@@ -79,19 +79,21 @@ class Server:
             try:  # asyncio would restrict "::" to IPv6
                 await web.TCPSite(runner, None if host == "::" else host or None, port).start()
             except (OSError, UnicodeError) as error:
-                raise BadInput(f"port {port} of {host} can't be used: {_reason(error)}") from None
+                raise BadInput(
+                    f"port {port} of {host} can't be used: {_describe_error(error)}"
+                ) from None
             ready()
             await stop.wait()
         finally:
             await runner.cleanup()
 
-    async def _page(self, _: web.Request) -> web.Response:
-        sizes = [WIDE, NARROW] if isinstance(self._viewers, Followers) else None
-        page = Template((STATIC / "served.html").read_text(encoding="utf-8"))
+    async def _serve_page(self, _: web.Request) -> web.Response:
+        sizes = [WIDE_SIZE, NARROW_SIZE] if isinstance(self._viewers, Followers) else None
+        page = Template((STATIC_FOLDER / "served.html").read_text(encoding="utf-8"))
         text = page.substitute(title=html.escape(self._title), sizes=json.dumps(sizes))
         return web.Response(text=text, content_type="text/html")
 
-    async def _socket(self, request: web.Request) -> web.WebSocketResponse:
+    async def _serve_socket(self, request: web.Request) -> web.WebSocketResponse:
         origin = request.headers.get("Origin", "")
         forwarded = request.headers.get("X-Forwarded-Host", "")
         if not self._address.admits(origin, request.host, forwarded):
@@ -101,7 +103,10 @@ class Server:
         # Compressing the same frame for each follower would cost more than rendering it.
         compress = isinstance(self._viewers, Visitors)
         socket = web.WebSocketResponse(
-            heartbeat=HEARTBEAT, compress=compress, max_msg_size=MAX_MESSAGE, timeout=2
+            heartbeat=HEARTBEAT_SECONDS,
+            compress=compress,
+            max_msg_size=MAX_MESSAGE_BYTES,
+            timeout=2,
         )
         await socket.prepare(request)
         viewer = Viewer(socket, request.query)
@@ -115,7 +120,7 @@ class Server:
             await self._viewers.serve(viewer)
         except ConnectionError:
             pass
-        except Failed as failure:
+        except ChildFailed as failure:
             self._report_once(f"the app of a viewer has ended: {failure}")
             told = "The app has ended unexpectedly. The terminal of the server says why."
             await viewer.end(told, WSCloseCode.INTERNAL_ERROR)
@@ -123,7 +128,7 @@ class Server:
             self._present.remove(viewer)
         return socket
 
-    async def _download(self, request: web.Request) -> web.Response:
+    async def _serve_download(self, request: web.Request) -> web.Response:
         waiting = self._viewers.downloads if isinstance(self._viewers, Visitors) else {}
         if request.match_info["key"] not in waiting:
             raise web.HTTPNotFound(text="This download has expired; save the run again.")
@@ -147,7 +152,7 @@ class Server:
             self._report(sentence)
 
 
-def _reason(error: OSError | UnicodeError) -> str:
+def _describe_error(error: OSError | UnicodeError) -> str:
     number = getattr(error, "errno", None)
     if number == errno.EADDRINUSE:
         return "it is in use; choose another with --port"

@@ -18,7 +18,10 @@ class Viewer:
     def __init__(self, socket: web.WebSocketResponse, query: Mapping[str, str]) -> None:
         self.socket = socket
         self.query = query
-        self.width, self.height = _number(query, "width", 80), _number(query, "height", 24)
+        self.width, self.height = (
+            _read_number(query, "width", 80),
+            _read_number(query, "height", 24),
+        )
 
     async def send(self, kind: str, value: Any) -> None:
         await self.socket.send_json([kind, value])
@@ -48,7 +51,7 @@ class Viewer:
         await self.socket.close(code=code, message=sentence.encode("ascii", "replace")[:120])
 
 
-async def until_first(*work: Coroutine[Any, Any, None]) -> None:
+async def run_until_first(*work: Coroutine[Any, Any, None]) -> None:
     """Run these together until one of them returns or raises."""
     tasks = [asyncio.create_task(each) for each in work]
     try:
@@ -61,7 +64,7 @@ async def until_first(*work: Coroutine[Any, Any, None]) -> None:
         task.result()
 
 
-def _number(query: Mapping[str, str], name: str, default: int) -> int:
+def _read_number(query: Mapping[str, str], name: str, default: int) -> int:
     try:
         return int(query[name])
     except (KeyError, ValueError):

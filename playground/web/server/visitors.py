@@ -12,23 +12,23 @@ from hashlib import sha256
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from playground.folders import OVERRIDE, data_folder
+from playground.folders import DATA_VARIABLE, data_folder
 from playground.web.links import Link
-from playground.web.server.child import Child, Failed, running
-from playground.web.server.viewer import Viewer, until_first
-from playground.web.shared import Shared
+from playground.web.server.child import Child, ChildFailed, run_child
+from playground.web.server.viewer import Viewer, run_until_first
+from playground.web.shared import SharedFiles
 
-KEPT = 500
+MAX_FOLDERS = 500
 """Folders of visitors that are kept; those that were unused for the longest go first."""
 
-DOWNLOADS = 50
+MAX_DOWNLOADS = 50
 """Files that may wait for their download."""
 
-RELAYED = ("place", "copy", "link")
+RELAYED_KINDS = ("place", "copy", "link")
 
 
 class Visitors:
-    def __init__(self, name: str, shared: Shared) -> None:
+    def __init__(self, name: str, shared: SharedFiles) -> None:
         """`name` is what a visitor gets without a link."""
         self._first = Link(name).suffix()
         self._shared = shared
@@ -37,7 +37,7 @@ class Visitors:
         """The name and text of each file, by an unguessable key."""
 
     async def serve(self, viewer: Viewer) -> None:
-        """Return when the viewer has left.  Raises Failed."""
+        """Return when the viewer has left.  Raises ChildFailed."""
         link = viewer.query.get("link", "")
         if "open=" not in link and "resumed" not in viewer.query:  # else it may be the menu
             link = f"{self._first}&{link.removeprefix('?')}"
@@ -48,30 +48,32 @@ class Visitors:
             "journal": viewer.query.get("journal", ""),
         }
         start = {"arrival": arrival, "listed": self._shared.listed, "files": [*self._shared.files]}
-        with self._home(viewer.query.get("visitor", "")) as home:
-            environment = {OVERRIDE: str(home / "data")}
-            async with running("visitor", start, home / "files", environment) as child:
-                await until_first(self._to_app(viewer, child), self._to_page(child, viewer))
+        with self._open_home(viewer.query.get("visitor", "")) as home:
+            environment = {DATA_VARIABLE: str(home / "data")}
+            async with run_child("visitor", start, home / "files", environment) as child:
+                await run_until_first(
+                    self._relay_to_app(viewer, child), self._relay_to_page(child, viewer)
+                )
 
-    async def _to_app(self, viewer: Viewer, child: Child) -> None:
+    async def _relay_to_app(self, viewer: Viewer, child: Child) -> None:
         async for kind, value in viewer.messages():
             await child.send(kind, value)
 
-    async def _to_page(self, child: Child, viewer: Viewer) -> None:
+    async def _relay_to_page(self, child: Child, viewer: Viewer) -> None:
         async for kind, value in child.messages():
             if kind == "output":
                 await viewer.socket.send_bytes(value.encode(errors="replace"))
             elif kind == "download":
                 key = os.urandom(16).hex()
                 self.downloads[key] = value["name"], value["text"]
-                if len(self.downloads) > DOWNLOADS:
+                if len(self.downloads) > MAX_DOWNLOADS:
                     self.downloads.popitem(last=False)
                 await viewer.send("deliver_file_start", key)
-            elif kind in RELAYED:
+            elif kind in RELAYED_KINDS:
                 await viewer.send(kind, value)
 
     @contextmanager
-    def _home(self, token: str) -> Iterator[Path]:
+    def _open_home(self, token: str) -> Iterator[Path]:
         """Yield the folder of the browser with this secret token; a temporary one without."""
         with TemporaryDirectory(ignore_cleanup_errors=True) as temporary:
             root = data_folder().absolute() / "visitors"
@@ -82,7 +84,7 @@ class Visitors:
                 os.utime(home)
                 self._shared.copy_to(home / "files")
             except OSError as error:
-                raise Failed(f"{error.filename} can't be used: {error.strerror}") from None
+                raise ChildFailed(f"{error.filename} can't be used: {error.strerror}") from None
             self._present.append(home)
             try:
                 self._prune(root)
@@ -93,6 +95,6 @@ class Visitors:
     def _prune(self, root: Path) -> None:
         with suppress(OSError):
             homes = [home for home in root.iterdir() if re.fullmatch("[0-9a-f]{32}", home.name)]
-            for home in sorted(homes, key=lambda home: home.stat().st_mtime)[:-KEPT]:
+            for home in sorted(homes, key=lambda home: home.stat().st_mtime)[:-MAX_FOLDERS]:
                 if home not in self._present:
                     shutil.rmtree(home)

@@ -15,38 +15,38 @@ from pathlib import Path
 from string import Template
 from tempfile import TemporaryDirectory
 
-from playground.text.encodings import text_or_nothing
+from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
 from playground.text.writing import write_text
-from playground.web.shared import Shared
+from playground.web.shared import SharedFiles
 from playground.web.site import runtime
-from playground.web.site.pack import compressed, pack, with_bytecode
-from playground.web.wasm.paths import FILES, MANIFEST, PACKAGES, STANDARD_LIBRARY
+from playground.web.site.pack import compress, pack, with_bytecode
+from playground.web.wasm.paths import FILES_FOLDER, MANIFEST, PACKAGES, STANDARD_LIBRARY
 
 ROOT = Path(__file__).parents[3]
-STATIC = Path(__file__).parents[1] / "static"
+STATIC_FOLDER = Path(__file__).parents[1] / "static"
 
-MARK = '<meta name="generator" content="playground site">'
-ASSETS = re.compile(r"assets-[0-9a-f]{12}")
+GENERATOR_TAG = '<meta name="generator" content="playground site">'
+ASSETS_PATTERN = re.compile(r"assets-[0-9a-f]{12}")
 SCRIPTS = ("shell.css", "shell.js", "site.js", "storage.js", "searchers.js", "python.js")
 
-UNUSED = re.compile(r"pygments/(lexers/(?!__init__|_mapping|python|special)|formatters/)")
+UNUSED_FILES = re.compile(r"pygments/(lexers/(?!__init__|_mapping|python|special)|formatters/)")
 """Parts of the libraries that the app never imports, and that would add a megabyte."""
 
 
-def build(folder: Path, shared: Shared, say: Callable[[str], None]) -> int:
+def build(folder: Path, shared: SharedFiles, say: Callable[[str], None]) -> int:
     """Write the site into the folder, and return its size in bytes.  Raises BadInput."""
     _check(folder)
     runtime.fetch(say)
-    node = runtime.tool("node")
+    node = runtime.find_tool("node")
     say("Checking and compiling the app ...")
-    pyodide = npm_package(runtime.PYODIDE)
+    pyodide = read_npm_package(runtime.PYODIDE)
     files = dict(_python_files(shared))
     bytecode, picture = _rehearse(node, pyodide, files, say)
     files[STANDARD_LIBRARY] = pyodide["python_stdlib.zip"]
-    assets = dict(_scripts(pyodide))
+    assets = dict(_script_files(pyodide))
     assets["picture.svg"] = picture
-    assets["python.bin"] = compressed(pyodide["pyodide.asm.wasm"])
+    assets["python.bin"] = compress(pyodide["pyodide.asm.wasm"])
     assets["files.bin"] = pack(with_bytecode(files, bytecode))
     _write(folder, assets, json.loads(pyodide["pyodide-lock.json"])["info"])
     return sum(map(len, assets.values()))
@@ -59,20 +59,20 @@ def _check(folder: Path) -> None:
     existing = next(path for path in (folder, *folder.absolute().parents) if path.exists())
     if not (existing.is_dir() and os.access(existing, os.W_OK)):
         raise BadInput(f"{folder} can't be written; choose another folder")
-    if index.exists() and MARK not in text_or_nothing(index):
+    if index.exists() and GENERATOR_TAG not in try_read_text(index):
         raise BadInput(f"{index} is not the page of a playground; choose another folder")
 
 
-def npm_package(pin: runtime.Pin) -> dict[str, bytes]:
-    with tarfile.open(runtime.cache() / pin.file) as archive:
+def read_npm_package(pin: runtime.Pin) -> dict[str, bytes]:
+    with tarfile.open(runtime.cache_folder() / pin.file) as archive:
         files = ((member.name, archive.extractfile(member)) for member in archive)
         return {name.removeprefix("package/"): file.read() for name, file in files if file}
 
 
-def _scripts(pyodide: Mapping[str, bytes]) -> Iterator[tuple[str, bytes]]:
+def _script_files(pyodide: Mapping[str, bytes]) -> Iterator[tuple[str, bytes]]:
     """Yield the page's files.  Modules end in .js, as some hosts don't know the type of .mjs."""
-    xterm, fit = npm_package(runtime.XTERM), npm_package(runtime.FIT)
-    yield from ((name, (STATIC / name).read_bytes()) for name in SCRIPTS)
+    xterm, fit = read_npm_package(runtime.XTERM), read_npm_package(runtime.FIT_ADDON)
+    yield from ((name, (STATIC_FOLDER / name).read_bytes()) for name in SCRIPTS)
     yield "xterm.css", xterm["css/xterm.css"]
     yield "xterm-LICENSE.txt", xterm["LICENSE"]
     for name, module in (
@@ -84,19 +84,21 @@ def _scripts(pyodide: Mapping[str, bytes]) -> Iterator[tuple[str, bytes]]:
         yield name, re.sub(rb"//# sourceMappingURL=\S+\s*\Z", b"", module)
 
 
-def _python_files(shared: Shared) -> Iterator[tuple[str, bytes]]:
+def _python_files(shared: SharedFiles) -> Iterator[tuple[str, bytes]]:
     """Yield the libraries, the playground and the lecturer's files, by their paths in Pyodide."""
     for pin in runtime.WHEELS:
-        with zipfile.ZipFile(runtime.cache() / pin.file) as wheel:
+        with zipfile.ZipFile(runtime.cache_folder() / pin.file) as wheel:
             for name in wheel.namelist():
-                if not name.endswith(("/", ".pyi", "/RECORD")) and not UNUSED.match(name):
+                if not name.endswith(("/", ".pyi", "/RECORD")) and not UNUSED_FILES.match(name):
                     yield f"{PACKAGES}/{name}", wheel.read(name)
     for package in ("playground", "protocols", "scenarios"):
         for path in (ROOT / package).rglob("*"):
             if path.suffix in (".py", ".toml", ".tcss", ".txt") and path.is_file():
                 yield f"{PACKAGES}/{path.relative_to(ROOT).as_posix()}", path.read_bytes()
-    yield from ((f"{FILES}/{name}", path.read_bytes()) for name, path in shared.files.items())
-    yield f"{FILES}/.keep", b""
+    yield from (
+        (f"{FILES_FOLDER}/{name}", path.read_bytes()) for name, path in shared.files.items()
+    )
+    yield f"{FILES_FOLDER}/.keep", b""
     yield MANIFEST, json.dumps({"listed": shared.listed, "files": [*shared.files]}).encode()
 
 
@@ -132,13 +134,13 @@ def _write(folder: Path, assets: Mapping[str, bytes], pyodide: object) -> None:
     name = f"assets-{hashlib.sha256(b''.join(assets.values())).hexdigest()[:12]}"
     write_all(folder / name, assets)
     sizes = {file: len(assets[file]) for file in ("python.bin", "files.bin")}
-    page = Template((STATIC / "site.html").read_text(encoding="utf-8"))
+    page = Template((STATIC_FOLDER / "site.html").read_text(encoding="utf-8"))
     settings = json.dumps({"sizes": sizes, "pyodide": pyodide})
     # Only the replaced page's assets are ours to delete, unless a copy of it still needs them.
-    replaced = set(ASSETS.findall(text_or_nothing(folder / "index.html")))
+    replaced = set(ASSETS_PATTERN.findall(try_read_text(folder / "index.html")))
     write_text(page.substitute(assets=name, settings=settings), folder / "index.html")
     needed = {
-        old for kept in folder.glob("*.html") for old in ASSETS.findall(text_or_nothing(kept))
+        old for kept in folder.glob("*.html") for old in ASSETS_PATTERN.findall(try_read_text(kept))
     }
     for old in replaced - needed:
         shutil.rmtree(folder / old, ignore_errors=True)

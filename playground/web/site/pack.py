@@ -14,10 +14,10 @@ from playground.web.wasm.paths import STANDARD_LIBRARY
 def pack(files: Mapping[str, bytes]) -> bytes:
     """Return a line of JSON with the path and size of each file, then the files; compressed."""
     index = json.dumps([[path, len(content)] for path, content in files.items()])
-    return compressed(b"".join([index.encode(), b"\n", *files.values()]))
+    return compress(b"".join([index.encode(), b"\n", *files.values()]))
 
 
-def compressed(content: bytes) -> bytes:
+def compress(content: bytes) -> bytes:
     """Not every host compresses, so the page gets gzip and unpacks it itself."""
     return gzip.compress(content, 6, mtime=0)
 

@@ -25,7 +25,7 @@ class Pin(NamedTuple):
     sha256: str
 
 
-def _wheel(name: str, version: str, sha256: str, tag: str = "py3-none-any") -> Pin:
+def _pin_wheel(name: str, version: str, sha256: str, tag: str = "py3-none-any") -> Pin:
     return Pin(f"{name}=={version}", f"{name}-{version}-{tag}.whl", sha256)
 
 
@@ -41,35 +41,45 @@ XTERM = Pin(
     "xterm-xterm-6.0.0.tgz",
     "908e66e04af6c8dc6b00dd3b54de088e2e81e5ed866284fd6c2fb3c2d1c7a3f6",
 )
-FIT = Pin(
+FIT_ADDON = Pin(
     "@xterm/addon-fit@0.11.0",
     "xterm-addon-fit-0.11.0.tgz",
     "26003b4517a132b64e4ff228fd88a5fda3fff5e606c76093f6dcff772e9ecec0",
 )
 WHEELS = (
-    _wheel(
+    _pin_wheel(
         "markdown_it_py",
         "4.4.0",
         "54aabf22be5c222fb6267aa11bed4c616658c7cee1ba0dc9bd87a1e3258395ad",
     ),
-    _wheel("mdurl", "0.1.2", "84008a41e51615a49fc9966191ff91509e3c40b939176e643fd50a5c2196b8f8"),
-    _wheel(
+    _pin_wheel(
+        "mdurl", "0.1.2", "84008a41e51615a49fc9966191ff91509e3c40b939176e643fd50a5c2196b8f8"
+    ),
+    _pin_wheel(
         "msgspec",
         "0.23.0",
         "1836f50ad87e7c56600b648a1b75c3bbcce62835cb1f489435fc5fee8d068831",
         f"cp314-cp314-{PLATFORM}",
     ),
-    _wheel(
+    _pin_wheel(
         "platformdirs", "4.16.0", "b1e850499b77dd0c1d949a34c72f54efa964c59e66eb94bcc9ea05ceeb33dc18"
     ),
-    _wheel(
+    _pin_wheel(
         "pygments", "2.21.1", "25abec17e464ad42ce80606a0f2f9d9097c59868e168ec41f28620c1d74f15e6"
     ),
-    _wheel("rich", "15.0.0", "33bd4ef74232fb73fe9279a257718407f169c09b78a87ad3d296f548e27de0bb"),
-    _wheel("textual", "8.2.8", "267375fd402dc8d981457212efa71f0e3365fd17bba144ba9bb3ed7563cb374a"),
-    _wheel("tomli", "2.5.0", "32a7b79ac57a2e83670ce329ccf675798bc5a2094783a63676866b70503f2e2b"),
-    _wheel("tomli_w", "1.2.0", "188306098d013b691fcadc011abd66727d3c414c571bb01b1a174ba8c983cf90"),
-    _wheel(
+    _pin_wheel(
+        "rich", "15.0.0", "33bd4ef74232fb73fe9279a257718407f169c09b78a87ad3d296f548e27de0bb"
+    ),
+    _pin_wheel(
+        "textual", "8.2.8", "267375fd402dc8d981457212efa71f0e3365fd17bba144ba9bb3ed7563cb374a"
+    ),
+    _pin_wheel(
+        "tomli", "2.5.0", "32a7b79ac57a2e83670ce329ccf675798bc5a2094783a63676866b70503f2e2b"
+    ),
+    _pin_wheel(
+        "tomli_w", "1.2.0", "188306098d013b691fcadc011abd66727d3c414c571bb01b1a174ba8c983cf90"
+    ),
+    _pin_wheel(
         "typing_extensions",
         "4.16.0",
         "481caa481374e813c1b176ada14e97f1f67a4539ce9cfeb3f350d78d6370c2e8",
@@ -77,31 +87,31 @@ WHEELS = (
 )
 
 
-def cache() -> Path:
+def cache_folder() -> Path:
     return user_cache_path("playground", appauthor=False) / "site"
 
 
 def fetch(say: Callable[[str], None]) -> None:
     """Make sure that the cache holds every pinned file.  Raises BadInput."""
-    for pins, command in (((PYODIDE, XTERM, FIT), _npm), (WHEELS, _pip)):
-        if missing := [pin for pin in pins if not _matches(cache() / pin.file, pin)]:
+    for pins, command in (((PYODIDE, XTERM, FIT_ADDON), _npm_command), (WHEELS, _pip_command)):
+        if missing := [pin for pin in pins if not _has_pinned_hash(cache_folder() / pin.file, pin)]:
             words = command()
             say(f"Fetching {', '.join(pin.requirement for pin in missing)} ...")
             _download(words, missing)
 
 
-def tool(name: str) -> str:
+def find_tool(name: str) -> str:
     """Return the path of npm or node.  Raises BadInput."""
     if path := shutil.which(name):
         return path
     raise BadInput(f"building a site needs {name}, which is not on the PATH; install Node.js")
 
 
-def _npm() -> list[str]:
-    return [tool("npm"), "pack", "--ignore-scripts", "--loglevel=error", "--pack-destination"]
+def _npm_command() -> list[str]:
+    return [find_tool("npm"), "pack", "--ignore-scripts", "--loglevel=error", "--pack-destination"]
 
 
-def _pip() -> list[str]:
+def _pip_command() -> list[str]:
     if importlib.util.find_spec("pip"):
         pip = [sys.executable, "-P", "-m", "pip"]
     elif path := shutil.which("pip3") or shutil.which("pip"):  # uv makes environments without pip
@@ -115,8 +125,8 @@ def _pip() -> list[str]:
 def _download(command: Sequence[str], pins: Sequence[Pin]) -> None:
     """Run a command that takes a folder and requirements.  It runs in the user's own working
     directory, whose .npmrc applies."""
-    cache().mkdir(parents=True, exist_ok=True)
-    with TemporaryDirectory(dir=cache()) as folder:
+    cache_folder().mkdir(parents=True, exist_ok=True)
+    with TemporaryDirectory(dir=cache_folder()) as folder:
         done = subprocess.run(
             [*command, folder, *(pin.requirement for pin in pins)],
             stdin=subprocess.DEVNULL,
@@ -126,20 +136,22 @@ def _download(command: Sequence[str], pins: Sequence[Pin]) -> None:
             check=False,
         )
         for pin in pins:
-            if _matches(Path(folder, pin.file), pin):
-                Path(folder, pin.file).replace(cache() / pin.file)
+            if _has_pinned_hash(Path(folder, pin.file), pin):
+                Path(folder, pin.file).replace(cache_folder() / pin.file)
             elif Path(folder, pin.file).exists():
                 raise BadInput(f"{pin.file} does not have its pinned checksum, so it is not used")
-    if missing := [pin.requirement for pin in pins if not _matches(cache() / pin.file, pin)]:
-        raise BadInput(f"could not fetch {', '.join(missing)}: {_reason(done.stderr)}")
+    if missing := [
+        pin.requirement for pin in pins if not _has_pinned_hash(cache_folder() / pin.file, pin)
+    ]:
+        raise BadInput(f"could not fetch {', '.join(missing)}: {_error_lines(done.stderr)}")
 
 
-def _reason(errors: str) -> str:
+def _error_lines(errors: str) -> str:
     """Return the first lines that npm or pip marked as errors."""
     lines = [line.strip() for line in errors.splitlines() if line.strip()]
     marked = [line for line in lines if "error" in line.lower()[:12]] or lines[-1:]
     return "; ".join(marked[:3]) or "no such file arrived"
 
 
-def _matches(path: Path, pin: Pin) -> bool:
+def _has_pinned_hash(path: Path, pin: Pin) -> bool:
     return path.is_file() and hashlib.sha256(path.read_bytes()).hexdigest() == pin.sha256

@@ -15,10 +15,10 @@ from textual.screen import Screen
 from playground.catalog.modules import confine_to
 from playground.config import Config
 from playground.text.errors import BadInput
-from playground.text.styled_text import visible
+from playground.text.styled_text import make_visible
 from playground.tui import host as hosts
 from playground.tui.app import Playground
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 from playground.tui.textual_internals import unhandled_exception
 from playground.web import links
 from playground.web.links import Link
@@ -31,13 +31,13 @@ from playground.web.visitor.page import Page
 if TYPE_CHECKING:
     from playground.tui.screens import play, presenter
 else:
-    play = later("playground.tui.screens.play")
-    presenter = later("playground.tui.screens.presenter")
+    play = lazy_import("playground.tui.screens.play")
+    presenter = lazy_import("playground.tui.screens.presenter")
 
 STYLES = str(Path(hosts.__file__).with_name(Playground.CSS_PATH))
 """Textual would look for the style sheet beside a subclass."""
 
-LINGER = 20.0
+NOTICE_SECONDS = 20.0
 """Seconds for which a notice about a link or an upload stays."""
 
 
@@ -59,12 +59,12 @@ class VisitorApp(Playground):
 
     def on_mount(self) -> None:
         if self._initial.problem:
-            self._complain(self._initial.problem)
+            self._show_error(self._initial.problem)
         if self._link.lecture and hasattr(self.screen, "action_lecture"):
             self.screen.call_later(self.screen.action_lecture)
 
-    def _complain(self, sentence: str) -> None:
-        self.notify(visible(sentence), severity="error", timeout=LINGER, markup=False)
+    def _show_error(self, sentence: str) -> None:
+        self.notify(make_visible(sentence), severity="error", timeout=NOTICE_SECONDS, markup=False)
 
     # ---- where the visitor is
 
@@ -106,14 +106,14 @@ class VisitorApp(Playground):
         elif event.value == "link":
             self.action_link()
         elif event.value == "menu":
-            await self._to_menu()
+            await self._go_to_menu()
         elif self.opened is None:
             self.notify("only the run of a scenario or protocol can be saved", markup=False)
         else:
             screen = next(s for s in reversed(self.screen_stack) if isinstance(s, play.Play))
             await screen.run_action("save")
 
-    async def _to_menu(self) -> None:
+    async def _go_to_menu(self) -> None:
         if (lecture := self._lecture) is not None:
             await lecture.run_action("leave")
         if self.opened is not None or link_to_screens(self.screen_stack).open:
@@ -126,7 +126,7 @@ class VisitorApp(Playground):
             elif (link := link_to_screens(self.screen_stack)).open in self._host.own_files():
                 raise BadInput(f"only you have {link.open}; send that file instead of a link")
         except BadInput as error:
-            self._complain(error.sentence)
+            self._show_error(error.sentence)
         else:
             self._page.send("link", link.suffix())
 
@@ -134,14 +134,14 @@ class VisitorApp(Playground):
         try:
             first = open_link(Link(self._host.upload(name, content)), self._host)
         except BadInput as error:
-            self._complain(str(error))
+            self._show_error(str(error))
             return
         self.clear_notifications()
         self._close_session()
         if first.session is not None:
             self._begin(first.session)
         elif first.screen is not None:
-            self._put(first.screen())
+            self._replace_screens(first.screen())
 
     def get_system_commands(self, screen: Screen[Any]) -> Iterable[SystemCommand]:
         yield SystemCommand("Copy a link", "A link to this run, to send.", self.action_link)

@@ -16,13 +16,13 @@ from textual.message import Message
 from playground.tui.textual_internals import create_input_parser, set_terminal_size
 from playground.web.visitor.page import Page
 
-SET_UP = "\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[?1000h\x1b[?1003h\x1b[?1006h\x1b[?2004h"
+SETUP_SEQUENCE = "\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[?1000h\x1b[?1003h\x1b[?1006h\x1b[?2004h"
 """The alternate screen, no cursor, no wrapping, all mouse events, and bracketed paste."""
 
 MAX_SIZE = Size(500, 200)
 """A page may claim any size, and the time to draw grows with it."""
 
-INCOMPLETE = 0.15
+ESCAPE_TIMEOUT = 0.15
 """Seconds after which an escape sequence is known to be incomplete."""
 
 
@@ -54,7 +54,9 @@ class PageDriver(Driver):
             self._written.clear()
 
     def start_application_mode(self) -> None:
-        self.write(SET_UP)  # sent with the first frame, until which the page shows its picture
+        self.write(
+            SETUP_SEQUENCE
+        )  # sent with the first frame, until which the page shows its picture
         self._resize(self._page.arrival.width, self._page.arrival.height)
         self._listening = asyncio.ensure_future(self._listen())
 
@@ -97,7 +99,7 @@ class PageDriver(Driver):
             self._process(self._parser.feed(data))
             if "\x1b" in data:
                 loop = asyncio.get_running_loop()
-                loop.call_later(INCOMPLETE, lambda: self._process(self._parser.tick()))
+                loop.call_later(ESCAPE_TIMEOUT, lambda: self._process(self._parser.tick()))
 
     def _process(self, messages: Iterable[Message]) -> None:
         for message in messages:

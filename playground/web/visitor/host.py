@@ -8,15 +8,15 @@ from pathlib import Path
 
 from playground.catalog import comparisons, course, courses, scenario
 from playground.catalog.comparison import load as load_comparison
-from playground.text.encodings import text_of
+from playground.text.encodings import read_text
 from playground.text.errors import BadInput
 from playground.tui.host import Host
 from playground.web.visitor.page import Page
 
-SHARED, YOURS = "this class", "yours"
+SHARED_FAMILY, OWN_FAMILY = "this class", "yours"
 """The menu families of the lecturer's files and of the visitor's."""
 
-MAX_UPLOAD = 1_000_000
+MAX_UPLOAD_BYTES = 1_000_000
 MAX_FILES = 200
 """Files that a visitor may keep."""
 
@@ -35,7 +35,9 @@ class VisitorHost(Host):
         return sorted(name for name in names if name not in self.shared)
 
     def files(self) -> dict[str, str]:
-        return dict.fromkeys(self.listed, SHARED) | dict.fromkeys(self.own_files(), YOURS)
+        return dict.fromkeys(self.listed, SHARED_FAMILY) | dict.fromkeys(
+            self.own_files(), OWN_FAMILY
+        )
 
     def check_save(self, path: Path) -> None:
         if path.parent != Path() or path.drive or not path.name.isprintable():
@@ -45,31 +47,31 @@ class VisitorHost(Host):
         if len(own := self.own_files()) >= MAX_FILES and path.name not in own:
             raise BadInput(f"you have {MAX_FILES} files here already; replace one of them")
 
-    def saved(self, path: Path) -> str:
-        self._page.download(path.name, text_of(path))
-        return f"downloaded {path.name}; it is also in the menu, under {YOURS}"
+    def announce_save(self, path: Path) -> str:
+        self._page.download(path.name, read_text(path))
+        return f"downloaded {path.name}; it is also in the menu, under {OWN_FAMILY}"
 
     def upload(self, name: str, content: bytes) -> str:
         """Keep an uploaded file and return its name, which replaces no other.  Raises BadInput."""
         given = Path(Path(name).name)
         if given.suffix.lower() != ".toml":
             raise BadInput(f"{given} is not a scenario; only .toml files can be opened here")
-        if len(content) > MAX_UPLOAD:
-            raise BadInput(f"{given} is larger than {MAX_UPLOAD // 10**6} MB")
+        if len(content) > MAX_UPLOAD_BYTES:
+            raise BadInput(f"{given} is larger than {MAX_UPLOAD_BYTES // 10**6} MB")
         paths = chain([given], (given.with_stem(f"{given.stem}_{n}") for n in count(2)))
         path = next(p for p in paths if not p.exists() or p.read_bytes() == content)
         if not path.exists():
             self.check_save(path)
             path.write_bytes(content)
             try:
-                _read(path)
+                _validate_file(path)
             except BadInput:
                 path.unlink()
                 raise
         return path.name
 
 
-def _read(path: Path) -> None:
+def _validate_file(path: Path) -> None:
     """Raise BadInput unless the file is a scenario, a comparison or a course."""
     if comparisons.exists(str(path)):
         load_comparison(path, [])

@@ -15,21 +15,21 @@ from playground.catalog import plugins
 from playground.catalog.arguments import as_notation
 from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import assumptions_of
-from playground.catalog.settings import assignments
+from playground.catalog.settings import format_settings
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.tui.lazy import later
+from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import OpenSession
 from playground.web.links import MAX_COMMANDS, Link
 from playground.web.visitor.host import VisitorHost
-from playground.web.visitor.opening import NEXT
+from playground.web.visitor.opening import NEXT_COMMAND
 
 if TYPE_CHECKING:
     from playground.tui.screens import compare, course, menu
 else:
-    compare = later("playground.tui.screens.compare")
-    course = later("playground.tui.screens.course")
-    menu = later("playground.tui.screens.menu")
+    compare = lazy_import("playground.tui.screens.compare")
+    course = lazy_import("playground.tui.screens.course")
+    menu = lazy_import("playground.tui.screens.menu")
 
 
 def link_to_screens(stack: Sequence[Screen[Any]]) -> Link:
@@ -39,11 +39,13 @@ def link_to_screens(stack: Sequence[Screen[Any]]) -> Link:
             break
         if isinstance(screen, course.CourseScreen):
             number = screen.place.number + 1 if isinstance(screen, course.Page) else None
-            return Link(_name(screen.place.file.path), number)
+            return Link(_link_name(screen.place.file.path), number)
         if isinstance(screen, compare.Compare):
             lanes, left = screen.side_by_side, screen.narrator.left
             until = lanes.done if left is None else left
-            turns = tuple(NEXT if turn.complete else turn.heading for turn in lanes.turns[until:])
+            turns = tuple(
+                NEXT_COMMAND if turn.complete else turn.heading for turn in lanes.turns[until:]
+            )
             return replace(_link_to_script(lanes.path, screen.place), until=until, do=turns)
     return Link()
 
@@ -57,7 +59,7 @@ def link_to_start(opened: OpenSession) -> Link:
 
 def link_to_run(opened: OpenSession, host: VisitorHost) -> Link:
     """Return a link that leads anybody to the present state.  Raises BadInput."""
-    from playground.session.playback.save import script
+    from playground.session.playback.save import script_lines
 
     session, playback = opened.session, opened.playback
     link, until, first = link_to_start(opened), 0, 0
@@ -70,11 +72,11 @@ def link_to_run(opened: OpenSession, host: VisitorHost) -> Link:
             until, first = until + 1, taken.stop - 1
     if session.state.step - first > MAX_COMMANDS:
         raise BadInput(f"a link holds at most {MAX_COMMANDS:,} steps; save the run instead")
-    return replace(link, until=until, do=tuple(script(session)[first:]))
+    return replace(link, until=until, do=tuple(script_lines(session)[first:]))
 
 
 def _link_to_script(path: Path, part: CoursePlace | None) -> Link:
-    return Link(_name(part.file.path), part.number + 1) if part else Link(_name(path))
+    return Link(_link_name(part.file.path), part.number + 1) if part else Link(_link_name(path))
 
 
 def _link_to_protocol(session: Session) -> Link:
@@ -88,16 +90,16 @@ def _link_to_protocol(session: Session) -> Link:
         k: as_notation(v) if isinstance(v, list | dict) else v for k, v in session.setup.items()
     }
     return Link(
-        _name(Path(name)) if name.lower().endswith(".py") else name,
-        set=tuple(assignments(setup)),
+        _link_name(Path(name)) if name.lower().endswith(".py") else name,
+        set=tuple(format_settings(setup)),
         model=tuple(model),
     )
 
 
-def _name(path: Path) -> str:
+def _link_name(path: Path) -> str:
     """Return the name by which a link opens this file."""
     path, here = path.resolve(), Path.cwd().resolve()
     if path.is_relative_to(here):
         return path.relative_to(here).as_posix()
-    others = {file.resolve(): name for name, file in plugins.scripts().items()}
+    others = {file.resolve(): name for name, file in plugins.find_scripts().items()}
     return others.get(path, f"{path.parent.name}/{path.stem}")

@@ -18,15 +18,15 @@ from textual.screen import Screen
 from playground.catalog import catalog, comparisons, course, courses, protocol_index, scenarios
 from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import Assumptions
-from playground.catalog.settings import playable_nodes, settings
-from playground.session.journal.journal import Journal, resuming
+from playground.catalog.settings import create_nodes, parse_settings
+from playground.session.journal.journal import Journal, begin_resume
 from playground.session.journal.last_session import folder
-from playground.session.long_run import LongTask, execute_all, steps_of
+from playground.session.long_run import LongTask, estimate_steps, execute_all
 from playground.session.session import Session
 from playground.text import commands as c
-from playground.text.errors import BadInput, nearest
+from playground.text.errors import BadInput, nearest_name
 from playground.text.grammar import parse
-from playground.tui.app import side_by_side
+from playground.tui.app import open_comparison
 from playground.tui.session.open_session import OpenSession
 from playground.web.links import Link
 from playground.web.visitor.host import VisitorHost
@@ -35,7 +35,7 @@ MAX_STEPS = 5000
 MAX_SECONDS = 10.0
 """The bounds of a link's replay."""
 
-NEXT = "next"
+NEXT_COMMAND = "next"
 """In a link to a comparison, a step of its script."""
 
 
@@ -50,60 +50,61 @@ class FirstScreen:
 
 def open_link(link: Link, host: VisitorHost, journal: str = "") -> FirstScreen:
     """Open a link, or resume the journal that was begun from it.  Raises BadInput."""
-    if opened := _resumed(journal):
+    if opened := _resume(journal):
         with suppress(BadInput):  # its course may be gone
-            opened.place = _part(_resolved(link.open, host), link.part)
+            opened.place = _find_part(_resolve_name(link.open, host), link.part)
         return FirstScreen(opened)
     if not link.open:
         return FirstScreen()
-    name = _resolved(link.open, host)
-    part = _part(name, link.part)
+    name = _resolve_name(link.open, host)
+    part = _find_part(name, link.part)
     if courses.exists(name):
         if part is None or part.script is None:
-            return _course(name, part, link)
+            return _open_course(name, part, link)
         name = str(part.script)
     if comparisons.exists(name):
-        return _comparison(name, part, link)
-    opened = _scenario(name, link) if scenarios.exists(name) else _protocol(name, link)
+        return _open_comparison(name, part, link)
+    opened = _open_scenario(name, link) if scenarios.exists(name) else _open_protocol(name, link)
     opened.place = part
     session = opened.session
-    problem = _replay(link.do, partial(_command, session), lambda: session.state.step)
+    problem = _replay(link.do, partial(_run_command, session), lambda: session.state.step)
     return FirstScreen(
-        opened, problem=problem or _short(link, opened.playback.total if opened.playback else 0)
+        opened,
+        problem=problem or _warn_if_short(link, opened.playback.total if opened.playback else 0),
     )
 
 
-def _resumed(journal: str) -> OpenSession | None:
+def _resume(journal: str) -> OpenSession | None:
     if not re.fullmatch(r"[0-9-]{1,40}\.journal", journal) or not (folder() / journal).exists():
         return None
-    task = resuming(folder() / journal)
-    task.go_on(MAX_SECONDS)
+    task = begin_resume(folder() / journal)
+    task.run_for(MAX_SECONDS)
     if not task.over:
         raise BadInput("your run is too long to resume at once; continue it from the menu")
-    return OpenSession.resumed(task)
+    return OpenSession.from_journal(task)
 
 
-def _resolved(name: str, host: VisitorHost) -> str:
+def _resolve_name(name: str, host: VisitorHost) -> str:
     """Return the file or the included name that is meant.  No other path gets past this."""
     files = [*host.listed, *sorted(host.shared), *host.own_files()]
     short = {Path(file).stem: file for file in reversed(host.listed)}
     if name in files or name in short:
         return short.get(name, name)
     if re.fullmatch(r"[A-Za-z0-9_-]{1,80}(/[A-Za-z0-9_-]{1,80})?", name):
-        kinds = (comparisons.exists, courses.exists, scenarios.exists, protocol_index.known)
+        kinds = (comparisons.exists, courses.exists, scenarios.exists, protocol_index.is_known)
         if any(exists(name) for exists in kinds):
             return name
         if name in courses.files():
-            return f"{courses.FAMILY}{name}"
+            return f"{courses.NAME_PREFIX}{name}"
     known = [*scenarios.names(), *scenarios.challenges(), *protocol_index.names()]
     known += [*courses.titles(), *comparisons.names()]
     known += [*short, *(each.rpartition("/")[2] for each in known)]
-    near = nearest(name[:80], dict.fromkeys(known))
+    near = nearest_name(name[:80], dict.fromkeys(known))
     hint = f"; did you mean {near}?" if near else ""
     raise BadInput(f"nothing is called {name[:80]!r} here{hint}")
 
 
-def _part(name: str, number: int | None) -> CoursePlace | None:
+def _find_part(name: str, number: int | None) -> CoursePlace | None:
     if number is None:
         return None
     if not courses.exists(name):
@@ -114,29 +115,29 @@ def _part(name: str, number: int | None) -> CoursePlace | None:
     return CoursePlace(file, number - 1)
 
 
-def _refuse(link: Link, name: str, *keys: str) -> None:
+def _refuse_keys(link: Link, name: str, *keys: str) -> None:
     for key in keys:
         if getattr(link, key) not in ((), None):
             raise BadInput(f"{key} does not apply to {Path(name).name}")
 
 
-def _course(name: str, part: CoursePlace | None, link: Link) -> FirstScreen:
+def _open_course(name: str, part: CoursePlace | None, link: Link) -> FirstScreen:
     from playground.tui.screens.course import Contents, Page
 
-    _refuse(link, name, "set", "model", "do", "until")
+    _refuse_keys(link, name, "set", "model", "do", "until")
     if part is not None:
         return FirstScreen(screen=partial(Page, part))
     return FirstScreen(screen=partial(Contents, CoursePlace(course.load(courses.find(name)))))
 
 
-def _comparison(name: str, part: CoursePlace | None, link: Link) -> FirstScreen:
+def _open_comparison(name: str, part: CoursePlace | None, link: Link) -> FirstScreen:
     from playground.tui.screens.compare import Compare
 
-    _refuse(link, name, "set", "model")
-    lanes = side_by_side(name, 0 if part and link.until is None else link.until)
+    _refuse_keys(link, name, "set", "model")
+    lanes = open_comparison(name, 0 if part and link.until is None else link.until)
 
     def turn(line: str, deadline: float) -> None:
-        task = lanes.begin(None if line == NEXT else line)
+        task = lanes.begin(None if line == NEXT_COMMAND else line)
         try:
             _finish(task, deadline)
         finally:
@@ -144,31 +145,31 @@ def _comparison(name: str, part: CoursePlace | None, link: Link) -> FirstScreen:
 
     problem = _replay(link.do, turn, lambda: max(s.state.step for s in lanes.sessions.values()))
     return FirstScreen(
-        screen=partial(Compare, lanes, part), problem=problem or _short(link, lanes.total)
+        screen=partial(Compare, lanes, part), problem=problem or _warn_if_short(link, lanes.total)
     )
 
 
-def _short(link: Link, total: int) -> str:
+def _warn_if_short(link: Link, total: int) -> str:
     return f"The script has only {total} steps." if (link.until or 0) > total else ""
 
 
-def _scenario(name: str, link: Link) -> OpenSession:
-    _refuse(link, name, "set", "model")
+def _open_scenario(name: str, link: Link) -> OpenSession:
+    _refuse_keys(link, name, "set", "model")
     return OpenSession.open(name, 0 if link.part and link.until is None else link.until)
 
 
-def _protocol(name: str, link: Link) -> OpenSession:
+def _open_protocol(name: str, link: Link) -> OpenSession:
     if link.until:
         raise BadInput(f"{name} has no script, so until names no step")
-    protocol, setup = catalog.load(name), settings([*link.set], "set")
-    nodes = playable_nodes(protocol, setup)
+    protocol, setup = catalog.load(name), parse_settings([*link.set], "set")
+    nodes = create_nodes(protocol, setup)
     if link.until is None and not link.model:
         return OpenSession.free_play(protocol, setup)
-    session = Session(protocol, setup, _assumptions(link.model).over(protocol.model(nodes)))
+    session = Session(protocol, setup, _parse_assumptions(link.model).over(protocol.model(nodes)))
     return OpenSession(session, None, Journal.begin(session, None))
 
 
-def _assumptions(pairs: Sequence[str]) -> Assumptions:
+def _parse_assumptions(pairs: Sequence[str]) -> Assumptions:
     try:
         given = {name: json.loads(value) for name, _, value in (p.partition("=") for p in pairs)}
         return msgspec.convert(given, Assumptions)
@@ -190,7 +191,7 @@ def _replay(
     return ""
 
 
-def _command(session: Session, line: str, deadline: float) -> None:
+def _run_command(session: Session, line: str, deadline: float) -> None:
     def refuse(_: int, error: BadInput) -> None:
         raise error
 
@@ -205,12 +206,12 @@ def _check_length(lines: str, step: int) -> None:
             continue
         if isinstance(command, c.RunCommand) and command.policy == "bivalent":
             raise BadInput("run bivalent searches at every step, which a link may not ask for")
-        if (step := step + steps_of(command)) > MAX_STEPS:
+        if (step := step + estimate_steps(command)) > MAX_STEPS:
             raise BadInput(f"a link replays at most {MAX_STEPS:,} steps")
 
 
 def _finish(task: LongTask[Any], deadline: float) -> None:
-    task.go_on(deadline - monotonic())
+    task.run_for(deadline - monotonic())
     if not task.over:
         task.end()
         raise BadInput(f"a link replays for at most {MAX_SECONDS:.0f} seconds")

@@ -9,12 +9,12 @@ from pathlib import Path
 from typing import Any
 
 from playground.config import Config
-from playground.folders import OVERRIDE
+from playground.folders import DATA_VARIABLE
 from playground.tui.worker import SearchWorker
 from playground.web.visitor.app import visit
 from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.page import Arrival, Page
-from playground.web.wasm.paths import DATA, FILES, HOME, MANIFEST
+from playground.web.wasm.paths import DATA_FOLDER, FILES_FOLDER, HOME, MANIFEST
 from playground.web.wasm.searches import PageWorker, Searches
 from playground.web.wasm.storage import Storage
 
@@ -46,9 +46,9 @@ async def main(start: str, post: Callable[[str], None], listen: Callable[[Any], 
     """Run the app.  `post` sends a message to the page, and `listen` takes their receiver."""
     given = json.loads(start)
     manifest = json.loads(Path(MANIFEST).read_text(encoding="utf-8"))
-    os.environ[OVERRIDE] = DATA
-    os.chdir(FILES)
-    storage = Storage(Path(HOME), [Path(DATA), Path(FILES)], given["stored"])
+    os.environ[DATA_VARIABLE] = DATA_FOLDER
+    os.chdir(FILES_FOLDER)
+    storage = Storage(Path(HOME), [Path(DATA_FOLDER), Path(FILES_FOLDER)], given["stored"])
     page = StoringPage(
         lambda *message: post(json.dumps(message)), Arrival(**given["arrival"]), storage
     )

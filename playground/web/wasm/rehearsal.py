@@ -26,47 +26,47 @@ from playground.web import shared
 from playground.web.visitor.app import VisitorApp
 from playground.web.visitor.page import Arrival, Page
 from playground.web.wasm.main import BrowserHost
-from playground.web.wasm.paths import FILES, MANIFEST, PACKAGES, STANDARD_LIBRARY
+from playground.web.wasm.paths import FILES_FOLDER, MANIFEST, PACKAGES, STANDARD_LIBRARY
 
-PICTURE = Arrival(130, 36, "?open=px_duel")
-OURS = ("playground", "protocols")
+PICTURE_ARRIVAL = Arrival(130, 36, "?open=px_duel")
+OWN_PACKAGES = ("playground", "protocols")
 
-UNCHECKED = (1).to_bytes(4, "little") + bytes(8)
+UNCHECKED_PYC_HEADER = (1).to_bytes(4, "little") + bytes(8)
 """The header of bytecode that is used without comparing it with its source (PEP 552)."""
 
 
 async def rehearse(out: str) -> str:
     """Write `picture.svg` and the folder `bytecode` into `out`; return what is wrong, or ""."""
     manifest = json.loads(Path(MANIFEST).read_text(encoding="utf-8"))
-    os.chdir(FILES)
+    os.chdir(FILES_FOLDER)
     for name in manifest["listed"]:
         try:
             shared.check(name)
         except BadInput as error:
             return f"{name} does not work in a browser: {error}"
-    Path(out, "picture.svg").write_text(await _picture(manifest), encoding="utf-8")
+    Path(out, "picture.svg").write_text(await _render_picture(manifest), encoding="utf-8")
     for _ in lazy.load():
         pass
     import_module("playground.web.wasm.searcher")
-    for name, bytecode in _compiled():
+    for name, bytecode in _compile_modules():
         path = Path(out, "bytecode", name.lstrip("/"))
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(bytecode)
     return ""
 
 
-async def _picture(manifest: dict[str, list[str]]) -> str:
-    page = Page(lambda *_: None, PICTURE)
+async def _render_picture(manifest: dict[str, list[str]]) -> str:
+    page = Page(lambda *_: None, PICTURE_ARRIVAL)
     hosts.current = host = BrowserHost(page, manifest)
     app = VisitorApp(page, host, Config())
-    async with app.run_test(size=(PICTURE.width, PICTURE.height)) as pilot:
+    async with app.run_test(size=(PICTURE_ARRIVAL.width, PICTURE_ARRIVAL.height)) as pilot:
         await pilot.pause()
         svg = app.export_screenshot(title=app.TITLE, simplify=True)
         await pilot.press("ctrl+p")
     return re.sub(r"@font-face\s*{[^}]*}", "", svg)  # Rich takes its font from another host
 
 
-def _compiled() -> Iterator[tuple[str, bytes]]:
+def _compile_modules() -> Iterator[tuple[str, bytes]]:
     """Yield the path and the bytecode of each imported module.
 
     Ours goes into `__pycache__`, since the app shows the source of handlers.  That of libraries
@@ -81,9 +81,9 @@ def _compiled() -> Iterator[tuple[str, bytes]]:
                 source = library.read(file.removeprefix(f"{STANDARD_LIBRARY}/"))
             else:
                 continue
-            ours = name.partition(".")[0] in OURS
+            ours = name.partition(".")[0] in OWN_PACKAGES
             # Pyodide builds its own interface from docstrings.
             docstrings = ours or "pyodide" in name
             code = compile(source, file, "exec", dont_inherit=True, optimize=0 if docstrings else 2)
             path = importlib.util.cache_from_source(file) if ours else f"{file}c"
-            yield path, importlib.util.MAGIC_NUMBER + UNCHECKED + marshal.dumps(code)
+            yield path, importlib.util.MAGIC_NUMBER + UNCHECKED_PYC_HEADER + marshal.dumps(code)

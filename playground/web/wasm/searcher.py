@@ -9,25 +9,25 @@ from collections.abc import Callable
 from time import monotonic
 
 from playground.model_checker.result import Progress
-from playground.tui.search_job import PACE, Searcher, SearchUpdate
-from playground.web.wasm.paths import FILES
+from playground.tui.search_job import PROGRESS_INTERVAL, Searcher, SearchUpdate
+from playground.web.wasm.paths import FILES_FOLDER
 
 _searcher = Searcher()
 
 
 def answer(request: str, report: Callable[[str], None]) -> str:
     """Return the answer to an encoded request, and `report` its progress now and then."""
-    os.chdir(FILES)
+    os.chdir(FILES_FOLDER)
     due = 0.0
 
     def progress(seen: Progress) -> None:
         nonlocal due
         if monotonic() >= due:
-            due = monotonic() + PACE
-            report(_encoded(SearchUpdate("progress", seen)))
+            due = monotonic() + PROGRESS_INTERVAL
+            report(_encode(SearchUpdate("progress", seen)))
 
-    return _encoded(_searcher.answer(pickle.loads(b64decode(request)), progress))
+    return _encode(_searcher.answer(pickle.loads(b64decode(request)), progress))
 
 
-def _encoded(update: SearchUpdate) -> str:
+def _encode(update: SearchUpdate) -> str:
     return b64encode(pickle.dumps(update)).decode()

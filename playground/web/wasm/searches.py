@@ -12,7 +12,7 @@ from collections.abc import Callable
 from itertools import count
 from typing import TYPE_CHECKING, Any
 
-from playground.tui.worker import Lost
+from playground.tui.worker import WorkerLost
 
 if TYPE_CHECKING:
     from playground.model_checker.result import Progress
@@ -66,7 +66,7 @@ class PageWorker:
                 progress(update.what)
         finally:
             self._searches.end(number)
-        raise Lost(f"the search is lost: {message['lost']}")
+        raise WorkerLost(f"the search is lost: {message['lost']}")
 
     def kill(self) -> None:
         self._searches.end(self._number)

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
 SUFFIXES = (".journal", ".toml", ".txt")
-BYTES = "latin-1"
+BYTE_ENCODING = "latin-1"
 """The storage holds text, and this encoding maps every byte to one character."""
 
 
@@ -18,27 +18,29 @@ class Storage:
         Files that are already there belong to the lecturer, and are never stored.
         """
         self._home, self._folders = home, folders
-        self._shared = {name for name, _ in self._stamps()}
+        self._shared = {name for name, _ in self._file_stamps()}
         for name, text in stored.items():
             path = home / name
             while path.exists():  # the lecturer has since added a file of this name
                 path = path.with_stem(f"{path.stem}_yours")
             path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_bytes(text.encode(BYTES, "replace"))
-        self._seen = {name: stamp for name, stamp in self._stamps() if name in stored}
+            path.write_bytes(text.encode(BYTE_ENCODING, "replace"))
+        self._seen = {name: stamp for name, stamp in self._file_stamps() if name in stored}
         self._seen |= dict.fromkeys(self._shared & stored.keys(), (0, 0))
 
     def changes(self) -> dict[str, str | None]:
         """Return the files that have changed since the last call; None for a deleted one."""
         before = self._seen
-        self._seen = {name: stamp for name, stamp in self._stamps() if name not in self._shared}
+        self._seen = {
+            name: stamp for name, stamp in self._file_stamps() if name not in self._shared
+        }
         changed: dict[str, str | None] = dict.fromkeys(before.keys() - self._seen.keys())
         for name, stamp in self._seen.items():
             if before.get(name) != stamp:
-                changed[name] = (self._home / name).read_bytes().decode(BYTES)
+                changed[name] = (self._home / name).read_bytes().decode(BYTE_ENCODING)
         return changed
 
-    def _stamps(self) -> Iterator[tuple[str, tuple[int, int]]]:
+    def _file_stamps(self) -> Iterator[tuple[str, tuple[int, int]]]:
         """Yield the size and time of each file.  This runs at every frame, so it avoids pathlib."""
         waiting, prefix = [str(folder) for folder in self._folders], len(str(self._home)) + 1
         while waiting:

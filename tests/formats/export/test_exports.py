@@ -78,13 +78,13 @@ def test_an_itf_trace_has_all_states_with_typed_values() -> None:
 
 def test_a_trace_export_replays_the_run_once(monkeypatch: pytest.MonkeyPatch) -> None:
     session = played("consensus/paxos", "ask p1 Propose value=A", "seed 7 random 300")
-    forward, replayed = History._forward, []
+    forward, replayed = History._replay_to, []
 
     def counted(history: History, step: int, state: State, last: int) -> State:
         replayed.append(last - step)
         return forward(history, step, state, last)
 
-    monkeypatch.setattr(History, "_forward", counted)
+    monkeypatch.setattr(History, "_replay_to", counted)
     assert as_tla(session, "long").count("action |->") == session.state.step + 1
     assert sum(replayed) <= 2 * session.state.step
 

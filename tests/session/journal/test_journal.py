@@ -11,7 +11,7 @@ import pytest
 
 from playground.session.journal import journal
 from playground.session.journal.journal import Journal
-from playground.session.journal.last_session import left
+from playground.session.journal.last_session import find_latest
 from playground.text.errors import BadInput
 from tests.catalog.test_scenario import DUEL
 from tests.helpers import ROOT, playback, session
@@ -46,12 +46,12 @@ def test_the_journal_of_a_session_that_goes_on_is_kept_however_many_come_after(
     one = session()
     book = Journal.begin(one, None, tmp_path)
     one.say(LINES[0])
-    for _ in range(2 * journal.KEPT):
+    for _ in range(2 * journal.MAX_JOURNALS):
         two = session()
         later = Journal.begin(two, None, tmp_path)
         two.say(LINES[0])
         later.close()
-    assert book.path.exists() and len(list(tmp_path.iterdir())) <= journal.KEPT + 1
+    assert book.path.exists() and len(list(tmp_path.iterdir())) <= journal.MAX_JOURNALS + 1
     book.close()
 
 
@@ -60,7 +60,7 @@ def test_the_place_in_the_script_is_resumed(tmp_path: Path) -> None:
     book = Journal.begin(duel.session, duel, tmp_path)
     for besides in ("drop Promise a1>p1", "bookmark here"):
         duel.next()
-        book.script(duel.done, duel.first)
+        book.record_script(duel.done, duel.first)
         duel.session.say(besides)
     book.close()
     again = journal.resume(book.path).playback
@@ -75,7 +75,7 @@ def test_a_resumed_session_goes_on_in_the_same_journal(tmp_path: Path) -> None:
     book.close()
     resumed = journal.resume(book.path)
     two = resumed.session
-    more = Journal.go_on(resumed)
+    more = Journal.resume(resumed)
     two.say(LINES[1])
     more.close()
     three = journal.resume(book.path).session
@@ -96,7 +96,7 @@ os.kill(os.getpid(), signal.SIGKILL)
 """
     done = subprocess.run([sys.executable, "-c", program], cwd=ROOT, check=False)
     assert done.returncode == -signal.SIGKILL
-    found = left(tmp_path)
+    found = find_latest(tmp_path)
     assert found is not None and found.steps == len(LINES)
     again = journal.resume(found.path).session
     here = session()
@@ -120,9 +120,9 @@ def test_a_journal_that_is_being_written_is_not_left(tmp_path: Path) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)
     one.say(LINES[0])
-    assert left(tmp_path) is None
+    assert find_latest(tmp_path) is None
     book.close()
-    assert left(tmp_path) is not None
+    assert find_latest(tmp_path) is not None
 
 
 def test_a_place_in_the_script_that_is_no_number_costs_only_what_came_after(tmp_path: Path) -> None:
@@ -146,12 +146,12 @@ def test_a_session_in_which_nothing_was_done_leaves_no_journal(tmp_path: Path) -
 
 
 def test_only_the_newest_journals_are_kept(tmp_path: Path) -> None:
-    for _ in range(journal.KEPT + 3):
+    for _ in range(journal.MAX_JOURNALS + 3):
         one = session()
         book = Journal.begin(one, None, tmp_path)
         one.say(LINES[0])
         book.close()
-    assert len(list(tmp_path.iterdir())) == journal.KEPT
+    assert len(list(tmp_path.iterdir())) == journal.MAX_JOURNALS
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="Windows has no such locks")
@@ -159,7 +159,7 @@ def test_a_journal_that_is_being_written_is_kept_however_old_it_is(tmp_path: Pat
     one = session()
     book = Journal.begin(one, None, tmp_path)
     one.say(LINES[0])
-    for _ in range(journal.KEPT + 3):
+    for _ in range(journal.MAX_JOURNALS + 3):
         newer = session()
         log = Journal.begin(newer, None, tmp_path)
         newer.say(LINES[0])
@@ -194,7 +194,7 @@ def test_a_folder_that_can_not_be_made_leaves_the_session_playing(tmp_path: Path
 def test_a_full_disk_leaves_the_session_playing(tmp_path: Path) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)
-    full = Journal.go_on(journal.Resumed(Path("/dev/full"), one, None, [], None))
+    full = Journal.resume(journal.ResumedSession(Path("/dev/full"), one, None, [], None))
     one.say(LINES[0])
     assert one.state.step == 1
     assert full.problem is not None and "No space left" in full.problem
@@ -210,7 +210,7 @@ def test_a_file_that_is_no_journal_is_reported(tmp_path: Path, content: str) -> 
     path.write_text(content)
     with pytest.raises(BadInput, match="journal"):
         journal.resume(path)
-    assert left(tmp_path) is None
+    assert find_latest(tmp_path) is None
 
 
 def test_journals_are_for_their_owner_only(tmp_path: Path) -> None:
@@ -231,7 +231,7 @@ def test_a_line_that_can_not_be_replayed_loses_only_later_lines(
     resumed = journal.resume(book.path)
     assert resumed.session.state == one.state
     assert resumed.problem is not None and "2 of 4 lines" in resumed.problem
-    more = Journal.go_on(resumed)
+    more = Journal.resume(resumed)
     resumed.session.say("drop m2")
     more.close()
     again = journal.resume(more.path)
@@ -262,7 +262,7 @@ def test_what_follows_a_torn_line_is_not_lost(tmp_path: Path) -> None:
         file.write(b"deliver Prep\0\0")
     for step, line in enumerate(LINES[1:3], 2):
         resumed = journal.resume(book.path)
-        more = Journal.go_on(resumed)
+        more = Journal.resume(resumed)
         resumed.session.say(line)
         more.close()
         again = journal.resume(book.path)
@@ -276,7 +276,7 @@ def test_two_sessions_that_go_on_with_one_journal_do_not_share_it(tmp_path: Path
     one.say(LINES[0])
     book.close()
     both = [journal.resume(book.path), journal.resume(book.path)]
-    books = [Journal.go_on(each) for each in both]
+    books = [Journal.resume(each) for each in both]
     assert books[0].path == book.path != books[1].path
     for resumed, line in zip(both, ("deliver m1", "drop m2"), strict=True):
         resumed.session.say(line)
@@ -293,7 +293,7 @@ def test_a_damaged_byte_costs_no_more_than_what_follows_it(tmp_path: Path) -> No
         one.say(line)
     book.close()
     book.path.write_bytes(book.path.read_bytes().replace(b"hold m2", b"hold m2\xff"))
-    found = left(tmp_path)
+    found = find_latest(tmp_path)
     assert found is not None
     again = journal.resume(found.path)
     assert again.session.state.step == 2 and "damaged" in (again.problem or "")

@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog.catalog import load
-from playground.search.find import path_to
+from playground.search.find import find_path
 from playground.session.playback.conditions import read
 from playground.session.playback.expectations import compare
-from playground.session.playback.until import until
+from playground.session.playback.until import find_run_until
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.text.styled_text import plain
-from playground.views.moments import branches, changed, changes, state_at
+from playground.text.styled_text import plain_text
+from playground.views.moments import branch_lines, compare_states, compare_steps, state_at
 from tests.helpers import played
 
 
@@ -40,7 +40,7 @@ def paxos(*lines: str) -> Session:
 )
 def test_a_run_stops_when_the_condition_is_true_for_the_first_time(wanted: str, steps: int) -> None:
     session = paxos("ask p1 Propose value=A")
-    command = until(session, wanted)
+    command = find_run_until(session, wanted)
     assert (str(command), session.state.step) == (f"run fifo {steps}", 1)
 
 
@@ -66,18 +66,20 @@ def test_what_makes_no_sense_or_never_comes_is_refused_and_nothing_is_done(
 ) -> None:
     session = paxos("ask p1 Propose value=A")
     with pytest.raises(BadInput, match=why.replace("?", r"\?")):
-        until(session, wanted)
+        find_run_until(session, wanted)
     assert session.state.step == 1
 
 
 def test_a_branch_of_one_step_is_reported_as_such() -> None:
     session = paxos("ask p1 Propose value=A", "run fifo 5", "undo 4", "drop m2")
-    assert "step 3, from step 2 of branch 1: drop m2" in plain(branches(session.history)[1][0])
+    assert "step 3, from step 2 of branch 1: drop m2" in plain_text(
+        branch_lines(session.history)[1][0]
+    )
 
 
 def test_branches_are_reported_and_goto_takes_to_the_end_of_one() -> None:
     session = paxos("ask p1 Propose value=A", "run fifo 5", "undo 4", "drop m2", "step")
-    told = [(plain(cells), where) for cells, where in branches(session.history)]
+    told = [(plain_text(cells), where) for cells, where in branch_lines(session.history)]
     assert "steps 1 to 6" in told[0][0] and told[0][1] == "b1"
     assert "steps 3 to 4, from step 2 of branch 1" in told[1][0] and told[1][0].startswith("▸")
     session.say("goto b1")
@@ -91,7 +93,7 @@ def test_branches_are_reported_and_goto_takes_to_the_end_of_one() -> None:
 def test_what_changed_between_two_moments_is_reported_also_across_branches() -> None:
     session = paxos("ask p1 Propose value=A", "bookmark asked", "run fifo 1", "undo", "crash a3")
     before = state_at(session.history, session.history.branches[0], 2)
-    told = [plain(cells) for cells in changes(before, session.state)]
+    told = [plain_text(cells) for cells in compare_states(before, session.state)]
     assert told[:2] == ["a1", "  promised (1,p1) → (0,none)"]
     assert told[2:4] == ["a3", "  ✖ down"]
     assert "no longer in flight: 1" in told and "in flight now: 1" in told
@@ -121,17 +123,17 @@ def test_a_timer_that_is_set_again_is_reported_once() -> None:
     session = Session(load("detectors/heartbeat"))
     for line in ("advance 10", "fire p1 Beat"):
         session.say(line)
-    told = [plain(cells) for cells in changed(session, "0")]
+    told = [plain_text(cells) for cells in compare_steps(session, "0")]
     assert [each for each in told if "Beat at" in each] == ["  ◷ Beat at 20 is set"]
 
 
 def test_on_another_line_another_message_may_have_the_same_name() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m1", "undo 1", "deliver m2")
-    told = [plain(cells) for cells in changed(session, "b1")]
+    told = [plain_text(cells) for cells in compare_steps(session, "b1")]
     assert told[:2] == ["a1", "  promised (1,p1) → (0,none)"]
     assert "  m4 Promise (1,p1) · accepted - a1>p1" in told
     assert "  m4 Promise (1,p1) · accepted - a2>p1" in told
-    assert not changed(session, "b2", "2")
+    assert not compare_steps(session, "b2", "2")
 
 
 @pytest.mark.parametrize(
@@ -146,7 +148,7 @@ def test_on_another_line_another_message_may_have_the_same_name() -> None:
 )
 def test_a_search_finds_the_shortest_path_to_a_condition(wanted: str, steps: int) -> None:
     session = paxos("ask p1 Propose value=A")
-    found = path_to(session, read(session, wanted).goal())
+    found = find_path(session, read(session, wanted).goal())
     assert found.result.violation is not None
     for line in found.trace:
         session.say(line)
@@ -166,7 +168,7 @@ def test_what_a_search_cannot_see_is_refused(wanted: str) -> None:
 @pytest.mark.parametrize("wanted", ["{a1,a2}", "{ a2, a1 }"])
 def test_a_condition_compares_values_and_not_how_they_are_typed(wanted: str) -> None:
     session = paxos("ask p1 Propose value=A")
-    found = path_to(session, read(session, f"p1.accepts == {wanted}").goal())
+    found = find_path(session, read(session, f"p1.accepts == {wanted}").goal())
     assert len(found.trace) == 8
     for line in found.trace:
         session.say(line)
@@ -190,6 +192,6 @@ def test_an_output_is_compared_as_a_value_however_it_is_typed() -> None:
     session = paxos("ask p1 Propose value=A")
     with pytest.raises(BadInput, match="unknown output 'Decidd'; did you mean Decided"):
         read(session, "p1.output == Decidd(A)")
-    session.do(until(session, 'p1.output == Decided( "A" )'))
+    session.do(find_run_until(session, 'p1.output == Decided( "A" )'))
     typed = ("Decided(A)", "Decided( A )", "Decided(B)", "-")
     assert [compare(session, 0, "p1.output", t)[0].ok for t in typed] == [True, True, False, False]

@@ -276,7 +276,7 @@ def test_a_stopped_turn_ends_at_the_same_step_in_all_lanes(tmp_path: Path) -> No
     two = opened(tmp_path, TWO)
     turning = two.begin()
     while turning.done < 500:
-        turning.go_on(0.0001)
+        turning.run_for(0.0001)
     turning.stop()
     row = two.finish(turning)
     [steps] = {session.state.step for session in two.sessions.values()}
@@ -295,7 +295,7 @@ def test_a_turn_in_slices_equals_a_turn_at_once(tmp_path: Path) -> None:
     parts, whole = opened(tmp_path, TWO), opened(tmp_path, TWO)
     turning = parts.begin()
     while not turning.over:
-        turning.go_on(0.001)
+        turning.run_for(0.001)
     assert turning.done == turning.total == 2 * 602
     assert parts.finish(turning) == whole.next() and parts.done == whole.done == 1
     for name, session in parts.sessions.items():

@@ -3,14 +3,14 @@
 from itertools import islice
 
 from playground.catalog import comparisons
-from playground.teaching.compare.differences import differences
+from playground.teaching.compare.differences import describe_differences
 from playground.teaching.compare.lanes import SideBySide
-from playground.text.styled_text import plain
+from playground.text.styled_text import plain_text
 
 
 def after(name: str, steps: int) -> list[str]:
     *_, row = islice(SideBySide(comparisons.find(name)).play(), steps)
-    return [*map(plain, differences(row))]
+    return [*map(plain_text, describe_differences(row))]
 
 
 def test_only_the_differing_verdicts_are_listed() -> None:

@@ -1,9 +1,9 @@
 """What a traitor can send to each node, and whether the node accepts it."""
 
 from playground.session.session import Session
-from playground.text.styled_text import plain
-from playground.tui.forms.console import Console, console, notes
-from playground.tui.forms.traitor_options import NO_MORE, NOTHING
+from playground.text.styled_text import plain_text
+from playground.tui.forms.console import Console, build_console, console_notes
+from playground.tui.forms.traitor_options import NO_MORE_LABEL, NOTHING_LABEL
 from tests.helpers import played
 
 TWO_CLIENTS = {"clients": 2}
@@ -24,11 +24,11 @@ def do(session: Session, form: Console, **told: str) -> list[str]:
 
 def test_a_commander_orders_one_lieutenant_to_retreat_as_the_round_begins() -> None:
     session = played("synchronous/om", "ask c Command value=ATTACK")
-    form = console(session, {"src": "c"})
+    form = build_console(session, {"src": "c"})
     assert form.options.keys() == {"l1", "l2", "l3"}
     assert do(session, form, l2="RETREAT") == ["corrupt c", "tick", "edit m2 value=RETREAT"]
     session.say("deliver *")
-    form = console(session, {})
+    form = build_console(session, {})
     told = [field.value for field in form.fields[:3]]
     assert told == ["sent ATTACK", "sent RETREAT", "sent ATTACK"]
     assert form.options["l1"]["RETREAT"].effect == "✗ nothing changes"  # the first order counts
@@ -38,9 +38,9 @@ def test_a_commander_orders_one_lieutenant_to_retreat_as_the_round_begins() -> N
 def test_a_digest_follows_its_request_and_what_is_signed_can_be_reused() -> None:
     lines = "ask c1 Call f=write value=A", "ask c2 Call f=write value=B", "deliver *"
     session = played("byzantine/pbft", *lines, setup=TWO_CLIENTS)
-    form = console(session, {"src": "r0"})
-    told = notes(session, form, form.values())
-    assert "can reuse  c1: Operation write A 1   c2: Operation write B 1" in map(plain, told)
+    form = build_console(session, {"src": "r0"})
+    told = console_notes(session, form, form.values())
+    assert "can reuse  c1: Operation write A 1   c2: Operation write B 1" in map(plain_text, told)
     _, edit = do(session, form, r2="write_B.c2.1")
     assert edit == "edit m4 d=write_B.c2.1 m=Signed(Operation(write, B, 1), c2)"
 
@@ -48,7 +48,7 @@ def test_a_digest_follows_its_request_and_what_is_signed_can_be_reused() -> None
 def test_what_a_loyal_node_has_signed_can_be_shown_to_one_that_lacks_it() -> None:
     lines = "ask c1 Call f=write value=A", "deliver Request c1>r0", "deliver PrePrepare r0>r1"
     session = played("byzantine/pbft", *lines, "corrupt r0", "drop Prepare r1>r3")
-    form = console(session, {"kind": "Prepare"})
+    form = build_console(session, {"kind": "Prepare"})
     assert "r1's m7" not in form.options["r2"]  # it is on its way there
     assert do(session, form, r3="r1's m7") == ["replay m7 to=r3"]
     session.say("deliver Prepare r1>r3")
@@ -58,9 +58,9 @@ def test_what_a_loyal_node_has_signed_can_be_shown_to_one_that_lacks_it() -> Non
 
 def test_traitors_act_together_and_fall_silent_to_one() -> None:
     session = played("synchronous/om", "tick", "deliver *", "corrupt l1", "corrupt l2")
-    form = console(session, {})
+    form = build_console(session, {})
     assert form.traitors == ("l1", "l2")
-    lines = do(session, form, l3=NO_MORE)
+    lines = do(session, form, l3=NO_MORE_LABEL)
     assert {"corrupt l1 silent to=l3", "corrupt l2 silent to=l3"} <= {*lines}
     assert {f.envelope.dst for f in session.state.in_flight() if f.envelope.src != "l3"} == {
         "l1", "l2",
@@ -69,21 +69,21 @@ def test_traitors_act_together_and_fall_silent_to_one() -> None:
 
 def test_a_strategy_shows_its_description_and_its_messages() -> None:
     session = played("synchronous/om", "ask c Command value=ATTACK")
-    form = console(session, {"src": "c", "strategy": "two_faced"})
+    form = build_console(session, {"src": "c", "strategy": "two_faced"})
     assert [field.value for field in form.fields[:3]] == ["ATTACK", "ATTACK", "RETREAT"]
     assert form.spell(form.values()) == "corrupt c two_faced"
-    first, *_ = notes(session, form, form.values())
-    assert plain(first).startswith("c  The commander equivocates: it orders the last")
+    first, *_ = console_notes(session, form, form.values())
+    assert plain_text(first).startswith("c  The commander equivocates: it orders the last")
 
 
 def test_a_rejected_forgery_names_the_failing_condition() -> None:
     session = played("synchronous/om", "tick")
-    form = console(session, {"src": "l1"})
-    assert form.fields[0].value == NOTHING
+    form = build_console(session, {"src": "l1"})
+    assert form.fields[0].value == NOTHING_LABEL
     values = chosen(form, l2=form.fields[0].choices[1])
-    assert "l2  ✗ rejects it: " in plain(notes(session, form, values)[0])
+    assert "l2  ✗ rejects it: " in plain_text(console_notes(session, form, values)[0])
 
 
 def test_a_message_of_a_layer_goes_to_all_who_have_that_layer() -> None:
     session = played("consensus/omega_consensus")
-    assert console(session, {"src": "p1", "kind": "Gather"}).options.keys() == {"p2", "p3"}
+    assert build_console(session, {"src": "p1", "kind": "Gather"}).options.keys() == {"p2", "p3"}

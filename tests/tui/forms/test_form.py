@@ -12,9 +12,9 @@ from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.tui.forms import fault_forms as faults
 from playground.tui.forms import message_forms as messages
-from playground.tui.forms.console import console
+from playground.tui.forms.console import build_console
 from playground.tui.forms.form import Form
-from playground.tui.forms.suggest import possible
+from playground.tui.forms.suggest import possible_commands
 
 
 @pytest.fixture
@@ -25,7 +25,7 @@ def session() -> Session:
 
 
 def test_a_forged_message_has_the_fields_of_its_kind_with_their_choices(session: Session) -> None:
-    form = messages.forge(session, {"kind": "Accept", "src": "p2", "dst": "a1,a3"})
+    form = messages.forge_form(session, {"kind": "Accept", "src": "p2", "dst": "a1,a3"})
     assert [f.name for f in form.fields] == ["kind", "from", "to", "n", "value"]
     values = form.values() | {"field.n": "(9,p2)", "field.value": "X"}
     assert str(form.command(values)) == "forge Accept p2>a1,a3 n=(9, p2) value=X"
@@ -33,21 +33,21 @@ def test_a_forged_message_has_the_fields_of_its_kind_with_their_choices(session:
 
 def test_a_forgery_starts_as_a_copy_of_what_is_highlighted(session: Session) -> None:
     [m1, *_] = session.state.in_flight()
-    form = messages.forge(session, {}, m1.envelope)
+    form = messages.forge_form(session, {}, m1.envelope)
     assert str(form.command(form.values())) == "forge Prepare p1>a1 n=(1, p1)"
 
 
 def test_only_nodes_that_are_up_are_asked(session: Session) -> None:
     session.say("crash p1")
-    assert messages.ask(session, {"pid": "p1"}).fields[0].choices == ("p2",)
-    assert not any(line.startswith("ask p1") for line, _ in possible(session))
+    assert messages.ask_form(session, {"pid": "p1"}).fields[0].choices == ("p2",)
+    assert not any(line.startswith("ask p1") for line, _ in possible_commands(session))
     session.say("crash p2")
     with pytest.raises(BadInput, match="is down"):
-        messages.ask(session, {})
+        messages.ask_form(session, {})
 
 
 def test_each_invalid_field_has_an_error_message(session: Session) -> None:
-    form = messages.forge(session, {"kind": "Accept"})
+    form = messages.forge_form(session, {"kind": "Accept"})
     values = form.values() | {"field.n": "nine", "dst": ""}
     problems = form.problems(values)
     assert problems["field.n"] == "nine is not (an integer, a node)"
@@ -57,27 +57,29 @@ def test_each_invalid_field_has_an_error_message(session: Session) -> None:
 
 
 def test_another_kind_asks_for_other_fields(session: Session) -> None:
-    form = messages.forge(session, messages.forge(session, {}).values() | {"kind": "Decide"})
+    form = messages.forge_form(
+        session, messages.forge_form(session, {}).values() | {"kind": "Decide"}
+    )
     assert [f.name for f in form.fields] == ["kind", "from", "to", "value"]
 
 
 def test_fields_of_few_values_are_choices() -> None:
     session = Session(load("commit/two_phase_commit"))
-    form = messages.forge(session, {"kind": "Vote"})
+    form = messages.forge_form(session, {"kind": "Vote"})
     vote = next(f for f in form.fields if f.name == "vote")
     assert vote.choices == ("yes", "no", "readonly")
 
 
 def test_an_edit_spells_only_what_is_changed(session: Session) -> None:
     [m1, *_] = session.state.in_flight()
-    form = messages.edit(session, {}, m1)
+    form = messages.edit_form(session, {}, m1)
     with pytest.raises(BadInput, match="change at least one field"):
         form.command(form.values())
     assert str(form.command({"field.n": "(9,p2)"})) == "edit m1 n=(9, p2)"
 
 
 def test_a_node_is_asked_what_its_workload_says(session: Session) -> None:
-    form = messages.ask(session, {})
+    form = messages.ask_form(session, {})
     assert str(form.command(form.values())) == "ask p1 Propose value=A"
 
 
@@ -87,17 +89,21 @@ Make = Callable[[Session, dict[str, str]], Form]
 @pytest.mark.parametrize(
     ("make", "values", "command"),
     [
-        (faults.fire, {}, "fire p1 Retry"),
-        (faults.crash, {"pid": "a2"}, "crash a2"),
-        (faults.crash, {"pid": "a2", "after": "1"}, "crash a2 after=1"),
-        (faults.cut, {"side": "p1,a1"}, "cut {p1,a1} | {p2,a2,a3}"),
-        (faults.cut, {"how": faults.ONE_WAY, "src": "p1", "dst": "a2"}, "cut p1>a2"),
-        (faults.random, {"seed": "7", "steps": "100"}, "seed 7 random 100"),
-        (faults.bookmark, {"name": "here"}, "bookmark here"),
-        (faults.goto, {"where": "1"}, "goto 1"),
-        (console, {"src": "a3"}, "corrupt a3"),
-        (messages.replay, {"id": "m2"}, "replay m2"),
-        (messages.replay, {"id": "m2", "to": "a1"}, "replay m2 to=a1"),
+        (faults.fire_form, {}, "fire p1 Retry"),
+        (faults.crash_form, {"pid": "a2"}, "crash a2"),
+        (faults.crash_form, {"pid": "a2", "after": "1"}, "crash a2 after=1"),
+        (faults.partition_form, {"side": "p1,a1"}, "cut {p1,a1} | {p2,a2,a3}"),
+        (
+            faults.partition_form,
+            {"how": faults.ONE_WAY_LABEL, "src": "p1", "dst": "a2"},
+            "cut p1>a2",
+        ),
+        (faults.random_form, {"seed": "7", "steps": "100"}, "seed 7 random 100"),
+        (faults.bookmark_form, {"name": "here"}, "bookmark here"),
+        (faults.goto_form, {"where": "1"}, "goto 1"),
+        (build_console, {"src": "a3"}, "corrupt a3"),
+        (messages.replay_form, {"id": "m2"}, "replay m2"),
+        (messages.replay_form, {"id": "m2", "to": "a1"}, "replay m2 to=a1"),
     ],
 )
 def test_a_form_produces_a_valid_command(
@@ -112,7 +118,7 @@ def test_the_crash_form_names_the_step_that_it_cuts_short(session: Session) -> N
     last = session.last()
     assert last is not None and last.pid
     just, later = (
-        faults.crash(session, {"pid": pid}).fields[1].hint
+        faults.crash_form(session, {"pid": pid}).fields[1].hint
         for pid in (last.pid, next(p for p in session.world.rules.pids if p != last.pid))
     )
     assert "its last step" in just and "its next step" in later
@@ -121,7 +127,7 @@ def test_the_crash_form_names_the_step_that_it_cuts_short(session: Session) -> N
 def test_forms_after_a_fault_offer_its_repair(session: Session) -> None:
     session.say("crash a1")
     session.say("cut p1>a2")
-    recover, heal = faults.recover(session, {"disk": "lost"}), faults.heal(session, {})
+    recover, heal = faults.recover_form(session, {"disk": "lost"}), faults.heal_form(session, {})
     assert str(recover.command(recover.values())) == "recover a1 amnesia"
     assert str(heal.command(heal.values())) == "heal"
     assert heal.fields[0].choices == ("all", "p1>a2")
@@ -130,10 +136,10 @@ def test_forms_after_a_fault_offer_its_repair(session: Session) -> None:
 @pytest.mark.parametrize(
     ("make", "why"),
     [
-        (faults.recover, "no node is down"),
-        (faults.heal, "no link is cut"),
-        (faults.advance, "this model has no clocks: timing is async"),
-        (faults.clock, "this model has no clocks: timing is async"),
+        (faults.recover_form, "no node is down"),
+        (faults.heal_form, "no link is cut"),
+        (faults.advance_form, "this model has no clocks: timing is async"),
+        (faults.clock_form, "this model has no clocks: timing is async"),
     ],
 )
 def test_a_form_that_does_not_apply_says_why(session: Session, make: Any, why: str) -> None:
@@ -144,11 +150,11 @@ def test_a_form_that_does_not_apply_says_why(session: Session, make: Any, why: s
 @pytest.mark.parametrize(
     ("make", "values", "key"),
     [
-        (faults.crash, {"after": "soon"}, "after"),
-        (faults.random, {"seed": "-1"}, "seed"),
-        (faults.goto, {"where": "99"}, "where"),
-        (faults.bookmark, {"name": "a b"}, "name"),
-        (messages.replay, {"id": "m99"}, "id"),
+        (faults.crash_form, {"after": "soon"}, "after"),
+        (faults.random_form, {"seed": "-1"}, "seed"),
+        (faults.goto_form, {"where": "99"}, "where"),
+        (faults.bookmark_form, {"name": "a b"}, "name"),
+        (messages.replay_form, {"id": "m99"}, "id"),
     ],
 )
 def test_free_text_is_checked(
@@ -160,25 +166,29 @@ def test_free_text_is_checked(
 
 def test_a_clock_is_set_by_a_rate_an_offset_or_to_the_right_time() -> None:
     session = Session(load("leases/lease_service"))
-    for how, command in (("rate", "rate=0.5"), ("offset", "offset=0.5"), (faults.RIGHT, "strobe")):
-        form = faults.clock(session, {"pid": "h1", "how": how})
+    for how, command in (
+        ("rate", "rate=0.5"),
+        ("offset", "offset=0.5"),
+        (faults.REAL_TIME_LABEL, "strobe"),
+    ):
+        form = faults.clock_form(session, {"pid": "h1", "how": how})
         assert form.spell(form.values()) == f"clock h1 {command}"
 
 
 def test_a_forgery_defaults_to_a_receiver_that_handles_its_kind() -> None:
     session = Session(load("commit/two_phase_commit"), {"participants": 3})
-    first = messages.forge(session, {"kind": "Prepare"})
+    first = messages.forge_form(session, {"kind": "Prepare"})
     assert (first.values()["src"], first.values()["dst"]) == ("c", "p3")
-    vote = messages.forge(session, first.values() | {"kind": "Vote"})
+    vote = messages.forge_form(session, first.values() | {"kind": "Vote"})
     assert vote.values()["dst"] == "c"
-    kept = messages.forge(session, first.values() | {"dst": "p1,p2"})
+    kept = messages.forge_form(session, first.values() | {"dst": "p1,p2"})
     assert kept.values()["dst"] == "p1,p2"
 
 
 def test_a_forgery_defaults_to_a_byzantine_sender() -> None:
     session = Session(load("synchronous/sm"), {"n": 4})
     session.say("corrupt l2")
-    assert messages.forge(session, {}).values()["src"] == "l2"
+    assert messages.forge_form(session, {}).values()["src"] == "l2"
 
 
 @pytest.mark.parametrize("name", names())
@@ -186,8 +196,8 @@ def test_the_defaults_of_every_forge_form_are_valid(
     name: str,
 ) -> None:
     session = Session(load(name))
-    for kind in messages.kinds(session, Message):
-        form = messages.forge(session, {"kind": kind})
+    for kind in messages.event_kinds(session, Message):
+        form = messages.forge_form(session, {"kind": kind})
         assert not form.problems(form.values())
         session.resolver.check(form.command(form.values()))
 
@@ -197,11 +207,11 @@ def test_a_message_without_fields_can_not_be_edited() -> None:
     session.say("forge Prepare c>p1")
     [prepare] = session.state.in_flight()
     with pytest.raises(BadInput, match="Prepare has no field"):
-        messages.edit(session, {}, prepare)
+        messages.edit_form(session, {}, prepare)
 
 
 def test_an_unsigned_value_gets_a_hint_on_the_syntax() -> None:
-    form = messages.forge(Session(load("synchronous/sm")), {})
+    form = messages.forge_form(Session(load("synchronous/sm")), {})
     problems = form.problems(form.values() | {"field.order": "RETREAT"})
     assert problems == {"field.order": "RETREAT is not a signed value, as in Signed(A, p1)"}
 
@@ -211,19 +221,19 @@ def test_nodes_links_and_timers_are_offered_in_natural_order() -> None:
     for pid in ("p10", "p2", "p1"):
         session.say(f"ask {pid} Propose value=A")
         session.say(f"cut {pid}>a{pid[1:]}")
-    timers = faults.fire(session, {}).fields[0].choices
+    timers = faults.fire_form(session, {}).fields[0].choices
     assert timers == ("p1 Retry", "p2 Retry", "p10 Retry")
-    assert faults.heal(session, {}).fields[0].choices == ("all", "p1>a1", "p2>a2", "p10>a10")
+    assert faults.heal_form(session, {}).fields[0].choices == ("all", "p1>a1", "p2>a2", "p10>a10")
     for pid in ("a10", "a2"):
         session.say(f"crash {pid}")
-    assert faults.recover(session, {}).fields[0].choices == ("a2", "a10")
+    assert faults.recover_form(session, {}).fields[0].choices == ("a2", "a10")
 
 
 def test_a_signed_field_defaults_to_an_existing_signature() -> None:
     session = Session(load("synchronous/sm"))
-    assert messages.forge(session, {}).values()["field.order"] == "Signed(A, c)"
+    assert messages.forge_form(session, {}).values()["field.order"] == "Signed(A, c)"
     for line in ("ask c Command value=ATTACK", "tick", "deliver Order c>*", "tick", "drop * *>*"):
         session.say(line)
-    [order] = [f for f in messages.forge(session, {}).fields if f.name == "order"]
+    [order] = [f for f in messages.forge_form(session, {}).fields if f.name == "order"]
     assert order.value == "Signed(ATTACK, c)"
     assert "Signed(Signed(ATTACK, c), l1)" in order.recent

@@ -2,13 +2,13 @@
 
 import pytest
 
-from playground.session.requests import KEPT
-from playground.tui.forms.message_forms import ask
+from playground.session.requests import MAX_REQUESTS
+from playground.tui.forms.message_forms import ask_form
 from tests.helpers import played
 
 
 def proposed(run, values=None):
-    form = ask(run, values or {})
+    form = ask_form(run, values or {})
     return form.spell(form.values())
 
 
@@ -30,10 +30,10 @@ def test_each_request_gets_a_new_value_unless_it_is_a_retry(protocol, start, val
 
 def test_values_stay_distinct_beyond_the_alphabet_and_the_recent_requests():
     run, seen = played("best_effort_broadcast"), set()
-    for _ in range(KEPT + 5):
+    for _ in range(MAX_REQUESTS + 5):
         seen.add(command := proposed(run))
         run.say(command)
-    assert len(seen) == KEPT + 5
+    assert len(seen) == MAX_REQUESTS + 5
 
 
 def test_a_node_outside_the_workload_gets_a_request_and_a_typed_value_stays():

@@ -9,13 +9,13 @@ import pytest
 
 from playground.catalog.catalog import load, names
 from playground.protocol import Model
-from playground.views.explain.page import EventPage, ProtocolPage, model_sentences, page
-from playground.views.explain.page_text import markdown
+from playground.views.explain.page import EventPage, ProtocolPage, build_page, model_sentences
+from playground.views.explain.page_text import render_markdown
 
 
 @cache
 def paxos() -> ProtocolPage:
-    return page(load("consensus/paxos"))
+    return build_page(load("consensus/paxos"))
 
 
 def kind(name: str) -> EventPage:
@@ -55,42 +55,48 @@ def test_bugs_and_scenarios_are_reported() -> None:
 def test_the_page_says_how_far_the_protocol_was_searched() -> None:
     command = "playground search consensus/paxos --crashes 1"
     assert paxos().searched is not None and paxos().searched["search"].startswith(command)
-    text = markdown(paxos())
+    text = render_markdown(paxos())
     assert "## Searched\n\nThis search explores" in text and f"`{command}" in text
 
 
 def test_byzantine_strategies_are_listed_where_they_exist() -> None:
-    found = page(load("synchronous/om"))
+    found = build_page(load("synchronous/om"))
     assert [(s["name"], s["role"]) for s in found.strategies] == [
         ("two_faced", "Commander"),
         ("turncoat", "Lieutenant"),
     ]
-    assert "- **turncoat**, a Lieutenant: The lieutenant relays the opposite" in markdown(found)
-    assert "## Traitors" not in markdown(paxos())
+    assert "- **turncoat**, a Lieutenant: The lieutenant relays the opposite" in render_markdown(
+        found
+    )
+    assert "## Traitors" not in render_markdown(paxos())
 
 
 def test_showpieces_are_listed_with_the_assumptions_they_violate() -> None:
-    found = page(load("om"))
+    found = build_page(load("om"))
     leaves = {s["name"]: s["leaves"] for s in found.showpieces}
     assert leaves == {"two_faced": [], "outvoted": [], "too_many": ["byzantine bound"]}
-    assert "outside the model: byzantine bound" in markdown(found)
+    assert "outside the model: byzantine bound" in render_markdown(found)
 
 
 def test_a_property_reports_what_it_needs_beyond_the_usual() -> None:
     """OM's properties need synchrony, whereas an acceptor's hold even with forgeries."""
-    om, of_paxos = markdown(page(load("om"))), markdown(paxos())
+    om, of_paxos = render_markdown(build_page(load("om"))), render_markdown(paxos())
     assert "It also needs crash bound, crash-stop, reliable links, synchrony." in om
     assert "It needs only byzantine bound, stable memory." in of_paxos
 
 
 def test_a_property_that_the_model_does_not_promise_is_marked() -> None:
-    register, detector = (markdown(page(load(name))) for name in ("abd_regular", "fixed_timeout"))
+    register, detector = (
+        render_markdown(build_page(load(name))) for name in ("abd_regular", "fixed_timeout")
+    )
     assert "between invocation and response. It is not guaranteed here.\n" in register
     assert "It is not guaranteed here: it needs synchrony.\n" in detector
 
 
 def test_words_and_code_that_a_docstring_marks_stay_marked() -> None:
-    lease, oracle = (markdown(page(load(name))) for name in ("lease_service", "scripted"))
+    lease, oracle = (
+        render_markdown(build_page(load(name))) for name in ("lease_service", "scripted")
+    )
     assert "sent the *request*," in lease and "term * (1-rho)" in lease
     assert "`leader * p1`" in oracle
 
@@ -101,9 +107,9 @@ def test_words_and_code_that_a_docstring_marks_stay_marked() -> None:
 def test_every_page_is_complete(name: str, costs: str, monkeypatch: pytest.MonkeyPatch) -> None:
     if costs == "default":  # runs of the larger set-ups take most of a page's time
         monkeypatch.setattr("playground.views.explain.page._variations", lambda _: ())
-    found = page(load(name))
+    found = build_page(load(name))
     assert " at 0x" not in str(found.report())
-    text = markdown(found)
+    text = render_markdown(found)
     for heading in ("Model", "Properties", "Setup", "Cost", "Code", "Source"):
         assert f"\n## {heading}\n" in text
     sends = any(event.what == "message" for event in found.events)
@@ -141,5 +147,5 @@ def test_a_model_is_reported_in_sentences(model: Model, sentence: str) -> None:
 def test_emphasis_is_kept_and_other_asterisks_are_escaped(
     written: str, printed: str | None
 ) -> None:
-    text = markdown(replace(paxos(), doc=f"Title\n\n{written}"))
+    text = render_markdown(replace(paxos(), doc=f"Title\n\n{written}"))
     assert f"\n\n{printed or written}\n\n" in text
