@@ -35,7 +35,7 @@ STATE_BYTES = 300
 """Target memory per state."""
 
 SYMMETRY_GAIN = 3.0
-"""Target speed-up from `--symmetry Acceptor`."""
+"""Target ratio of the states without and with `--symmetry Acceptor`."""
 
 START_SECONDS = 0.4
 """Target start-up time beyond that of `playground list`."""
@@ -70,9 +70,10 @@ def measure_memory() -> Figure:
 
 
 def measure_symmetry() -> Figure:
-    (_, reduced), (_, full) = time_search(f"{PAXOS} --symmetry Acceptor"), time_search(PAXOS)
-    times = f"{reduced:.2f} s", f"{full:.2f} s"
-    return Figure("Paxos with symmetry", *times, full / reduced, SYMMETRY_GAIN, at_least=True)
+    reduced, full = time_search(f"{PAXOS} --symmetry Acceptor"), time_search(PAXOS)
+    ours, plain = (f"{states:,} in {seconds:.1f} s" for states, seconds in (reduced, full))
+    gain = full[0] / reduced[0]
+    return Figure("states of Paxos with symmetry", ours, plain, gain, SYMMETRY_GAIN, at_least=True)
 
 
 def start_up(times: int) -> Figure:

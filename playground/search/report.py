@@ -13,7 +13,8 @@ from playground.protocol.showpieces import Showpiece
 from playground.search import sentences
 from playground.search.failing_run import FailingRun
 from playground.search.find import SearchOutcome
-from playground.search.request import SearchRequest, goal
+from playground.search.option_table import BUDGETS, SCREEN_OPTIONS
+from playground.search.request import SearchRequest, default_limits, format_limit, goal
 from playground.search.sentences import Sentence
 from playground.session.branch import Branch
 from playground.session.session import Session
@@ -61,9 +62,18 @@ def answer(session: Session, request: SearchRequest, found: SearchOutcome) -> Se
             heading = HEADINGS["long" if guided else broken.minimal].format("path")
         grounds.append(Sentence(f"{heading}: {format_count(len(found.trace), 'step')}."))
     else:
-        grounds.insert(0, Sentence(f"Bounds: {sentences.describe_scope(found)}."))
+        grounds.insert(0, Sentence(f"Bounds: {_list_limits(session, request)}."))
     grounds += sentences.describe_effort(found)
     return SearchReport(name, head.text, tuple(grounds), found.trace, found.sentences, found.bug)
+
+
+def _list_limits(session: Session, request: SearchRequest) -> str:
+    """List the faults that a request allows and the limits on its effort, as they are typed."""
+    limits = default_limits(session, request) | request.given
+    budgets = {option.screen_name for option in BUDGETS}
+    names = [name for name in SCREEN_OPTIONS if name in limits]
+    shown = [name for name in names if limits[name] or (limits[name] is None and name in budgets)]
+    return " ".join(SPELLING.format(name, format_limit(limits[name])) for name in shown) or "none"
 
 
 def _describe_path(wanted: Property, found: SearchOutcome) -> Iterator[Sentence]:

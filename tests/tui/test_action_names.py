@@ -14,7 +14,9 @@ RELEASED = tomllib.loads(Path(__file__).with_name("released_keys.toml").read_tex
 
 @pytest.mark.parametrize("screen", RELEASED)
 def test_released_actions_keep_their_names_and_keys_and_later_ones_yield(screen):
-    assert {a.name: a.keys for a in getattr(actions, screen) if not a.yields} == RELEASED[screen]
+    assert {
+        a.name: a.keys for a in getattr(actions, f"{screen}_ACTIONS") if not a.yields
+    } == RELEASED[screen]
 
 
 def test_a_relabelled_action_keeps_the_users_key(monkeypatch):
@@ -25,7 +27,12 @@ def test_a_relabelled_action_keeps_the_users_key(monkeypatch):
 
 def test_a_config_may_use_any_key_that_was_free_at_the_release():
     for screen, released in RELEASED.items():
-        added = {key for a in getattr(actions, screen) if a.yields for key in a.keys.split(",")}
+        added = {
+            key
+            for a in getattr(actions, f"{screen}_ACTIONS")
+            if a.yields
+            for key in a.keys.split(",")
+        }
         for name in released:
             shared = [
                 keys for other in RELEASED.values() if name in other for keys in other.values()
