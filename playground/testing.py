@@ -39,6 +39,9 @@ __all__ = [
     "simulate",
 ]  # fmt: skip
 
+Word = Status
+"""The earlier name of the type of a verdict."""
+
 
 def load(name: str, beside: str | Path = "") -> ProtocolFile:
     """Load a protocol from the catalog or from a file. Raises BadInput.

@@ -157,7 +157,7 @@ class Result:
     calls          distinct (node state, event) pairs that were handled
     never_reached  goals that held in no world
     unseen         properties whose observations stayed empty
-    odds, unfit    always None and ""; kept for programs that read them
+    odds, unfit    kept for older programs: 0.0 after `fast=True` and otherwise None; always ""
     workers        the number of cluster workers that took part
     proof          how many of the states were used to prove all remaining states safe
     no_proof       why there is no such proof, if that is known

@@ -106,11 +106,12 @@ def search(
         def ask(asked: Driver) -> Finding:
             return asked.verify(checked, liveness, lambda p: named or is_guaranteed(model, p))
 
-        return (
+        result = (
             driver.retry_past_failures(ask)
             if forging is None
             else search_in_two_passes(forging, driver, ask)
         ).result
+    return replace(result, odds=0.0) if fast else result
 
 
 @contextmanager

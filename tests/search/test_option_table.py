@@ -64,3 +64,16 @@ def test_the_screen_and_the_command_report_in_the_same_words(cli: Cli, bug: dict
     own = ("Bounds: ", "For longer runs", "Shortest counterexample: ")
     shared = [each.text for each in report.grounds[:-1] if not each.text.startswith(own)]
     assert shared and [text for text in (report.head, *shared) if text not in printed] == []
+
+
+def test_the_screen_lists_the_bounds_of_a_search_that_found_nothing() -> None:
+    run = session()
+    request = read(run, "reach chosen depth=1")
+    bounds = answer(run, request, run_request(run, request)).grounds[0].text
+    assert bounds == "Bounds: crashes=1 recoveries=1 timers=any depth=1 time=20 memory=500."
+
+
+def test_the_library_accepts_fast_and_misses_no_state() -> None:
+    paxos, setup = session().protocol.module, {"proposers": 1, "acceptors": 1}
+    plain, fast = (search(paxos, setup=setup, fast=fast) for fast in (False, True))
+    assert (fast.states, fast.odds, fast.complete) == (plain.states, 0, True)

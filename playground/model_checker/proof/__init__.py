@@ -53,6 +53,6 @@ The argument fails where it matters which messages are still in flight, or in wh
 no proof for FIFO links, capacities, properties of messages in flight, shared memory, bounded delays
 or fixed time steps, nor for a `between` property that reads clocks. In rounds there is none with
 crashes or losses, or if nodes send, sign or add to the history between ticks. A proof need not
-terminate: it is abandoned if each of MAX_DUPLICATES duplicates of a message leads to a new state, and
-otherwise only shares its time with the search (`prover`).
+terminate: it is abandoned if each of MAX_DUPLICATES duplicates of a message leads to a new
+state, and otherwise only shares its time with the search (`prover`).
 """
