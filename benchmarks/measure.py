@@ -16,10 +16,10 @@ from time import process_time
 from typing import Any
 
 from playground.catalog.catalog import load
+from playground.core import Fire
 from playground.session.history import pause_gc
 from playground.session.session import Session
 from playground.session.simulate import workload
-from playground.session.transitions import MessageAction
 
 ROOT = Path(__file__).parent.parent
 
@@ -64,12 +64,11 @@ def start_session(protocol: str, **setup: int) -> Session:
 
 
 def flood(session: Session, in_flight: int) -> None:
-    """Run until a message is in flight, and duplicate it until there are `in_flight`."""
-    while not session.state.flights:
+    """Let Raft elect a leader, and send heartbeats until `in_flight` messages are in flight."""
+    while not (beats := [t for t in session.world.timers if type(t[1]).__name__ == "Beat"]):
         session.say("run live 1")
-    duplicate = MessageAction("duplicate", min(session.state.flights))
-    for _ in range(in_flight - len(session.state.flights)):
-        session.history.do(duplicate)
+    while len(session.state.flights) < in_flight:
+        session.history.do(Fire(*min(beats, key=repr)))
 
 
 def timed(work: Callable[[], object]) -> float:

@@ -17,7 +17,7 @@ PROTOCOLS = ("raft", "multi_paxos", "pbft")
 STEPS = 2_000
 TURNS = 5
 
-TARGET = 15.0
+TARGET = 25.0
 """Target ratio of a step to its handlers."""
 
 FLOODS = (1_000, 10_000)

@@ -82,6 +82,7 @@ def test_a_student_meddles_searches_reloads_and_shares_the_run(site: Site, new_t
     tab.command("reach chosen")
     tab.sees("deliver Accept")
     tab.press("Escape")
+    tab.sees("deliver Accept", present=False)  # the result also names messages
     tab.sees("last: duplicate m8")
 
     tab.click("m9 ", times=2)
