@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from os.path import commonprefix
 
 from playground.protocol.labels import SEPARATOR, Listing
 from playground.text.styled_text import (
@@ -62,3 +63,46 @@ def fit_listing(listing: Listing, columns: int) -> str:
         return partial
     count_only = listing.shortened(0)
     return count_only if width(count_only) <= columns else elide(f"+{listing.total}", columns)
+
+
+def fit_entry(listing: Listing, index: int, columns: int, was: str = "") -> str:
+    """Format the entries around the one at `index`, and count those on each side: "+3 y:B +2".
+
+    If even that entry is too long, keep the part of it that differs from `was`.
+    """
+    items = [make_visible(item) for item in listing.items]
+    hidden = listing.total - len(items)
+    earlier, later = (hidden, 0) if listing.keep_end else (0, hidden)
+    for count in range(min(len(items), max(columns, 0) // 2 + 1), 0, -1):
+        start = max(index - count + 1, 0)
+        before, after = earlier + start, later + len(items) - start - count
+        parts = [f"+{before}"] * bool(before) + items[start : start + count]
+        inner = listing.separator.join(parts + [f"+{after}"] * bool(after))
+        if width(shown := f"{listing.brackets[:1]}{inner}{listing.brackets[1:]}") <= columns:
+            return shown
+    others = " …" * (listing.total > 1)
+    if width(items[index] + others) <= columns:
+        return items[index] + others
+    return fit_change(items[index], was, columns)
+
+
+def fit_change(now: str, was: str, columns: int) -> str:
+    """Fit a label into `columns`, dropping its first words if they would hide what has changed."""
+    shown = elide(now, columns)
+    common = len(commonprefix([now, was]))
+    starts = [word.start() for word in _WORD.finditer(now) if word[0] != "·"]
+    changed = next((w for w in _WORD.finditer(now) if w.end() > common and w[0] != "·"), None)
+    if shown == now or changed is None or columns < 1:
+        return shown
+    if changed[0] in shown and shown != elide(was, columns):
+        return shown
+    for start in starts[1:]:
+        if start <= changed.start() and width(rest := f"… {now[start : changed.end()]}") <= columns:
+            more = f"… {elide(now[start:], columns - 2)}"
+            return more if more.startswith(rest) else rest
+    word = changed[0]
+    if width(word) <= columns:
+        return word
+    while width(word) >= columns:  # the end of "key:value" is the part that changes
+        word = word[1:]
+    return f"…{word}"

@@ -21,6 +21,11 @@ def verdict_phrase(p: Property, verdict: str) -> str:
     return f"{p.name} {verdict} ({label})" if label else f"{p.name} {verdict}"
 
 
+def caption(name: str, label: str) -> str:
+    """Return the name on the screen: the label, or else the name."""
+    return label or name
+
+
 def full_title(name: str, label: str) -> str:
     """Return "Leader Completeness (leaders_have_it_all)", or the name if the label adds nothing."""
     return f"{label} ({name})" if distinct_label(name, label) else name
@@ -33,4 +38,4 @@ def full_titles(properties: Iterable[Property]) -> dict[str, str]:
 
 def short_titles(properties: Iterable[Property]) -> dict[str, str]:
     """Return the label of each property, or else its name, for places too narrow for both."""
-    return {p.name: p.label or p.name for p in properties}
+    return {p.name: caption(p.name, p.label) for p in properties}

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from dataclasses import fields
+from os.path import commonprefix
 from typing import Any
 
 from playground.core import World
@@ -11,8 +13,9 @@ from playground.protocol.display import OnDisk, Pane, declared_pane
 from playground.protocol.labels import SEPARATOR, Listing, describe, listing_of
 from playground.protocol.roles import stack, variables
 from playground.text.delta import format_delta
+from playground.text.elision import fit_change, fit_entry, fit_listing
 from playground.text.signatures import format_compact
-from playground.text.styled_text import format_short, make_visible
+from playground.text.styled_text import format_short, make_visible, width
 from playground.values import Record, replace
 
 
@@ -22,6 +25,7 @@ class VariableRow(Record):
     was      the previous value, if it has just changed
     news     what was added to and removed from a long collection
     listing  the entries of a collection, for fitting it into a pane
+    entry    the index in `listing` of the entry that has just changed, and its previous text
     """
 
     name: str
@@ -30,6 +34,21 @@ class VariableRow(Record):
     was: str | None = None
     news: str = ""
     listing: Listing | None = None
+    entry: tuple[int, str] | None = None
+
+
+def fit_value(row: VariableRow, columns: int) -> str:
+    """Fit a row's value into `columns`. If it has just changed, the part that changed stays."""
+    if row.listing is None:
+        return fit_change(row.now, row.now if row.was is None else row.was, columns)
+    if row.entry is None:
+        return fit_listing(row.listing, columns)
+    index, was = row.entry
+    usual, entry = fit_listing(row.listing, columns), row.listing.items[index]
+    needed = len(row.listing.items) - index if row.listing.keep_end else index + 1
+    if width(row.listing.shortened(needed)) <= columns and make_visible(entry) in usual:
+        return usual
+    return fit_entry(row.listing, index, columns, was)
 
 
 def headline_rows(pane: Pane, before: Pane) -> list[VariableRow]:
@@ -37,8 +56,28 @@ def headline_rows(pane: Pane, before: Pane) -> list[VariableRow]:
     found = []
     for name, value in pane.rows.items():
         row, old = _headline_row(name, value), before.rows.get(name, value)
-        found.append(row if old == value else replace(row, was=_headline_row(name, old).now))
+        if old != value:
+            previous = _headline_row(name, old)
+            row = replace(row, was=previous.now, entry=_find_change(previous.listing, row.listing))
+        found.append(row)
     return found
+
+
+def _find_change(was: Listing | None, now: Listing | None) -> tuple[int, str] | None:
+    """Return the index of an entry that is new, and the text of the entry that it replaces."""
+    if now is None:
+        return None
+    old, new = Counter(was.items if was else ()), []
+    for index, item in enumerate(now.items):
+        if old[item]:
+            old[item] -= 1
+        else:
+            new.append(index)
+    if not new:
+        return None
+    index = new[-1] if now.keep_end else new[0]
+    similar = max(+old, key=lambda item: len(commonprefix([item, now.items[index]])), default="")
+    return index, make_visible(similar)
 
 
 def _headline_row(name: str, value: Any) -> VariableRow:

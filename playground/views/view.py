@@ -22,7 +22,7 @@ from playground.session.state import InFlightMessage, State
 from playground.session.verdicts import Blame, Status, blame
 from playground.text.delta import change_label
 from playground.text.notation import link_text, to_snake_case
-from playground.text.property_names import full_title
+from playground.text.property_names import caption, full_title
 from playground.text.signatures import format_compact
 from playground.text.styled_text import Cell, Line, format_short, make_visible
 from playground.values import Record, replace
@@ -344,6 +344,11 @@ class PropertyRow(Record):
     @property
     def sign(self) -> str:
         return VERDICT_SYMBOLS[self.word]
+
+    @property
+    def caption(self) -> str:
+        """The one name that the screen shows for the property, at every size."""
+        return caption(self.name, self.label)
 
     @property
     def title(self) -> str:
