@@ -244,6 +244,10 @@ class ProtocolFile:
         """Return custom actions for the `finish` command, or None to use the fair schedule."""
         return None
 
+    def hosts_program(self, world: World, pid: Pid) -> bool:
+        """Return whether a node is a real process, whose steps cannot be tried and discarded."""
+        return False
+
     def no_preview(self, world: World, envelope: Envelope) -> tuple[str, ...]:
         """Return the text that replaces the preview of a delivery, or () if it can be previewed."""
         return ()

@@ -19,7 +19,7 @@ from playground.maelstrom.reactions import Program
 from playground.maelstrom.run import Run
 from playground.maelstrom.settling import settle
 from playground.maelstrom.workloads import WORKLOADS
-from playground.protocol import Event, Map, Message
+from playground.protocol import Event, Map, Message, Pid
 from playground.protocol.pictures import Picture
 from playground.text.errors import BadInput, describe_unknown
 
@@ -82,6 +82,9 @@ class ProgramFile(ProtocolFile):
         run = Run(world)
         settle(run, self.module.requests)
         return run.actions
+
+    def hosts_program(self, world: World, pid: Pid) -> bool:
+        return isinstance(world.nodes[pid], Node)
 
     def no_preview(self, world: World, envelope: Envelope) -> tuple[str, ...]:
         """Return the text that replaces the preview of a delivery that has not been tried before.

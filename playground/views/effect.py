@@ -1,0 +1,173 @@
+"""One sentence that says what a delivery or a timer would do, in the words of the node's card."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from playground.core import CannotStep, Fire, NotEnabled
+from playground.protocol import Pid
+from playground.session.events import StepRecord, step_record
+from playground.session.schedule import why_not_deliverable
+from playground.session.session import Session
+from playground.session.state import State
+from playground.session.transitions import MessageAction, advance
+from playground.text.elision import elide_line
+from playground.text.styled_text import Line, line, line_width, make_visible
+from playground.values import Record
+from playground.views.node_rows import VariableRow, fit_value
+from playground.views.partitions import node_list
+from playground.views.view import event_text, is_refusal, node_view
+
+VALUE_COLUMNS = 28
+"""The most columns that one value takes in a sentence."""
+
+DETAIL_LEVELS = ((4, True), (2, True), (2, False), (1, False))
+"""From long to short: how many changed fields a sentence names, and whether it spells messages."""
+
+
+class Trial(Record):
+    """The outcome of a step that is tried and discarded.
+
+    step      its record, or None if it cannot be taken or previewed
+    obstacle  why there is no record, as a sentence
+    caveat    why the step would be out of order, or ""
+    """
+
+    pid: Pid
+    before: State
+    after: State
+    step: StepRecord | None = None
+    obstacle: str = ""
+    caveat: str = ""
+
+
+def try_delivery(session: Session, state: State, key: int) -> Trial:
+    """Try to deliver a message that is in flight in `state`."""
+    flight = state.flights[key]
+    pid = flight.envelope.dst
+    if flight.held:
+        return Trial(pid, state, state, obstacle="It is held, and cannot arrive until released.")
+    if instead := session.protocol.no_preview(state.world, flight.envelope):
+        return Trial(pid, state, state, obstacle=f"{pid} runs a program: {instead[-1]}.")
+    why = why_not_deliverable(state, flight) or ""
+    return _try_action(session, state, pid, MessageAction("deliver", key), why)
+
+
+def try_timer(session: Session, state: State, fire: Fire) -> Trial:
+    """Try to fire a timer that is set in `state`."""
+    if session.protocol.hosts_program(state.world, fire.pid):
+        obstacle = f"{fire.pid} runs a program: to see what it does, fire the timer and undo."
+        return Trial(fire.pid, state, state, obstacle=obstacle)
+    return _try_action(session, state, fire.pid, fire, "")
+
+
+def _try_action(
+    session: Session, state: State, pid: Pid, action: MessageAction | Fire, why: str
+) -> Trial:
+    try:
+        result = advance(state, action, session.monitor)
+    except NotEnabled as error:
+        verb = "fire" if isinstance(action, Fire) else "arrive"
+        return Trial(pid, state, state, obstacle=f"It cannot {verb}: {why or error}.")
+    except CannotStep as error:
+        return Trial(pid, state, state, obstacle=f"It would fail: {error}")
+    return Trial(pid, state, result.state, step_record(state, action, result), caveat=why)
+
+
+def describe_effect(session: Session, state: State, key: int, columns: int) -> Line:
+    """Say within `columns` what delivering a message would do, and what it would violate."""
+    return describe_trial(session, try_delivery(session, state, key), columns)
+
+
+def describe_trial(session: Session, trial: Trial, columns: int) -> Line:
+    """Return the most detailed sentence that fits. A violation is the last thing to be cut."""
+    if trial.step is None:
+        return elide_line(line((make_visible(trial.obstacle), "warn")), columns)
+    alarm = _describe_alarm(session, trial.step, trial.caveat)
+    room = columns - line_width(alarm)
+    for fields, spelt in DETAIL_LEVELS:
+        clauses = _join_clauses([*_list_clauses(trial, trial.step, fields, spelt)])
+        sentence = line((trial.pid, "name"), " would ", *clauses, ".")
+        if line_width(sentence) <= room:
+            break
+    return elide_line(line(*elide_line(sentence, room), *alarm), columns)
+
+
+def _describe_alarm(session: Session, step: StepRecord, caveat: str) -> Line:
+    if step.broken:
+        name = step.broken[0][0]
+        label = next((p.label for p in session.properties if p.name == name), "")
+        return line((f" ✗ Violates {make_visible(label or name.replace('_', ' '))}.", "bad"))
+    if caveat:
+        return line((" It would overtake an earlier message.", "warn"))
+    return line((" This breaks an assumption.", "warn")) if step.outside else ()
+
+
+def _list_clauses(trial: Trial, step: StepRecord, fields: int, spelt: bool) -> Iterator[Line]:
+    if step.rejected:
+        yield line(("reject it", "refusal"), ": its tag does not verify")
+        return
+    if step.discarded:
+        yield line(("discard it", "refusal"), ": its handler fails")
+        return
+    clauses = [*_describe_changes(trial, step, fields), *_describe_sends(step, spelt)]
+    clauses += [line("report ", (event_text(output), "good")) for _, output in step.told[:1]]
+    if trial.pid in trial.after.world.down - trial.before.world.down:
+        clauses.append(line(("crash", "bad")))
+    if step.note and not clauses and not step.unheard:  # a program's own account of the step
+        clauses.append(line("take a step: ", make_visible(step.note)))
+    yield from clauses or _describe_timers(trial, step)
+
+
+def _describe_changes(trial: Trial, step: StepRecord, most: int) -> Iterator[Line]:
+    """Name the changes that the card shows, or else the first one that it hides."""
+    view = node_view(trial.pid, trial.before, trial.after)
+    changed = [row for row in view.rows if row.was is not None] if view.up else []
+    if becomes := view.status_changed and view.status:
+        yield line("become ", (becomes, "strong"))
+    if changed:
+        settings = [_describe_setting(row) for row in changed[:most]]
+        if len(changed) > most:
+            settings.append(line(f"{len(changed) - most} more"))
+        yield line("set ", *_join_clauses(settings))
+    elif step.changes and not becomes and view.up:
+        yield line(f"update {make_visible(step.changes[0].field)}")
+
+
+def _describe_setting(row: VariableRow) -> Line:
+    value = fit_value(row, VALUE_COLUMNS)
+    return line(f"{row.name.replace('_', ' ')} to ", (value, "strong"))
+
+
+def _describe_sends(step: StepRecord, spelt: bool) -> Iterator[Line]:
+    by_kind: dict[type, list[int]] = {}
+    for index, flight in enumerate(step.sent):
+        by_kind.setdefault(type(flight.envelope.message), []).append(index)
+    for kind, indices in by_kind.items():
+        envelopes = [step.sent[index].envelope for index in indices]
+        first = envelopes[0].message
+        alike = all(each.message == first for each in envelopes)
+        text = event_text(first) if spelt and alike else kind.__name__
+        receivers = node_list(dict.fromkeys(each.dst for each in envelopes))
+        verb = line(("refuse", "refusal"), " with ") if is_refusal(first) else line("send ")
+        yield line(*verb, (text, "strong"), f" to {receivers}")
+
+
+def _describe_timers(trial: Trial, step: StepRecord) -> Iterator[Line]:
+    """Describe a step that leaves no trace on the card but, perhaps, in the timers."""
+    old, new = trial.before, trial.after
+    if isinstance(step.done, Fire):
+        again = (trial.pid, step.done.timer) in new.world.timers
+        yield line("only set the timer again" if again else "change nothing")
+    elif old.world.timers != new.world.timers or old.clock.running != new.clock.running:
+        yield line("only update its timers")
+    else:
+        yield line("ignore it" if step.unheard else "change nothing")
+
+
+def _join_clauses(clauses: Sequence[Line]) -> Line:
+    """Join lines as in "a, b and c"."""
+    gaps = ["", *[", "] * (len(clauses) - 2), " and "]
+    return line(
+        *(cell for gap, clause in zip(gaps, clauses, strict=False) for cell in (gap, *clause))
+    )
