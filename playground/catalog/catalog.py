@@ -40,6 +40,7 @@ from playground.protocol import (
     Model,
     Nodes,
     Output,
+    Pid,
     Property,
     Role,
     Timer,
