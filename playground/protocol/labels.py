@@ -9,13 +9,14 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress
+from dataclasses import dataclass, field
 from fractions import Fraction
 from string import Formatter
 from typing import Any, TypeVar
 
 from playground.protocol.crypto import Signed
 from playground.protocol.events import Event, Message
-from playground.values import Record, names_of, naturally, parts_of, text
+from playground.values import Record, names_of, naturally, parts_of, replace, text
 
 T = TypeVar("T")
 
@@ -32,6 +33,14 @@ MAX_DEPTH = 3
 """Values nested deeper than this are only counted or named."""
 
 
+@dataclass(frozen=True)
+class _Pairs:
+    """A map with too many entries to format in advance, and how to format the entry of a key."""
+
+    entries: Mapping[Any, Any] = field(hash=False)
+    show: Callable[[Any], str] = field(compare=False)
+
+
 class Listing(Record):
     """The formatted entries of a collection, which can be shortened to any number of them."""
 
@@ -40,6 +49,15 @@ class Listing(Record):
     keep_end: bool = False
     separator: str = " "
     brackets: str = ""
+    whole: _Pairs | None = None
+
+    def changed_since(self, old: Listing) -> Listing:
+        """Return a listing of the changed entries if a long map has any, or else this listing."""
+        if self.whole is None or old.whole is None:
+            return self
+        now, was = self.whole.entries, old.whole.entries
+        keys = [key for key in now if key not in was or was[key] != now[key]][:MAX_ITEMS]
+        return replace(self, items=tuple(map(self.whole.show, keys))) if keys else self
 
     def shortened(self, count: int) -> str:
         """Format at most `count` entries and the number omitted: "+6 A B C" or "{p1,p2,+3}"."""
@@ -66,10 +84,10 @@ def label_as(kind: type[T], label: str | Callable[[T], str]) -> None:
     if names is None:
         raise TypeError(f"label_as() needs a message or record class, not {kind!r}")
     if isinstance(label, str):
-        for _, field, _, _ in _TEMPLATES.parse(label):
-            if field is not None and re.split(r"[.\[]", field)[0] not in names:
+        for _, used, _, _ in _TEMPLATES.parse(label):
+            if used is not None and re.split(r"[.\[]", used)[0] not in names:
                 choices = f"choose from {', '.join(names)}" if names else "it has no fields"
-                raise TypeError(f"{kind.__name__} has no field {field!r}; {choices}")
+                raise TypeError(f"{kind.__name__} has no field {used!r}; {choices}")
     elif not callable(label):
         raise TypeError(f"the label of {kind.__name__} must be a template or a function")
     kind.__label__ = names, label  # type: ignore[attr-defined]
@@ -118,10 +136,12 @@ def as_pairs(
     entries: Mapping[Any, T], show: Callable[[T], str] | None = None, sign: str = ":"
 ) -> Listing:
     """List a map so that its first entries stay visible: "x:A y:B +2". `show` formats a value."""
-    return as_list(
-        entries,
-        lambda key: f"{_describe_entry(key)}{sign}{(show or _describe_entry)(entries[key])}",
-    )
+
+    def show_pair(key: Any) -> str:
+        return f"{_describe_entry(key)}{sign}{(show or _describe_entry)(entries[key])}"
+
+    whole = _Pairs(entries, show_pair) if len(entries) > MAX_ITEMS else None
+    return replace(as_list(entries, show_pair), whole=whole)
 
 
 def _describe_entry(value: Any) -> str:
@@ -147,12 +167,15 @@ def listing_of(value: Any, depth: int = 0) -> Listing | None:
     held = [value[key] for key in shown] if is_map else []
     flat = all(map(_is_scalar, (*shown, *held)))
     items = [_describe(entry, depth + 1) for entry in shown]
+    whole = None
     if any(entry is not None for entry in held):
         items = [f"{k}:{_describe(v, depth + 1)}" for k, v in zip(items, held, strict=True)]
+        if len(value) > MAX_ITEMS and not keep_end:
+            whole = _Pairs(value, lambda key: f"{_describe(key, 1)}:{_describe(value[key], 1)}")
     if flat:
         brackets = "()" if isinstance(value, tuple | list) else "{}"
-        return Listing(tuple(items), len(value), keep_end, ",", brackets)
-    return _make_listing(items, len(value), keep_end)
+        return Listing(tuple(items), len(value), keep_end, ",", brackets, whole)
+    return replace(_make_listing(items, len(value), keep_end), whole=whole)
 
 
 def _describe(value: Any, depth: int) -> str:
@@ -183,7 +206,7 @@ def _describe_record(value: Any, fields: dict[str, Any], depth: int) -> str:
         return name
     if depth or _is_self_explanatory(value, fields):
         return " ".join([name, *(_describe(held, depth + 1) for held in fields.values())])
-    return f"{name} {SEPARATOR.join(_describe_field(*field) for field in fields.items())}"
+    return f"{name} {SEPARATOR.join(_describe_field(*each) for each in fields.items())}"
 
 
 def _is_self_explanatory(value: Any, fields: dict[str, Any]) -> bool:

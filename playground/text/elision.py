@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from os.path import commonprefix
 
 from playground.protocol.labels import SEPARATOR, Listing
 from playground.text.styled_text import (
@@ -17,6 +16,9 @@ from playground.text.styled_text import (
 
 _WORD = re.compile(r"(?:\([^()\s]*\)|\{[^{}\s]*\}|[^\s,])+")
 """Text up to a space or comma.  A tuple such as the ballot (1,p2) counts as one word."""
+
+_KEY = re.compile(r"^[^\s:=]+[:=]")
+"""The key of a map's entry, with its sign."""
 
 
 def elide_line(cells: Line, columns: int) -> Line:
@@ -83,13 +85,22 @@ def fit_entry(listing: Listing, index: int, columns: int, was: str = "") -> str:
     others = " …" * (listing.total > 1)
     if width(items[index] + others) <= columns:
         return items[index] + others
-    return fit_change(items[index], was, columns)
+    key = "".join(_KEY.findall(items[index]))
+    key = key if width(key) < columns - len("… x") else ""
+    value, old = items[index].removeprefix(key), was.removeprefix(key)
+    return key + fit_change(value, old, columns - width(key))
+
+
+def count_common(one: str, other: str) -> int:
+    """Return the length of the common prefix."""
+    differing = (i for i, (a, b) in enumerate(zip(one, other, strict=False)) if a != b)
+    return next(differing, min(len(one), len(other)))
 
 
 def fit_change(now: str, was: str, columns: int) -> str:
     """Fit a label into `columns`, dropping its first words if they would hide what has changed."""
     shown = elide(now, columns)
-    common = len(commonprefix([now, was]))
+    common = count_common(now, was)
     starts = [word.start() for word in _WORD.finditer(now) if word[0] != "·"]
     changed = next((w for w in _WORD.finditer(now) if w.end() > common and w[0] != "·"), None)
     if shown == now or changed is None or columns < 1:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import Counter
 from dataclasses import fields
-from os.path import commonprefix
 from typing import Any
 
 from playground.core import World
@@ -13,7 +12,7 @@ from playground.protocol.display import OnDisk, Pane, declared_pane
 from playground.protocol.labels import SEPARATOR, Listing, describe, listing_of
 from playground.protocol.roles import stack, variables
 from playground.text.delta import format_delta
-from playground.text.elision import fit_change, fit_entry, fit_listing
+from playground.text.elision import count_common, fit_change, fit_entry, fit_listing
 from playground.text.signatures import format_compact
 from playground.text.styled_text import format_short, make_visible, width
 from playground.values import Record, replace
@@ -58,7 +57,11 @@ def headline_rows(pane: Pane, before: Pane) -> list[VariableRow]:
         row, old = _headline_row(name, value), before.rows.get(name, value)
         if old != value:
             previous = _headline_row(name, old)
-            row = replace(row, was=previous.now, entry=_find_change(previous.listing, row.listing))
+            listing = row.listing
+            if listing and previous.listing:
+                listing = listing.changed_since(previous.listing)
+            entry = _find_change(previous.listing, listing)
+            row = replace(row, was=previous.now, listing=listing, entry=entry)
         found.append(row)
     return found
 
@@ -76,7 +79,7 @@ def _find_change(was: Listing | None, now: Listing | None) -> tuple[int, str] | 
     if not new:
         return None
     index = new[-1] if now.keep_end else new[0]
-    similar = max(+old, key=lambda item: len(commonprefix([item, now.items[index]])), default="")
+    similar = max(+old, key=lambda item: count_common(item, now.items[index]), default="")
     return index, make_visible(similar)
 
 

@@ -1,0 +1,60 @@
+"""A shortened value still shows what has just changed."""
+
+import pytest
+
+from playground.catalog import catalog, protocol_index
+from playground.protocol.display import Pane, as_log, as_pairs
+from playground.session.session import Session
+from playground.session.simulate import workload
+from playground.text.styled_text import width
+from playground.values import Map
+from playground.views.node_rows import fit_value, headline_rows
+from playground.views.view import node_view
+
+
+def fit(old, new, columns):
+    [row] = headline_rows(Pane(x=new), Pane(x=old))
+    return fit_value(row, columns)
+
+
+@pytest.mark.parametrize("show", [Map, lambda entries: as_pairs(Map(entries))])
+@pytest.mark.parametrize("size", [3, 8, 60])
+def test_a_changed_map_shows_the_entry_that_changed(show, size):
+    old = {f"k{n}": "A" for n in range(size)}
+    for key in (*old, "new"):
+        for columns in (10, 14, 20):
+            shown = fit(show(old), show(old | {key: "B"}), columns)
+            assert f"{key}:B" in shown and width(shown) <= columns
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        (as_log("ABCDEFGH"), as_log("ABCDEFGHI"), "+5 F G H I"),
+        (as_log("ABCDEFGH"), as_log("ABXDEFGH"), "A B X D +4"),
+        ("term 7 · commit 3", "term 7 · commit 4", "… commit 4"),
+        (as_pairs({"p1": "ballot 1 · A"}), as_pairs({"p1": "ballot 1 · B"}), "p1:… 1 · B"),
+    ],
+)
+def test_the_changed_part_of_a_log_or_a_phrase_stays(old, new, expected):
+    assert fit(old, new, 10) == expected
+
+
+def test_a_value_never_exceeds_its_columns():
+    old, new = Map({"日本": "語 語", "b": "x"}), Map({"日本": "語 日本語日本語", "b": "x"})
+    assert all(width(fit(old, new, columns)) <= columns for columns in range(30))
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", protocol_index.teaching_order())
+def test_every_change_is_visible_in_ten_columns(name):
+    session = Session(catalog.load(name), {})
+    for command in (*workload(session), "run live 30"):
+        session.say(command)
+    for step in range(session.state.step):
+        before, now = session.history.at(step), session.history.at(step + 1)
+        for pid, node in now.world.nodes.items():
+            if node is not before.world.nodes[pid]:
+                old = {row.name: fit_value(row, 10) for row in node_view(pid, None, before).rows}
+                changed = [row for row in node_view(pid, before, now).rows if row.was is not None]
+                assert all(fit_value(row, 10) != old[row.name] for row in changed)
