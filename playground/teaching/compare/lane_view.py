@@ -155,7 +155,7 @@ def _describe_request(status: ClientStatus) -> Line:
     result: Cell = (
         ("⊘ waits", "bad") if status.available is False else (make_visible(status.answer), "good")
     )
-    wrong: Cell = (" ✗ not consistent", "bad") if status.consistent is False else ("", "")
+    wrong: Cell = (" ✗ not consistent", "bad") if status.stale else ("", "")
     return line((f"{make_visible(status.asked)} → ", "code"), result, wrong)
 
 

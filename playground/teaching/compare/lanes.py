@@ -19,7 +19,7 @@ from playground.teaching.compare.lane_command import Turn, take_turn
 from playground.teaching.compare.partition_status import PartitionStatus, partition_status
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.grammar import parse
-from playground.text.property_names import full_title
+from playground.text.property_names import caption, full_title
 from playground.values import Map, text
 
 GOAL_PHRASES = {"open": "not reached yet", "livelock": "stuck in a livelock"}
@@ -50,7 +50,7 @@ class LaneSummary:
     labels: Map[str, str] = Map()
 
     def short_title(self, name: str) -> str:
-        return self.labels.get(name) or name
+        return caption(name, self.labels.get(name, ""))
 
     def full_title(self, name: str) -> str:
         return full_title(name, self.labels.get(name, ""))

@@ -7,7 +7,7 @@ Reads elsewhere are ignored, which shows on which side a read was stale.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Hashable, Iterable, Iterator
 from dataclasses import dataclass
 
 from playground.core import World
@@ -28,6 +28,7 @@ class ClientStatus:
     answer      its last reply (for a read, the value); "" while it waits
     available   None for a client that is down, or a side without requests
     consistent  None if it has completed no read
+    stale       its last request is a read whose result is not linearizable
     """
 
     who: str
@@ -36,6 +37,7 @@ class ClientStatus:
     answer: str
     available: bool | None
     consistent: bool | None
+    stale: bool = False
 
     @property
     def verdict(self) -> str:
@@ -100,7 +102,7 @@ def partition_status(session: Session) -> PartitionStatus:
     else:
         return PartitionStatus(parts)
     history = registers.history_of(events)
-    last = dict(events)
+    last, stale = dict(events), _find_stale_readers(history)
     asked = {pid: event for pid, event in events if isinstance(event, Input)}
     clients = [
         ClientStatus(
@@ -110,6 +112,7 @@ def partition_status(session: Session) -> PartitionStatus:
             _format_answer(last[pid]),
             _is_available(last[pid], pid in busy, pid in world.down),
             is_consistent(history, {pid}),
+            isinstance(last[pid], registers.Returned) and pid in stale,
         )
         for side, part in enumerate(parts)
         for pid in part
@@ -180,6 +183,23 @@ def is_consistent(history: History, readers: Collection[Pid]) -> bool | None:
     if not any(op.responded is not None for op in own):
         return None
     return kinds.atomic([op for op in history if op in own or op not in reads]).holds
+
+
+def _find_stale_readers(history: History) -> set[Hashable]:
+    """Return the clients whose last read contradicts the writes and the consistent earlier reads.
+
+    An earlier stale read does not count against a later one, so equal results get equal marks.
+    """
+    if kinds.atomic(history).holds:
+        return set()
+    kept = [op for op in history if not kinds.is_read(op)]
+    stale = {}
+    for read in sorted(filter(kinds.is_read, history), key=lambda op: op.responded or 0):
+        if read.responded is not None:
+            tried = sorted([*kept, read], key=lambda op: op.invoked)
+            stale[read.process] = kinds.atomic(tried).holds is False
+            kept = kept if stale[read.process] else tried
+    return {client for client, wrong in stale.items() if wrong}
 
 
 def _are_linked(world: World, a: Pid, b: Pid) -> bool:

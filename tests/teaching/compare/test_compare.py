@@ -313,3 +313,12 @@ def test_a_run_that_fails_in_one_lane_leaves_that_lane_unchanged(tmp_path: Path)
     assert "ZeroDivisionError" in row.views["7"].refused[0]
     assert two.sessions["7"].state.step == 1 and two.lines("7") == ["ask a Start"]
     assert two.sessions["8"].state.step == 601
+
+
+def test_only_the_stale_read_is_marked_and_not_its_clients_later_reads() -> None:
+    tour = list(SideBySide(comparisons.find("cap_tour")).play())
+    marked = [
+        [c.who for view in row.views.values() for c in view.partition_status.clients if c.stale]
+        for row in tour
+    ]
+    assert marked == [*[[]] * 4, *[["p2", "c2"]] * 3, []]
