@@ -93,6 +93,7 @@ class StepRecord(Record):
     told     the nodes' outputs: (pid, output)
     outside  the assumptions that the step violated
     broken   the properties that the step violated: (name, why)
+    captions their names on the screen
     note     other information, such as why a message was ignored
     """
 
@@ -110,6 +111,7 @@ class StepRecord(Record):
     told: tuple[tuple[Pid, ProtocolEvent], ...] = ()
     outside: tuple[str, ...] = ()
     broken: tuple[tuple[str, str], ...] = ()
+    captions: tuple[str, ...] = ()
     note: str = ""
 
     @property
@@ -179,6 +181,7 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
         told=tuple(outputs),
         outside=tuple(o.breach.what for o in _last_entries(after.outside, after.step)),
         broken=tuple((b.property, b.why) for b in _last_entries(after.broken, after.step)),
+        captions=tuple(b.caption for b in _last_entries(after.broken, after.step)),
         note=_describe_interruption(before, after)
         if isinstance(action, CrashInStep)
         else _step_note(before, result),

@@ -8,8 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 
+from playground.core import Ask, Step, World
 from playground.core.persistent import PersistentMap
 from playground.protocol import Decision, Input, Output, Pid
+from playground.protocol.events import Emit
 from playground.protocol.replies import ReplyRule, expects_reply, is_one_at_a_time, reply_rule
 from playground.values import Record, replace
 
@@ -25,6 +27,9 @@ class ClientRequest(Record):
     crashed    its node crashed while it was pending
     abandoned  its client no longer waits for it
     discarded  its handler failed in a tampered run
+    ignored    the world in which it changed nothing; None if it had an effect
+    decided    the final decision that had been made before it, if any
+    apart      the nodes that no path has led to since it was made, so they cannot answer it
     """
 
     pid: Pid
@@ -34,29 +39,58 @@ class ClientRequest(Record):
     crashed: bool = False
     abandoned: bool = False
     discarded: bool = False
+    ignored: World | None = None
+    decided: Output | None = None
+    apart: frozenset[Pid] = frozenset()
 
     @property
     def pending(self) -> bool:
-        return self.reply is None and not self.abandoned and expects_reply(self.input)
+        settled = self.reply, self.ignored, self.decided
+        return settled == (None, None, None) and not self.abandoned and expects_reply(self.input)
 
 
 Requests = tuple[ClientRequest, ...]
 
 
-def record_input(
-    requests: Requests, pid: Pid, asked: Input, decisions: Iterable[tuple[Pid, Output]]
-) -> Requests:
-    """Return the request list with a new request added.
+def make_request(
+    ask: Ask, world: World, step: Step, decisions: Iterable[tuple[Pid, Output]]
+) -> ClientRequest:
+    """Return the request for an input that led from `world` to `step`, after these `decisions`."""
+    pid, asked = ask.pid, ask.input
+    if step.discarded:
+        return ClientRequest(pid, asked, abandoned=True, discarded=True)
+    final = [
+        output
+        for node, output in sorted(decisions, key=lambda made: (made[0] != pid, made[0]))
+        if (rule := reply_rule(output)) and rule.final and _is_answer(asked, output, rule)
+        if rule.anywhere or node == pid
+    ]
+    return ClientRequest(
+        pid,
+        asked,
+        ignored=None if _has_effect(step, world, pid) else world,
+        decided=final[0] if final else None,
+        apart=_find_unreachable(world, pid),
+    )
 
-    If one of the earlier `decisions` already answers the request, it is recorded as answered.
-    """
-    new = ClientRequest(pid, asked)
-    for node, output in decisions:
-        if (rule := reply_rule(output)) and rule.final and _matches(new, node, output, rule):
-            new = _add_reply(new, node, output)
+
+def _has_effect(step: Step, before: World, pid: Pid) -> bool:
+    after = step.world
+    return (
+        bool(step.sent)
+        or pid in after.down
+        or (before.nodes[pid], before.timers) != (after.nodes[pid], after.timers)
+        or any(done.restarted for done in step.node_steps)
+        or any(isinstance(effect, Emit) for done in step.node_steps for effect in done.effects)
+    )
+
+
+def record_input(requests: Requests, new: ClientRequest) -> Requests:
+    """Return the request list with a new request added."""
     kept = [*requests]
-    for index, old in enumerate(requests if is_one_at_a_time(asked) else ()):
-        if old.pid == pid and old.pending and is_one_at_a_time(old.input):
+    replaces = is_one_at_a_time(new.input) and new.ignored is None
+    for index, old in enumerate(requests if replaces else ()):
+        if old.pid == new.pid and old.pending and is_one_at_a_time(old.input):
             kept[index] = replace(old, abandoned=True)
     if len(kept) >= MAX_REQUESTS:
         del kept[next((index for index, old in enumerate(kept) if not old.pending), 0)]
@@ -79,9 +113,24 @@ def record_output(requests: Requests, pid: Pid, output: Output) -> Requests:
     return tuple(updated)
 
 
-def record_discard(requests: Requests) -> Requests:
-    """Mark the newest request as one that its node could not handle."""
-    return (*requests[:-1], replace(requests[-1], abandoned=True, discarded=True))
+def record_heal(requests: Requests, world: World) -> Requests:
+    return tuple(
+        replace(request, apart=request.apart & _find_unreachable(world, request.pid))
+        if request.apart
+        else request
+        for request in requests
+    )
+
+
+def _find_unreachable(world: World, pid: Pid) -> frozenset[Pid]:
+    """Return the nodes to which every path from `pid` has a cut link."""
+    rest, border = set(world.rules.pids if world.cuts else ()) - {pid}, [pid]
+    while border:
+        src = border.pop()
+        near = {dst for dst in rest if (src, dst) not in world.cuts}
+        rest -= near
+        border += near
+    return frozenset(rest)
 
 
 def record_crash(requests: Requests, crashed: Collection[Pid]) -> Requests:
@@ -105,11 +154,20 @@ def _match_by_rule(requests: Requests, pid: Pid, output: Output, rule: ReplyRule
 
 
 def _matches(request: ClientRequest, pid: Pid, output: Output, rule: ReplyRule) -> bool:
+    # Nodes that repeat an earlier decision are still answering the request that led to it.
+    anywhere = rule.anywhere and (output != request.decided or request.reply is not None)
     return (
-        (rule.anywhere or request.pid == pid)
+        (request.pid == pid or (anywhere and pid not in request.apart))
+        # A request for the default value changes nothing, and yet the decision answers it.
+        and (request.ignored is None or (rule.final and request.decided is None))
         and pid not in request.replies
-        and isinstance(request.input, rule.requests)
-        and (not rule.same or getattr(request.input, rule.same) == getattr(output, rule.same))
+        and _is_answer(request.input, output, rule)
+    )
+
+
+def _is_answer(asked: Input, output: Output, rule: ReplyRule) -> bool:
+    return isinstance(asked, rule.requests) and (
+        not rule.same or getattr(asked, rule.same) == getattr(output, rule.same)
     )
 
 

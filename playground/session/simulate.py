@@ -213,6 +213,20 @@ def workload(session: Session) -> list[str]:
     return lines
 
 
+def repeat_workload(session: Session) -> list[str]:
+    """Return the workload for another run, with the last request first if it came too late.
+
+    That request replaces the one of its kind that the workload gives to its node.
+    """
+    lines = workload(session)
+    for last in session.state.requests[-1:]:
+        if last.ignored is not None or last.decided is not None:
+            ask = f"ask {name_text(last.pid)} {spell_event(last.input)}"
+            others = (line for line in lines if line.split()[:3] != ask.split()[:3])
+            return [ask, *others]
+    return lines
+
+
 class _Enough:
     """Runs a schedule until all goals are reached, and then for as many steps again, because late
     messages may still cause a violation.

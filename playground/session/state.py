@@ -59,6 +59,7 @@ class BrokenProperty(Record):
     step: int
     property: str
     why: str
+    caption: str = ""  # the property's name on the screen
 
 
 class OutputRecord(Record):

@@ -35,7 +35,13 @@ from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit, Send, Write
 from playground.protocol.observations import NodeStep
 from playground.session.nominal import NominalClock, update_reports
-from playground.session.requests import record_crash, record_discard, record_input, record_output
+from playground.session.requests import (
+    make_request,
+    record_crash,
+    record_heal,
+    record_input,
+    record_output,
+)
 from playground.session.state import (
     BrokenProperty,
     Depth,
@@ -45,6 +51,7 @@ from playground.session.state import (
     State,
     is_decision,
 )
+from playground.text.property_names import caption
 from playground.values import Record, naturally, replace
 
 Verb = Literal["deliver", "drop", "duplicate", "hold", "release"]
@@ -125,7 +132,7 @@ def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -
         if p.kind == "eventually":
             goals = goals.set(p.name, 0) if verdict else goals
         elif not verdict:
-            broken.append(BrokenProperty(0, p.name, p.why(verdict)))
+            broken.append(BrokenProperty(0, p.name, p.why(verdict), caption(p.name, p.label)))
     return replace(state, goals=goals, broken=tuple(broken))
 
 
@@ -207,12 +214,12 @@ def _record_step(
             )
         case Forge():
             after = _put_in_flight(after, step.sent[0], Depth(1, 0), "forged")
-        case Ask(pid, asked) if not isinstance(asked, Oracle):  # an oracle report is not a request
-            decided = ((node, first.output) for node, first in sorted(state.decisions.items()))
-            requests = record_input(state.requests, pid, asked, decided)
-            if step.discarded:
-                requests = record_discard(requests)
-            after = replace(after, asks=after.asks + 1, requests=requests)
+        case Ask(_, asked) if not isinstance(asked, Oracle):  # an oracle report is not a request
+            decided = ((node, first.output) for node, first in state.decisions.items())
+            new = make_request(action, state.world, step, decided)
+            after = replace(after, asks=after.asks + 1, requests=record_input(state.requests, new))
+        case Heal():
+            after = replace(after, requests=record_heal(state.requests, step.world))
         case Tick():  # a round counts as one delay, even for a node that receives nothing
             after = replace(after, ticks=after.ticks + 1, ticked=after.step)
             base = Depth(state.ticks, 0)
@@ -337,7 +344,7 @@ def record_verdicts(state: State, verdicts: Iterable[tuple[Property, Verdict]]) 
         if p.kind == "eventually":
             state = _record_goal(state, p, bool(verdict))
         elif not verdict and all(b.property != p.name for b in state.broken):
-            news = BrokenProperty(state.step, p.name, p.why(verdict))
+            news = BrokenProperty(state.step, p.name, p.why(verdict), caption(p.name, p.label))
             state = replace(state, broken=(*state.broken, news))
     return state
 
@@ -353,4 +360,5 @@ def _record_goal(state: State, p: Property, holds: bool) -> State:
     if any(b.property == p.name for b in state.broken):
         return state
     why = f"it was reached at step {since} but no longer holds"
-    return replace(state, broken=(*state.broken, BrokenProperty(state.step, p.name, why)))
+    news = BrokenProperty(state.step, p.name, why, caption(p.name, p.label))
+    return replace(state, broken=(*state.broken, news))

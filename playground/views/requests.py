@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from functools import lru_cache
+import re
+from collections.abc import Mapping, Sequence
+from functools import lru_cache, partial
 from itertools import islice
 from typing import Any, NamedTuple
 
-from playground.protocol import Output, Pid, Role
+from playground.core import Ask, World, perform
+from playground.protocol import Input, Output, Pid, Role
 from playground.protocol.labels import describe
 from playground.protocol.replies import expects_reply, payload_field, reply_rule
 from playground.protocol.roles import variables
@@ -19,6 +21,7 @@ from playground.text.notation import to_snake_case
 from playground.text.styled_text import Line, line, make_visible, pad, width
 from playground.values import naturally, parts_of
 from playground.views.partitions import CUT_OFF_LABEL, node_list, partition_of
+from playground.views.trace import last_condition, parse_source, trace_handlers
 from playground.views.view import event_text, is_refusal
 
 MAX_SCANNED_MESSAGES = 500
@@ -31,15 +34,26 @@ class Outcome(NamedTuple):
     tag: str
 
 
-def request_outcome(request: ClientRequest, state: State) -> Outcome:
+def request_outcome(request: ClientRequest, state: State, again_key: str = "") -> Outcome:
+    """Describe what became of a request. `again_key` is offered if the protocol runs only once."""
     pid = request.pid
     if request.discarded:
         return Outcome("✗", f"discarded: {pid} cannot handle it", "bad")
+    offer = f"; {again_key} starts again" if again_key and _is_over(request, state) else ""
+    earlier = f"already {_format_reply(request.decided)}" if request.decided is not None else ""
+    if request.ignored is not None:
+        why = earlier or _explain_ignored(request.ignored, pid, request.input)
+        if why or not expects_reply(request.input):
+            return Outcome("–", f"ignored: {why or f'nothing changed at {pid}'}{offer}", "warn")
+        if request.reply is None:  # if it asked for the default value, it may still be answered
+            return Outcome("–", f"changed nothing at {pid}{offer}", "warn")
     if request.reply is not None:
         rule = reply_rule(request.reply)
         if rule.refusal if rule else is_refusal(request.reply):
             return Outcome("✗", _format_replies(request), "bad")
-        return Outcome("✓", _format_replies(request), "good")
+        return Outcome("✓", _format_replies(request) + offer, "good")
+    if earlier and pid in state.decisions:
+        return Outcome("–", f"too late: {earlier}{offer}", "warn")
     if not expects_reply(request.input):
         return Outcome("·", "no reply expected", "dim")
     if request.abandoned:
@@ -54,10 +68,29 @@ def request_outcome(request: ClientRequest, state: State) -> Outcome:
         return Outcome("…", f"pending: {pid} is {why}", "warn")
     if not field and (peers := _unreachable_receivers(pid, state)):
         return Outcome("…", f"pending: {pid} cannot reach {node_list(peers)}", "warn")
+    if earlier:
+        return Outcome("…", f"pending: {earlier} elsewhere", "warn")
     return Outcome("…", "pending", "warn")
 
 
-def request_lines(state: State, columns: int, rows: int) -> list[tuple[Pid, Line]]:
+def _is_over(request: ClientRequest, state: State) -> bool:
+    """Return whether a request came after the decision of a protocol that runs only once.
+
+    If no decision is declared final, the node's only one must have answered this kind of request.
+    """
+    only = state.decisions.get(request.pid)
+    if request.decided is not None or request.ignored is None or only is None:
+        return request.decided is not None
+    return only == state.latest[request.pid] and any(
+        (old.pid, type(old.input), old.reply) == (request.pid, type(request.input), only.output)
+        for old in state.requests
+        if old is not request
+    )
+
+
+def request_lines(
+    state: State, columns: int, rows: int, again_key: str = ""
+) -> list[tuple[Pid, Line]]:
     """List up to `rows` requests with their nodes, preferring the newest and the unanswered."""
     requests = state.requests
     newest = len(requests) - 1
@@ -67,10 +100,25 @@ def request_lines(state: State, columns: int, rows: int) -> list[tuple[Pid, Line
     widest = max(map(width, names), default=0)
     lines = []
     for request, name in zip(shown, names, strict=True):
-        sign, text, tag = request_outcome(request, state)
+        sign, text, tag = request_outcome(request, state, again_key)
         cells = line((f"{sign} ", tag), pad(name, widest + 2), (text, tag))
         lines.append((request.pid, elide_line(cells, columns)))
     return lines
+
+
+@lru_cache(maxsize=128)
+def _explain_ignored(world: World, pid: Pid, asked: Input) -> str:
+    """Name the variables of the condition that stopped the handler; "" if none stopped it."""
+    _, calls = trace_handlers(partial(perform, world, Ask(pid, asked)))
+    if not calls or not last_condition(calls[-1]).explanation:
+        return ""
+    guards = parse_source(calls[-1].code).guards
+    tested = [guards[number].source for number in calls[-1].lines if number in guards][-1]
+    names = re.findall(r"\bself\.(\w+)", tested)
+    facts = [f"{n} = {describe(v)}" for n, v, _ in variables(world.nodes[pid]) if n in names]
+    if not facts or len(calls) > 1 or re.search(r"\bself\.[\w.]+\(", tested):
+        return f"nothing changed at {pid}"  # the reason may lie in a layer or a method
+    return make_visible(f"{pid} has {', '.join(facts)}")
 
 
 @lru_cache(maxsize=128)
@@ -82,7 +130,7 @@ def _format_replies(request: ClientRequest) -> str:
     return " · ".join(_format_reply(output, pids) for output, pids in nodes.items())
 
 
-def _format_reply(output: Output, pids: list[Pid]) -> str:
+def _format_reply(output: Output, pids: Sequence[Pid] = ()) -> str:
     rule = reply_rule(output)
     if rule and rule.text:
         values = zip(output.names(), output, strict=True)
@@ -91,7 +139,7 @@ def _format_reply(output: Output, pids: list[Pid]) -> str:
     else:
         name = type(output).__name__
         text = to_snake_case(name).replace("_", " ") + event_text(output).removeprefix(name)
-    return f"{text} at {node_list(pids)}" if rule and rule.anywhere else text
+    return f"{text} at {node_list(pids)}" if pids and rule and rule.anywhere else text
 
 
 def _unreachable_nodes(state: State) -> dict[Pid, str]:

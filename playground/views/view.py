@@ -441,7 +441,8 @@ def summarize_step(event: StepRecord) -> str:
     if isinstance(event.done, Crash) and event.done.after is not None:
         parts.append(f"{event.pid} will crash during its next step")
     parts += [f"outside the model: {what}" for what in event.outside]
-    parts += [f"VIOLATED {name}: {why}" for name, why in event.broken]
+    broken = zip(event.captions, event.broken, strict=True)
+    parts += [f"{name} violated: {why}" for name, (_, why) in broken]
     return " · ".join(parts)
 
 

@@ -5,7 +5,7 @@ import pytest
 from playground.catalog import catalog
 from playground.protocol import Decision, Input
 from playground.protocol.replies import answers
-from playground.session.requests import MAX_REQUESTS, record_input, record_output
+from playground.session.requests import MAX_REQUESTS, ClientRequest, record_input, record_output
 from playground.session.session import Session
 from playground.text.styled_text import line_width, plain_text
 from playground.views.cluster import draw_cluster
@@ -74,11 +74,6 @@ def test_a_command_forwarded_to_a_crashed_leader_names_its_message():
     assert text.startswith("pending: stuck in m") and text.endswith("p1 is down")
 
 
-def test_a_proposal_after_the_decision_is_answered_at_once():
-    session = played("paxos", "ask p1 Propose value=A", RUN, "ask p2 Propose value=B")
-    assert outcomes(session)[1].startswith("decided A at ")
-
-
 class Square(Input):
     x: int
 
@@ -88,9 +83,10 @@ class Squared(Decision):
 
 
 def test_undeclared_replies_match_by_field_and_pending_requests_outlive_settled_ones():
-    requests = record_input((), "p1", Square(-1), ())
+    requests = record_input((), ClientRequest("p1", Square(-1)))
     for x in range(2 * MAX_REQUESTS):
-        requests = record_output(record_input(requests, "p1", Square(x), ()), "p1", Squared(x))
+        requests = record_input(requests, ClientRequest("p1", Square(x)))
+        requests = record_output(requests, "p1", Squared(x))
     assert len(requests) == MAX_REQUESTS
     assert [request.input for request in requests if request.pending] == [Square(-1)]
 

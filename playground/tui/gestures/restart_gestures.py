@@ -1,4 +1,4 @@
-"""Actions that replace the session: another set-up, and reloading edited files."""
+"""Actions that start again: from step 0, with another set-up, or with edited files."""
 
 from __future__ import annotations
 
@@ -14,9 +14,11 @@ from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import OpenSession
 
 if TYPE_CHECKING:
+    from playground.session import simulate
     from playground.session.journal import reload
     from playground.tui.dialogs import pick_screen, setup_screen
 else:
+    simulate = lazy_import("playground.session.simulate")
     reload = lazy_import("playground.session.journal.reload")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
     setup_screen = lazy_import("playground.tui.dialogs.setup_screen")
@@ -39,6 +41,13 @@ class RestartGestures(Part):
 
     The old session's journal is kept unless the new journal contains all its commands.
     """
+
+    def action_again(self) -> None:
+        """Go back to step 0. In free play, submit the workload again, with the late request."""
+        opened = self.play.opened
+        lines = [] if opened.playback else simulate.repeat_workload(opened.session)
+        self.play.commands.act("goto 0")
+        self.play.commands.act_on_all(lines)
 
     def action_setup(self) -> None:
         opened = self.play.opened

@@ -8,10 +8,12 @@ from typing import TYPE_CHECKING
 from textual.timer import Timer
 
 from playground.protocol.observations import decisions
+from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.tui import host
 from playground.tui.gestures.part import Part
 from playground.tui.lazy import lazy_import
+from playground.values import text
 
 if TYPE_CHECKING:
     from playground.tui import search_job
@@ -26,6 +28,17 @@ IDLE_SECONDS = 0.3
 
 MAX_SECONDS = 10.0
 """The time limit in seconds for computing the valence."""
+
+
+def describe_decided(session: Session) -> str:
+    """Return "decided A" if every running correct node has decided or all goals are reached."""
+    world = session.world
+    made = [fact for seen in decisions(world.rules.observed) for fact in world.seen(seen)]
+    values = {text(next(iter(decision))) for pid, decision in made if pid not in world.corrupt}
+    waiting = world.nodes.keys() - world.down - world.corrupt - {pid for pid, _ in made}
+    goals = {p.name for p in session.properties if p.kind == "eventually"}
+    over = not waiting or (goals and goals.issubset(session.state.goals))
+    return f"decided {','.join(sorted(values))}" if values and over else ""
 
 
 class Valence(Part):
@@ -46,7 +59,7 @@ class Valence(Part):
         if not self._decides:
             self.play.show_valence("")
             return
-        words = self._known.get(self._here)
+        words = describe_decided(self.play.opened.session) or self._known.get(self._here)
         self.play.show_valence(words or "valence …")
         if words is None and not self._computing:
             self._resting = self.play.set_timer(IDLE_SECONDS, self._schedule_computation)

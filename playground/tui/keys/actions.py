@@ -136,6 +136,8 @@ PLAY_ACTIONS: tuple[UserAction, ...] = (
                "Save the run as a scenario that ends here.", 28),
     UserAction("session.setup", "setup", "O", "set-up",
                "Start again with other sizes, options or a known bug.", 19, yields=True),
+    UserAction("session.again", "again", "J", "start again",
+               "Go back to the start; this run stays as a branch.", yields=True),
     UserAction("session.reload", "reload", "E,f5", "reload",
                "Load the edited protocol and scenario, and replay the run.", 2, yields=True),
     UserAction("view.verdicts", "properties", "o", "verdicts",

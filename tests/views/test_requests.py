@@ -1,0 +1,97 @@
+"""The outcome shown for a request is the outcome of that request."""
+
+import pytest
+
+from playground.catalog import catalog, protocol_index
+from playground.protocol.observations import decisions
+from playground.session.session import Session
+from playground.session.simulate import repeat_workload, workload
+from playground.tui.gestures.valence import describe_decided
+from playground.views.requests import request_outcome
+from playground.views.view import spell_event
+from tests.helpers import played
+
+BEGIN, PROPOSE, RUN = "ask c Begin", "ask p1 Propose value=A", "run live 150"
+RETREAT = "ask c Command value=RETREAT"
+AGAIN = "; J starts again"
+
+
+def describe_last(session):
+    return request_outcome(session.state.requests[-1], session.state, "J").text
+
+
+def run_workload(name):
+    session = Session(catalog.load(name), {})
+    for command in (*workload(session), "finish"):
+        session.say(command)
+    return session
+
+
+@pytest.mark.parametrize(
+    ("name", "commands", "expected"),
+    [
+        ("two_phase_commit", [BEGIN, RUN, BEGIN], f"ignored: already decided commit{AGAIN}"),
+        ("paxos", [PROPOSE, RUN, PROPOSE, RUN], f"too late: already decided A{AGAIN}"),
+        ("paxos", [PROPOSE, RUN, "ask p2 Propose value=B"], "pending: already decided A elsewhere"),
+        (
+            "paxos",
+            ["cut {p2} | {p1,a1,a2,a3}", PROPOSE, "ask p2 Propose value=B", RUN],
+            "pending: p2 is cut off",
+        ),
+        (
+            "paxos",
+            ["cut {p2} | {p1,a1,a2,a3}", PROPOSE, "ask p2 Propose value=B", RUN, "heal", RUN],
+            "decided A at p2",
+        ),
+        (
+            "ring_lcr",
+            ["ask p1 Elect", RUN, "ask p1 Elect"],
+            f"ignored: p1 has stands = true{AGAIN}",
+        ),
+        ("raft", [RUN, "ask p2 RemoveServer server=p3"], "ignored: nothing changed at p2"),
+        ("om", [RETREAT], "changed nothing at c"),  # RETREAT is the default
+        ("om", [RETREAT, "finish"], "decided RETREAT at c,l1,l2,l3"),
+        ("om", [RETREAT, "finish", RETREAT], f"ignored: already decided RETREAT{AGAIN}"),
+    ],
+)
+def test_a_request_does_not_get_the_outcome_of_another(name, commands, expected):
+    assert describe_last(played(name, *commands)) == expected
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", protocol_index.teaching_order())
+def test_a_repeated_request_at_an_isolated_node_is_answered_by_no_other(name):
+    session = run_workload(name)
+    for first in session.state.requests[:1]:
+        others = ",".join(pid for pid in session.world.rules.pids if pid != first.pid)
+        session.say(f"cut {{{first.pid}}} | {{{others}}}")
+        before = session.state
+        session.say(f"ask {first.pid} {spell_event(first.input)}")
+        index = len(before.requests)
+        session.say("run live 40")
+        request = session.state.requests[index]
+        assert set(request.replies) <= {first.pid}
+        assert request.reply is None or session.state.told[first.pid].step > before.step
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", protocol_index.teaching_order())
+def test_no_valence_is_open_after_an_agreement_protocol_has_finished(name):
+    session = run_workload(name)
+    if decisions(session.world.rules.observed) and any(
+        p.name == "agreement" for p in session.properties
+    ):
+        assert describe_decided(session).startswith("decided ")
+
+
+def test_a_traitor_does_not_keep_the_valence_open():
+    session = played("om", "corrupt c", "ask c Command value=ATTACK", "step")
+    assert describe_decided(session) == ""
+    session.say("finish")
+    assert describe_decided(session) == "decided ATTACK"
+
+
+def test_a_late_request_replaces_its_like_in_the_next_run():
+    session = run_workload("flood_set")
+    session.say("ask p2 Propose value=Z")
+    assert repeat_workload(session) == ["ask p2 Propose value=Z", *workload(session)[::2]]
