@@ -21,6 +21,7 @@ from playground.tui import host
 from playground.tui.base_app import BaseApp
 from playground.tui.keys.actions import MENU_ACTIONS, key_of
 from playground.tui.lazy import lazy_import
+from playground.tui.session.first_lessons import FIRST_LESSONS, lesson_name
 from playground.tui.textual_internals import make_replaceable
 from playground.tui.widgets.lines import STYLE_CLASSES
 
@@ -44,7 +45,7 @@ if TYPE_CHECKING:
         play,
         presenter,
     )
-    from playground.tui.session import open_session
+    from playground.tui.session import open_session, tutorial
     from playground.tui.session.open_session import OpenSession
 else:
     lanes = lazy_import("playground.teaching.compare.lanes")
@@ -56,6 +57,7 @@ else:
     course = lazy_import("playground.tui.screens.course")
     presenter = lazy_import("playground.tui.screens.presenter")
     open_session = lazy_import("playground.tui.session.open_session")
+    tutorial = lazy_import("playground.tui.session.tutorial")
     long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
     pages = lazy_import("playground.tui.dialogs.pages")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
@@ -132,7 +134,7 @@ class Playground(BaseApp):
 
     def on_menu_opened(self, event: menu.Menu.Opened) -> None:
         name = event.entry.name
-        until = 1 if name in menu_entries.FIRST_LESSONS else None
+        until = 1 if name in FIRST_LESSONS else None
         try:
             if event.entry.kind == "comparison":
                 self._replace_screens(compare.Compare(open_comparison(name, until)))
@@ -180,6 +182,8 @@ class Playground(BaseApp):
         """Open the next part of the course."""
         shown = self._shown
         following = shown.following if shown is not None else None
+        if self.opened is not None:
+            following = tutorial.find_next_lesson(self.opened)
         if following is None:
             self.notify("there is no next lesson", markup=False)
         else:
@@ -336,7 +340,7 @@ def _entry_of(shown: OpenSession | compare.Compare | course.CourseScreen | None)
         return shown.session.protocol.name
     path = shown.playback.file.path
     here = path.exists() and Path(path.name).exists() and path.samefile(path.name)
-    return path.name if here else "/".join(path.with_suffix("").parts[-2:])
+    return path.name if here else lesson_name(path)
 
 
 def resume_latest() -> LongTask[ResumedSession]:

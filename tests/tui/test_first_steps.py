@@ -1,6 +1,7 @@
 """The tutorial, first lessons, challenges and help, as a newcomer meets them."""
 
 import json
+import re
 
 import pytest
 
@@ -10,9 +11,12 @@ from playground.text.grammar import COMMAND_WORDS
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison, resume_latest
 from playground.tui.dialogs.pages import help_page
-from playground.tui.keys.actions import PLAY_ACTIONS
+from playground.tui.keys.actions import PLAY_ACTIONS, key_of
+from playground.tui.screens.menu_entries import FAMILIES, all_entries, preview
+from playground.tui.session.first_lessons import read_completed
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.tutorial import narrator_for
+from playground.views.requests import request_outcome
 from tests.tui.driver import on_screen, playing, starting
 
 
@@ -22,12 +26,50 @@ async def test_the_first_entry_of_the_menu_teaches_each_action(size):
     exercises = ["enter", "x", "d", "enter", "f tab right enter", "enter", "u", "p enter"]
     async with starting(Playground(), size) as d:
         await d.press("enter")
+        narrator, taught = d.play.narrator, set()
         for number, keys in enumerate(map(str.split, exercises), start=1):
-            assert f"tutorial · {number} of 8" in d.text() and f"Press {keys[0]} to" in d.text()
-            assert "src > dst" in d.text()
+            assert narrator.heading == f"tutorial · {number} of {len(exercises)}"
+            assert f"Press {keys[0]} to" in d.text() and not read_completed()
+            taught.add(keys[0])
+            assert {*map(key_of, narrator.taught_actions)} == taught
             assert bool(d.session.state.broken) == (keys == ["u"])
             await d.press(*keys)
-        assert "tutorial complete" in d.text()
+        assert "N to open the next lesson: Paxos" in plain_text(narrator.lines()[-1])
+        await d.press("N")
+        assert d.play.opened.title == "Paxos: the normal case"
+        assert d.play.narrator.taught_actions is None
+    assert {entry.name for entry in all_entries() if entry.done} == {"commit/tutorial"}
+    async with starting(Playground(), size) as d:
+        assert "✓ Tutorial: you are the network" in d.text()
+
+
+def test_each_exercise_fits_three_lines_and_introduces_at_most_one_sign():
+    opened = OpenSession.open("tutorial")
+    narrator = narrator_for(opened)
+    opened.close()
+    assert narrator.max_step_lines(76) == 3
+    for exercise in opened.playback.scenario.exercise:
+        assert len(re.findall("[✓✗☠◷⊘✖★]|blue|[Aa]mber|red ", exercise.say)) <= 1
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("family", FAMILIES)
+def test_no_preview_of_a_lesson_shows_its_checks_or_raw_commands(family):
+    jargon = re.compile(r"Expected result|outside nothing|^ +(ask|deliver) | = \[", re.MULTILINE)
+    for entry in all_entries():
+        if entry.kind != "protocol" and entry.family == family:
+            assert not jargon.search("\n".join(map(plain_text, preview(entry))))
+
+
+@on_screen
+async def test_starting_again_runs_the_request_that_came_too_late():
+    async with playing("om", until=None) as d:
+        for command in ("finish", "ask c Command value=RETREAT"):
+            await d.command(command)
+        await d.press("J")
+        await d.command("finish")
+        [request] = d.session.state.requests
+        assert request_outcome(request, d.session.state).text == "decided RETREAT at c,l1,l2,l3"
 
 
 @on_screen

@@ -46,7 +46,7 @@ async def test_the_menu_previews_the_first_screen_of_the_highlighted_scenario() 
         await d.type("dueling leaders")
         await d.until(lambda: "The first screen:" in d.text())
         assert "a3 acceptor promised (1,p1)" in d.text()
-        assert "m7   p1 > a1   Accept (1,p1) A" in d.text()
+        assert "p1 → a1   Accept (1,p1) A" in d.text()
         assert not folder().exists()  # a preview starts no session
 
 
@@ -60,7 +60,7 @@ async def test_the_preview_scrolls_by_pages_on_a_small_screen() -> None:
         assert "First step:" in d.text()
         await d.until(lambda: first_screen.cache_info().currsize)
         await d.press(*["ctrl+down"] * 9)
-        assert "m9   p1 > a3" in d.text()
+        assert "p1 → a3" in d.text()
         await d.press(*["ctrl+up"] * 9)
         assert "preempt each other" in d.text()
 
@@ -90,7 +90,7 @@ async def test_scenarios_saved_in_this_folder_appear_in_the_menu() -> None:
         await d.press("m")
         assert "yours" in d.text()
         await d.type("my_run")
-        assert "▸   Paxos, continued" in d.text() and "Expected result:" in d.text()
+        assert "▸   Paxos, continued" in d.text() and "protocol paxos" in d.text()
         await d.press("enter")
         assert d.play.opened.scripted
         await d.press("m")
@@ -171,7 +171,7 @@ def test_everything_playable_is_in_the_menu() -> None:
 
 
 @on_screen
-async def test_the_preview_shows_the_expected_result_in_words() -> None:
+async def test_the_preview_does_not_give_away_the_result() -> None:
     async with starting(Playground(), size=(200, 60)) as d:
         await d.type("an equivocating commander")
-        assert "delays 2 · outside nothing" in d.text() and "{'Order" not in d.text()
+        assert "First step" in d.text() and "delays 2" not in d.text() and "{'Order" not in d.text()

@@ -88,9 +88,9 @@ def test_each_term_has_a_scenario_that_shows_it() -> None:
     assert all(scenarios.exists(term.scenario) for term in TERMS.values())
 
 
-def test_a_protocols_preview_lists_its_properties_by_label_and_name(
+def test_a_protocols_preview_lists_its_properties_by_their_names_on_the_screen(
     offered: list[MenuEntry],
 ) -> None:
     [paxos] = (entry for entry in offered if entry.name == "consensus/paxos")
     listed = plain_text(preview(paxos)[-1])
-    assert listed.startswith("Properties. ") and "Termination (decided)" in listed
+    assert listed.startswith("Properties. ") and listed.endswith(", Termination")

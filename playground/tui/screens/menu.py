@@ -121,7 +121,8 @@ class EntryList(CursorLines, can_focus=False):
             return line(mark, (make_visible(row.title), "strong"), (f"  {row.more}", "dim"))
         if row.kind in ("scenario", "comparison"):
             file = f"  {make_visible(row.name)}" if row.family == LOCAL_FAMILY else ""
-            return line(mark, ("  ", ""), make_visible(row.title), (file, "dim"))
+            sign, done = ("✓ ", "  done") if row.done else ("  ", "")
+            return line(mark, (sign, "good"), make_visible(row.title), (file + done, "dim"))
         if row.kind == "continue":
             return line(mark, (make_visible(row.title), "now"), (f"  {row.about}", "dim"))
         about = make_visible(row.about)

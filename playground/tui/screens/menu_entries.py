@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from playground.catalog import comparisons, courses, protocol_index, scenarios
 from playground.session.journal.last_session import LastSession, find_all
@@ -14,6 +14,7 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip, line, make_visible, style_prose
 from playground.tui import host
 from playground.tui.lazy import lazy_import
+from playground.tui.session.first_lessons import FIRST_LESSONS, read_completed
 from playground.values import Record, replace
 
 if TYPE_CHECKING:
@@ -56,16 +57,6 @@ LOCAL_FAMILY, MAX_LOCAL_FILES = "yours", 100
 
 
 START_FAMILY = "start here"
-FIRST_LESSONS = (
-    "commit/tutorial",
-    "consensus/px_happy",
-    "consensus/px_duel",
-    "commit/tpc_block",
-    "synchronous/om1_n4_commander",
-    "detectors/fd_oracle",
-    "compare/cap_tour",
-)
-"""The lessons for new users, in order. Each opens at its first step."""
 
 
 class MenuEntry(Record):
@@ -81,13 +72,15 @@ class MenuEntry(Record):
     about: str
     protocol: str = ""
     more: str = ""
+    done: bool = False
 
 
 def all_entries() -> list[MenuEntry]:
     """Return all entries: the run to continue, local scenarios, first lessons, each family's
     protocols with their scenarios, and earlier runs.
     """
-    journals, packaged = [*find_all()], _installed_entries()
+    journals, done = [*find_all()], read_completed()
+    packaged = [replace(b, done=b.name in done) for b in _installed_entries()]
     first = [
         replace(b, family=START_FAMILY)
         for name in FIRST_LESSONS
@@ -247,7 +240,7 @@ def preview(entry: MenuEntry) -> tuple[Line, ...]:
 
 def _describe_protocol(entry: MenuEntry) -> list[Line]:
     from playground.catalog.catalog import load
-    from playground.text.property_names import full_titles
+    from playground.text.property_names import short_titles
 
     try:
         protocol = load(entry.name)
@@ -255,7 +248,7 @@ def _describe_protocol(entry: MenuEntry) -> list[Line]:
         return [line(("✗ ", "bad"), make_visible(str(error)))]
     roles = ", ".join(role.__name__ for role in protocol.roles)
     head = [line((entry.name, "strong")), line((roles, "dim")), (), style_prose(protocol.title)]
-    titles = ", ".join(full_titles(protocol.properties).values())
+    titles = ", ".join(short_titles(protocol.properties).values())
     checked = [(), line(("Properties. ", "strong"), make_visible(titles))] if titles else []
     return head + narrator.docstring_lines(protocol) + checked
 
@@ -273,7 +266,7 @@ def _describe_comparison(entry: MenuEntry) -> list[Line]:
         lines.append(
             line(("  ", ""), (make_visible(lane.name), "strong"), (f"  {lane.protocol}", "dim"))
         )
-    lines.append(line(("script ", "dim"), f"{len(found.step)} steps"))
+    lines.append(line((f"{len(found.step)} steps", "dim")))
     return lines + narrator.format_sources(found.seeds)
 
 
@@ -294,30 +287,15 @@ def _describe_course(entry: MenuEntry) -> list[Line]:
 def _describe_scenario(entry: MenuEntry, found: Scenario) -> list[Line]:
     lines = [line((make_visible(found.title), "strong")), line((entry.name, "dim"))]
     lines += [(), *markdown.parse_paragraphs(found.lesson), ()]
-    setup = ", ".join(f"{k} = {v}" for k, v in found.setup.items())
-    lines.append(
-        line(("protocol ", "dim"), found.protocol, (f" with {setup}" if setup else "", "dim"))
-    )
-    if found.challenge:
-        lines.append(line(("par ", "dim"), f"{found.challenge.par} moves"))
-    count = len(found.step)
-    lines.append(line(("script ", "dim"), f"{count} step{'s' if count != 1 else ''}"))
+    lines.append(line(("protocol ", "dim"), make_visible(found.protocol.rpartition("/")[2])))
+    counts = {
+        "step": 0 if found.exercise or found.challenge else len(found.step),
+        "question": sum(step.ask is not None for step in found.step),
+        "exercise": len(found.exercise),
+    }
+    length = [f"{count} {noun}{'s' * (count > 1)}" for noun, count in counts.items() if count]
+    length += [f"can be solved in {found.challenge.par} moves"] if found.challenge else []
+    lines.append(line((", ".join(length), "dim")))
     if found.step:
-        lines += [(), line(("First step:", "dim"))]
-        lines += markdown.parse_paragraphs(found.step[0].say)
-        lines += [line(("  ", ""), (make_visible(each), "code")) for each in found.step[0].do[:6]]
-    if found.end:
-        ends = " · ".join(f"{k} {_format_expected(v)}" for k, v in list(found.end.items())[:6])
-        lines += [(), line(("Expected result: ", "dim"), make_visible(ends))]
+        lines += [(), line(("First step:", "dim")), *markdown.parse_paragraphs(found.step[0].say)]
     return lines + narrator.format_sources(found.seeds)
-
-
-def _format_expected(expected: Any) -> str:
-    """Format an expected value."""
-    match expected:
-        case dict():
-            return ", ".join(f"{count} {kind}" for kind, count in expected.items())
-        case list():
-            return ", ".join(map(str, expected)) or "nothing"
-        case _:
-            return str(expected)

@@ -57,11 +57,8 @@ def _node_line(view: NodeView) -> Line:
 
 
 def _flight_line(flight: InFlightMessage) -> Line:
-    link = f"{flight.envelope.src} > {flight.envelope.dst}"
-    return line(
-        f"  {pad(flight.name, 4)} {pad(link, 9)} ",
-        make_visible(event_text(flight.envelope.message)),
-    )
+    link = f"{flight.envelope.src} → {flight.envelope.dst}"
+    return line(f"  {pad(link, 9)} ", event_text(flight.envelope.message))
 
 
 def _limit_lines(lines: list[Line], most: int, what: str) -> list[Line]:

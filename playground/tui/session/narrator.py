@@ -250,6 +250,11 @@ class ScriptNarrator(Questions):
         return []
 
     @property
+    def taught_actions(self) -> frozenset[str] | None:
+        """The ids of the actions that a tutorial has introduced so far; None outside a tutorial."""
+        return None
+
+    @property
     def asking(self) -> bool:
         """Whether the current step has a question."""
         return self._question()[0] is not None

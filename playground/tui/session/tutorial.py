@@ -5,23 +5,43 @@ Progress follows from the session's commands, so undo keeps it and `--resume` re
 
 from __future__ import annotations
 
+from functools import cached_property
+from typing import TYPE_CHECKING
+
 from playground.catalog.scenario import Exercise
 from playground.session.playback.playback import Playback
 from playground.session.schedule import why_not_deliverable
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
-from playground.tui.keys.actions import key_of
+from playground.tui.keys.actions import find_action, key_of
+from playground.tui.lazy import lazy_import
+from playground.tui.session.first_lessons import FIRST_LESSONS, lesson_name, record_completed
 from playground.tui.session.narrator import ScriptNarrator, brighten
 from playground.tui.session.open_session import OpenSession
 
+if TYPE_CHECKING:
+    from playground.catalog import course
+else:
+    course = lazy_import("playground.catalog.course")
+
 INSTRUCTIONS = {
-    "deliver": "deliver the highlighted message",
-    "drop": "drop the highlighted message",
-    "duplicate": "duplicate the highlighted message",
+    "deliver": "deliver the selected message",
+    "drop": "drop the selected message",
+    "duplicate": "duplicate the selected message",
     "forge": "forge a message",
+    "crash": "crash a node",
     "cut": "partition the network",
     "undo": "undo the last step",
 }
+
+
+def find_next_lesson(opened: OpenSession) -> course.CoursePlace | None:
+    """Return the next part of the course or, after the tutorial, the first lesson."""
+    path = opened.playback.file.path if opened.playback else None
+    if opened.place is not None or path is None or lesson_name(path) != FIRST_LESSONS[0]:
+        return opened.following
+    lessons = course.Course("", [course.CoursePart(1, play=FIRST_LESSONS[1])])
+    return course.CoursePlace(course.CourseFile(path, "", lessons, implied=True))
 
 
 def narrator_for(opened: OpenSession) -> ScriptNarrator:
@@ -40,7 +60,7 @@ class TutorialNarrator(ScriptNarrator):
         self._exercises = playback.scenario.exercise
         self._read = sum(len(step.do) for step in playback.scenario.step)  # of the transcript
         self._completed = 0
-        self._feedback: Line = ()
+        self._strayed = False
 
     @property
     def _waiting(self) -> Exercise | None:
@@ -51,16 +71,11 @@ class TutorialNarrator(ScriptNarrator):
             back = self._read > 0 and end.step < entries[self._read - 1].end.step
             action = "undo" if back else str(command).split()[0]
             self._read += 1
-            if action == self._exercises[self._completed].action:
-                self._completed += 1
-                self._feedback = line((f"✓ {make_visible(str(command))}", "good"))
-            elif back:
-                self._feedback = ()
-            else:
-                keys = f"{key_of('undo')} undoes a step, {key_of('return')} resets the run"
-                self._feedback = line(
-                    (f"That was a different action, which is fine: {keys}.", "warn")
-                )
+            done = action == self._exercises[self._completed].action
+            self._completed += done
+            self._strayed = not (done or back)
+            if self._completed == len(self._exercises):
+                record_completed(self._playback.file.path)
         return self._exercises[self._completed] if self._completed < len(self._exercises) else None
 
     @property
@@ -85,19 +100,23 @@ class TutorialNarrator(ScriptNarrator):
         return f"tutorial · {self._completed + 1} of {len(self._exercises)}"
 
     @property
+    def taught_actions(self) -> frozenset[str] | None:
+        if not self._active:
+            return None
+        closing = () if self._waiting else ("app.following", "details", "help", "menu")
+        shown = self._exercises[: self._completed + 1]
+        return frozenset((*(exercise.action for exercise in shown), *closing))
+
+    @property
     def hint(self) -> str:
-        if not self._active or self._waiting is None:
-            return super().hint
-        queue = key_of("panel('queue')")
-        return f"{queue} selects the messages · {key_of('menu')} leaves"
+        return f"{key_of('menu')} leaves" if self._active else super().hint
 
     def current_text(self) -> list[Line]:
         if not self._active:
             return super().current_text()
         if (exercise := self._waiting) is None:
-            return _closing_lines()
-        feedback = [self._feedback] if self._feedback else []
-        return [*feedback, *self.exercise, self._instruction(exercise)]
+            return self._closing_lines
+        return [*self.exercise, self._instruction(exercise)]
 
     def required_lines(self) -> list[Line]:
         return self.current_text() if self._active else super().required_lines()
@@ -106,9 +125,8 @@ class TutorialNarrator(ScriptNarrator):
         return self.current_text() if self._active else super().lines()
 
     def max_step_lines(self, columns: int) -> int:
-        pages = [[(), *parse_paragraphs(each.say), ()] for each in self._exercises] + [
-            _closing_lines()
-        ]
+        pages = [[*parse_paragraphs(each.say), ()] for each in self._exercises]
+        pages.append(self._closing_lines)
         rows = (sum(len(wrap(cells, columns)) for cells in page) for page in pages)
         return max(super().max_step_lines(columns), *rows)
 
@@ -122,17 +140,21 @@ class TutorialNarrator(ScriptNarrator):
         )
         if action in ("deliver", "drop", "duplicate") and next(messages, None) is None:
             return _key_prompt("return", f"reset the run: there is no message to {action}")
-        return _key_prompt(action, INSTRUCTIONS[action])
+        back = f" ({key_of('undo')} undoes your detour)" * (self._strayed and action != "undo")
+        return _key_prompt(action, INSTRUCTIONS[action] + back)
+
+    @cached_property
+    def _closing_lines(self) -> list[Line]:
+        done = line(("✓ Done. These keys work in every protocol.", "good"))
+        details = (
+            f"`{found.key}` shows the details, and " if (found := find_action("details")) else ""
+        )
+        more = style_prose(f"{details}`{key_of('help')}` lists all keys.")
+        if following := find_next_lesson(self._opened):
+            lesson = f"open the next lesson: {make_visible(following.title)}"
+            return [done, more, _key_prompt("app.following", lesson)]
+        return [done, more, _key_prompt("menu", "choose a lesson from the menu")]
 
 
 def _key_prompt(action: str, purpose: str) -> Line:
     return line(("▸ Press ", "now"), (key_of(action), "key"), (f" to {purpose}.", "now"))
-
-
-def _closing_lines() -> list[Line]:
-    more = (
-        f"`{key_of('heal')}` heals a partition, `{key_of('crash')}` crashes a node, "
-        f"`{key_of('run')}` lets the protocol run, and `{key_of('help')}` lists all keys."
-    )
-    done = line(("✓ Done. These keys work in every protocol.", "good"))
-    return [done, style_prose(more), _key_prompt("menu", "choose a lesson from the menu")]
