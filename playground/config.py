@@ -1,4 +1,4 @@
-"""The user's configuration: a theme and key bindings. `playground locate` prints the paths."""
+"""The user's configuration: the look and the key bindings. `playground locate` prints the paths."""
 
 from __future__ import annotations
 
@@ -23,6 +23,8 @@ class Config(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     """
 
     theme: Annotated[str, msgspec.Meta(description="a theme from the command palette")] = ""
+    motion: Annotated[bool, msgspec.Meta(description="whether messages move")] = True
+    ascii: Annotated[bool, msgspec.Meta(description="draw with ASCII signs only")] = False
     keys: Annotated[dict[str, Any], msgspec.Meta(description="action = comma-separated keys")] = {}
 
     @property

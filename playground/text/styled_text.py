@@ -39,7 +39,15 @@ TAGS: tuple[str, ...] = (
     "alarm",  # a property is violated
     "strong",
     "code",
+    "wire",  # the way of a message on the stage
+    "faint",  # a node's line on the stage
 )
+
+FILLS = ("card", "head", "chip", "pick", "target", "leader", "traitor", "inverse")
+"""The backgrounds on the stage. `pick` is the selection, and `target` what it would affect."""
+
+FILL_SEPARATOR = "/"
+"""Separates a tag from its background, as in "dim/card"."""
 
 LINK_PREFIX = "link "
 """The tag prefix that marks text as clickable."""
@@ -53,6 +61,10 @@ def line(*cells: str | Cell) -> Line:
 def merge_cells(cells: Iterable[Cell]) -> list[Cell]:
     """Merge adjacent cells that have the same tag."""
     return [("".join(t for t, _ in run), tag) for tag, run in groupby(cells, itemgetter(1))]
+
+
+def dim(cells: Line) -> Line:
+    return tuple((string, "dim") for string, _ in cells)
 
 
 def plain_text(cells: Iterable[Cell]) -> str:

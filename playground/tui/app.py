@@ -35,13 +35,13 @@ if TYPE_CHECKING:
     from playground.teaching.compare.lanes import SideBySide
     from playground.teaching.lecture import place as lecture_place
     from playground.tui.dialogs import long_run_screen, pages, pick_screen
-    from playground.tui.gestures import palette
     from playground.tui.gestures.restart_gestures import Restarted
     from playground.tui.screens import (
         compare,
         course,
         menu,
         menu_entries,
+        palette,
         play,
         presenter,
     )
@@ -62,7 +62,7 @@ else:
     pages = lazy_import("playground.tui.dialogs.pages")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
     menu = lazy_import("playground.tui.screens.menu")
-    palette = lazy_import("playground.tui.gestures.palette")
+    palette = lazy_import("playground.tui.screens.palette")
     play = lazy_import("playground.tui.screens.play")
     menu_entries = lazy_import("playground.tui.screens.menu_entries")
 
@@ -107,8 +107,8 @@ class Playground(BaseApp):
         """End any step animation on a key press or a click."""
         if self.opened is not None and isinstance(event, events.Key | events.MouseDown):
             for screen in self.screen_stack:
-                if steps := getattr(screen, "steps", None):
-                    steps.end()
+                if isinstance(screen, play.Play):
+                    screen.end_motion()
         await super().on_event(event)
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
@@ -199,7 +199,7 @@ class Playground(BaseApp):
         """Toggle whether the scripts of a course open in lecture mode."""
         self._lecturing = not self._lecturing
         self.clear_notifications()
-        how = "as lectures" if self._lecturing else "with all panes"
+        how = "as lectures" if self._lecturing else "for playing"
         self.notify(f"lessons now open {how}", markup=False, timeout=2)
 
     def _visit(self, place: CoursePlace) -> None:
@@ -279,8 +279,8 @@ class Playground(BaseApp):
     def action_example(self, name: str) -> None:
         """Open the scenario that illustrates a term."""
         if isinstance(self.screen, play.Play):
-            self.screen.auto.pause()
-            self.screen.show_title()
+            self.screen.gestures.auto.pause()
+            self.screen.show_status()
         self._cover_with(open_session.OpenSession.open_example(name), "where you were")
 
     def _cover_with(self, opened: OpenSession, below: str) -> None:

@@ -7,7 +7,7 @@ import os
 import subprocess
 import traceback
 import warnings
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from datetime import datetime
 from functools import partial
@@ -17,6 +17,7 @@ from typing import Any
 
 from platformdirs import user_log_path
 from textual.app import App, SystemCommand
+from textual.filter import LineFilter
 from textual.screen import Screen
 
 from playground.config import Config
@@ -29,6 +30,9 @@ from playground.tui.signals import on_termination
 from playground.tui.textual_internals import apply_ansi_theme, unhandled_exception
 from playground.tui.themes import themes, wanted
 from playground.tui.typed_ahead import TypedAhead
+from playground.tui.widgets.ascii_filter import AsciiFilter
+
+ASCII_VARIABLE = "PLAYGROUND_ASCII"
 
 GC_THRESHOLD = 20_000
 """The garbage collector's allocation threshold. The default would trigger it several times per key.
@@ -45,12 +49,18 @@ class BaseApp(TypedAhead, Notices):
         REMAPPED_KEYS.clear()
         REMAPPED_KEYS.update(keymap(self.config))
         self.set_keymap(REMAPPED_KEYS)
+        if not self.config.motion:
+            self.animation_level = "none"
+        self._ascii = [AsciiFilter()] if self.config.ascii or os.environ.get(ASCII_VARIABLE) else []
         self.crash: Path | None = None
         for theme in themes():
             self.register_theme(theme)
         liked = wanted(self.config, sorted(self.available_themes))
         asked = os.environ.get("TEXTUAL_THEME", "")
         self._set_initial_theme(asked if asked in self.available_themes else liked)
+
+    def get_line_filters(self) -> Sequence[LineFilter]:
+        return [*super().get_line_filters(), *self._ascii]
 
     def _set_initial_theme(self, theme: str) -> None:
         """Set the initial theme. Assigning `theme` would parse all style sheets twice."""

@@ -16,27 +16,33 @@ class Lanes(Record):
     """The positions of the lanes: `pitch` columns apart, to the right of the step numbers.
 
     Notes start in a fixed column or, if the layout is `tight`, right after a row's last symbol.
+    Arrows carry the names of messages. With `ids`, the notes also give their ids.
     """
 
     pids: tuple[Pid, ...]
     pitch: int
     digits: int = 4
     tight: bool = False
+    ids: bool = True
 
     @classmethod
-    def fit(cls, pids: Sequence[Pid], columns: int, last: int = 0) -> Lanes:
+    def fit(cls, pids: Sequence[Pid], columns: int, last: int = 0, ids: bool = True) -> Lanes:
         """Choose a readable pitch for a diagram whose last step is `last`.
 
-        Notes get at least a third of the width, unless there are very many nodes.
+        With `ids`, notes get at least a third of the width, unless there are very many nodes.
+        Without, the lanes come first, so that the names fit on their arrows.
         """
         digits = max(len(str(last)), 4)
         room = columns - digits - 3
         pitch = min(max((room * 2 // 3) // max(len(pids), 1), PREFERRED_PITCH), 14)
         if pitch * len(pids) + MIN_NOTE_COLUMNS > room:
             pitch = min(pitch, max((room - MIN_NOTE_COLUMNS) // len(pids), MIN_PITCH))
-        return cls(
-            tuple(pids), pitch, digits, tight=room - pitch * len(pids) < PREFERRED_NOTE_COLUMNS
-        )
+        if not ids:
+            pitch = max(
+                pitch, min((room - LAST_LANE_COLUMNS) // max(len(pids) - 1, 1), NAMED_PITCH)
+            )
+        tight = room - pitch * len(pids) < PREFERRED_NOTE_COLUMNS
+        return cls(tuple(pids), pitch, digits, tight, ids)
 
     @property
     def left(self) -> int:
@@ -62,11 +68,16 @@ class Lanes(Record):
     def head(self) -> Line:
         """Return the header row, with each node's name above its lane."""
         names = "".join(pad(pad(pid, self.pitch - 1), self.pitch) for pid in self.pids)
-        return line(" " * self.left, (names, "name"))
+        return line(" " * self.left, (names.rstrip(), "name"))
 
 
 MIN_PITCH, PREFERRED_PITCH = 4, 6
 """The minimum distance between lanes, and the distance at which a message id fits."""
+
+NAMED_PITCH, LAST_LANE_COLUMNS = 17, 4
+"""The distance at which a name such as AppendEntries fits on an arrow, and the least that the last
+lane needs.
+"""
 
 MIN_NOTE_COLUMNS, PREFERRED_NOTE_COLUMNS = 24, 32
 """The minimum width of the notes, and a width that is enough for most notes."""
@@ -94,14 +105,14 @@ class Canvas:
             case "deliver" if event.src and event.dst:
                 head = self._step_symbol(event.dst, "○" if event.unheard else "●")
                 how = "bad" if event.rejected or event.discarded else tag
-                self._draw_arrow(event.src, event.dst, event.id or "", head, how, shaft)
+                self._draw_arrow(event.src, event.dst, event.kind or "", head, how, shaft)
             case "drop" if event.src and event.dst:
-                self._draw_arrow(event.src, event.dst, event.id or "", "×", "bad")
+                self._draw_arrow(event.src, event.dst, event.kind or "", "×", "bad")
             case "forge" | "replay" | "duplicate" | "edit" if event.src:
                 sign = {"forge": "!", "replay": "‶", "duplicate": "‶", "edit": "~"}[event.action]
-                self._draw_mark(event.src, sign, event.id or "", "warn")
+                self._draw_mark(event.src, sign, event.kind or "", "warn")
             case "hold" | "release" if event.src:
-                self._draw_mark(event.src, "", f"{event.action} {event.id or ''}", "dim")
+                self._draw_mark(event.src, "", event.action, "dim")
             case "ask" | "fire" | "choose" if event.pid and event.what:
                 self._draw_mark(
                     event.pid, self._step_symbol(event.pid, "●"), event_text(event.what), tag
@@ -171,8 +182,9 @@ class Canvas:
         else:
             self.put(b, head, tag)
             self.put(b - 1 if right else b + 1, "▶" if right else "◀", tag)
-        label = clip(name, self.lanes.pitch - 3 - lost) if self.lanes.can_fit(name) else ""
-        gap = 3 + lost if len(label) < self.lanes.pitch - 4 - lost else 2 + lost
+        room = high - low - 3 - lost
+        label = clip(name, room) if room > MIN_PITCH or width(name) <= room else ""
+        gap = 2 + lost + (len(label) < room - 1)
         self.put(b - gap - len(label) if right else b + gap, label, tag)
 
     def _draw_link(self, src: Pid, dst: Pid, char: str) -> None:

@@ -32,8 +32,8 @@ from playground.session.transitions import (
     SessionAction,
 )
 from playground.text.elision import elide_line
-from playground.text.styled_text import Cell, Line, line, line_width, width
-from playground.views.canvas import Canvas, Lanes
+from playground.text.styled_text import Cell, Line, clip_line, line, line_width, width
+from playground.views.canvas import MIN_NOTE_COLUMNS, Canvas, Lanes
 from playground.views.view import event_text, group_by_fact, is_refusal
 
 LOOKBACK_STEPS = 40
@@ -266,7 +266,7 @@ def diagram_line(
     canvas.draw(event, "dim" if future else tag, "╌" if moment.late else "─")
     note: Cell = (note_of(event, lanes), "dim" if future else "refusal" if refusal else "")
     late: Cell = (f"late, sent at step {moment.cause} · " if moment.late else "", "warn")
-    if event.src and event.id and not lanes.can_fit(event.id):
+    if event.src and event.id and lanes.ids:
         note = f"{event.id} {note[0]}", note[1]
     alarms = [
         *(f"✗ {n}" for n, _ in event.broken),
@@ -277,6 +277,8 @@ def diagram_line(
     vector: Cell = (f"[{' '.join(map(str, clock or ()))}] " if shown else "", "code")
     drawn = canvas.cells(future, canvas.drawn if lanes.tight else lanes.columns)
     head = line(*number, *drawn, " ", vector, *alarm, late)
+    if not lanes.ids and columns - line_width(head) < MIN_NOTE_COLUMNS // 2:
+        return clip_line(head, columns)  # the start of a note would only repeat the arrow's name
     whole = line(*head, (_shorten_note(note[0], columns - line_width(head)), note[1]))
     if here and line_width((*whole, NOW_MARKER)) <= columns:
         return *whole, NOW_MARKER
@@ -312,11 +314,12 @@ def note_of(event: StepRecord, lanes: Lanes | None = None) -> str:
         )
         parts = [event.command, *parts] if missing else parts
     elif event.action not in ("deliver", "drop"):
-        parts.insert(0, event.command)
+        parts.insert(0, event.action if event.id and lanes and not lanes.ids else event.command)
     for who, output_text in group_by_fact((pid, event_text(output)) for pid, output in event.told):
         own = lanes is not None and who == event.pid  # the lane identifies the node
         verb = "output" if "," in who else "outputs"
         parts.append(f"★ {output_text}" if own else f"{who} {verb} {output_text}")
     if event.sent and event.action not in ("duplicate", "edit", "replay", "forge"):
-        parts.append(event.sends)
+        kinds = dict.fromkeys(type(flight.envelope.message).__name__ for flight in event.sent)
+        parts.append(f"sends {', '.join(kinds)}" if lanes and not lanes.ids else event.sends)
     return " · ".join(parts)

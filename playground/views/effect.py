@@ -128,7 +128,7 @@ def _describe_changes(trial: Trial, step: StepRecord, most: int) -> Iterator[Lin
     if changed:
         settings = [_describe_setting(row) for row in changed[:most]]
         if len(changed) > most:
-            settings.append(line(f"{len(changed) - most} more"))
+            settings[-1] += line((f" (+{len(changed) - most})", "dim"))
         yield line("set ", *_join_clauses(settings))
     elif step.changes and not becomes and view.up:
         yield line(f"update {make_visible(step.changes[0].field)}")
@@ -167,7 +167,8 @@ def _describe_timers(trial: Trial, step: StepRecord) -> Iterator[Line]:
 
 def _join_clauses(clauses: Sequence[Line]) -> Line:
     """Join lines as in "a, b and c"."""
-    gaps = ["", *[", "] * (len(clauses) - 2), " and "]
+    nested = any(text == " and " for clause in clauses[:-1] for text, _ in clause)
+    gaps = ["", *[", "] * (len(clauses) - 2), ", and " if nested else " and "]
     return line(
-        *(cell for gap, clause in zip(gaps, clauses, strict=False) for cell in (gap, *clause))
+        *(cell for gap, clause in zip(gaps, clauses, strict=False) for cell in ((gap, ""), *clause))
     )

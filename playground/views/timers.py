@@ -20,6 +20,7 @@ BAR_COLUMNS = 3
 class TimerView(Record):
     """A timer as its node's pane shows it.
 
+    fire     the action that fires it
     text     "Check p1"
     layer    "omega", if it belongs to a layer of the node
     when     "at 12" by the node's clock, or "due"; "" in an untimed model
@@ -28,6 +29,7 @@ class TimerView(Record):
     bar      the remaining part of its nominal duration, as in "▰▰▱"; "" in a timed model
     """
 
+    fire: Fire
     text: str
     layer: str = ""
     when: str = ""
@@ -55,10 +57,8 @@ def timer_view(state: State, pid: Pid, timer: Timer, new: bool = False) -> Timer
     text = make_visible(describe(timer.bare))
     time, due = state.world.time, _deadline(state, pid, timer)
     when = "" if time is None else "due" if time.is_due(pid, timer) else f"at {format_short(due)}"
-    command = spell(state, Fire(pid, timer))
-    return TimerView(
-        text, dotted(timer.path), when, new, command, _countdown_bar(state, pid, timer)
-    )
+    fire, bar = Fire(pid, timer), _countdown_bar(state, pid, timer)
+    return TimerView(fire, text, dotted(timer.path), when, new, spell(state, fire), bar)
 
 
 def _countdown_bar(state: State, pid: Pid, timer: Timer) -> str:

@@ -15,8 +15,7 @@ from textual.widget import Widget
 from textual.widgets import Static
 
 from playground.tui.dialogs.modal import Modal
-from playground.tui.widgets.bars import Tabs
-from playground.tui.widgets.nodes import Nodes
+from playground.tui.widgets.stage import Stage
 
 HOME_ROW = "asdfghjkl"
 """The letters of the keyboard's home row, which are the easiest labels to type."""
@@ -75,12 +74,14 @@ class Jump(Modal[str]):
 
 
 def jump_targets(screen: Screen[None]) -> list[JumpTarget]:
-    """Return the play screen's visible targets: tabs, nodes, other panes and the verdicts."""
-    tabs = screen.query_one(Tabs)
-    found = [JumpTarget(region, action) for region, action in tabs.places()]
-    for index, node in enumerate(screen.query_one(Nodes).panes):
-        found.append(JumpTarget(_visible_region(node), f"node({index})"))
-    panes = ("queue", "effect", "story", "diagram", "log", "picture", "cluster")
+    """Return the play screen's visible targets: the nodes, the panes and the verdicts."""
+    stage, found = screen.query_one(Stage), []
+    x, y, _, height = _visible_region(stage)
+    for columns, rows, pid in stage.drawing.spots if stage.drawing and height else ():
+        if isinstance(pid, str):
+            card = Region(x + columns.start, y + rows.start, len(columns), len(rows))
+            found.append(JumpTarget(card, f"node({pid!r})"))
+    panes = ("queue", "effect", "story", "diagram", "log", "picture")
     found += [
         JumpTarget(_visible_region(screen.query_one(f"#{name}")), f"panel('{name}')")
         for name in panes

@@ -17,7 +17,7 @@ from playground.tui.keys.actions import key_of
 from playground.tui.textual_internals import count_unsent_writes
 
 if TYPE_CHECKING:
-    from playground.tui.screens.play import Play
+    from playground.tui.gestures.gestures import Gestures
 
 SPEEDS = (1, 2, 5, 10, 20, 50, 100, 200)
 """The run speeds, in steps per second."""
@@ -46,8 +46,8 @@ class AutoRun(Part):
     """A run that continues until a key ends it.  It waits during dialogs and while the nodes are
     idle, so that requests and faults can be added to a running cluster."""
 
-    def __init__(self, play: Play) -> None:
-        super().__init__(play)
+    def __init__(self, gestures: Gestures) -> None:
+        super().__init__(gestures)
         self._ticking: Timer | None = None
         self._speed = SPEEDS.index(5)
         self._ahead = 0.0  # steps by which nominal time is ahead of real time
@@ -68,7 +68,7 @@ class AutoRun(Part):
     def step(self) -> None:
         """Take one step of the live schedule, or report why none is possible."""
         if self._next_action() is not None:
-            self.play.commands.act(c.RunCommand("live", 1))
+            self.gestures.commands.act(c.RunCommand("live", 1))
         else:
             self.explain_idle()
 
@@ -119,7 +119,7 @@ class AutoRun(Part):
 
     def _start(self) -> None:
         rate = min(SPEEDS[self._speed], MAX_FRAME_RATE)
-        self._ticking = self.play.set_interval(1 / rate, self._tick)
+        self._ticking = self.screen.set_interval(1 / rate, self._tick)
 
     def _tick(self) -> None:
         """Run one frame, which is several steps at a high speed.
@@ -127,7 +127,7 @@ class AutoRun(Part):
         Skip the frame while a slow terminal lags behind, or the run would seem to continue after a
         pause.
         """
-        app = self.play.app
+        app = self.screen.app
         backed_up = count_unsent_writes(app) > MAX_PENDING_WRITES
         if not self.moving or backed_up or isinstance(app.screen, ModalScreen):
             return
@@ -147,7 +147,7 @@ class AutoRun(Part):
             app.clear_notifications()  # the nodes are no longer waiting
         before = self.play.opened.session.state
         command = c.RunCommand("live", steps)
-        wrong = self.play.commands.do(command, before is self._reached)
+        wrong = self.gestures.commands.do(command, before is self._reached)
         self._reached = self.play.opened.session.state
         passed = float(self._reached.clock.now - before.clock.now) / UNITS_PER_STEP
         self._ahead = min(self._ahead + passed, LONGEST_WAIT * steps)

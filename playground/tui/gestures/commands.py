@@ -15,8 +15,6 @@ from playground.text.styled_text import line, make_visible
 from playground.tui.gestures.part import Part
 from playground.tui.keys.actions import find_action
 from playground.tui.lazy import lazy_import
-from playground.tui.widgets.prose import Log
-from playground.tui.widgets.queue import Queue
 
 if TYPE_CHECKING:
     from playground.search import request as search_request
@@ -25,8 +23,8 @@ if TYPE_CHECKING:
     from playground.session.playback import until
     from playground.tui.dialogs import long_run_screen
     from playground.tui.forms import suggest
+    from playground.tui.gestures.gestures import Gestures
     from playground.tui.gestures.saving import SaveGestures
-    from playground.tui.screens.play import Play
 else:
     search_request = lazy_import("playground.search.request")
     until = lazy_import("playground.session.playback.until")
@@ -38,8 +36,8 @@ else:
 class Commands(Part):
     """Executes commands and tracks which steps belong to each."""
 
-    def __init__(self, play: Play) -> None:
-        super().__init__(play)
+    def __init__(self, gestures: Gestures) -> None:
+        super().__init__(gestures)
         self._problem: str | None = None
         self.done: tuple[State | None, str] = (None, "")
         """The state after the last command, and that command."""
@@ -56,17 +54,17 @@ class Commands(Part):
             command = parse(command) if isinstance(command, str) else command
             self.play.opened.check_allowed(command)
             if isinstance(command, c.RunCommand) and command.long:
-                self.play.call_later(self._run_long, command)
+                self.screen.call_later(self._run_long, command)
                 return None
             session.do(command)
         except BadInput as error:
             idle = isinstance(error, NothingToDo)  # its advice names commands, not keys
-            wrong = str(NothingToDo(self.play.auto.why_idle()) if idle else error)
-            self.play.query_one(Log).add(line(("✗ ", "bad"), make_visible(wrong)))
+            wrong = str(NothingToDo(self.gestures.auto.why_idle()) if idle else error)
+            self.play.add_to_log(line(("✗ ", "bad"), make_visible(wrong)))
             return wrong
         self.report_journal_error()
         if isinstance(command, c.UndoCommand | c.RedoCommand | c.GoToCommand):
-            self.play.auto.pause()  # or a live run would continue at once
+            self.gestures.auto.pause()  # or a live run would continue at once
             self.play.sync()
         elif session.state.step == first:
             self.play.sync(self.play.since)  # keep the last step's change marks
@@ -74,41 +72,45 @@ class Commands(Part):
                 self.play.notice(self._why_ended(command), wrong=False)
         else:
             self.join_steps(began)
-            self.play.commands.done = session.state, str(command)
+            self.done = session.state, str(command)
             self.play.sync(first)
             if isinstance(command, c.EditCommand | c.ForgeCommand | c.ReplayCommand):
-                self.pane(Queue).choose(new)
+                self._select(new)
         return None
+
+    def _select(self, key: int) -> None:
+        self.play.selection.select(key)
+        self.play.show_selection()
 
     def _run_long(self, command: c.RunCommand) -> None:
         """Execute a long run behind a progress dialog. Stopping it keeps the steps taken so far."""
-        self.play.auto.pause()  # nothing else may step the session meanwhile
+        self.gestures.auto.pause()  # nothing else may step the session meanwhile
         parts = long_run.run_in_slices(self.play.opened.session, command)
         run = long_run.LongTask(str(command), command.steps, parts)
         first = self.play.opened.session.state.step
 
         def over(wrong: str | None) -> None:
             if wrong:
-                self.play.query_one(Log).add(line(("✗ ", "bad"), make_visible(wrong)))
+                self.play.add_to_log(line(("✗ ", "bad"), make_visible(wrong)))
                 self.play.notice(wrong)
                 return
             taken = self.play.opened.session.state.step - first
             self.report_journal_error()
             if taken:
                 self.join_steps(first)
-            self.play.commands.done = self.play.opened.session.state, str(command)
+            self.done = self.play.opened.session.state, str(command)
             self.play.sync(first)
             if taken < command.steps:
                 ended = "stopped" if run.stopped else "nothing more can happen"
                 why = "" if run.stopped else f"; {self._why_ended(command)}"
                 self.play.notice(f"{ended} after {taken:,} steps{why}", wrong=False)
 
-        self.play.app.push_screen(long_run_screen.LongRunScreen(run), over)
+        self.screen.app.push_screen(long_run_screen.LongRunScreen(run), over)
 
     def _why_ended(self, command: c.RunCommand) -> str:
         if command.policy == "bivalent":
             return "found no step that keeps two decisions possible"
-        return self.play.auto.why_idle()
+        return self.gestures.auto.why_idle()
 
     def report_journal_error(self) -> None:
         """Report a journal write error, once."""
@@ -147,7 +149,7 @@ class Commands(Part):
                 self.join_steps(before.step)
                 self.play.sync(before.step)
                 if all(line.startswith("forge ") for line in lines):
-                    self.pane(Queue).choose(before.keys)
+                    self._select(before.keys)
             elif state is not before:
                 self.play.sync()
             if refused:
@@ -157,9 +159,9 @@ class Commands(Part):
         if long_run_screen.run_briefly(work):
             over()
         else:
-            self.play.auto.pause()
+            self.gestures.auto.pause()
             waiting = long_run_screen.LongRunScreen(work)
-            self.play.call_later(self.play.app.push_screen, waiting, over)
+            self.screen.call_later(self.screen.app.push_screen, waiting, over)
 
     def execute(self, typed: str) -> str | None:
         """Execute typed text like `do`. It may also be `save FILE`, `until CONDITION`, `changed
@@ -181,14 +183,14 @@ class Commands(Part):
         if words[:1] == ["save"] and len(words) > 1:
             return self.saving.save(words[1])
         if words[:1] == ["setup"] and len(words) > 1:
-            return self.play.restart.set_up(typed)
+            return self.gestures.restart.set_up(typed)
         if words[:1] == ["changed"] and len(words) > 1:
             since, *rest = words[1].split()
-            return self.play.times.show_changes(since, " ".join(rest))
+            return self.gestures.times.show_changes(since, " ".join(rest))
         if words and words[0] in search_request.VERBS:
-            return self.play.searching.search(typed)
+            return self.gestures.searching.search(typed)
         if len(words) == 1 and (action := find_action(words[0])) is not None:
-            self.play.call_later(self.play.run_action, action.id)
+            self.screen.call_later(self.screen.run_action, action.id)
             return None
         more = next(suggest.completions(self.play.opened.session, typed), "")
         if len(words) > 1 and more:  # better than an example from another protocol
@@ -205,7 +207,7 @@ class Commands(Part):
     def saving(self) -> SaveGestures:
         from playground.tui.gestures.saving import SaveGestures  # not needed for the first screen
 
-        return SaveGestures(self.play)
+        return SaveGestures(self.gestures)
 
     def wait_for(self, work: LongTask[Any], then: Callable[[], str | None]) -> str | None:
         """Run a task and then `then`, with a progress dialog if the task is slow.
@@ -218,7 +220,7 @@ class Commands(Part):
                 return then()
         except BadInput as error:
             return error.brief
-        self.play.auto.pause()  # nothing else may step the session meanwhile
+        self.gestures.auto.pause()  # nothing else may step the session meanwhile
 
         def over(wrong: str | None) -> None:
             if wrong := wrong or then():
@@ -226,7 +228,7 @@ class Commands(Part):
 
         esc = line(("cancels", "dim"))
         waiting = long_run_screen.LongRunScreen(work, esc)
-        self.play.call_later(self.play.app.push_screen, waiting, over)
+        self.screen.call_later(self.screen.app.push_screen, waiting, over)
         return None
 
     def join_steps(self, first: int) -> None:

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from playground.tui.dialogs.form_screen import FormPreview
     from playground.tui.dialogs.pick_screen import Item
     from playground.tui.forms.form import FormMaker
-    from playground.tui.screens.play import Play
+    from playground.tui.gestures.gestures import Gestures
 else:
     form_screen = lazy_import("playground.tui.dialogs.form_screen")
     pages = lazy_import("playground.tui.dialogs.pages")
@@ -28,8 +28,8 @@ else:
 class Dialogs(Part):
     """Opens a form, or a page from which an action may be chosen."""
 
-    def __init__(self, play: Play) -> None:
-        super().__init__(play)
+    def __init__(self, gestures: Gestures) -> None:
+        super().__init__(gestures)
         self._used: dict[str, list[str]] = {}  # earlier values of fields
 
     def open_form(
@@ -40,7 +40,7 @@ class Dialogs(Part):
     ) -> None:
         """Open a form, with `look` previewing its effect. A live run waits while it is open."""
         session = self.play.opened.session
-        make, submit = partial(maker, session), self.play.commands.execute
+        make, submit = partial(maker, session), self.gestures.commands.execute
         try:
             screen = form_screen.FormScreen(
                 make, submit, values or {}, look, self._used, self.play.narrator.exercise
@@ -48,7 +48,7 @@ class Dialogs(Part):
         except BadInput as error:
             self.play.notice(error.sentence)
             return
-        self.play.app.push_screen(screen)
+        self.screen.app.push_screen(screen)
 
     def inspect(self, pid: Pid) -> None:
         """Open the page with a node's full state and its actions."""
@@ -57,8 +57,8 @@ class Dialogs(Part):
         self.open_page(f"{pid} at step {session.state.step}", page)
 
     def help(self) -> None:
-        page = pages.help_page(PLAY_ACTIONS, self.play.focused)
-        self.play.app.push_screen(pick_screen.HelpScreen(page), self.run_choice)
+        page = pages.help_page(PLAY_ACTIONS, self.screen.focused)
+        self.screen.app.push_screen(pick_screen.HelpScreen(page), self.run_choice)
 
     def open_menu(self, group: str) -> None:
         """Open a context menu with the actions of a group."""
@@ -78,11 +78,13 @@ class Dialogs(Part):
         self, title: str, items: Sequence[Item], keys: Mapping[str, str] | None = None
     ) -> None:
         """Open a page from which an action may be chosen."""
-        self.play.app.push_screen(pick_screen.PickScreen(title, items, keys=keys), self.run_choice)
+        self.screen.app.push_screen(
+            pick_screen.PickScreen(title, items, keys=keys), self.run_choice
+        )
 
     def run_choice(self, value: str | None) -> None:
         """Run the chosen action, or the chosen command if it starts with a colon."""
         if value and value.startswith(":"):
-            self.play.commands.act(value[1:])
+            self.gestures.commands.act(value[1:])
         elif value:
-            self.play.call_later(self.play.run_action, value)
+            self.screen.call_later(self.screen.run_action, value)

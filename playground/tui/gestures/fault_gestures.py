@@ -7,8 +7,6 @@ from typing import TYPE_CHECKING
 from playground.protocol import Pid
 from playground.tui.gestures.part import Part
 from playground.tui.lazy import lazy_import
-from playground.tui.widgets.nodes import Nodes
-from playground.tui.widgets.queue import Queue
 from playground.views.partitions import CUT_OFF_LABEL
 from playground.views.view import node_view
 
@@ -30,12 +28,13 @@ class FaultGestures(Part):
         """The default node: the selected one, the highlighted message's receiver, or the last to
         move.
         """
-        nodes = self.pane(Nodes)
-        flight = self.pane(Queue).flight
-        if nodes.has_focus or flight is None:
-            last = None if nodes.has_focus else self.play.opened.session.last()
-            return last.pid if last is not None and last.pid else nodes.pid
-        return flight.envelope.dst
+        selection, session = self.play.selection, self.play.opened.session
+        if selection.node is not None:
+            return selection.node
+        if selection.flight is not None:
+            return selection.flight.envelope.dst
+        last = session.last()
+        return last.pid if last is not None and last.pid else session.world.rules.pids[0]
 
     @property
     def _victim(self) -> Pid:
@@ -43,7 +42,7 @@ class FaultGestures(Part):
 
         In a live run the selection follows the highlighted message, which changes too fast to use.
         """
-        if not self.play.auto.running or self.pane(Nodes).has_focus:
+        if not self.gestures.auto.running or self.play.selection.node:
             return self.node
         state = self.play.opened.session.state
         up = (
@@ -54,57 +53,55 @@ class FaultGestures(Part):
         )
 
     def action_ask(self) -> None:
-        nodes = self.pane(Nodes)
-        self.play.dialogs.open_form(
-            messages.ask_form, {"pid": nodes.pid} if nodes.has_focus else {}
-        )
+        pid = self.play.selection.node
+        self.gestures.dialogs.open_form(messages.ask_form, {"pid": pid} if pid else {})
 
     def action_fire(self) -> None:
-        self.play.dialogs.open_form(faults.fire_form, {"pid": self.node})
+        self.gestures.dialogs.open_form(faults.fire_form, {"pid": self.node})
 
     def action_crash(self) -> None:
-        self.play.dialogs.open_form(faults.crash_form, {"pid": self._victim})
+        self.gestures.dialogs.open_form(faults.crash_form, {"pid": self._victim})
 
     def action_recover(self) -> None:
-        self.play.dialogs.open_form(faults.recover_form, {"pid": self.node})
+        self.gestures.dialogs.open_form(faults.recover_form, {"pid": self.node})
 
     def action_corrupt(self) -> None:
         """Open the traitor console for the selected node, the current traitors, or else the sender
         of the highlighted message.
         """
-        nodes, flight = self.pane(Nodes), self.pane(Queue).flight
+        pid, flight = self.play.selection.node, self.play.selection.flight
         session, like = self.play.opened.session, flight.envelope if flight else None
-        start = nodes.pid if nodes.has_focus or like is None else like.src
-        known = session.world.corrupt and not nodes.has_focus
-        self.play.dialogs.open_form(
+        start = pid or (like.src if like else session.world.rules.pids[0])
+        known = session.world.corrupt and pid is None
+        self.gestures.dialogs.open_form(
             lambda _, values: console.build_console(session, values, like),
             {} if known else {"src": start},
             lambda form, values: console.console_notes(session, form, values),
         )
 
     def action_cut(self) -> None:
-        self.play.dialogs.open_form(faults.partition_form, {"pid": self._victim})
+        self.gestures.dialogs.open_form(faults.partition_form, {"pid": self._victim})
 
     def action_heal(self) -> None:
-        self.play.dialogs.open_form(faults.heal_form)
+        self.gestures.dialogs.open_form(faults.heal_form)
 
     def action_step(self) -> None:
-        self.play.commands.act("step")
+        self.gestures.commands.act("step")
 
     def action_tick(self) -> None:
-        self.play.commands.act("tick")
+        self.gestures.commands.act("tick")
 
     def action_advance(self) -> None:
-        self.play.dialogs.open_form(faults.advance_form)
+        self.gestures.dialogs.open_form(faults.advance_form)
 
     def action_clock(self) -> None:
-        self.play.dialogs.open_form(faults.clock_form, {"pid": self.node})
+        self.gestures.dialogs.open_form(faults.clock_form, {"pid": self.node})
 
     def action_random(self) -> None:
-        self.play.dialogs.open_form(faults.random_form)
+        self.gestures.dialogs.open_form(faults.random_form)
 
     def action_finish(self) -> None:
-        self.play.commands.act("finish")
+        self.gestures.commands.act("finish")
 
     def action_until(self) -> None:
-        self.play.dialogs.open_form(faults.until_form)
+        self.gestures.dialogs.open_form(faults.until_form)

@@ -5,45 +5,38 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from playground.protocol import Pid
-from playground.session.events import StepRecord
+from playground.session.events import StepRecord, spell
 from playground.session.state import InFlightMessage
 from playground.text.styled_text import Line, line
 from playground.tui.gestures.part import Part
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
-from playground.tui.widgets.queue import Queue
-from playground.tui.widgets.spacetime import SpaceTime
+from playground.views.diagram import StepLog
 from playground.views.preview import preview_arrivals, preview_lines
 
 if TYPE_CHECKING:
     from playground.tui.forms import message_forms as messages
     from playground.tui.forms.form import Form
-    from playground.tui.gestures import command_line as entry
 else:
-    entry = lazy_import("playground.tui.gestures.command_line")
     messages = lazy_import("playground.tui.forms.message_forms")
 
 
 class MessageGestures(Part):
-    def _queue(self) -> Queue:
-        """Return the queue, which must be visible when a key acts on it."""
-        self.play.panes.show_queue()
-        return self.pane(Queue)
-
     def _highlighted_flight(self) -> InFlightMessage | None:
-        flight = self._queue().flight
-        if flight is None:
+        """Return the current message, which must be visible when a key acts on it."""
+        self.play.show_selection()
+        if self.play.selection.flight is None:
             self.play.notice("nothing is in flight")
-        return flight
+        return self.play.selection.flight
 
     def _apply_to_messages(self, verb: str) -> None:
-        """Apply a verb to the marked messages, or else to the highlighted one."""
-        queue = self._queue()
-        if marked := queue.marked():
-            queue.unmark()
-            self.play.commands.act_on_all([f"{verb} {flight.name}" for flight in marked])
+        """Apply a verb to the marked messages, or else to the current one."""
+        selection = self.play.selection
+        if selection.marks:
+            marked, selection.marks = selection.marked(), set()
+            self.gestures.commands.act_on_all([f"{verb} {flight.name}" for flight in marked])
         elif flight := self._highlighted_flight():
-            self.play.commands.act(f"{verb} {flight.name}")
+            self.gestures.commands.act(f"{verb} {flight.name}")
 
     def action_deliver(self) -> None:
         self._apply_to_messages("deliver")
@@ -55,68 +48,59 @@ class MessageGestures(Part):
         self._apply_to_messages("duplicate")
 
     def action_hold(self) -> None:
-        queue = self._queue()
-        meant = queue.marked() or ([queue.flight] if queue.flight else [])
+        meant = self.play.selection.marked()
         held = bool(meant) and all(flight.held for flight in meant)
         self._apply_to_messages("release" if held else "hold")
 
     def action_mark(self) -> None:
         """Toggle the highlighted message's mark and move to the next."""
-        queue = self._queue()
-        queue.mark()
-        queue.action_move(1)
-        self.play.refresh_effect()
+        self.play.selection.mark()
+        self.play.selection.move(1)
+        self.play.show_selection()
 
     def action_mark_all(self) -> None:
-        self._queue().mark_all()
-        self.play.refresh_effect()
+        self.play.selection.mark_all()
+        self.play.show_selection()
 
     def action_fold(self) -> None:
-        self.set_filter(fold=not self._queue().folded)
+        self.play.selection.set_filter(fold=not self.play.selection.folded)
+        self.play.show_selection("queue")
 
-    async def action_filter(self) -> None:
-        self.play.panes.show_queue()
-        await self.play.mount_inputs()
-        self.play.query_one(entry.FilterInput).open()
-
-    def show_all(self) -> None:
-        """Clear the queue's filter, folding and marks."""
-        self._queue().unmark()
-        for field in self.play.query(entry.FilterInput):
-            field.value = ""
-        self.set_filter("", fold=False)
-
-    def set_filter(self, words: str | None = None, fold: bool | None = None) -> None:
-        """Filter the queue by `words`; with `fold`, show only the oldest message of each kind."""
-        self._queue().set_filter(words, fold)
-        self.play.refresh_effect()
+    def use_selection(self) -> None:
+        """Deliver the selected message, fire the selected timer, or inspect the selected node."""
+        selection = self.play.selection
+        if selection.timer is not None:
+            self.gestures.commands.act(spell(selection.state, selection.timer))
+        elif selection.node is not None:
+            self.gestures.dialogs.inspect(selection.node)
+        else:
+            self.action_deliver()
 
     def action_edit(self) -> None:
         if flight := self._highlighted_flight():
-            form = self.play.dialogs.open_form
+            form = self.gestures.dialogs.open_form
             form(
                 lambda session, v: messages.edit_form(session, v, flight),
                 look=self._preview_arrivals,
             )
 
     def action_forge(self) -> None:
-        flight, event = self._queue().flight, self._selected_step()
+        flight, event = self.play.selection.flight, self._selected_step()
         like = event.envelope if event else flight.envelope if flight else None
-        form = self.play.dialogs.open_form
+        form = self.gestures.dialogs.open_form
         form(lambda session, v: messages.forge_form(session, v, like), look=self._preview_arrivals)
 
     def action_replay(self) -> None:
         event = self._selected_step()
-        self.play.dialogs.open_form(
+        self.gestures.dialogs.open_form(
             messages.replay_form, {"id": event.id} if event and event.id else {}
         )
 
     def _selected_step(self) -> StepRecord | None:
         """Return the selected step, if the diagram has focus and the step has a message."""
-        diagram = self.pane(SpaceTime)
-        if not (diagram.has_focus and diagram.step):
+        if not (step := self.play.selected_step):
             return None
-        event = diagram.step_log[diagram.step].event
+        event = StepLog(self.play.opened.session)[step].event
         return event if event.envelope else None
 
     def _preview_arrivals(self, form: Form, values: dict[str, str]) -> list[Line]:

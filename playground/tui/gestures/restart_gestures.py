@@ -46,8 +46,8 @@ class RestartGestures(Part):
         """Go back to step 0. In free play, submit the workload again, with the late request."""
         opened = self.play.opened
         lines = [] if opened.playback else simulate.repeat_workload(opened.session)
-        self.play.commands.act("goto 0")
-        self.play.commands.act_on_all(lines)
+        self.gestures.commands.act("goto 0")
+        self.gestures.commands.act_on_all(lines)
 
     def action_setup(self) -> None:
         opened = self.play.opened
@@ -63,7 +63,7 @@ class RestartGestures(Part):
         except BadInput as error:
             self.play.notice(error.brief)
         else:
-            self.play.app.push_screen(form)
+            self.screen.app.push_screen(form)
 
     @property
     def _at_risk(self) -> bool:
@@ -86,7 +86,7 @@ class RestartGestures(Part):
         if not old.played:
             old.journal.discard()
         notice = f"the previous run {EARLIER_RUN_NOTE}" if old.journal.writing else ""
-        self.play.post_message(Restarted(opened, notice))
+        self.screen.post_message(Restarted(opened, notice))
         return None
 
     def action_reload(self) -> None:
@@ -95,13 +95,13 @@ class RestartGestures(Part):
         moves = old.unreplayed or reload.moves_of(old.session, old.playback)
         self.play.sync(self.play.since)  # reading the moves travels through the history
         task = reload.reload(old.session, old.playback, moves)
-        if error := self.play.commands.wait_for(
+        if error := self.gestures.commands.wait_for(
             task, lambda: self._finish_reload(task.result, moves)
         ):
             advice = (
                 f"The run and its code are unchanged. Fix the file, then press {key_of('reload')}."
             )
-            self.play.app.push_screen(pick_screen.text_page("not reloaded", [error, advice]))
+            self.screen.app.push_screen(pick_screen.text_page("not reloaded", [error, advice]))
 
     def _finish_reload(self, replay: reload.Replay | None, moves: Sequence[reload.Move]) -> None:
         if replay is None:
@@ -123,8 +123,8 @@ class RestartGestures(Part):
             f"The script expects {e.what} = {e.expected}, but it is {e.got}." for e in replay.unmet
         ]
         notice = f"reloaded and replayed to step {replay.session.state.step:,}"
-        self.play.post_message(Restarted(old.make_successor(replay, moves), notice, details))
+        self.screen.post_message(Restarted(old.make_successor(replay, moves), notice, details))
 
     def _pause(self) -> None:
-        if self.play.auto.running:
-            self.play.auto.run_or_pause()
+        if self.gestures.auto.running:
+            self.gestures.auto.run_or_pause()

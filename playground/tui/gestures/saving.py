@@ -19,25 +19,24 @@ from playground.tui.dialogs.form_screen import FormScreen
 from playground.tui.dialogs.pick_screen import Item, PickScreen
 from playground.tui.forms.form import Form, text_field
 from playground.tui.gestures.part import Part
-from playground.tui.widgets.prose import Log
 
 if TYPE_CHECKING:
-    from playground.tui.screens.play import Play
+    from playground.tui.gestures.gestures import Gestures
 
 MAX_STEM_LENGTH = 60
 """The maximum length of a proposed file name; file systems allow 255 bytes."""
 
 
 class SaveGestures(Part):
-    def __init__(self, play: Play) -> None:
-        super().__init__(play)
+    def __init__(self, gestures: Gestures) -> None:
+        super().__init__(gestures)
         self._saved: dict[Path, str] = {}  # what this session wrote to each file
 
     def open_form(self) -> None:
         field = text_field("path", "file", self._unused_name(), "a .toml file", _require_name)
         form = Form("save as a scenario", (field,), lambda v: f"save {v.get('path', '')}")
-        submit = self.play.commands.execute
-        self.play.app.push_screen(FormScreen(lambda _: form, submit, {}, self._overwrite_warning))
+        submit = self.gestures.commands.execute
+        self.screen.app.push_screen(FormScreen(lambda _: form, submit, {}, self._overwrite_warning))
 
     def save(self, name: str) -> str | None:
         """Save under this name; return the message of an immediate error, if any."""
@@ -47,8 +46,8 @@ class SaveGestures(Part):
                 return self._write(path)
         except BadInput as error:
             return error.sentence
-        self.play.auto.pause()
-        self.play.call_later(self._confirm, path)  # after the form has closed
+        self.gestures.auto.pause()
+        self.screen.call_later(self._confirm, path)  # after the form has closed
         return None
 
     def _unused_name(self) -> str:
@@ -94,7 +93,7 @@ class SaveGestures(Part):
             Item(line(("y ", "key"), make_visible(f"replace {path}")), "replace"),
         ]
         dialog = PickScreen("replace this scenario?", items, keys={"n": "keep", "y": "replace"})
-        self.play.app.push_screen(dialog, answered)
+        self.screen.app.push_screen(dialog, answered)
 
     def _write(self, path: Path) -> str | None:
         task = self.play.opened.begin_save(str(path))
@@ -104,11 +103,11 @@ class SaveGestures(Part):
                 self.play.notice("stopped; nothing was saved")
                 return
             self._saved[path] = try_read_text(path)
-            self.play.query_one(Log).add(line(("saved ", "good"), make_visible(str(path))))
+            self.play.add_to_log(line(("saved ", "good"), make_visible(str(path))))
             self.play.notice(host.current.announce_save(path), wrong=False)
             self._warn_if_unsolved(path)
 
-        return self.play.commands.wait_for(task, done)
+        return self.gestures.commands.wait_for(task, done)
 
     def _warn_if_unsolved(self, path: Path) -> None:
         attempt = self.play.opened.attempt

@@ -11,9 +11,6 @@ from playground.text.styled_text import plain_text
 from playground.tui.gestures.part import Part
 from playground.tui.lazy import lazy_import
 from playground.tui.session.divergence import divergence_line
-from playground.tui.widgets.bars import Tabs
-from playground.tui.widgets.prose import Prose
-from playground.tui.widgets.spacetime import SpaceTime
 
 if TYPE_CHECKING:
     from playground.session.long_run import LongTask
@@ -29,31 +26,30 @@ class ScriptGestures(Part):
 
         During a live run, pause instead, as media players do on this key.
         """
-        if self.play.auto.running:
-            self.play.auto.run_or_pause()
+        if self.gestures.auto.running:
+            self.gestures.auto.run_or_pause()
             return
         if self.play.narrator.found_more:  # follow the trace that a search found
-            self.play.commands.act("redo")
-            self.play.query_one(Tabs).mark("story")
+            self.gestures.commands.act("redo")
             return
         if self.play.opened.playback is None or not self.play.opened.playback.total:
-            self.play.auto.step()
+            self.gestures.auto.step()
             return
         if self.play.narrator.exercise:
-            self.play.panes.show("story")
+            self.play.show_selection()
             self.play.notice("your turn: ▸ in the tutorial names the key to press", wrong=False)
             return
         if self.play.narrator.reveal():
-            self.show_answer()
+            self.play.sync(self.play.since)
             return
         if self.play.opened.playback.done == self.play.opened.playback.total:
             if self.play.opened.place is not None and not self.play.narrator.passed:
-                self.play.app.call_later(self.play.app.run_action, "following")
+                self.screen.app.call_later(self.screen.app.run_action, "following")
                 return
             if self.play.narrator.passed and self.play.narrator.withheld:  # free play has begun
-                self.play.auto.step()
+                self.gestures.auto.step()
             else:
-                self._reveal_narration()  # the narration announces the end of the script
+                self.play.show_selection()  # the narration announces the end of the script
             return
         first = self.play.opened.session.state.step
         try:
@@ -62,19 +58,10 @@ class ScriptGestures(Part):
             if long_run_screen.run_briefly(begun):
                 over("")
             else:
-                self.play.auto.pause()
-                self.play.app.push_screen(long_run_screen.LongRunScreen(begun), over)
+                self.gestures.auto.pause()
+                self.screen.app.push_screen(long_run_screen.LongRunScreen(begun), over)
         except BadInput as error:
             self._report_failed_step(first, error.brief)
-
-    def show_answer(self) -> None:
-        """Show the revealed answer, and the step that proves it."""
-        self.play.sync(self.play.since)
-        self.play.query_one(Tabs).mark("story")
-        if self.play.narrator.proof is not None:
-            self.pane(SpaceTime).mark_step(self.play.narrator.proof)
-            self.play.query_one(Tabs).mark("diagram")
-        self._reveal_narration()
 
     def action_return(self) -> None:
         """Return to the last state that the script alone produced."""
@@ -85,20 +72,15 @@ class ScriptGestures(Part):
             self.play.notice("this run already follows the script", wrong=False)
         else:
             step = script.before if script.left is None else script.left
-            self.play.app.clear_notifications()
-            self.play.commands.act(GoToCommand(str(step)))
+            self.screen.app.clear_notifications()
+            self.gestures.commands.act(GoToCommand(str(step)))
             self.play.sync(script.began)
-
-    def _reveal_narration(self) -> None:
-        """Show the narration if it is hidden, so that a question is read before it is answered."""
-        if self.play.query_one("#story", Prose).hidden:
-            self.play.panes.show("story")
 
     def _report_failed_step(self, first: int, wrong: str) -> None:
         left = self.play.opened.left is not None
         self.play.notice(f"{plain_text(divergence_line())}\n{wrong}" if left else wrong)
         if self.play.opened.session.state.step > first:  # the commands before the failed one
-            self.play.commands.join_steps(first)
+            self.gestures.commands.join_steps(first)
             self.play.sync(first)
 
     def _finish_step(
@@ -121,13 +103,12 @@ class ScriptGestures(Part):
         )
         first = self.play.opened.step_start(first)
         if self.play.opened.session.state.step > first:
-            self.play.commands.join_steps(first)
-            self.play.steps.begin(first)
+            self.gestures.commands.join_steps(first)
+            self.gestures.steps.begin(first)
         else:
             self.play.sync(self.play.since)
-        self.play.query_one(Tabs).mark("story")
         if self.play.narrator.open:
-            self._reveal_narration()
+            self.play.show_selection()  # a maximised pane would hide the question
         if self.play.opened.left is not None:  # the expectations are about another run
             return
         for e in failed:

@@ -15,8 +15,7 @@ from playground.tui.gestures.part import Part
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import SOLVERS_OFF
-from playground.tui.widgets.bars import MIN_UNTABBED_SIZE, Tabs
-from playground.tui.widgets.prose import Log
+from playground.tui.widgets.bars import WIDE_COLUMNS
 from playground.tui.worker import WorkerLost
 
 if TYPE_CHECKING:
@@ -31,7 +30,7 @@ if TYPE_CHECKING:
     from playground.tui.dialogs import pick_screen
     from playground.tui.dialogs.pick_screen import Item
     from playground.tui.forms import search_form
-    from playground.tui.screens.play import Play
+    from playground.tui.gestures.gestures import Gestures
     from playground.tui.search_job import SearchTask
 else:
     search_request = lazy_import("playground.search.request")
@@ -56,8 +55,8 @@ class BackgroundSearch:
 class SearchGestures(Part):
     """Runs searches in a separate process, so that they never delay a key press."""
 
-    def __init__(self, play: Play) -> None:
-        super().__init__(play)
+    def __init__(self, gestures: Gestures) -> None:
+        super().__init__(gestures)
         self._worker = host.current.search_worker()
         self._search: BackgroundSearch | None = None  # running
         self._offer: BackgroundSearch | None = None  # finished but not yet shown
@@ -69,7 +68,7 @@ class SearchGestures(Part):
             return SOLVERS_OFF
         if self._search is not None:
             return "a search is already running; esc stops it"
-        self.play.auto.pause()  # the result is a branch from this state
+        self.gestures.auto.pause()  # the result is a branch from this state
         try:
             aim = search_request.read(session, typed)
             moment = self.take_snapshot()
@@ -77,10 +76,10 @@ class SearchGestures(Part):
             return error.sentence
         self._offer = None
         self._search = BackgroundSearch(aim, session.history.branch, session.state.step)
-        self.play.query_one(Log).add(line(("⌕ ", "now"), (make_visible(str(aim)), "code")))
+        self.play.add_to_log(line(("⌕ ", "now"), (make_visible(str(aim)), "code")))
         pursuing = partial(self._run_search, self._search, search_job.SearchTask(moment, str(aim)))
-        self.play.run_in_background(pursuing)
-        self.play.show_title()
+        self.gestures.run_in_background(pursuing)
+        self.play.show_status()
         return None
 
     def action_search(self) -> None:
@@ -93,7 +92,7 @@ class SearchGestures(Part):
             self.play.notice(SOLVERS_OFF)
         else:
             preview = partial(search_form.search_preview, self.play.opened.session)
-            self.play.dialogs.open_form(search_form.search_form, look=preview)
+            self.gestures.dialogs.open_form(search_form.search_form, look=preview)
 
     def action_show(self) -> None:
         """Search for one of the protocol's showpieces."""
@@ -104,11 +103,11 @@ class SearchGestures(Part):
         elif not pieces:
             self.play.notice(f"{protocol.name} has no showpieces; S opens the search form")
         elif len(pieces) == 1:
-            self.play.commands.act(f"show {pieces[0].name}")
+            self.gestures.commands.act(f"show {pieces[0].name}")
         else:
             entries = [(_showpiece_line(p), f":show {p.name}") for p in pieces]
             items = [pick_screen.Item(cells, command, 21) for cells, command in entries]
-            self.play.dialogs.open_page("showpieces", items)
+            self.gestures.dialogs.open_page("showpieces", items)
 
     @property
     def under_way(self) -> bool:
@@ -130,12 +129,12 @@ class SearchGestures(Part):
                 far = f" after {seen.states:,} steps"
             self._log(f"stopped{far}")
             self.play.notice(f"Search stopped{far}.", wrong=False)
-        self.play.show_title()
+        self.play.show_status()
 
     @property
     def status(self) -> str:
         """The search's status for the title bar, or ""."""
-        brief = self.play.outer_size.width < MIN_UNTABBED_SIZE[0]
+        brief = self.screen.outer_size.width < WIDE_COLUMNS
         if self._offer is not None:
             return "⌕ S: found" if brief else "⌕ S shows the search result"
         if self._search is None:
@@ -158,13 +157,13 @@ class SearchGestures(Part):
         try:
             update = await self._worker.ask(request, partial(self._show_progress, search))
         except WorkerLost as error:
-            if self._search is search and not self.play.gone:
+            if self._search is search and not self.gestures.gone:
                 self._search = None
                 self._log(error.sentence)
                 self.play.notice(error.sentence)
-                self.play.show_title()
+                self.play.show_status()
             return
-        if self._search is not search or self.play.gone:
+        if self._search is not search or self.gestures.gone:
             return
         self._search = None
         if update.kind == "wrong":
@@ -178,30 +177,28 @@ class SearchGestures(Part):
                 self._show_offer(search)
             else:
                 self.play.notice(f"{update.what.head} S shows the result.", wrong=False)
-        self.play.show_title()
+        self.play.show_status()
 
     def _show_progress(self, search: BackgroundSearch, progress: Progress) -> None:
-        if self._search is search and not self.play.gone:
+        if self._search is search and not self.gestures.gone:
             search.progress = progress
-            self.play.show_title()
+            self.play.show_status()
 
     def _log(self, sentence: str) -> None:
-        self.play.query_one(Log).add(line(("  ", ""), (make_visible(sentence), "dim")))
+        self.play.add_to_log(line(("  ", ""), (make_visible(sentence), "dim")))
 
     def _is_idle_at(self, search: BackgroundSearch) -> bool:
         """Return whether the session is still where the search began and the user is not typing."""
         history = self.play.opened.session.history
         here = (history.branch, history.step) == (search.branch, search.step)
-        front = self.play.lecture or self.play
-        typing = front.has_class("-typing") or front.has_class("-filtering")
-        return here and self.play.app.screen is front and not typing
+        return here and self.play.is_attended
 
     def _show_offer(self, search: BackgroundSearch) -> None:
         self._offer = None
         assert search.answer is not None
         page = pick_screen.PickScreen(str(search.aim), answer_page(search.answer))
-        self.play.app.push_screen(page, partial(self._adopt_trace, search))
-        self.play.show_title()
+        self.screen.app.push_screen(page, partial(self._adopt_trace, search))
+        self.play.show_status()
 
     def _adopt_trace(self, search: BackgroundSearch, where: str | None) -> None:
         """Add the found trace as a branch, and go to its step number `where`."""
@@ -215,11 +212,10 @@ class SearchGestures(Part):
             self.play.notice(error.sentence)
             return
         self.play.narrator.trail = trail
-        self.play.commands.join_steps(trail.first)
+        self.gestures.commands.join_steps(trail.first)
         if back := trail.last - trail.first - int(where):
             session.do(c.UndoCommand(back))
         self.play.sync()
-        self.play.query_one(Tabs).mark("story")
 
 
 def answer_page(answer: SearchReport) -> list[Item]:

@@ -8,7 +8,6 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line
 from playground.tui.gestures.part import Part
 from playground.tui.lazy import lazy_import
-from playground.tui.widgets.spacetime import SpaceTime
 
 if TYPE_CHECKING:
     from playground.tui.dialogs import pages, pick_screen
@@ -29,32 +28,31 @@ class TimeGestures(Part):
     """Undo, bookmarks and branches."""
 
     def action_undo(self) -> None:
-        self.play.commands.act("undo")
+        self.gestures.commands.act("undo")
 
     def action_undo_all(self) -> None:
-        self.play.commands.undo_command()
+        self.gestures.commands.undo_command()
 
     def action_redo(self) -> None:
-        self.play.commands.act("redo")
+        self.gestures.commands.act("redo")
 
     def action_goto(self) -> None:
-        self.play.dialogs.open_form(faults.goto_form)
+        self.gestures.dialogs.open_form(faults.goto_form)
 
     def action_bookmark(self) -> None:
-        self.play.dialogs.open_form(faults.bookmark_form)
+        self.gestures.dialogs.open_form(faults.bookmark_form)
 
     def action_history(self) -> None:
         page = pages.history_page(self.play.opened.session)
-        self.play.dialogs.open_page("history", page)
+        self.gestures.dialogs.open_page("history", page)
 
     def action_changed(self) -> None:
         """Open the form that compares two steps. By default it compares the diagram's selected
         step, or the state before the last command, with the current state.
         """
-        diagram, step = self.pane(SpaceTime), self.play.opened.session.state.step
-        chosen = diagram.has_focus and diagram.step != step
-        since = diagram.step if chosen else self.play.opened.began
-        self.play.dialogs.open_form(
+        selected, step = self.play.selected_step, self.play.opened.session.state.step
+        since = self.play.opened.began if selected in (None, step) else selected
+        self.gestures.dialogs.open_form(
             faults.changes_form, {"since": str(since)}, self._preview_differences
         )
 
@@ -72,5 +70,5 @@ class TimeGestures(Part):
         except BadInput as error:
             return error.sentence
         title = f"from {since} to {until}" if until else f"since {since}"
-        self.play.call_later(self.play.app.push_screen, pick_screen.PickScreen(title, page))
+        self.screen.call_later(self.screen.app.push_screen, pick_screen.PickScreen(title, page))
         return None

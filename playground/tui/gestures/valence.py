@@ -18,7 +18,7 @@ from playground.values import text
 if TYPE_CHECKING:
     from playground.tui import search_job
     from playground.tui.dialogs import long_run_screen
-    from playground.tui.screens.play import Play
+    from playground.tui.gestures.gestures import Gestures
 else:
     search_job = lazy_import("playground.tui.search_job")
     long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
@@ -44,10 +44,12 @@ def describe_decided(session: Session) -> str:
 class Valence(Part):
     """Computes the valence in a separate process, so that it never delays a key press."""
 
-    def __init__(self, play: Play) -> None:
-        super().__init__(play)
+    def __init__(self, gestures: Gestures) -> None:
+        super().__init__(gestures)
         self._worker = host.current.search_worker()
         self._known: dict[tuple[int, int], str] = {}
+        self.words = ""
+        """The valence as it is shown, such as "bivalent A|B"; "" where it does not apply."""
         self._computing = False
         self._resting: Timer | None = None
 
@@ -57,12 +59,17 @@ class Valence(Part):
             self._resting.stop()
             self._resting = None
         if not self._decides:
-            self.play.show_valence("")
+            self._show("")
             return
         words = describe_decided(self.play.opened.session) or self._known.get(self._here)
-        self.play.show_valence(words or "valence …")
+        self._show(words or "valence …")
         if words is None and not self._computing:
-            self._resting = self.play.set_timer(IDLE_SECONDS, self._schedule_computation)
+            self._resting = self.screen.set_timer(IDLE_SECONDS, self._schedule_computation)
+
+    def _show(self, words: str) -> None:
+        if words != self.words:
+            self.words = words
+            self.play.show_status()
 
     async def close(self) -> None:
         await self._worker.close()
@@ -85,17 +92,17 @@ class Valence(Part):
 
     def _schedule_computation(self) -> None:
         """Start the computation, but not during a long command, whose states are not on screen."""
-        if any(isinstance(s, long_run_screen.LongRunScreen) for s in self.play.app.screen_stack):
-            self._resting = self.play.set_timer(IDLE_SECONDS, self._schedule_computation)
+        if any(isinstance(s, long_run_screen.LongRunScreen) for s in self.screen.app.screen_stack):
+            self._resting = self.screen.set_timer(IDLE_SECONDS, self._schedule_computation)
             return
         self._computing = True
-        self.play.run_in_background(self._compute)
+        self.gestures.run_in_background(self._compute)
 
     async def _compute(self) -> None:
         """Compute the current state's valence, and restart if the state has changed meanwhile."""
         here = self._here
         try:
-            request = search_job.SearchTask(self.play.searching.take_snapshot())
+            request = search_job.SearchTask(self.gestures.searching.take_snapshot())
             update = await asyncio.wait_for(self._worker.ask(request), MAX_SECONDS)
             words = update.what if update.kind == "valence" else "valence ?"
         except (TimeoutError, BadInput):
@@ -103,9 +110,9 @@ class Valence(Part):
             words = "valence ?"
         self._known[here] = words
         self._computing = False
-        if self.play.gone:
+        if self.gestures.gone:
             return
         if here == self._here:
-            self.play.show_valence(words)
+            self._show(words)
         else:
             self.schedule()

@@ -15,7 +15,7 @@ from playground.values import Record, replace
 
 GROUPS: dict[str, str] = {
     "script": "The script",
-    "message": "The highlighted message",
+    "message": "The selected message",
     "node": "Nodes",
     "link": "Links",
     "run": "Running",
@@ -74,7 +74,7 @@ PLAY_ACTIONS: tuple[UserAction, ...] = (
     UserAction("message.deliver", "deliver", "enter", "deliver", "Deliver the message.", 100),
     UserAction("message.drop", "drop", "x", "drop", "Lose the message.", 85),
     UserAction("message.duplicate", "duplicate", "d", "duplicate",
-               "Put a second copy of the message in flight.", 84),
+               "Put a second copy of the message in flight.", 79),
     UserAction("message.hold", "hold", "h", "hold",
                "Make schedules skip the message, or release it.", 20),
     UserAction("message.filter", "filter", "slash", "filter",
@@ -86,9 +86,9 @@ PLAY_ACTIONS: tuple[UserAction, ...] = (
     UserAction("message.fold", "fold", "G", "fold",
                "Show only the oldest of each kind, and a count."),
     UserAction("message.show_all", "whole_queue", "escape", "show all",
-               "Clear the filter, folding and marks."),
+               "Restore the panes; clear the filter, folding and marks."),
     UserAction("message.edit", "edit", "e", "edit", "Change the message's fields.", 35),
-    UserAction("message.forge", "forge", "f", "forge", "Inject a forged message.", 66),
+    UserAction("message.forge", "forge", "f", "forge", "Inject a forged message.", 84),
     UserAction("message.replay", "replay", "y", "replay",
                "Resend an earlier message.", 5),
     UserAction("node.ask", "ask", "a", "ask", "Submit a request to a node.", 45),
@@ -129,7 +129,7 @@ PLAY_ACTIONS: tuple[UserAction, ...] = (
     UserAction("time.difference", "changed", "D", "difference",
                "Show what changed between two steps."),
     UserAction("session.command", "command", "colon", "command",
-               "Type a command: deliver m3, undo 10 ...", 65),
+               "Type a command: deliver m3, undo 10 ...", 49),
     UserAction("session.copy", "copy", "Y", "copy",
                "Copy the selected message, step, node or log.", 3),
     UserAction("session.save", "save", "w,ctrl+s", "save",
@@ -142,13 +142,16 @@ PLAY_ACTIONS: tuple[UserAction, ...] = (
                "Load the edited protocol and scenario, and replay the run.", 2, yields=True),
     UserAction("view.verdicts", "properties", "o", "verdicts",
                "Show properties, broken assumptions and costs.", 12),
-    UserAction("view.nodes", "panel('nodes')", "1", "nodes", "Focus the nodes."),
-    UserAction("view.queue", "panel('queue')", "2", "queue", "Focus the messages in flight."),
+    UserAction("view.details", "details", "tab", "details",
+               "Switch between the stage and the details: ids, code, all properties.", 97,
+               yields=True),
+    UserAction("view.nodes", "panel('nodes')", "1", "nodes", "Select a node's card."),
+    UserAction("view.queue", "panel('queue')", "2", "queue", "Show the messages as a table."),
     UserAction("view.diagram", "panel('diagram')", "3", "diagram", "Focus the space-time diagram."),
-    UserAction("view.story", "panel('story')", "4", "story", "Focus the narration."),
+    UserAction("view.story", "panel('story')", "4", "story", "Show the whole narration."),
     UserAction("view.picture", "picture", "5", "picture", "Focus the protocol's picture.", 7),
     UserAction("view.cluster", "panel('cluster')", "6", "cluster",
-               "Focus the roles, partitions and client requests.", yields=True),
+               "Return to the stage.", yields=True),
     UserAction("view.maximise", "maximise", "M", "maximise",
                "Maximise the focused pane, or restore all panes.", 1),
     UserAction("view.jump", "jump", "ctrl+o", "jump", "Jump to a pane by its letter.", 2),
@@ -227,8 +230,8 @@ LECTURE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("view.picture", "picture", "M", "picture",
                "Maximise the picture, or restore all panes."),
     UserAction("view.cluster_alone", "cluster", "W", "cluster",
-               "Maximise the cluster view, or restore all panes.", yields=True),
-    UserAction("view.panes", "nodes", "tab", "panes", "Show or hide the node panes."),
+               "Maximise the stage, or restore all panes.", yields=True),
+    UserAction("view.panes", "nodes", "tab", "panes", "Show or hide the stage."),
     UserAction("view.letters", "large", "Z", "letters", "Toggle large letters."),
     UserAction("view.copy", "copy", "Y", "copy", "Copy the narration to the clipboard."),
     UserAction("view.verdicts", "properties", "o", "verdicts",
@@ -329,9 +332,11 @@ def prioritise_actions(timing: str, scripted: bool, byzantine: bool = False) -> 
         elif action.id == "corrupt" and byzantine:
             action = replace(action, footer=81 if scripted else 68, label="traitor")
         elif action.id == "next" and not scripted:
-            action = replace(action, label="step")
+            action = replace(action, label="step", footer=49)
         elif action.id == "run" and not scripted:
             action = replace(action, footer=83)
+        elif action.id == "ask" and not scripted:
+            action = replace(action, footer=78)
         found.append(action)
     return found
 

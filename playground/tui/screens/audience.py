@@ -24,14 +24,12 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import line, make_visible
 from playground.tui.screens.compare_lecture import ComparisonView
 from playground.tui.screens.course import Page
-from playground.tui.screens.lecture_layout import MaximisedPane
-from playground.tui.screens.lecture_view import LectureView
+from playground.tui.screens.lecture_view import LectureView, MaximisedPane
 from playground.tui.screens.presenter import Presenter
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.prose import Prose
-from playground.tui.widgets.queue import Queue
 
 POLL_SECONDS = 0.15
 """The interval in seconds at which the lecturer's position is polled."""
@@ -104,10 +102,9 @@ class WatchedLecture(AudienceMixin, LectureView):
 
     def redraw(self) -> None:
         look = self.here.look
-        self.panes.alone, self.panes.with_nodes = cast(MaximisedPane, look.alone), look.nodes
+        self.alone = cast(MaximisedPane, look.alone)
         self.selecting = look.selected is not None
-        if look.selected is not None:
-            self.query_one(Queue).choose(look.selected)
+        self.stage_panes.selection.select(look.selected)
         super().redraw()
 
 

@@ -111,7 +111,7 @@ class Compare(QuizScreen, CommandScreen):
     def compose(self) -> ComposeResult:
         yield Title()
         with Container(id="upper"):
-            yield NarrationPane("narration")
+            yield NarrationPane("story")
             yield Prose(id="differences", indent=2, title="differences")
         with Horizontal(id="lanes"):
             yield from self._lanes

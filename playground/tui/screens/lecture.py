@@ -13,15 +13,11 @@ from playground.text.grammar import COMMAND_WORDS
 from playground.tui.gestures.command_line import make_completer
 from playground.tui.keys.actions import LECTURE_ACTIONS, find_action, key_of
 from playground.tui.keys.borrowed import LECTURE_EXTRAS, MESSAGE_ACTIONS, action_for
-from playground.tui.screens.lecture_layout import MaximisedPane
-from playground.tui.screens.lecture_view import LectureView
+from playground.tui.screens.lecture_view import LectureView, MaximisedPane
 from playground.tui.session.leading import publish_run
 from playground.tui.widgets.bars import KeyBar
-from playground.tui.widgets.cluster import ClusterPane
-from playground.tui.widgets.lines import Lines
-from playground.tui.widgets.nodes import Nodes
-from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
+from playground.tui.widgets.stage import Stage
 from playground.values import replace
 
 if TYPE_CHECKING:
@@ -34,8 +30,10 @@ class Lecture(LectureView):
     BORROWED = LECTURE_EXTRAS
 
     def __init__(self, play: Play) -> None:
-        super().__init__(play.opened, play.narrator, play.since)
-        self.play = play
+        super().__init__(play.opened, play.narrator, play.since, play.selection)
+        self.play, self._gestures = play, play.gestures
+        play.selection.select(None)
+        play.view_actions.clear_filter()
         self.narrator.lectured = True
 
     def compose(self) -> ComposeResult:
@@ -67,29 +65,28 @@ class Lecture(LectureView):
     def redraw(self) -> None:
         self.query_one(KeyBar).display = self._shows_keys
         super().redraw()
+        self._publish()
 
     @property
     def _shows_keys(self) -> bool:
-        return self.shows_queue and not self.typing and not self.has_class("-small")
+        return self.shows_selection and not self.typing and not self.has_class("-small")
 
     def show_heading(self, title: str, place: str, noted: str) -> int:
         return super().show_heading(title, place, noted) - self._shows_keys
 
     @property
     def running(self) -> str:
-        return self.play.auto.running
+        return self._gestures.auto.running
 
     @property
     def last_command(self) -> str:
-        state, command = self.play.commands.done
+        state, command = self._gestures.commands.done
         return command if state is self.opened.session.state and state.step > self.since + 1 else ""
 
-    def show_selection(self) -> None:
-        """Redraw the selection, and publish the lecture's position for the audience's screens."""
-        super().show_selection()
-        selected = self.query_one(Queue).key if self.selecting else None
-        panes = self.panes
-        look = self.look._replace(alone=panes.alone, nodes=panes.with_nodes, selected=selected)
+    def _publish(self) -> None:
+        """Publish the lecture's position for the audience's screens."""
+        selected = self.play.selection.key if self.selecting else None
+        look = self.look._replace(alone=self.alone, selected=selected)
         if self.play.lecture is self:
             publish_run(self.opened, self.narrator, self.since, look)
 
@@ -104,7 +101,7 @@ class Lecture(LectureView):
             self.action_blank()
         elif free or opened.scripted or narrator.open or narrator.found_more:
             before = narrator.place, narrator.open
-            self.play.script.action_next()
+            self._gestures.script.action_next()
             if self._auto and before == (narrator.place, narrator.open) and self.app.screen is self:
                 self.action_auto()  # the step has failed, and would fail again
         elif not self.open_next_part():
@@ -116,12 +113,12 @@ class Lecture(LectureView):
     def action_back(self) -> None:
         """Go back by one step of the script, of a search result, or of an unscripted run."""
         self.selecting = False
-        self.play.auto.pause()
+        self._gestures.auto.pause()
         script = self.opened.playback
         if self.has_class("-blank"):
             self.action_blank()
         elif self.narrator.walked:
-            self.play.commands.act(c.UndoCommand())
+            self._gestures.commands.act(c.UndoCommand())
         elif self.opened.back():
             self.play.sync(script.began if script is not None and script.total else None)
         else:
@@ -137,13 +134,13 @@ class Lecture(LectureView):
     def action_auto(self) -> None:
         """Advance at reading speed; without narration, run the protocol."""
         if self.unnarrated or self.running:
-            self.play.auto.run_or_pause()
+            self._gestures.auto.run_or_pause()
         else:
             super().action_auto()
 
     def action_pace(self, by: int) -> None:
         if self.unnarrated:
-            self.play.auto.change_speed(by)
+            self._gestures.auto.change_speed(by)
         else:
             super().action_pace(by)
 
@@ -155,7 +152,7 @@ class Lecture(LectureView):
     def execute(self, typed: str) -> str | None:
         action = None if typed.strip() in COMMAND_WORDS else find_action(typed.strip())
         if action is None:
-            return self.play.commands.execute(typed)
+            return self._gestures.commands.execute(typed)
         if action.id not in {each.id for each in (*self.BORROWED, *LECTURE_ACTIONS)}:
             return (
                 f"{typed!r} needs the play screen; "
@@ -165,9 +162,9 @@ class Lecture(LectureView):
         return None
 
     async def borrow(self, action: str) -> None:
-        if action in MESSAGE_ACTIONS and not self.shows_queue:
+        if action in MESSAGE_ACTIONS and not (self.shows_selection and "stage" in self.plan):
             self._select(0)  # no key acts on a message that the audience cannot see
-            if self.query_one(Queue).flight is not None:
+            if self.play.selection.flight is not None:
                 self.inform(f"↑ ↓ choose a message, then press {key_of(action)} again")
                 return
         if action == "return":
@@ -182,8 +179,8 @@ class Lecture(LectureView):
         `enter` delivers a message only while one is highlighted.
         """
         if action_for(key, self.BORROWED) == "deliver" and key == "enter":
-            visible = self.shows_queue and not self.has_class("-blank")
-            return "deliver" if visible and self.query_one(Queue).flight else ""
+            visible = self.shows_selection and not self.has_class("-blank")
+            return "deliver" if visible and self.play.selection.flight else ""
         return super().borrowed_action(key)
 
     async def on_key(self, event: events.Key) -> None:
@@ -191,38 +188,32 @@ class Lecture(LectureView):
             self._select(ARROWS[event.key])
 
     def _select(self, by: int) -> None:
-        """Show the queue; if it is shown already, move its highlight."""
-        if self.shows_queue:
-            self.query_one(Queue).action_move(by)
+        """Show the selection; if it is shown already, move it."""
+        if self.shows_selection:
+            self.play.selection.move(by)
         self.selecting = True
         self._stop_timer()
         self.redraw()
 
-    @on(Lines.Moved, "#queue")
-    def _handle_highlight(self) -> None:
-        self.show_selection()
-
-    @on(Lines.Chosen, "#queue")
-    def _handle_message_click(self, event: Lines.Chosen) -> None:
-        if event.chain == 2:
+    @on(Stage.Selected)
+    def _handle_stage_click(self, event: Stage.Selected) -> None:
+        selection = self.play.selection
+        if selection.node is not None:
+            self._gestures.messages.use_selection()
+            selection.select(None)
+        elif event.chain == 2:
             self.handle_pick("deliver")
-
-    @on(ClusterPane.Selected)
-    def _handle_cluster_click(self, event: ClusterPane.Selected) -> None:
-        if isinstance(event.target, int):
-            self.query_one(Queue).choose(event.target)
-            self._select(0)
         else:
-            self.play.dialogs.inspect(event.target)
+            self._select(0)
 
     @on(SpaceTime.Travel)
     def _go_to_step(self, event: SpaceTime.Travel) -> None:
-        self.play.commands.act(f"goto {event.step}")
+        self._gestures.commands.act(f"goto {event.step}")
 
     # ---- choosing what is shown
 
     def action_picture(self) -> None:
-        if self.panes.drawings:
+        if self.opened.session.protocol.pictures:
             self._toggle("picture")
         else:
             super().action_picture()
@@ -231,12 +222,11 @@ class Lecture(LectureView):
         self._toggle("cluster")
 
     def _toggle(self, pane: MaximisedPane) -> None:
-        self.panes.alone = "" if self.panes.alone == pane else pane
+        self.alone, self.selecting = "" if self.alone == pane else pane, False
         self.redraw()
 
     def action_nodes(self) -> None:
-        self.panes.with_nodes, self.panes.alone = not self.query_one(Nodes).display, ""
-        self.redraw()
+        self.action_picture()
 
     def action_sideways(self, by: int) -> None:
         """Scroll the diagram by a node."""

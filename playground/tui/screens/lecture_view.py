@@ -1,28 +1,33 @@
-"""What the audience of a lecture sees: the protocol's state, its messages, and the narration."""
+"""What the audience of a lecture sees: the stage, the protocol's picture, and the narration."""
 
 from __future__ import annotations
 
+from typing import Literal
+
 from textual.app import ComposeResult
+from textual.geometry import Region
 
 from playground.session.verdicts import Status, quick_verdicts
 from playground.text.styled_text import Line, line, make_visible
-from playground.tui.screens.lecture_layout import LectureLayout
 from playground.tui.screens.presenter import Presenter
 from playground.tui.session.idle_verdicts import IdleVerdicts
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
-from playground.tui.widgets.backdrop import Backdrop
+from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import PropertyBar
-from playground.tui.widgets.cluster import ClusterPane
+from playground.tui.widgets.large_pictures import draw_large_pictures
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.narration_layout import NarrationText
-from playground.tui.widgets.nodes import Nodes
 from playground.tui.widgets.prose import Prose
-from playground.tui.widgets.queue import Queue
-from playground.tui.widgets.spacetime import SpaceTime
-from playground.views.pictures import drawings
-from playground.views.view import NodeViews, node_view, property_rows, summarize_step
+from playground.tui.widgets.stage_panes import Plan, StagePanes
+from playground.tui.widgets.tiles import Tiles
+from playground.views.selection import Selection
+from playground.views.stage.captions import describe_step
+from playground.views.view import property_rows
+
+MaximisedPane = Literal["", "picture", "cluster"]
+"""The pane that fills the screen above the narration. "cluster" is the stage."""
 
 
 class LectureView(Presenter):
@@ -30,35 +35,35 @@ class LectureView(Presenter):
 
     narrator: ScriptNarrator
 
-    def __init__(self, opened: OpenSession, narrator: ScriptNarrator, since: int) -> None:
+    def __init__(
+        self,
+        opened: OpenSession,
+        narrator: ScriptNarrator,
+        since: int,
+        selection: Selection | None = None,
+    ) -> None:
         """Initially, changes after step `since` are marked."""
         super().__init__(opened.place)
-        self.opened = opened
-        self.hues = opened.hues
+        self.opened, self.hues, self.narrator, self.since = opened, opened.hues, narrator, since
         self.verdicts = IdleVerdicts(self, opened, self.show_verdicts)
-        self.narrator = narrator
-        self.since = since
-        self.panes = LectureLayout(self, opened.hues)
+        self.stage_panes = StagePanes(opened.session, opened.hues, selection)
+        self.alone: MaximisedPane = ""
         self.selecting = False
-        """Whether the lecturer has asked for the queue."""
-        self._views = NodeViews()
+        """Whether the lecturer has asked to select a message."""
+        self.plan: Plan = {}
 
     def compose(self) -> ComposeResult:
-        session = self.opened.session
         yield Heading()
-        yield Lines(id="large-picture")
-        yield ClusterPane()
-        yield Nodes([node_view(pid, None, session.state) for pid in session.world.rules.pids])
-        with Backdrop(id="events"):
-            yield Queue(session.state)
-            yield SpaceTime(session)
+        with Tiles():
+            yield from self.stage_panes.compose()
+            yield Lines(id="large-picture")
         yield Narration()
         yield Prose(id="notes-pane", title="notes")
         yield PropertyBar()
         yield Prose(id="too-small")
 
     def on_mount(self) -> None:
-        for pane in self.query("Nodes, Lines"):
+        for pane in self.query(Lines):
             pane.can_focus = False  # so that the lecture receives all keys
         self.sync(self.since)
 
@@ -74,36 +79,25 @@ class LectureView(Presenter):
         )
 
     @property
-    def shows_queue(self) -> bool:
+    def shows_selection(self) -> bool:
         return self.selecting or self.typing or self.narrator.passed or self.unnarrated
 
     def sync(self, since: int, until: int | None = None) -> None:
         """Show the current state, or that after step `until`, and mark changes after `since`."""
-        session = self.opened.session
-        state = session.state if until is None else session.history.at(until)
-        self.since = since
-        before = session.history.at(min(since, state.step))
-        views, down_since = self._views.of(session, before, state)
-        self.query_one(Nodes).show(views, down_since)
-        self.panes.drawings = drawings(session, before, state)
-        queue = self.query_one(Queue)
-        queue.show_state(state)
-        self.query_one(ClusterPane).draw(state, views, queue.key)
-        self.query_one(SpaceTime).follow(state.step)  # without the steps that were undone
-        self.show_verdicts({**quick_verdicts(state, session.properties)})
+        self.since, panes = since, self.stage_panes
+        panes.show_state(since, until)
+        panes.diagram.follow(panes.selection.state.step)  # without the steps that were undone
+        self.show_verdicts(quick_verdicts(panes.selection.state, self.opened.session.properties))
         if until is None and not self.running:
             self.verdicts.schedule()
         else:
             self.verdicts.cancel()
 
     def show_verdicts(self, words: dict[str, Status]) -> None:
-        self.query_one(PropertyBar).set_content(property_rows(self.opened.session, words))
+        session = self.opened.session
+        bar = self.query_one(PropertyBar)
+        bar.set_content(property_rows(session, words), session.outside(), complete=True)
         self.redraw()  # a violation takes more rows
-
-    def show_selection(self) -> None:
-        queue = self.query_one(Queue)
-        queue.set_title("in flight", queue.remark())
-        self.query_one(ClusterPane).select(queue.key)
 
     def redraw(self) -> None:
         """Show the heading, the narration and the notes, and lay out the panes."""
@@ -114,17 +108,42 @@ class LectureView(Presenter):
         )
         rest -= self.query_one(PropertyBar).count()
         if self.has_class("-small"):
-            self.panes.hide()
-        elif self.unnarrated:
-            status = [*self._describe_last_step(), *filter(None, [self.narrator.withheld])]
-            self.panes.lay_out_free(
-                rest, status, cluster_first=not self.has_script or bool(state.world.cuts)
-            )
-        else:
-            self.panes.lay_out_narrated(rest, self.current_text(), self._large, self.shows_queue)
-        self.show_selection()
+            return
+        stage, (columns, rows) = self.stage_panes.stage, self.app.size
+        stage.show_selection(stage.look._replace(selecting=self.shows_selection))
+        limit = rows * 3 // 4  # the narration varies, and the cards must not
+        needed = stage.measure_rows(columns, limit).wired
+        height = self._narrate(rest, needed + self.stage_panes.picture.measure_size(columns)[1])
+        set_height(self.query_one(Narration), height)
+        self._place_panes(Region(0, 0, columns, rest - height), limit)
+        self.stage_panes.redraw()
         if (proof := self.narrator.proof) is not None:
-            self.query_one(SpaceTime).mark_step(proof)
+            self.stage_panes.diagram.mark_step(proof)
+
+    def _narrate(self, rest: int, needed: int) -> int:
+        """Show the narration and return its height. Large letters get only spare rows."""
+        narration, size = self.query_one(Narration), self.app.size
+        if self.unnarrated:
+            narration.show_status([self._describe_last_step(), self.narrator.withheld], size.width)
+            return narration.count()
+        most = min(rest * 2 // 5, rest if self.alone == "picture" else rest - needed)
+        height = narration.set_content(self.current_text(), size, most, self._large)
+        return min(height, rest // 2 if self.shows_selection else rest * 2 // 3)
+
+    def _place_panes(self, area: Region, limit: int) -> None:
+        panes = self.stage_panes
+        if self.alone == "cluster":
+            plan = {"stage": area}
+        elif self.alone == "picture" and not self.selecting:
+            plan = {"large-picture": area}
+            lines = draw_large_pictures(panes.picture.drawings, *area.size, self.hues)
+            margin: list[Line] = [()] * ((area.height - len(lines)) // 2)
+            self.query_one("#large-picture", Lines).show([*margin, *lines])
+        else:
+            plan = panes.make_plan(area, limit, requests=self.unnarrated)
+        if plan != self.plan:
+            self.plan = plan
+            self.query_one(Tiles).place(plan)
 
     def current_text(self) -> NarrationText:
         """Return the narration, with the question and the votes so far."""
@@ -135,17 +154,15 @@ class LectureView(Presenter):
             return self.title_page(playback.scenario.title)
         lines = self.narrator.current_text()
         return self.add_question(
-            lines if lines or self.narrator.question else self._describe_last_step()
+            lines if lines or self.narrator.question else [self._describe_last_step()]
         )
 
-    def _describe_last_step(self) -> list[Line]:
-        """Return two lines: the last command, and the effects of its last step."""
+    def _describe_last_step(self) -> Line:
         step = self.opened.session.state.step
         if not step:
-            return [line(make_visible(self.opened.session.protocol.title)), ()]
-        last = self.query_one(SpaceTime).step_log[step].event
-        command = self.last_command or last.command
-        return [line((make_visible(command), "now")), line(make_visible(summarize_step(last)))]
+            return line(make_visible(self.opened.session.protocol.title))
+        command = (f"{make_visible(self.last_command)} · " if self.last_command else "", "now")
+        return line(command, *describe_step(self.stage_panes.diagram.step_log[step].event))
 
     @property
     def last_command(self) -> str:

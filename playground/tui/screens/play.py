@@ -1,63 +1,41 @@
-"""The play screen, which shows one session in all its panes."""
+"""The play screen, which shows one session on the stage or in detail."""
 
 from __future__ import annotations
 
-import asyncio
-from collections.abc import Callable, Coroutine
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from textual import events, on, work
+from textual import events, on
 from textual.app import ComposeResult
 from textual.binding import BindingType
 from textual.widget import AwaitMount
 
-from playground.session.events import StepRecord
 from playground.session.oracle import DetectorChecker
-from playground.session.state import State
 from playground.session.verdicts import Status, quick_verdicts
-from playground.text.styled_text import Line, line, make_visible
-from playground.tui.gestures.auto_run import AutoRun
-from playground.tui.gestures.command_log import CommandLog
-from playground.tui.gestures.commands import Commands
-from playground.tui.gestures.dialogs import Dialogs
-from playground.tui.gestures.fault_gestures import FaultGestures
-from playground.tui.gestures.message_gestures import MessageGestures
-from playground.tui.gestures.next_options import describe_next_options
-from playground.tui.gestures.part import Part
-from playground.tui.gestures.restart_gestures import RestartGestures
-from playground.tui.gestures.script_gestures import ScriptGestures
-from playground.tui.gestures.search_gestures import SearchGestures
-from playground.tui.gestures.step_show import StepAnimation
-from playground.tui.gestures.time_gestures import TimeGestures
-from playground.tui.gestures.valence import Valence
-from playground.tui.gestures.view_gestures import ViewGestures
-from playground.tui.keys.actions import PLAY_ACTIONS, key_of, make_bindings, prioritise_actions
+from playground.text.styled_text import Cell, Line, line, make_visible
+from playground.tui.gestures.gestures import Gestures
+from playground.tui.keys.actions import PLAY_ACTIONS, make_bindings, prioritise_actions
 from playground.tui.lazy import lazy_import
+from playground.tui.screens.command_log import CommandLog
+from playground.tui.screens.play_actions import ViewActions
 from playground.tui.screens.play_layout import PlayLayout
-from playground.tui.screens.play_title import cluster_title, title_ends
+from playground.tui.screens.play_story import reserve_story_rows, split_story
+from playground.tui.screens.play_title import summarize_verdicts, title_ends
+from playground.tui.screens.play_trace import TracePane
 from playground.tui.screens.quiz import QuizScreen
 from playground.tui.session.idle_verdicts import IdleVerdicts
 from playground.tui.session.narrator import ScriptNarrator
+from playground.tui.session.next_options import describe_next_options
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.tutorial import narrator_for
-from playground.tui.widgets.bars import Buttons, KeyBar, PropertyBar, SplitBar, Tabs, Title
-from playground.tui.widgets.cluster import ClusterPane
+from playground.tui.widgets.bars import Buttons, KeyBar, Title
 from playground.tui.widgets.lines import Lines
-from playground.tui.widgets.nodes import Nodes
-from playground.tui.widgets.picture import PicturePane
-from playground.tui.widgets.prose import Log, NarrationPane, Prose
-from playground.tui.widgets.queue import Queue
+from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.spacetime import SpaceTime
-from playground.tui.widgets.tiles import Tiles
-from playground.views.preview import COLUMNS, preview, preview_lines
-from playground.views.view import (
-    NodeViews,
-    describe_origin,
-    detector_badges,
-    node_view,
-    property_rows,
-    summarize_step,
-)
+from playground.tui.widgets.stage import Stage
+from playground.tui.widgets.stage_panes import StagePanes
+from playground.views.stage.captions import describe_step
+from playground.views.view import detector_badges, property_rows, summarize_step
 
 if TYPE_CHECKING:
     from textual.widgets import Input
@@ -71,48 +49,42 @@ else:
 
 
 class Play(QuizScreen):
-    """Shows the session's current state, and delegates key actions to its parts."""
+    """Shows the session's current state, and leaves the actions to its gestures."""
 
     BLANK = True
     CSS_PATH = "play.tcss"
-    AUTO_FOCUS = "#queue"
+    AUTO_FOCUS = ""
     BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(PLAY_ACTIONS)]
     narrator: ScriptNarrator
 
     def __init__(self, opened: OpenSession) -> None:
         super().__init__()
-        self.opened = opened
-        self.hues = opened.hues
-        self.narrator = narrator_for(opened)
+        self.opened, self.hues, self.narrator = opened, opened.hues, narrator_for(opened)
         self.since = 0
-        """The step since which changes are marked."""
         self.lecture: Lecture | None = None
-        """The lecture screen that covers this one, if any. Actions and redraws then go to it."""
-        self.script = ScriptGestures(self)
+        """The lecture screen that covers this one, if any. Redraws then go to it."""
+        self.stage_panes = StagePanes(opened.session, opened.hues)
+        self.selection = self.stage_panes.selection
+        self.panes = PlayLayout(self, self.stage_panes, details=not self.narrator.exercise)
+        self.gestures = Gestures(self, self)
+        self.view_actions = ViewActions(self)
         self.verdicts = IdleVerdicts(self, opened, self.show_verdicts)
-        self.command_log = CommandLog(self)
-        self.commands, self.auto, self.dialogs = Commands(self), AutoRun(self), Dialogs(self)
-        self.messages, self.faults = MessageGestures(self), FaultGestures(self)
-        self.times, self.searching = TimeGestures(self), SearchGestures(self)
-        self.valence, self.steps = Valence(self), StepAnimation(self, opened.session, self.sync)
-        self.restart = RestartGestures(self)
-        self._actors: tuple[Part, ...] = (
-            *(self.messages, self.faults, self.times, self.searching, self.auto),
-            *(self.script, self.restart, ViewGestures(self)),
+        self._log = CommandLog(opened, self.panes.log, self.stage_panes.diagram.step_log)
+        self._trace = TracePane(
+            opened, self.panes.effect, self.panes.queue, self.stage_panes.diagram
         )
-        self.panes = PlayLayout(self, self.narrator, opened)
-        self._shown: State | None = None
         self._words: dict[str, Status] = {}
-        self._effect: tuple[State, int | None, int, int, tuple[int, int]] | None = None
-        self._pids = opened.session.world.rules.pids
-        self._views = NodeViews()
         self._witness = DetectorChecker(opened.session.history)
         self._typing: AwaitMount | None = None
+        self._reserve_rows = lru_cache(1)(lambda *size: reserve_story_rows(self.narrator, *size))
+        model = opened.session.world.rules.model
+        self._keys = prioritise_actions(model.timing, bool(opened.playback), model.byzantine > 0)
+        self.stage_panes.stage.describe_idle = lambda n: describe_next_options(opened, n)
 
     def __getattr__(self, name: str) -> Any:
         """Look up an `action_` method in the screen's parts."""
         if name.startswith("action_"):
-            for part in self._actors:
+            for part in (*self.gestures.actors, self.view_actions):
                 if hasattr(part, name):
                     return getattr(part, name)
         raise AttributeError(name)
@@ -120,45 +92,21 @@ class Play(QuizScreen):
     # ---- layout and lifecycle
 
     def compose(self) -> ComposeResult:
-        session = self.opened.session
         yield Title()
-        yield Tabs(pictured=bool(session.protocol.pictures))
-        with Tiles():
-            yield NarrationPane(self.narrator.heading)
-            yield ClusterPane(cluster_title())
-            yield PicturePane(session)
-            yield Nodes([node_view(pid, None, session.state) for pid in self._pids])
-            yield Queue(session.state)
-            yield Prose(id="effect", indent=2, title="preview")
-            yield SpaceTime(session)
-            yield Prose(id="moment", indent=3)
-            yield Log()
-        yield PropertyBar()
-        yield SplitBar(id="last")
-        model = session.world.rules.model
-        scripted = self.opened.playback is not None
-        yield KeyBar(prioritise_actions(model.timing, scripted, byzantine=model.byzantine > 0))
+        yield from self.panes.compose()
+        yield KeyBar(self._keys)
         yield Prose(id="too-small")
 
     def on_mount(self) -> None:
-        self.command_log.begin()
-        self.panes.lay_out(*self.app.size)
+        self._log.begin()
+        self.panes.resize(self.app.size)
         self.sync(self.opened.began)
-        self.commands.report_journal_error()
+        self.gestures.commands.report_journal_error()
         self.call_after_refresh(self.mount_inputs)
 
     async def on_unmount(self) -> None:
-        self.command_log.end()
-        await asyncio.gather(self.searching.close(), self.valence.close())
-
-    @work(description="search")
-    async def run_in_background(self, job: Callable[[], Coroutine[Any, Any, None]]) -> None:
-        await job()
-
-    @property
-    def gone(self) -> bool:
-        """Whether the screen is being closed. Its panes are removed first."""
-        return not (self.display and self.is_attached)
+        self._log.end()
+        await self.gestures.close()
 
     async def mount_inputs(self) -> None:
         """Mount the command line and the filter, which are deferred to speed up the first frame."""
@@ -167,25 +115,37 @@ class Play(QuizScreen):
         if self._typing is not None:
             await self._typing
 
-    def notice(self, text: str, wrong: bool = True) -> None:
-        """Show a temporary notification."""
-        self.notify(
-            make_visible(text, keep="\n"),
-            severity="warning" if wrong else "information",
-            markup=False,
-        )
-
     def on_screen_resume(self, event: events.ScreenResume) -> None:
         """Skip the slow restyling on resume; theme changes already reach covered screens."""
         event.refresh_styles = False
 
     def on_resize(self, event: events.Resize) -> None:
-        self.panes.lay_out(*event.size)
-        if self._shown is not None:
-            self.show_title()
-        self.call_after_refresh(self._show_effect)  # with its new width
+        if event.size != self.panes.size:
+            self.panes.resize(event.size)
+            self.redraw()
 
-    # ---- showing the current state
+    def end_motion(self) -> None:
+        self.gestures.steps.end()
+        (self.lecture or self).stage_panes.stage.end_motion()
+
+    # ---- what the gestures ask of the screen (see PlayView)
+
+    @property
+    def selected_step(self) -> int | None:
+        diagram = self.stage_panes.diagram
+        return diagram.step if diagram.has_focus and self.lecture is None else None
+
+    @property
+    def is_attended(self) -> bool:
+        front = self.lecture or self
+        return self.app.screen is front and not front.classes & {"-typing", "-filtering"}
+
+    def notice(self, text: str, wrong: bool = True) -> None:
+        severity: Any = "warning" if wrong else "information"
+        self.notify(make_visible(text, keep="\n"), severity=severity, markup=False)
+
+    def add_to_log(self, *lines: Line) -> None:
+        self.panes.log.add(*lines)
 
     def sync(self, since: int | None = None, until: int | None = None) -> None:
         """Show the current state, marking changes after step `since` (by default, the last step's).
@@ -193,188 +153,159 @@ class Play(QuizScreen):
         With `until`, show the state after that step instead; the narration still shows the current
         one.
         """
-        session = self.opened.session
-        state = session.state if until is None else session.history.at(until)
-        first = max(state.step - 1, 0) if since is None else min(since, state.step)
-        self.since = first
+        step = self.opened.session.state.step if until is None else until
+        self.since = max(step - 1, 0) if since is None else min(since, step)
         if self.lecture is not None:
-            self.lecture.sync(first, until)
+            self.lecture.sync(self.since, until)
             return
-        before = session.history.at(first)
-        diagram = self.query_one(SpaceTime)
-        last = diagram.step_log[state.step].event if state.step else None
-        self._words = {**quick_verdicts(state, session.properties)}
-        self.show_title()
-        views, down_since = self._views.of(session, before, state)
-        self.query_one(Nodes).show(views, down_since)
-        self.query_one(PicturePane).draw(before, state)
-        queue = self.query_one(Queue)
-        queue.show_state(state)
-        self.query_one(ClusterPane).draw(state, views, queue.key)
-        diagram.follow(until)
-        diagram.set_title("space-time", f"{state.step} of {len(diagram.step_log)}")
-        self._shown = state
-        self._show_effect()
-        self._update_verdict_bar()
-        self._show_narration()
-        self._show_last(last, state.step - first)
+        self.stage_panes.show_state(self.since, until)
+        self._words = quick_verdicts(self.selection.state, self.opened.session.properties)
         if until is None:
-            self.schedule_verdicts()
-
-    def show_answer(self) -> None:
-        self.script.show_answer()
-
-    def show_title(self) -> None:
-        opened, columns = self.opened, self.app.size.width
-        ends = title_ends(
-            opened.session, opened.title, columns, self.searching.status, self.auto.running
-        )
-        self.query_one(Title).set_content(*ends)
-
-    def _show_effect(self) -> None:
-        """Preview the highlighted message or, in the diagram, describe the selected step.
-
-        Do nothing during a long command, because the messages on screen may already have been
-        delivered.
-        """
-        state = self.opened.session.state
-        if self._shown is not state or self.gone:
-            return
-        diagram, queue = self.query_one(SpaceTime), self.query_one(Queue)
-        step = diagram.step if diagram.has_focus else 0
-        effect = self.query_one("#effect", Prose)
-        columns = (effect if effect.display else diagram).columns or COLUMNS
-        shown = state, queue.key, step, diagram.size_of_row, (columns, queue.columns)
-        if shown == self._effect:
-            return
-        self._effect = shown
-        self.query_one(ClusterPane).select(queue.key)
-        queue.set_title("in flight", queue.remark())
-        if step:
-            self._show_moment(*diagram.describe(columns))
-        elif queue.flight is None:
-            some = "No message matches the filter; esc clears it."
-            nothing = line((some if state.flights else "Nothing is in flight.", "dim"))
-            self._show_prose("effect", "preview", [nothing, *describe_next_options(self.opened)])
-        else:
-            found = preview(self.opened.session, queue.flight)
-            title = f"what {queue.flight.name} would do · {found.title}"
-            lines = preview_lines(found, columns, queue.truncated_text())
-            self._show_prose("effect", title, lines, describe_origin(queue.flight))
-
-    def _show_moment(self, title: str, lines: list[Line]) -> None:
-        """Describe the selected steps, beside the diagram or in its tab."""
-        hint = f"{key_of('code')} shows all"
-        self._show_prose("effect", title, lines, hint)
-        first = line((f" {title}: ", "now"), *lines[0], (f" · {hint}", "dim"))
-        self.query_one("#moment", Prose).set_paragraphs(
-            [first, *(line(" ", *each) for each in lines[1:])]
-        )
-
-    def refresh_effect(self) -> None:
-        self._effect = None
-        self._show_effect()
-
-    def _show_prose(self, id: str, title: str, paragraphs: list[Line], about: str = "") -> None:
-        """Show paragraphs in a pane, with a hint if they overflow it."""
-        prose = self.query_one(f"#{id}", Prose)
-        prose.set_paragraphs(paragraphs, about=about)
-        prose.set_title(make_visible(title), prose.more)
-
-    def _update_verdict_bar(self) -> None:
-        self.query_one(PropertyBar).set_content(property_rows(self.opened.session, self._words))
-
-    def _show_narration(self) -> None:
-        self._show_prose("story", self.narrator.heading, self.narrator.lines(), self.narrator.hint)
-        self.panes.place_panes()
+            if self.gestures.auto.moving:
+                self.verdicts.cancel()
+            else:
+                self.verdicts.schedule()
+            self.gestures.valence.schedule()
+        self.redraw()
+        if (proof := self.narrator.proof) is not None:
+            self.stage_panes.diagram.mark_step(proof)
         if self.opened.place is not None or self.narrator.lectured:
             leading.publish_run(self.opened, self.narrator, self.since)
 
-    def _show_last(self, last: StepRecord | None, steps: int) -> None:
-        bar = self.query_one("#last", SplitBar)
-        if last is None:
-            keys = f"{key_of('undo')} undo, {key_of('command')} command "
-            bar.set_content(line((" last: ", "dim"), "nothing yet"), line((keys, "dim")))
+    def show_selection(self, pane: str = "") -> None:
+        if self.lecture is not None:
+            self.lecture.redraw()
+        elif pane:
+            self.go_to(pane)
+        else:
+            if self.panes.alone not in ("", "stage", "queue"):
+                self.panes.alone = ""
+            self.redraw()
+
+    def show_status(self) -> None:
+        if not self.panes.size or self.gestures.gone:
             return
-        effects = make_visible(summarize_step(last))
-        command = line((" last: ", "dim"), (make_visible(last.command), "now"))
-        if steps > 1:
-            state, whole = self.commands.done
-            known = state is self.opened.session.state and whole != last.command
-            head = line((make_visible(whole), "now"), f" ({steps} steps) · ") if known else ()
-            more = "" if known else f" ({steps} steps)"
-            command = line(command[0], *head, command[1], more)
-        bar.set_content(line(*command, f" · {effects}" if effects else ""), self._detector_badges())
-
-    def _detector_badges(self) -> Line:
-        """Return the failure detector classes that fit the detector's outputs so far."""
+        session, details = self.opened.session, self.panes.details
+        rows, outside = property_rows(session, self._words), session.outside()
         possible = self._witness.classes() if self._witness.needed else None
-        return detector_badges(possible) if possible is not None else ()
+        # The valence might give away the answer to an open question.
+        valence = "" if self.narrator.open else self.gestures.valence.words
+        badges = detector_badges(possible) if possible is not None else ()
+        self.panes.verdicts.set_content(rows, outside, details, valence, badges)
+        status: list[Cell] = [(self.gestures.searching.status, "now")]
+        status += [summarize_verdicts(rows, outside), (self.gestures.auto.running, "now")]
+        place, columns = self.narrator.heading, self.panes.size.width
+        ends = title_ends(session, self.opened.title, place, status, columns, details)
+        self.query_one(Title).set_content(*ends)
 
-    # ---- verdicts that need lookahead are computed when idle
+    # ---- drawing
+
+    def show_answer(self) -> None:
+        self.sync(self.since)
 
     def show_verdicts(self, words: dict[str, Status]) -> None:
-        self._words = words
-        self._update_verdict_bar()
+        if words != self._words:
+            self._words, rows = words, self.panes.verdicts.count()
+            self.show_status()
+            if rows != self.panes.verdicts.count():
+                self.redraw()
 
-    def schedule_verdicts(self) -> None:
-        """Compute the valence and, unless a live run is active, the verdicts when next idle."""
-        if self.auto.moving:
-            self.verdicts.cancel()
-        else:
-            self.verdicts.schedule()
-        self.valence.schedule()
+    def redraw(self) -> None:
+        """Lay out and draw all panes for the state that the stage has."""
+        panes, stage = self.panes, self.stage_panes.stage
+        self.show_status()
+        self.stage_panes.set_detailed(panes.details and panes.alone != "stage")
+        stage.show_selection()
+        live = not self.narrator.has_script or bool(self.gestures.auto.running)
+        requests = live or self.opened.left is not None
+        panes.place_panes(*self._show_story(), requests, bare=bool(self.narrator.exercise))
+        self.stage_panes.redraw()
+        if "queue" in panes.plan:
+            panes.queue.show_selection()
+        self._show_focus()
 
-    def show_valence(self, words: str) -> None:
-        """Show the valence, unless it might give away the answer to an open question."""
-        self.query_one(PropertyBar).set_valence("" if self.narrator.open else words)
+    def _show_story(self) -> tuple[int, int]:
+        """Show the narration, and return the heights of its two panes."""
+        panes, narrator = self.panes, self.narrator
+        if panes.alone == "story":
+            panes.story.set_paragraphs(narrator.lines())
+            return 0, 0
+        rows, columns = self._reserve_rows(*panes.size), panes.size.width
+        above, below = split_story(narrator, self._describe_last(), rows, columns, panes.count_rows)
+        panes.story.set_paragraphs(above)
+        panes.prompt.set_paragraphs(below)
+        return rows, panes.count_rows(below)
+
+    def _describe_last(self) -> Line:
+        """Describe the last step: in a sentence, or in detail as a command with its effects."""
+        state = self.selection.state
+        if not state.step:
+            return line(make_visible(self.opened.session.protocol.title))
+        last, steps = self.stage_panes.diagram.step_log[state.step].event, state.step - self.since
+        reached, command = self.gestures.commands.done
+        count = f" ({steps} steps)" if steps > 1 and not self.gestures.auto.running else ""
+        head = (
+            line((make_visible(command), "now"), f"{count} · ")
+            if count and reached is state
+            else ()
+        )
+        if not self.panes.details:
+            return line(*head, *describe_step(last))
+        effects = make_visible(summarize_step(last))
+        command = make_visible(last.command)
+        return line(("last: ", "dim"), *head, (command, "now"), f" · {effects}" * bool(effects))
+
+    def _show_focus(self) -> None:
+        """Show what depends on the focused pane: the code trace, and the meaning of `enter`."""
+        if self.gestures.gone:
+            return
+        if "effect" in self.panes.plan and self.selection.state is self.opened.session.state:
+            self._trace.show(self.panes.plan["effect"].width)
+        selected = (self.focused.id or "") if self.focused else ""
+        if selected == "stage" and self.selection.node:
+            selected = "timer" if self.selection.timer else "node"
+        keys, taught = self._keys, self.narrator.taught_actions
+        if taught is not None:
+            keys = [action for action in keys if action.id in taught]
+        self.query_one(KeyBar).set_content(keys, selected)
+
+    def go_to(self, name: str) -> None:
+        """Show a pane and give it the focus. If the layout has no room for it, maximise it."""
+        self.panes.request(name)
+        self.redraw()
+        if name not in self.panes.plan or name == "story":
+            self.panes.alone = name
+            self.redraw()
+        self.panes.focus(name)
 
     # ---- messages from widgets
 
-    @on(Lines.Moved, "#queue")
     @on(Lines.Moved, "#diagram")
     @on(SpaceTime.Zoomed)
-    def _handle_highlight(self) -> None:
-        """Update the preview when the selection moves."""
-        self._show_effect()
-
     def on_descendant_focus(self) -> None:
-        self._show_effect()
-        self.call_after_refresh(self._show_effect)  # its tab may only now get its columns
-        if self.focused is not None:
-            self.query_one(KeyBar).set_enter_label(self.focused.id or "")
+        self._show_focus()
+
+    @on(Lines.Moved, "#queue")
+    def _handle_highlight(self) -> None:
+        self.redraw()
 
     @on(Lines.Chosen, "#queue")
-    def _handle_message_click(self, event: Lines.Chosen) -> None:
+    @on(Stage.Selected)
+    def _handle_selection(self, event: Lines.Chosen | Stage.Selected) -> None:
+        on_node = self.selection.node is not None
+        if event.ctrl and not on_node:
+            self.selection.mark()
+        self.redraw()
         if event.button == 3:
-            self.dialogs.open_menu("message")
-        elif event.ctrl:
-            self.query_one(Queue).mark()
-            self.refresh_effect()
-        elif event.chain == 2:
-            self.action_deliver()
+            self.gestures.dialogs.open_menu("node" if on_node else "message")
+        elif event.chain == 2 and not event.ctrl:
+            self.gestures.messages.use_selection()
 
-    @on(ClusterPane.Selected)
-    def _handle_cluster_click(self, event: ClusterPane.Selected) -> None:
-        """Handle a click on a node or message in the cluster view as its own pane would."""
-        queue, nodes, target = self.query_one(Queue), self.query_one(Nodes), event.target
-        if isinstance(target, int):
-            if target not in queue.keys:
-                self.messages.show_all()
-            self.panes.show_queue()
-            queue.choose(target)
-            queue.focus()
-        else:
-            nodes.selected = self._pids.index(target)
-            self.panes.go_to("nodes")
-        if event.button == 3:
-            self.dialogs.open_menu("message" if isinstance(target, int) else "node")
-        elif event.chain == 2 and isinstance(target, str):
-            self.dialogs.inspect(target)
-        elif event.chain == 2:
-            self.action_deliver()
+    @on(Stage.Used)
+    def _use_selection(self) -> None:
+        self.gestures.messages.use_selection()
 
-    @on(Lines.Chosen, "#story")
+    @on(Lines.Chosen, "#story, #prompt")
     def _handle_narration_click(self, event: Lines.Chosen) -> None:
         if event.chain == 2:
             self.action_next()
@@ -382,19 +313,11 @@ class Play(QuizScreen):
     @on(Lines.Chosen, "#diagram")
     def _handle_step_click(self, event: Lines.Chosen) -> None:
         if event.chain == 2:
-            self.query_one(SpaceTime).action_travel()
+            self.stage_panes.diagram.action_travel()
 
     @on(SpaceTime.Travel)
     def _go_to_step(self, event: SpaceTime.Travel) -> None:
-        self.commands.do(f"goto {event.step}")
-
-    @on(Nodes.Inspect)
-    def _inspect(self, event: Nodes.Inspect) -> None:
-        self.dialogs.inspect(event.pid)
-
-    @on(Nodes.Offer)
-    def _open_node_menu(self) -> None:
-        self.dialogs.open_menu("node")
+        self.gestures.commands.do(f"goto {event.step}")
 
     @on(Buttons.Pressed)
     async def _handle_press(self, event: Buttons.Pressed) -> None:
@@ -406,11 +329,12 @@ class Play(QuizScreen):
 
     def on_command_line_pasted(self, event: entry.CommandLine.Pasted) -> None:
         self.query_one(entry.CommandLine).close()
-        self.commands.act_on_all(event.lines)
+        self.gestures.commands.act_on_all(event.lines)
 
     def on_input_changed(self, event: Input.Changed) -> None:
         if event.input.id == "queue-filter":
-            self.messages.set_filter(event.value)
+            self.selection.set_filter(event.value)
+            self.redraw()
         else:
             self.query_one(entry.Completions).show_completions(event.value)
 
@@ -421,7 +345,7 @@ class Play(QuizScreen):
         command = self.query_one(entry.CommandLine)
         if not event.value.strip():
             command.close()
-        elif wrong := self.commands.execute(event.value):
+        elif wrong := self.gestures.commands.execute(event.value):
             self.notice(wrong)
         else:
             command.finish_command(event.value)

@@ -1,181 +1,147 @@
-"""Applies the play screen's layout to its panes, and keeps the user's choice of pane."""
+"""Places the play screen's panes: the stage, the details, or one pane alone."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from functools import cache
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
 
+from textual.app import ComposeResult
 from textual.geometry import Region, Size
 from textual.screen import Screen
 
-from playground.protocol import Message, Role
-from playground.protocol.roles import kinds
-from playground.text.styled_text import line
-from playground.tui.screens.play_plan import (
-    MIN_QUEUE_ROWS,
-    QUEUE_COLUMNS,
-    SHORT_QUEUE_COLUMNS,
-    LayoutChoices,
-    Plan,
-    SpaceNeeds,
-    compact_plan,
-    full_plan,
-    maximised_plan,
-)
-from playground.tui.session.narrator import ScriptNarrator
-from playground.tui.session.open_session import OpenSession
-from playground.tui.widgets.bars import MIN_UNTABBED_SIZE, PropertyBar, Tabs
-from playground.tui.widgets.lines import FRAME_COLUMNS
-from playground.tui.widgets.nodes import Nodes
-from playground.tui.widgets.prose import Prose
+from playground.folders import state_folder
+from playground.text.styled_text import Line
+from playground.tui.widgets.bars import WIDE_COLUMNS, PropertyBar, fit_terminal
+from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
+from playground.tui.widgets.prose import Log, NarrationPane, Prose
+from playground.tui.widgets.queue import Queue
+from playground.tui.widgets.stage_panes import MIN_DIAGRAM_ROWS, Plan, StagePanes
 from playground.tui.widgets.tiles import Tiles
 
-MIN_SIZE = (60, 16)
+DETAIL_PANES = ("queue", "effect", "log")
 
-PANES = ("story", "cluster", "picture", "nodes", "queue", "effect", "diagram", "log")
+BAR_ROWS = 2
+"""The rows of the title and the keys."""
 
-TAB_OF_PANE = {"effect": "queue", "log": "diagram"}
-"""The tabs of the panes that have none of their own."""
+ROOMY_ROWS = 32
+"""The screen height from which a blank row follows the title."""
 
-FRAME_ROWS = 2
-"""The rows that a frame takes."""
+TABLE_ROWS = 7
+"""The height that the queue's table and the code trace need to be useful."""
 
-BAR_ROWS = 5
-"""The rows of the bars around the panes."""
 
-PICTURE_ROWS = range(8, 12)
-"""Rows to reserve for a picture, whose final height is unknown: most have a row for each node."""
+def _choice_file() -> Path:
+    """Return the file whose existence records that the user prefers the details."""
+    return state_folder() / "details"
 
 
 class PlayLayout:
-    def __init__(self, screen: Screen[None], narrator: ScriptNarrator, opened: OpenSession) -> None:
-        self._screen, self._narrator = screen, narrator
-        scripted = bool(
-            opened.playback and (opened.playback.total or opened.playback.scenario.challenge)
-        )
-        nodes, pictured = (
-            len(opened.session.world.rules.pids),
-            bool(opened.session.protocol.pictures),
-        )
-        self._needs = SpaceNeeds(
-            nodes,
-            cache(lambda columns: narrator.max_step_lines(columns - FRAME_COLUMNS) + FRAME_ROWS)
-            if scripted
-            else None,
-            cache(lambda columns, most: screen.query_one(Nodes).height_in(columns, most)),
-            min(max(nodes + 1 + FRAME_ROWS, PICTURE_ROWS[0]), PICTURE_ROWS[-1]) if pictured else 0,
-            _queue_columns(opened.session.nodes),
-        )
-        self._size = Size()
-        self._plan: Plan = {}
-        self._tab = self._home = "story" if scripted else "cluster"
-        self._companion = "picture" if pictured else "cluster"
-        self._log = False
-        self._focused = "queue"  # remembered while the screen is too small to show it
+    def __init__(self, screen: Screen[None], panes: StagePanes, details: bool) -> None:
+        """With `details`, start as the user last chose to; otherwise start with the stage."""
+        self._screen, self._panes = screen, panes
+        self.story, self.prompt = NarrationPane("story"), NarrationPane("prompt")
+        self.queue, self.log = Queue(panes.selection), Log()
+        self.effect = Prose(id="effect", indent=2, title="preview")
+        self.verdicts, self._tiles = PropertyBar(), Tiles()
+        self.plan: Plan = {}
+        self.size = Size()
+        self.details = False
+        with suppress(OSError):
+            self.details = details and _choice_file().exists()
         self.alone = ""
         """The pane that fills the screen, if any."""
+        self._shows_log = False
 
-    def lay_out(self, columns: int, rows: int) -> None:
-        """Adapt to a screen of this size."""
-        screen, was_compact = self._screen, self._compact
-        self._size = Size(columns, rows)
-        small, was_small = columns < MIN_SIZE[0] or rows < MIN_SIZE[1], screen.has_class("-small")
-        if not was_small and screen.focused is not None and screen.focused.id in PANES:
-            self._focused = screen.focused.id
-        screen.set_class(small, "-small")
-        sentence = (
-            f"{columns}x{rows} is too small; enlarge the terminal to {MIN_SIZE[0]}x{MIN_SIZE[1]}."
-        )
-        screen.query_one("#too-small", Prose).set_paragraphs([line(sentence)])
-        if self._compact and not was_compact and self._focused != "queue":
-            self._tab = TAB_OF_PANE.get(self._focused, self._focused)
-        self.place_panes()
-        if was_small and not small and self._focused in self._plan:
-            screen.call_after_refresh(screen.query_one(f"#{self._focused}").focus)
-
-    def go_to(self, name: str) -> None:
-        """Show a pane and give it the focus."""
-        self.show(name)
-        if name in self._plan:
-            self._screen.query_one(f"#{name}").focus()
-
-    def show(self, name: str) -> None:
-        """Bring a pane into view."""
-        self._tab = TAB_OF_PANE.get(name, name)
-        if name in ("picture", "cluster"):
-            self._companion = name
-        if name in ("diagram", "log"):
-            self._log = name == "log"
-        self.maximise(name if self.alone else "")
-
-    def maximise(self, name: str) -> None:
-        """Maximise this pane; an empty name restores the other panes."""
-        self.alone = name
-        self.place_panes()
-
-    def show_queue(self) -> None:
-        """Make the queue visible. Only a maximised pane can hide it."""
-        if "queue" not in self._plan:
-            self.maximise("")
-
-    def restore(self) -> None:
-        """Shrink a pane that was enlarged over the nodes."""
-        if not self._compact and "nodes" not in self._plan:
-            self._tab = self._home
-            self.place_panes()
-
-    def toggle_log(self) -> None:
-        self.show("diagram" if "log" in self._plan else "log")
-
-    def place_panes(self) -> None:
-        """Position the panes. Call this after a resize or a change of the session's state."""
-        screen = self._screen
-        if screen.has_class("-small") or not self._size:
-            return
-        area = Region(0, 0, self._size.width, self._size.height - BAR_ROWS)
-        plan = self._make_plan(area)
-        # A violation takes rows from the lowest pane, which must not be all of the queue.
-        bottom = area.height - (max(screen.query_one(PropertyBar).count(), 1) - 1)
-        if "queue" in plan and bottom - plan["queue"].y < MIN_QUEUE_ROWS:
-            plan = self._make_plan(area._replace(height=bottom))
-        screen.query_one(Tabs).choose(self._tab, {TAB_OF_PANE.get(name, name) for name in plan})
-        if "story" in plan and self._narrator.answered:  # the answer is at the end
-            hidden = self._narration_rows(plan["story"].width) - plan["story"].height
-            screen.query_one("#story", Prose).jump(hidden)
-        if plan == self._plan:
-            return
-        self._plan = plan
-        if "nodes" in plan:
-            nodes = screen.query_one(Nodes)
-            nodes.alone = self.alone == "nodes"
-            nodes.fit(*plan["nodes"].size, stretch=True)
-        focused = screen.focused.id if screen.focused else None
-        screen.query_one(Tiles).place(plan)
-        if focused in (*PANES, "moment") and focused not in plan:
-            screen.set_focus(screen.query_one(f"#{self.alone or 'queue'}"), scroll_visible=False)
+    def compose(self) -> ComposeResult:
+        with self._tiles:
+            yield self.story
+            yield from self._panes.compose()
+            yield from (self.queue, self.effect, self.log, self.prompt)
+        yield self.verdicts
 
     @property
-    def _compact(self) -> bool:
-        return self._size.width < MIN_UNTABBED_SIZE[0] or self._size.height < MIN_UNTABBED_SIZE[1]
+    def home(self) -> str:
+        """The pane in which messages are selected."""
+        return "queue" if self.details else "stage"
 
-    def _make_plan(self, area: Region) -> Plan:
+    def resize(self, size: Size) -> None:
+        self.size = size
+        fit_terminal(self._screen, size)
+
+    def toggle_details(self) -> None:
+        """Switch between the stage and the details, and remember the choice."""
+        self.details, self.alone = not self.details, ""
+        with suppress(OSError):
+            if self.details:
+                _choice_file().parent.mkdir(parents=True, exist_ok=True)
+                _choice_file().touch()
+            else:
+                _choice_file().unlink(missing_ok=True)
+
+    def request(self, name: str) -> None:
+        """Choose a layout that has this pane. It is maximised later if there is no room."""
+        self.details |= name in DETAIL_PANES
+        self._shows_log = name == "log" if name in ("log", "diagram") else self._shows_log
+        self.alone = name if self.alone and name != self.home else ""
+
+    def count_rows(self, paragraphs: Sequence[Line]) -> int:
+        """Return the rows that narration takes."""
+        return self.story.count_lines(paragraphs, self.size.width - FRAME_COLUMNS)
+
+    def place_panes(self, story_rows: int, prompt_rows: int, requests: bool, bare: bool) -> None:
+        """Position the panes around narration of these heights. A `bare` stage stands alone."""
+        if self._screen.has_class("-small") or not self.size:
+            return
+        margin = int(self.size.height >= ROOMY_ROWS)
+        limit = self.size.height - BAR_ROWS - margin - story_rows
+        area = Region(0, 0, self.size.width, self.size.height - BAR_ROWS - self.verdicts.count())
         if self.alone:
-            return maximised_plan(self.alone, area)
-        narrated = self._needs.narration_rows or self._narrator.walked is not None
-        choices = LayoutChoices(
-            self._tab, self._narration_rows if narrated else None, self._companion, self._log
+            plan = self._plan_alone(area)
+        else:
+            plan, area = {}, area.shrink((margin, 0, 0, 0))
+            plan["story"], area = area.split_horizontal(min(story_rows, area.height // 2))
+            prompt_rows = min(prompt_rows, area.height * 2 // 3)
+            area, plan["prompt"] = area.split_horizontal(area.height - prompt_rows)
+            if self.details:
+                plan |= self._plan_details(area)
+            else:
+                shared = self._panes.make_plan(area, limit, requests)
+                plan |= {"stage": area} if bare else shared
+        plan = {name: region for name, region in plan.items() if region}
+        if plan != self.plan:
+            self.plan = plan
+            self._tiles.place(plan)
+            focused = self._screen.focused
+            if focused is None or (isinstance(focused, Lines) and focused.id not in plan):
+                self.focus(self.alone or self.home)
+
+    def focus(self, name: str) -> None:
+        if name in self.plan:
+            self._screen.set_focus(self._screen.query_one(f"#{name}"), scroll_visible=False)
+
+    def _plan_alone(self, area: Region) -> Plan:
+        if self.alone == "stage":
+            self._panes.stage.measure_rows(area.width, area.height)
+        if self.alone != "diagram" or area.height < 2 * MIN_DIAGRAM_ROWS:
+            return {self.alone: area}
+        return dict(
+            zip(("diagram", "effect"), area.split_horizontal(-area.height // 3), strict=True)
         )
-        return (compact_plan if self._compact else full_plan)(area, self._needs, choices)
 
-    def _narration_rows(self, columns: int) -> int:
-        pane = self._screen.query_one("#story", Prose)
-        return (
-            pane.count_lines(self._narrator.required_lines(), columns - FRAME_COLUMNS) + FRAME_ROWS
-        )
-
-
-def _queue_columns(nodes: Iterable[Role]) -> int:
-    """Estimate the queue's width from the number of message fields, as none has been sent yet."""
-    events = {event for node in nodes for part in kinds(node) for event in part.handlers}
-    long = any(issubclass(event, Message) and len(event.names()) > 2 for event in events)
-    return QUEUE_COLUMNS if long else SHORT_QUEUE_COLUMNS
+    def _plan_details(self, area: Region) -> Plan:
+        """Place the cards, the queue's table with the code trace, and the diagram or the log."""
+        wide = area.width >= WIDE_COLUMNS
+        spare = area.height - (TABLE_ROWS if wide else 2 * TABLE_ROWS - 2)
+        limit = min(spare, area.height * 2 // 5)
+        cards = min(self._panes.stage.measure_rows(area.width, limit).least, limit) * (limit > 2)
+        plan: Plan = {}
+        plan["stage"], area = area.split_horizontal(cards)
+        if area.height >= MIN_DIAGRAM_ROWS + (1 if wide else 2) * (TABLE_ROWS + 2):
+            history = "log" if self._shows_log else "diagram"
+            area, plan[history] = area.split_horizontal(-(area.height * 2 // 5))
+        if wide:
+            plan["queue"], plan["effect"] = area.split_vertical(area.width * 3 // 5)
+        else:
+            plan["queue"], plan["effect"] = area.split_horizontal((area.height + 1) // 2)
+        return plan

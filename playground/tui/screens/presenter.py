@@ -22,7 +22,7 @@ from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.session.pacing import PacedScreen
 from playground.tui.session.questions import Questions
 from playground.tui.widgets.backdrop import set_height
-from playground.tui.widgets.bars import Buttons
+from playground.tui.widgets.bars import Buttons, fit_terminal
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.narration_layout import NarrationText, vote_bar
 from playground.tui.widgets.prose import Prose
@@ -32,8 +32,6 @@ if TYPE_CHECKING:
 else:
     form_screen = lazy_import("playground.tui.dialogs.form_screen")
     vote_form = lazy_import("playground.tui.dialogs.vote_form")
-
-MIN_SIZE = (60, 16)
 
 COMMAND_ROWS = 2
 
@@ -59,12 +57,7 @@ class Presenter(PacedScreen, CommandScreen):
         self._large = True
 
     def on_resize(self, event: events.Resize) -> None:
-        columns, rows = event.size
-        self.set_class(columns < MIN_SIZE[0] or rows < MIN_SIZE[1], "-small")
-        sentence = (
-            f"{columns}x{rows} is too small; enlarge the terminal to {MIN_SIZE[0]}x{MIN_SIZE[1]}."
-        )
-        self.query_one("#too-small", Prose).set_paragraphs([line(sentence)])
+        fit_terminal(self, event.size)
         self.redraw()
 
     @property
@@ -160,7 +153,7 @@ class Presenter(PacedScreen, CommandScreen):
         self.redraw()
 
     def action_cluster(self) -> None:
-        self.inform("the cluster view shows one run; open a lane to see it")
+        self.inform("this key shows one run; open a lane to see it")
 
     def action_picture(self) -> None:
         self.inform("there is no picture to show")
@@ -216,7 +209,7 @@ class Presenter(PacedScreen, CommandScreen):
 
         A click on a choice adds a vote, and a click on the heading opens the help.
         """
-        if self.typing or (event.widget is not None and event.widget.id in ("queue", "keys")):
+        if self.typing or (event.widget is not None and event.widget.id == "keys"):
             return
         narration = self.query_one(Narration)
         x, y = event.screen_x - narration.region.x, event.screen_y - narration.region.y

@@ -22,7 +22,7 @@ class QuizScreen(Screen[None]):
         """Redraw after the question has been answered."""
 
     def on_key(self, event: events.Key) -> None:
-        if not event.key.isdecimal() or self.query_one(NarrationPane).hidden:
+        if not event.key.isdecimal() or all(pane.hidden for pane in self.query(NarrationPane)):
             return
         remapped = any(event.key in keys.split(",") for keys in REMAPPED_KEYS.values())
         if not remapped and self.narrator.pick(int(event.key)):

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator
 from functools import cached_property
 from itertools import chain
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from playground.catalog.scenario import Question, Scenario
 from playground.session.playback.expectations import Expectation
@@ -54,6 +54,14 @@ MAX_SHORT_LENGTH = 45
 """The total width up to which choices share a line; every narration pane is wider."""
 
 
+class Page(NamedTuple):
+    """The narration of one step: what led to it, its text, and what the user is asked to do."""
+
+    recap: list[Line]
+    text: list[Line]
+    prompt: list[Line]
+
+
 class ScriptNarrator(Questions):
     """Narrates the script of an open session."""
 
@@ -73,23 +81,22 @@ class ScriptNarrator(Questions):
         return self.trail.at(self._opened.session) if self.trail is not None else None
 
     def max_step_lines(self, columns: int) -> int:
-        """Estimate the lines of the script's longest step, with its question."""
+        """Estimate the lines of the script's longest narration, without its question."""
         script = self._opened.playback
         assert script is not None
-        pages = [[script.scenario.title, *script.scenario.lesson.split("\n\n"), ""]]
-        for step in script.scenario.step:
-            page = [*step.say.split("\n\n"), *map(plain_text, self._rule_lines())]
-            if step.ask:
-                choices = [f"  · {choice}" for choice in step.ask.choices]
-                beside = sum(map(len, choices)) <= MAX_SHORT_LENGTH
-                page += ["", f"? {step.ask.question}", *([""] if beside else choices)]
-            pages.append(page)
+        pages = [[], *(step.say.split("\n\n") for step in script.scenario.step)]
         pages[script.scenario.start] += map(
             plain_text, recap(script.scenario, script.scenario.start)
         )
-        pages[-1].append(plain_text(END_LINE))
         # Wrapping every step would delay the start; it wastes about three columns of a line.
         return max(sum(len(text.strip()) // (columns - 3) + 1 for text in page) for page in pages)
+
+    @property
+    def has_script(self) -> bool:
+        playback = self._opened.playback
+        return playback is not None and bool(
+            playback.total or playback.scenario.challenge or playback.scenario.exercise
+        )
 
     @property
     def found_more(self) -> bool:
@@ -109,7 +116,7 @@ class ScriptNarrator(Questions):
 
     @property
     def heading(self) -> str:
-        """The pane's heading: the position, and whether the run has left an unfinished script."""
+        """The position, and whether the run has left an unfinished script."""
         if self.trail is not None and self.walked is not None:
             return f"{self.trail.answer.name} · {self.place}"
         if self._task is not None:
@@ -117,8 +124,7 @@ class ScriptNarrator(Questions):
             return "✓ challenge solved" if solved else f"challenge · {self.place}".rstrip(" ·")
         playback = self._opened.playback
         left = playback is not None and self._opened.scripted and playback.left is not None
-        back = f" · off script, {key_of('return')} returns" if left else ""
-        return f"narration · {self.place}{back}" if self.place else "narration"
+        return f"{self.place} · off script" if left else self.place
 
     def record(self, played: PlayedStep) -> list[Expectation]:
         """Record the result of a step and return its unmet expectations."""
@@ -155,8 +161,9 @@ class ScriptNarrator(Questions):
         return playback.scenario.step[playback.done - 1].ask, playback.done
 
     def lines(self) -> list[Line]:
+        """Return the whole narration with its commands, or else the protocol's description."""
         playback = self._opened.playback
-        lines = self.required_lines()
+        lines = [*chain(*self.page())]
         if self.walked is not None or self._grade:
             return lines
         if playback is None:
@@ -166,8 +173,6 @@ class ScriptNarrator(Questions):
         done = playback.done
         if not done:
             return [*lines, *format_sources(playback.scenario.seeds)]
-        if self._divergence and not playback.passed:
-            lines += map(failure_line, self._divergence.failed)
         did = playback.scenario.step[done - 1].do
         lines += [line((make_visible(" · ".join(did)), "dim"))] if did else []
         if done == playback.scenario.start and not playback.left:
@@ -265,35 +270,29 @@ class ScriptNarrator(Questions):
         playback = self._opened.playback
         return self.walked is None and playback is not None and playback.passed
 
-    def required_lines(self) -> list[Line]:
-        """Return the lines that must be visible before the user continues: the narration and all
-        choices of its question, or the position in a search's trace.
-        """
+    def page(self) -> Page:
+        """Return what must be visible before the user continues."""
         if self.trail is not None and (walked := self.walked) is not None:
-            return trace_lines(self.trail.answer, walked)
+            first, *rest = trace_lines(self.trail.answer, walked)
+            return Page([], [first], rest)
         playback = self._opened.playback
         if playback is None:
-            return []
+            return Page([], [], [])
         if grade := self._grade:
-            return self._result_lines(grade)
+            first, *rest = self._result_lines(grade)
+            return Page([], [first], rest)
+        failed = self._divergence.failed if self._divergence and not playback.passed else []
         if reason := self.withheld:
-            return [brighten(reason)]
+            return Page([], [], [reason, *map(failure_line, failed)])
         if not playback.done:
-            title = line((make_visible(playback.scenario.title), "strong"))
-            return [
-                title,
-                *self.current_text(),
-                line((f"{key_of('next')} ", "key"), "starts the script."),
-            ]
+            start = line((f"{key_of('next')} ", "key"), "starts the script.")
+            return Page([], self.current_text(), [start] * bool(playback.total))
         over = playback.done == playback.total and not self.open
-        before = recap(playback.scenario, playback.done) if self._preloaded else []
-        return [
-            *before,
-            *map(brighten, self.current_text()),
-            *question_lines(self),
-            *self._rule_lines(),
-            *([END_LINE] * over),
-        ]
+        return Page(
+            recap(playback.scenario, playback.done) if self._preloaded else [],
+            self.current_text(),
+            [*question_lines(self), *self._rule_lines(), *[END_LINE] * (over and not self._task)],
+        )
 
     @property
     def hint(self) -> str:

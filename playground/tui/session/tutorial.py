@@ -13,10 +13,10 @@ from playground.session.playback.playback import Playback
 from playground.session.schedule import why_not_deliverable
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
-from playground.tui.keys.actions import find_action, key_of
+from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.session.first_lessons import FIRST_LESSONS, lesson_name, record_completed
-from playground.tui.session.narrator import ScriptNarrator, brighten
+from playground.tui.session.narrator import Page, ScriptNarrator, brighten
 from playground.tui.session.open_session import OpenSession
 
 if TYPE_CHECKING:
@@ -103,13 +103,13 @@ class TutorialNarrator(ScriptNarrator):
     def taught_actions(self) -> frozenset[str] | None:
         if not self._active:
             return None
-        closing = () if self._waiting else ("app.following", "details", "help", "menu")
+        closing = ("menu",) if self._waiting else ("app.following", "details", "help", "menu")
         shown = self._exercises[: self._completed + 1]
         return frozenset((*(exercise.action for exercise in shown), *closing))
 
     @property
     def hint(self) -> str:
-        return f"{key_of('menu')} leaves" if self._active else super().hint
+        return "" if self._active else super().hint
 
     def current_text(self) -> list[Line]:
         if not self._active:
@@ -118,8 +118,8 @@ class TutorialNarrator(ScriptNarrator):
             return self._closing_lines
         return [*self.exercise, self._instruction(exercise)]
 
-    def required_lines(self) -> list[Line]:
-        return self.current_text() if self._active else super().required_lines()
+    def page(self) -> Page:
+        return Page([], self.current_text(), []) if self._active else super().page()
 
     def lines(self) -> list[Line]:
         return self.current_text() if self._active else super().lines()
@@ -146,10 +146,9 @@ class TutorialNarrator(ScriptNarrator):
     @cached_property
     def _closing_lines(self) -> list[Line]:
         done = line(("✓ Done. These keys work in every protocol.", "good"))
-        details = (
-            f"`{found.key}` shows the details, and " if (found := find_action("details")) else ""
+        more = style_prose(
+            f"`{key_of('details')}` shows the details, and `{key_of('help')}` lists all keys."
         )
-        more = style_prose(f"{details}`{key_of('help')}` lists all keys.")
         if following := find_next_lesson(self._opened):
             lesson = f"open the next lesson: {make_visible(following.title)}"
             return [done, more, _key_prompt("app.following", lesson)]

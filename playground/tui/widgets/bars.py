@@ -1,4 +1,4 @@
-"""The one-line bars around the panes: title, tabs, verdicts, last step and footer."""
+"""The one-line bars around the panes: title, verdicts and keys."""
 
 from __future__ import annotations
 
@@ -6,8 +6,9 @@ from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, ClassVar
 
 from textual import events
-from textual.geometry import Region
+from textual.geometry import Region, Size
 from textual.message import Message
+from textual.screen import Screen
 
 from playground.text.elision import elide_line
 from playground.text.styled_text import (
@@ -28,6 +29,7 @@ from playground.tui.keys.actions import UserAction, available_actions, key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.lines import Lines
+from playground.tui.widgets.prose import Prose
 from playground.values import replace
 
 if TYPE_CHECKING:
@@ -36,14 +38,23 @@ if TYPE_CHECKING:
 else:
     view = lazy_import("playground.views.view")
 
-MIN_UNTABBED_SIZE = (100, 30)
-"""The screen size below which panes become tabs and the bars are abbreviated."""
+MIN_SIZE = (60, 16)
 
-WIDE_TABS_COLUMNS = 70
-"""The minimum width at which the tabs have margins."""
+WIDE_COLUMNS = 100
+"""The width below which the bars are abbreviated."""
 
 SEPARATOR = "   "
 """The gap between two hints."""
+
+GAP: Cell = ("  ", "")
+
+
+def fit_terminal(screen: Screen[None], size: Size) -> None:
+    """Replace a screen's content with a request for more space while the terminal is too small."""
+    screen.set_class(size.width < MIN_SIZE[0] or size.height < MIN_SIZE[1], "-small")
+    sizes = f"{size.width}x{size.height}", f"{MIN_SIZE[0]}x{MIN_SIZE[1]}"
+    sentence = f"{sizes[0]} is too small; enlarge the terminal to {sizes[1]}."
+    screen.query_one("#too-small", Prose).set_paragraphs([line(sentence)])
 
 
 class Bar(Lines, can_focus=False):
@@ -176,10 +187,11 @@ class Hints(Buttons):
 
 ENTER_LABELS = {
     "queue": ("deliver", "deliver"),
-    "nodes": ("details", "focused.inspect"),
+    "node": ("inspect", "focused.use"),
+    "timer": ("fire", "focused.use"),
     "diagram": ("go there", "focused.travel"),
 }
-"""The label and the action of enter in each pane."""
+"""The label and the action of enter in each pane, and on a node or a timer."""
 
 
 TYPING_HINTS = (
@@ -197,22 +209,23 @@ class KeyBar(Buttons):
         self._actions = available_actions(actions)
         self._typing = False
 
-    def set_enter_label(self, pane: str) -> None:
-        """Update the label of enter for the focused pane."""
-        self._typing = pane == "queue-filter"
-        label, action = ENTER_LABELS.get(pane, ENTER_LABELS["queue"])
-        self._actions = [
+    def set_content(self, actions: Sequence[UserAction], selected: str) -> None:
+        """Offer these actions, and label enter for the `selected` pane, node or timer."""
+        label, action = ENTER_LABELS.get(selected, ENTER_LABELS["queue"])
+        actions = [
             replace(a, label=label, id=action) if a.key == "enter" and a.group == "message" else a
-            for a in self._actions
+            for a in available_actions(actions)
         ]
-        self.redraw()
+        if (actions, selected == "queue-filter") != (self._actions, self._typing):
+            self._actions, self._typing = actions, selected == "queue-filter"
+            self.redraw()
 
     def draw(self, columns: int) -> Sequence[Line]:
         shown = select_footer_actions(
             self._actions, columns + 1
         )  # the last key needs no gap after it
         parts = TYPING_HINTS if self._typing else [((a.key, a.label), a.id) for a in shown]
-        buttons = [(((key, "key"), (f" {label}", "")), action) for (key, label), action in parts]
+        buttons = [(((key, "key"), (f" {label}", "dim")), action) for (key, label), action in parts]
         return [self.row(buttons, "  ")]
 
 
@@ -221,70 +234,44 @@ def select_footer_actions(actions: Sequence[UserAction], columns: int) -> list[U
     chosen: list[UserAction] = []
     for action in sorted(actions, key=lambda a: -a.footer):
         size = width(action.key) + 1 + width(action.label) + 2
-        if action.footer and size <= columns:
-            chosen.append(action)
-            columns -= size
+        if not action.footer or size > columns:
+            break
+        chosen.append(action)
+        columns -= size
     return [a for a in actions if a in chosen]
 
 
-class Tabs(Buttons):
-    """The panes and their keys.  The chosen one has brackets, and hidden ones are dim."""
-
-    def __init__(self, pictured: bool) -> None:
-        super().__init__(id="tabs")
-        names = ("nodes", "queue", "diagram", "story", *["picture"] * pictured, "cluster")
-        self._actions = {n: "picture" if n == "picture" else f"panel('{n}')" for n in names}
-        self.chosen = ""
-        self._visible: set[str] = set()
-        self._news: set[str] = set()
-
-    def choose(self, name: str, shown: set[str]) -> None:
-        if (name, shown) != (self.chosen, self._visible):
-            self.chosen, self._visible = name, shown
-            self._news -= shown
-            self.redraw()
-
-    def mark(self, name: str) -> None:
-        """Flag a pane that has changed, if it is hidden."""
-        if name not in self._visible:
-            self._news.add(name)
-            self.redraw()
-
-    def draw(self, columns: int) -> Sequence[Line]:
-        buttons: list[tuple[Sequence[Cell], str]] = []
-        margin = " " * (columns >= WIDE_TABS_COLUMNS)
-        for name, action in self._actions.items():
-            here, news = name == self.chosen, name in self._news
-            word = f"{key_of(action)} {name.capitalize()}"
-            word = f"[{word}]" if here else f"{margin}{word}{f'{margin}•' * news}{margin}"
-            tag = "now" if news else "focus" if here else "" if name in self._visible else "dim"
-            buttons.append((((word, tag),), action))
-        return [self.row(buttons, " ")]
-
-
 class PropertyBar(Bar):
-    """The verdict bar. A violation fills it with its details; a click opens the verdict page."""
+    """The verdict bar. A violation fills it with its details; a click opens the verdict page.
+
+    Unless it is `complete`, it shows only what has gone wrong, and takes no row otherwise.
+    """
 
     def __init__(self) -> None:
         super().__init__(id="verdicts")
         self._rows: Sequence[PropertyRow] = ()
-        self._valence = ""
+        self._outside: Sequence[str] = ()
+        self._valence, self._complete = "", False
+        self._badges: Line = ()
 
-    def set_content(self, rows: Sequence[PropertyRow]) -> None:
-        if rows != self._rows:
-            self._rows = rows
+    def set_content(
+        self,
+        rows: Sequence[PropertyRow],
+        outside: Sequence[str],
+        complete: bool = False,
+        valence: str = "",
+        badges: Line = (),
+    ) -> None:
+        """Show verdicts, broken assumptions, the valence, and a failure detector's classes."""
+        content = rows, outside, complete, valence, badges
+        if content != (self._rows, self._outside, self._complete, self._valence, self._badges):
+            self._rows, self._outside, self._complete, self._valence, self._badges = content
             self.redraw()
 
     def redraw(self) -> None:
         """Redraw the bar. Its height is known before layout, since it is as wide as the screen."""
         self.show(self.draw(self.columns or self.app.size.width))
-        set_height(self, self.count() if self.violated else None)
-
-    def set_valence(self, words: str) -> None:
-        """Show which decisions are still possible."""
-        if words != self._valence:
-            self._valence = words
-            self.redraw()
+        set_height(self, self.count())
 
     @property
     def violated(self) -> list[PropertyRow]:
@@ -296,14 +283,24 @@ class PropertyBar(Bar):
         )
 
     def draw(self, columns: int) -> Sequence[Line]:
-        if self.violated:
-            return self._draw_violation(columns)
-        if not self._rows and not self._valence:
-            return [line((" this protocol declares no properties", "dim"))]
-        parts = (
-            cell for verdict in self._draw_verdicts(columns - 1) for cell in (*verdict, ("  ", ""))
-        )
-        return [clip_line(line(" ", *parts), columns)]
+        lines = self._draw_violation(columns) if self.violated else []
+        if self._complete and not lines:
+            verdicts = (cell for each in self._draw_verdicts(columns - 1) for cell in (*each, GAP))
+            none = (" this protocol declares no properties", "dim")
+            lines = [clip_line(line(" ", *verdicts) if self._rows else line(none), columns)]
+        trouble = [] if self._complete and not self.violated else self._list_stuck_goals()
+        explained = self.violated and not self.violated[0].blame.bug  # it names what was broken
+        if self._outside and not explained:
+            broken = make_visible(", ".join(self._outside))
+            trouble += [(f" ! outside the model: {broken}", "warn")]
+        if trouble or self._badges:
+            room = max(columns - line_width(self._badges) - 1, 0)
+            lines.append(justify(elide_line(tuple(trouble), room), self._badges, columns))
+        return lines
+
+    def _list_stuck_goals(self) -> list[Cell]:
+        stuck = (row for row in self._rows if row.word in ("blocked", "livelock"))
+        return [(f" {row.sign} {_title(row, True)}: {row.word} ", "bad") for row in stuck]
 
     def on_click(self, event: events.Click) -> None:
         event.stop()

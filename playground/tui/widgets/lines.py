@@ -23,6 +23,8 @@ from textual.widget import Widget
 
 from playground.text.elision import elide
 from playground.text.styled_text import (
+    FILL_SEPARATOR,
+    FILLS,
     LINK_PREFIX,
     TAGS,
     Cell,
@@ -33,6 +35,7 @@ from playground.text.styled_text import (
     width,
     word_at,
 )
+from playground.tui.widgets.ascii_filter import AsciiFilter
 from playground.tui.widgets.scrolling import InstantScrollView
 
 if TYPE_CHECKING:
@@ -46,7 +49,7 @@ FRAME_COLUMNS = 4
 BACKGROUND_PREFIX = "on "
 """A tag prefix that tints the background with the tag's colour."""
 
-STYLE_CLASSES = {f"lines--{tag}" for tag in TAGS}
+STYLE_CLASSES = {f"lines--{tag}" for tag in (*TAGS, *FILLS)}
 """The component classes. The app defines them, because defining them per widget is slow."""
 
 
@@ -79,6 +82,8 @@ class Lines(InstantScrollView):
     """Whether the text is English, in which "A" may be an article."""
     RULED: ClassVar[bool] = True
     """Whether the frame has border lines; otherwise it is only padding."""
+    EDGED: ClassVar[bool] = True
+    """Whether the frame has an upper and a lower edge; otherwise it has only sides."""
 
     def __init__(
         self, *, id: str | None = None, classes: str | None = None, title: str | None = None
@@ -144,7 +149,7 @@ class Lines(InstantScrollView):
     @property
     def rows(self) -> int:
         """The number of visible lines."""
-        return max(self.outer_size.height - self._above - (1 if self.framed else 0), 0)
+        return max(self.outer_size.height - self._above - self._edged, 0)
 
     @property
     def still(self) -> int:
@@ -152,8 +157,12 @@ class Lines(InstantScrollView):
         return 0
 
     @property
+    def _edged(self) -> bool:
+        return self.framed and self.EDGED
+
+    @property
     def _above(self) -> int:
-        return self.framed + self.HEADED
+        return self._edged + self.HEADED
 
     @property
     def corner(self) -> tuple[int, int]:
@@ -214,14 +223,14 @@ class Lines(InstantScrollView):
         return self._current
 
     def _build_rows(self) -> Iterator[_Row]:
-        if self.framed:
+        if self._edged:
             yield _Row(self.edge(upper=True), edge=True)
         if self.HEADED:
             yield _Row(self.head())
         top = self.scroll_offset.y
         for index in range(top, top + self.rows):
             yield _Row(self._cached_line(index), self.is_highlighted(index))
-        if self.framed:
+        if self._edged:
             yield _Row(self.edge(upper=False), edge=True)
 
     def _cached_line(self, index: int) -> Line:
@@ -311,7 +320,11 @@ class Lines(InstantScrollView):
         if strip is None:
             if len(self._strips) >= MAX_CACHED_STRIPS:
                 self._strips.clear()
-            strip = self._strips[key] = self._draw(row)
+            strip = self._draw(row)
+            for line_filter in self.get_line_filters():
+                if isinstance(line_filter, AsciiFilter):
+                    strip = strip.apply_filter(line_filter, self.background_colors[1])
+            self._strips[key] = strip
         row.strip = strip
         return strip
 
@@ -352,22 +365,9 @@ class Lines(InstantScrollView):
         if look is None:
             self._plain = self._plain or (self.rich_style, self.background_colors[1])
             look, background = self._plain
-            if tag:
-                styles = self.app.get_component_styles(
-                    f"lines--{tag.removeprefix(BACKGROUND_PREFIX)}"
-                )
-                if tag.startswith(BACKGROUND_PREFIX):
-                    coloured = styles.has_rule("color")
-                    tint = styles.color if coloured else self.styles.color
-                    background += tint.multiply_alpha(0.25 if coloured else 0.12)
-                    look += Style.from_color(bgcolor=background.rich_color)
-                if styles.has_rule("background"):
-                    background += styles.background
-                if styles.has_rule("color"):
-                    look += Style.from_color(
-                        (background + styles.color).rich_color, background.rich_color
-                    )
-                look += styles.text_style
+            ink, _, fill = tag.partition(FILL_SEPARATOR)
+            for part in filter(None, (fill, ink)):
+                look, background = self._apply_tag(part, look, background)
             if cursor:
                 over = self.get_component_rich_style("lines--cursor")
                 look += Style(bgcolor=over.bgcolor)
@@ -376,6 +376,21 @@ class Lines(InstantScrollView):
                 look = segment.style or look
             self._looks[tag, cursor] = look
         return look
+
+    def _apply_tag(self, tag: str, look: Style, background: Color) -> tuple[Style, Color]:
+        """Add a tag's style, blending its colours with the background so far."""
+        styles = self.app.get_component_styles(f"lines--{tag.removeprefix(BACKGROUND_PREFIX)}")
+        coloured = styles.has_rule("color")
+        if tag.startswith(BACKGROUND_PREFIX):
+            tint = styles.color if coloured else self.styles.color
+            background += tint.multiply_alpha(0.25 if coloured else 0.12)
+        elif styles.has_rule("background"):
+            background += styles.background
+        if coloured:
+            look += Style.from_color((background + styles.color).rich_color)
+        return look + Style.from_color(
+            bgcolor=background.rich_color
+        ) + styles.text_style, background
 
 
 class CursorLines(Lines):

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import ClassVar
 
 from playground.session.session import Session
 from playground.session.state import State
-from playground.text.styled_text import Line
+from playground.text.styled_text import Line, justify, line, line_width
 from playground.tui.keys.actions import key_of
 from playground.tui.widgets.lines import Lines
 from playground.views.pictures import (
+    Drawings,
     drawings,
     fit_pictures,
     is_truncated,
@@ -24,34 +26,52 @@ class PicturePane(Lines):
     If they are too tall, it shows only the most important rows, unless it has focus.
     """
 
+    HEADED: ClassVar[bool] = True
     RULED: ClassVar[bool] = False
+    EDGED: ClassVar[bool] = False
 
     def __init__(self, session: Session) -> None:
         about = (picture.name.replace("_", " ") for picture in session.protocol.pictures)
         super().__init__(id="picture", title=" · ".join(about))
         self._session = session
         self._moments = session.state, session.state
-        self.whole: list[Line] = []
+        self._whole: tuple[int, list[Line]] = 0, []
+
+    @cached_property
+    def drawings(self) -> Drawings:
+        return drawings(self._session, *self._moments)
 
     def draw(self, before: State, state: State) -> None:
         """Show the pictures of `state`, marking changes since `before`."""
-        self._moments = before, state
+        self._moments, self._whole = (before, state), (0, [])
+        vars(self).pop("drawings", None)
         self.fit_to_size()
+
+    def measure_size(self, columns: int) -> tuple[int, int]:
+        """Return the width and the height of the whole pictures in a pane of at most `columns`."""
+        lines = self._stack(columns - self.corner[0] * 2)
+        return max([len(self._title), *map(line_width, lines)]), len(lines) + bool(lines)
+
+    def _stack(self, columns: int) -> list[Line]:
+        if self._whole[0] != columns:
+            self._whole = columns, stack_pictures(self.drawings, columns)
+        return self._whole[1]
+
+    def head(self) -> Line:
+        return justify(line((self._title, "title")), line((self._remark, "dim")), self.columns)
 
     def fit_to_size(self) -> None:
         if self.hidden or not self.columns:
             return
-        before, state = self._moments
-        pictures = drawings(self._session, before, state)
-        self.whole = stack_pictures(pictures, self.columns)
+        pictures, whole = self.drawings, self._stack(self.columns)
         parts = split_wide_tables(pictures, self.columns)
         if self.has_focus:
             lines = stack_pictures(parts, self.columns)
             hint = f"↓ shows all {len(lines)} rows" if len(lines) > self.rows else ""
         else:
-            tall = len(self.whole) > self.rows
-            lines = fit_pictures(pictures, self.columns, self.rows)[0] if tall else self.whole
-            cut = tall or len(parts) > len(pictures) or is_truncated(self.whole)
+            tall = len(whole) > self.rows
+            lines = fit_pictures(pictures, self.columns, self.rows)[0] if tall else whole
+            cut = tall or len(parts) > len(pictures) or is_truncated(whole)
             hint = f"{key_of('picture')} shows all" if cut else ""
         self.show(lines)
         self.set_title(self._title, hint)

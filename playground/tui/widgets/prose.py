@@ -8,7 +8,7 @@ from typing import ClassVar
 from textual import events
 from textual.message import Message
 
-from playground.text.styled_text import Line, line, line_width, plain_text, wrap
+from playground.text.styled_text import Cell, Line, line, line_width, plain_text, wrap
 from playground.text.terms import link_terms, linked_terms, term_of
 from playground.tui.widgets.lines import Lines
 
@@ -75,6 +75,7 @@ class NarrationPane(Prose):
     """The narration, with margins instead of a frame. A click on a term explains it."""
 
     RULED: ClassVar[bool] = False
+    EDGED: ClassVar[bool] = False
     PROSE: ClassVar[bool] = True
 
     class Picked(Message):
@@ -84,14 +85,19 @@ class NarrationPane(Prose):
             super().__init__()
             self.number = number
 
-    def __init__(self, title: str) -> None:
-        super().__init__(id="story", title=title)
+    def __init__(self, id: str) -> None:
+        super().__init__(id=id, title="")
         self._unlinked: Sequence[Line] = ()
         self._clicked_choice = 0
 
     def set_paragraphs(self, paragraphs: Sequence[Line], top: bool = True, about: str = "") -> None:
         same, self._unlinked = paragraphs == self._unlinked, paragraphs
         super().set_paragraphs(self._paragraphs if same else link_terms(paragraphs), top, about)
+
+    @property
+    def _side(self) -> Cell:
+        """A bar marks the narration, and an arrow that it can be scrolled."""
+        return "↕" if self.count() > self.rows else "▎", "focus" if self.has_focus else "wire"
 
     @property
     def terms(self) -> list[str]:

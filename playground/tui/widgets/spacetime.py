@@ -63,13 +63,14 @@ class SpaceTime(CursorLines):
         self.step_log = StepLog(session)
         self.overview = Overview(session)
         self.clocks = False
+        self.ids = False
         self.size_of_row = 1
         self._exact = 0  # the selected step within a zoomed-out row
         self._orders: dict[int, Order] = {}
         self._until: int | None = None
         self._pointing = False
         self._sliding = False
-        self._fit = (0, 0), Lanes.fit(session.world.rules.pids, 80)
+        self._fit = (0, 0, False), Lanes.fit(session.world.rules.pids, 80)
         self._cache: dict[int, tuple[DiagramStep, object, Line]] = {}
 
     @property
@@ -79,9 +80,9 @@ class SpaceTime(CursorLines):
     @property
     def lanes(self) -> Lanes:
         columns, last = self.columns, len(self.step_log)
-        if self._fit[0] != (columns, len(str(last))):
-            lanes = Lanes.fit(self._session.world.rules.pids, columns, last)
-            self._fit = (columns, len(str(last))), lanes
+        if self._fit[0] != (columns, len(str(last)), self.ids):
+            lanes = Lanes.fit(self._session.world.rules.pids, columns, last, self.ids)
+            self._fit = (columns, len(str(last)), self.ids), lanes
         return self._fit[1]
 
     @property

@@ -1,16 +1,11 @@
-"""Actions that change the view or the focus, or that save or leave the session."""
+"""The play screen's actions that change the view or the focus, or save or leave the session."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from playground.tui.gestures.part import Part
+from playground.protocol import Pid
 from playground.tui.lazy import lazy_import
-from playground.tui.screens.play_layout import PANES
-from playground.tui.widgets.nodes import Nodes
-from playground.tui.widgets.prose import Log
-from playground.tui.widgets.queue import Queue
-from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.diagram import MAX_CLOCKED_STEPS
 from playground.views.preview import preview, preview_lines
 from playground.views.view import node_view, spell_envelope
@@ -19,6 +14,7 @@ if TYPE_CHECKING:
     from playground.tui.dialogs import jump, pages, pick_screen
     from playground.tui.gestures import command_line as entry
     from playground.tui.screens import lecture
+    from playground.tui.screens.play import Play
 else:
     entry = lazy_import("playground.tui.gestures.command_line")
     jump = lazy_import("playground.tui.dialogs.jump")
@@ -33,8 +29,11 @@ MAX_COPIED_STEPS = 1000
 """The maximum number of recent steps to copy from the log."""
 
 
-class ViewGestures(Part):
+class ViewActions:
     """The actions that leave the session unchanged."""
+
+    def __init__(self, play: Play) -> None:
+        self.play, self._diagram = play, play.stage_panes.diagram
 
     async def action_command(self) -> None:
         await self.play.mount_inputs()
@@ -42,16 +41,14 @@ class ViewGestures(Part):
 
     def action_copy(self) -> None:
         """Copy the focused pane's content: a node, a step, the log, or the selected messages."""
-        nodes, diagram = self.play.query_one(Nodes), self.play.query_one(SpaceTime)
-        queue = self.play.query_one(Queue)
-        flights = queue.marked() or ([queue.flight] if queue.flight else [])
-        session = self.play.opened.session
-        if nodes.has_focus:
-            view = node_view(nodes.pid, None, session.state)
-            text = "\n".join(f"{view.pid}.{row.name} = {row.now}" for row in view.fields)
-        elif diagram.has_focus and diagram.step:
+        diagram, selection = self._diagram, self.play.selection
+        session, flights = self.play.opened.session, selection.marked()
+        if diagram.has_focus and diagram.step:
             text = diagram.step_log[diagram.step].event.command
-        elif self.play.query_one(Log).has_focus or not flights:
+        elif selection.node is not None:
+            view = node_view(selection.node, None, session.state)
+            text = "\n".join(f"{view.pid}.{row.name} = {row.now}" for row in view.fields)
+        elif self.play.panes.log.has_focus or not flights:
             step = session.state.step
             past = session.past(range(max(1, step - MAX_COPIED_STEPS + 1), step + 1))
             text = "\n".join(event.command for event in past)
@@ -62,7 +59,7 @@ class ViewGestures(Part):
         self.play.notice(f"copied: {text if lines == 1 else f'{lines} lines'}", wrong=False)
 
     def action_save(self) -> None:
-        self.play.commands.saving.open_form()
+        self.play.gestures.commands.saving.open_form()
 
     def action_menu(self) -> None:
         self.play.app.call_later(self.play.app.run_action, "menu")
@@ -70,47 +67,79 @@ class ViewGestures(Part):
     def action_quit(self) -> None:
         self.play.app.exit(0)
 
+    def action_details(self) -> None:
+        """Switch between the stage and the details."""
+        self.play.panes.toggle_details()
+        self._go_home()
+
+    def _go_home(self) -> None:
+        """Return to the pane in which messages are selected. The stage lists all of them."""
+        if not self.play.panes.details:
+            self.clear_filter()
+        self.play.selection.select(None)
+        self.play.go_to(self.play.panes.home)
+
+    def clear_filter(self) -> None:
+        for field in self.play.query("#queue-filter").results(entry.FilterInput):
+            field.value = ""
+        self.play.selection.set_filter("", fold=False)
+
+    async def action_filter(self) -> None:
+        self.play.go_to("queue")
+        await self.play.mount_inputs()
+        self.play.query_one(entry.FilterInput).open()
+
     def action_panel(self, name: str) -> None:
-        """Focus a pane; on a small screen, show its tab."""
-        self.play.panes.go_to(name)
+        """Focus a pane. The nodes and the cluster are both on the stage."""
+        play = self.play
+        if name == "nodes":
+            flight = play.selection.flight
+            first = flight.envelope.dst if flight else play.opened.session.world.rules.pids[0]
+            self.action_node(play.selection.node or first)
+        elif name == "cluster":
+            play.panes.details, play.panes.alone = False, ""
+            self._go_home()
+        else:
+            play.selection.select(None)
+            play.go_to(name)
+
+    def action_node(self, pid: Pid) -> None:
+        self.play.selection.select(pid)
+        self.play.go_to("stage")
 
     def action_picture(self) -> None:
-        """Focus the picture, if the protocol has one."""
+        """Show the whole picture, if the protocol has one."""
         if self.play.opened.session.protocol.pictures:
+            self.play.panes.alone = "picture"
             self.action_panel("picture")
         else:
             self.play.notice("this protocol has no picture")
 
     def action_maximise(self) -> None:
         """Maximise the focused pane, or restore all panes."""
-        name = self.play.focused.id if self.play.focused is not None else ""
-        panes = self.play.panes
-        panes.maximise(name or "" if not panes.alone and name in PANES else "")
+        panes, name = self.play.panes, self.play.focused.id if self.play.focused else None
+        panes.alone = name if name and name in panes.plan and not panes.alone else ""
+        self.play.redraw()
 
     def action_whole_queue(self) -> None:
-        """Handle `esc`: stop a search, restore the panes, or clear the filter."""
-        if self.play.searching.under_way:
-            self.play.searching.stop_search()
-        elif self.play.panes.alone:
-            self.play.panes.maximise("")
-        else:
-            self.play.panes.restore()
-            self.play.messages.show_all()
+        """Handle `esc`: stop a search, restore the panes, or clear the filter and the marks."""
+        if self.play.gestures.searching.under_way:
+            self.play.gestures.searching.stop_search()
+            return
+        if not self.play.panes.alone:
+            self.play.selection.marks = set()
+            self.clear_filter()
+        self.play.panes.alone = ""
+        self._go_home()
 
     def action_jump(self) -> None:
         self.play.app.push_screen(
-            jump.Jump(jump.jump_targets(self.play)), self.play.dialogs.run_choice
+            jump.Jump(jump.jump_targets(self.play)), self.play.gestures.dialogs.run_choice
         )
-
-    def action_node(self, index: int) -> None:
-        """Focus the pane of a node."""
-        nodes = self.play.query_one(Nodes)
-        nodes.selected = index
-        nodes.focus()
 
     def action_along(self, by: int) -> None:
         """Follow the arrow of the diagram's selected step."""
-        diagram = self.play.query_one(SpaceTime)
+        diagram = self._diagram
         if not diagram.has_focus:
             self.action_panel("diagram")
         if not diagram.follow_arrow(by):
@@ -119,14 +148,14 @@ class ViewGestures(Part):
 
     def action_zoom(self, by: int) -> None:
         """Zoom the diagram out or in."""
-        if not self.play.query_one(SpaceTime).zoom(by):
+        if not self._diagram.zoom(by):
             self.play.notice(
                 "each row is already one step" if by < 0 else "the whole run is visible"
             )
 
     def action_landmark(self, by: int) -> None:
         """Select the next or previous crash, partition, forgery, violation or bookmark."""
-        diagram = self.play.query_one(SpaceTime)
+        diagram = self._diagram
         if not diagram.has_focus:
             self.action_panel("diagram")
         mark = diagram.go_to_landmark(by)
@@ -136,11 +165,13 @@ class ViewGestures(Part):
 
     def action_code(self) -> None:
         """Open the code trace of the highlighted message, or of the diagram's selected step."""
-        diagram, queue = self.pane(SpaceTime), self.pane(Queue)
+        diagram = (self.play.lecture or self.play).stage_panes.diagram
+        flight = self.play.selection.flight
+        unseen = self.play.lecture is not None and not self.play.lecture.shows_selection
         columns = self.play.app.size.width - PAGE_MARGIN
-        if queue.flight is not None and not (diagram.has_focus or queue.hidden):
-            found = preview(self.play.opened.session, queue.flight)
-            title = f"what {queue.flight.name} would do · {found.title}"
+        if flight is not None and not (diagram.has_focus or unseen):
+            found = preview(self.play.opened.session, flight)
+            title = f"what {flight.name} would do · {found.title}"
             lines = preview_lines(found, columns)
         elif diagram.step:
             title, lines = diagram.describe(columns)
@@ -151,7 +182,7 @@ class ViewGestures(Part):
         self.play.app.push_screen(pick_screen.PickScreen(title, items, columns + 2))
 
     def action_clocks(self) -> None:
-        diagram = self.play.query_one(SpaceTime)
+        diagram = self._diagram
         diagram.clocks = not diagram.clocks
         diagram.sync()
         if diagram.clocks and diagram.size_of_row > 1:
@@ -160,18 +191,18 @@ class ViewGestures(Part):
             self.play.notice(f"only the first {MAX_CLOCKED_STEPS:,} steps have vector clocks")
 
     def action_log(self) -> None:
-        self.play.panes.toggle_log()
+        self.action_panel("diagram" if "log" in self.play.panes.plan else "log")
 
     def action_lecture(self) -> None:
         """Switch to lecture mode. Steps taken there remain when it is closed."""
-        self.play.auto.pause()
+        self.play.gestures.auto.pause()
         self.play.app.push_screen(lecture.Lecture(self.play))
 
     def action_help(self) -> None:
-        self.play.dialogs.help()
+        self.play.gestures.dialogs.help()
 
     def action_properties(self) -> None:
         words = self.play.opened.session.verdicts()
         self.play.show_verdicts(words)
         page = pages.verdict_page(self.play.opened.session, words)
-        self.play.dialogs.open_page("verdicts", page)
+        self.play.gestures.dialogs.open_page("verdicts", page)

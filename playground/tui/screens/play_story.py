@@ -1,0 +1,45 @@
+"""Splits the narration between the rows above the stage and a prompt below it.
+
+The rows above are reserved for a whole session, so that the cards stay in place. Questions, rules
+and whatever else does not fit go below, where they take rows from the picture.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from playground.text.elision import elide_line
+from playground.text.styled_text import Line, dim, line, make_visible
+from playground.tui.session.narrator import ScriptNarrator
+from playground.tui.widgets.lines import FRAME_COLUMNS
+
+MAX_STORY_ROWS = 4
+
+
+def reserve_story_rows(narrator: ScriptNarrator, columns: int, rows: int) -> int:
+    """Return the rows above the stage: one for the last step, or those of the longest narration."""
+    if not narrator.has_script:
+        return 1
+    longest = narrator.max_step_lines(columns - FRAME_COLUMNS)
+    return min(max(longest, 2), MAX_STORY_ROWS, rows // 5)
+
+
+def split_story(
+    narrator: ScriptNarrator,
+    last_step: Line,
+    rows: int,
+    columns: int,
+    count_rows: Callable[[Sequence[Line]], int],
+) -> tuple[list[Line], list[Line]]:
+    """Return the paragraphs for the `rows` above the stage, and those for the prompt."""
+    recap, text, prompt = narrator.page()
+    if not text:
+        text = [elide_line(last_step, columns - FRAME_COLUMNS)]
+        if count_rows([*text, *prompt]) <= rows:
+            text, prompt = [*text, *prompt], []
+    if count_rows([*recap, *text]) <= rows:  # else it is left to the maximised narration
+        text = [*map(dim, recap), *text]
+    fit = max(n for n in range(len(text) + 1) if count_rows(text[:n]) <= rows)
+    hint = [line((make_visible(narrator.hint), "dim"))] if narrator.hint else []
+    above = text[:fit] or [elide_line(last_step, columns - FRAME_COLUMNS)]
+    return above, [each for each in (*text[fit:], *prompt, *hint) if each]

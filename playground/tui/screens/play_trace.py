@@ -1,0 +1,54 @@
+"""Fills the pane with the code that the current message would run, or that a past step ran."""
+
+from __future__ import annotations
+
+from playground.text.styled_text import Line, line, make_visible
+from playground.tui.keys.actions import key_of
+from playground.tui.session.next_options import list_next_options
+from playground.tui.session.open_session import OpenSession
+from playground.tui.widgets.lines import FRAME_COLUMNS
+from playground.tui.widgets.prose import Prose
+from playground.tui.widgets.queue import Queue
+from playground.tui.widgets.spacetime import SpaceTime
+from playground.views.preview import preview, preview_lines
+from playground.views.view import describe_origin
+
+
+class TracePane:
+    def __init__(self, opened: OpenSession, pane: Prose, queue: Queue, diagram: SpaceTime) -> None:
+        self._opened, self._pane, self._queue, self._diagram = opened, pane, queue, diagram
+        self._shown: object = None
+
+    def show(self, pane_columns: int) -> None:
+        """Preview the current message or, while the diagram has focus, describe its step."""
+        selection, diagram = self._queue.selection, self._diagram
+        step, flight = diagram.step if diagram.has_focus else 0, selection.flight
+        shown = (
+            selection.state,
+            flight,
+            step,
+            diagram.size_of_row,
+            pane_columns,
+            self._queue.columns,
+        )
+        if shown == self._shown:
+            return
+        self._shown, columns = shown, pane_columns - FRAME_COLUMNS
+        if step:
+            self._put(*diagram.describe(columns), f"{key_of('code')} shows all")
+        elif flight is None:
+            filtered = "No message matches the filter; esc clears it."
+            nothing = line(
+                (filtered if selection.state.flights else "Nothing is in flight.", "dim")
+            )
+            self._put("preview", [nothing, *list_next_options(self._opened)])
+        else:
+            found = preview(self._opened.session, flight)
+            lines = preview_lines(found, columns, self._queue.truncated_text())
+            self._put(
+                f"what {flight.name} would do · {found.title}", lines, describe_origin(flight)
+            )
+
+    def _put(self, title: str, paragraphs: list[Line], about: str = "") -> None:
+        self._pane.set_paragraphs(paragraphs, about=about)
+        self._pane.set_title(make_visible(title), self._pane.more)

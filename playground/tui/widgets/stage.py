@@ -1,0 +1,220 @@
+"""The stage as a widget: the cards and the messages, above a sentence about the selection."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Sequence
+from typing import ClassVar
+
+from textual import events
+from textual.binding import Binding, BindingType
+from textual.message import Message
+from textual.timer import Timer
+
+from playground.session.events import StepRecord
+from playground.session.session import Session
+from playground.session.state import State
+from playground.text.styled_text import Line, line_width
+from playground.tui.widgets.lines import Lines
+from playground.views.hues import Hues
+from playground.views.selection import Selection, Target
+from playground.views.stage.captions import NOTHING_IN_FLIGHT, describe_selection
+from playground.views.stage.cards import count_rows
+from playground.views.stage.layout import Needs, StageLayout
+from playground.views.stage.motion import Motion
+from playground.views.stage.scene import Look, Scene
+from playground.views.stage.surface import StageDrawing, Surface
+from playground.views.view import NodeViews
+
+CAPTION_ROWS = 2
+
+MAX_MOTION_SECONDS, MIN_MOTION_SECONDS, FRAME_SECONDS = 0.45, 0.12, 1 / 30
+
+PAGE_MESSAGES = 10
+
+
+class Stage(Lines):
+    """Draws a selection's state. The arrow keys and the mouse change the selection."""
+
+    BINDINGS: ClassVar[list[BindingType]] = [
+        Binding("left", "select(-1, 0)", "select to the left", show=False),
+        Binding("right", "select(1, 0)", "select to the right", show=False),
+        Binding("up", "select(0, -1)", "select above: a message, timer or node", show=False),
+        Binding("down", "select(0, 1)", "select below", show=False),
+        Binding("enter", "use", "fire the selected timer, or inspect the node", show=False),
+    ]
+
+    class Selected(Message):
+        """The selection has changed. For a click, the other fields are those of its event."""
+
+        def __init__(self, button: int = 0, chain: int = 0, ctrl: bool = False) -> None:
+            super().__init__()
+            self.button, self.chain, self.ctrl = button, chain, ctrl
+
+    class Used(Message):
+        """`enter` was pressed on a node or a timer."""
+
+    def __init__(self, session: Session, selection: Selection, hues: Hues) -> None:
+        super().__init__(id="stage")
+        self._session, self._hues, self.selection = session, hues, selection
+        self.look = Look()
+        self.describe_idle: Callable[[int], Sequence[Line]] = lambda _: [NOTHING_IN_FLIGHT]
+        """Returns the caption for a width while nothing is selected."""
+        self._cache = NodeViews()
+        self.views, _ = self._cache.of(session, session.state)
+        self._card_rows = 0  # it never shrinks, so that nothing jumps
+        self._limit = 0
+        self._layout: tuple[int, StageLayout] | None = None
+        self.drawing: StageDrawing | None = None
+        self._still: list[Line] = []
+        self._last_step: tuple[int, float] = session.state.step, 0
+        self._frames: Timer | None = None
+
+    @property
+    def hues(self) -> None:
+        """The drawing is already coloured."""
+
+    def show_state(self, before: State, state: State) -> None:
+        """Take a new state, marking changes since `before`. Call `redraw` after the layout."""
+        if self.selection.state is not state:
+            self.selection.follow(state)
+        self.views, _ = self._cache.of(self._session, before, state)
+        self._card_rows = max(self._card_rows, *map(count_rows, self.views))
+        self._layout = None
+
+    def measure_rows(self, columns: int, limit: int) -> Needs:
+        """Return the rows that the stage needs on a screen that can spare at most `limit`."""
+        if limit != self._limit:
+            self._limit, self._layout = limit, None
+        return Needs(*(rows + self._caption_rows for rows in self._arrange(columns).measure()))
+
+    @property
+    def _caption_rows(self) -> int:
+        return CAPTION_ROWS * (self.look.selecting and not self.look.detailed)
+
+    def _arrange(self, columns: int) -> StageLayout:
+        if self._layout is None or self._layout[0] != columns:
+            look = self.look._replace(plain=self.app.no_color or self.app.native_ansi_color)
+            scene = Scene(self.selection, self.views, self._hues, look)
+            limit = max(self._limit - self._caption_rows, 2)
+            self._layout = columns, StageLayout(scene, columns, limit, self._card_rows)
+        return self._layout[1]
+
+    def show_selection(self, look: Look | None = None) -> None:
+        """Take a new selection or look. Call `redraw` afterwards."""
+        self.look, self._layout = look or self.look, None
+
+    def redraw(self, step: StepRecord | None = None) -> None:
+        """Draw the stage. If `step` alone led here from the last drawing, its messages move."""
+        self.end_motion()
+        old, (columns, rows) = self.drawing, self.outer_size
+        if self.hidden or not columns or not self._limit:
+            self.drawing = None
+            return
+        self.drawing = self._arrange(columns).draw(max(rows - self._caption_rows, 0))
+        caption = self._draw_caption(columns)
+        self._still = [*self.drawing.lines(), *caption]
+        self.show(self._still)
+        if step is not None and old is not None:
+            self._start_motion(Motion(old, self.drawing, step), step.n, caption)
+
+    def fit_to_size(self) -> None:
+        if self.drawing is None or self.outer_size != (
+            self.drawing.surface.columns,
+            len(self._still),
+        ):
+            self.redraw()
+
+    def notify_style_update(self) -> None:
+        """A new theme may have no colours."""
+        super().notify_style_update()
+        if self.drawing and self.drawing.surface.plain != self.app.native_ansi_color:
+            self._layout = None
+            self.redraw()
+
+    def _draw_caption(self, columns: int) -> list[Line]:
+        if not self._caption_rows:
+            return []
+        lines = describe_selection(self._session, self.selection, columns - 2)
+        surface = Surface(columns, CAPTION_ROWS, self.app.no_color or self.app.native_ansi_color)
+        for y, cells in enumerate([*(lines or self.describe_idle(columns - 2)), (), ()]):
+            blank = " " * (columns - 1 - line_width(cells))
+            cells = (" ", ""), *self._hues.paint(cells), (blank, "")
+            surface.put(0, y, cells, "target" if lines else "card")
+        return surface.lines()
+
+    # ---- motion
+
+    def _start_motion(self, motion: Motion, step: int, caption: list[Line]) -> None:
+        """Move the chips for most of the time that the previous step had.
+
+        A live run or a held key therefore gets shorter movements, and a fast one none.
+        """
+        clock = asyncio.get_running_loop().time
+        (previous, then), start = self._last_step, clock()
+        if previous == step:
+            return
+        self._last_step = step, start
+        seconds = min(MAX_MOTION_SECONDS, 0.75 * (start - then))
+        if previous != step - 1 or not motion or seconds < MIN_MOTION_SECONDS:
+            return
+        if self.app.animation_level == "none":
+            return
+
+        def show_frame() -> None:
+            progress = (clock() - start) / seconds
+            if progress < 1:
+                self.show([*motion.draw(progress), *caption])
+            else:
+                self.end_motion()
+
+        self._frames = self.set_interval(FRAME_SECONDS, show_frame)
+        show_frame()
+
+    def end_motion(self) -> None:
+        if self._frames is not None:
+            self._frames.stop()
+            self._frames = None
+            self.show(self._still)
+
+    # ---- selecting
+
+    def select(self, target: Target | None) -> None:
+        self.selection.select(target)
+        self.post_message(self.Selected())
+
+    def action_select(self, right: int, down: int) -> None:
+        if self.drawing is not None:
+            self.select(self.drawing.find_neighbour(self.selection.target, right, down))
+            self.show_selection()
+            self.redraw()  # the next key needs the new drawing
+
+    def action_move(self, by: int) -> None:
+        """Select by age, as in the queue's table."""
+        self.selection.move(by)
+        self.post_message(self.Selected())
+
+    def action_page(self, by: int) -> None:
+        self.action_move(by * PAGE_MESSAGES)
+
+    def action_use(self) -> None:
+        self.post_message(self.Used())
+
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
+        """Leave `enter` to the screen while a message is selected."""
+        return action != "use" or self.selection.node is not None
+
+    def on_click(self, event: events.Click) -> None:
+        event.prevent_default()
+        target = self.drawing.find_target(event.x, event.y) if self.drawing else None
+        if target is not None and self.look.selecting:
+            event.stop()
+            again = target == self.selection.target  # else the first click closed a dialog
+            self.selection.select(target)
+            self.post_message(self.Selected(event.button, event.chain if again else 1, event.ctrl))
+
+    def on_mouse_scroll_down(self) -> None:
+        self.action_move(1)
+
+    def on_mouse_scroll_up(self) -> None:
+        self.action_move(-1)

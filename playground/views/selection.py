@@ -1,0 +1,177 @@
+"""What the user has selected: a message, perhaps a node or timer, and the marked messages."""
+
+from __future__ import annotations
+
+from playground.core import Fire
+from playground.protocol import Pid
+from playground.session.state import InFlightMessage, State
+from playground.views.message_filter import MessageFilter
+
+Target = int | Pid | Fire
+"""Something that can be selected: a message by its key, a node, or a timer."""
+
+MAX_SORTED_MESSAGES = 500
+"""The queue length up to which sorting is as fast as an incremental update."""
+
+
+class Selection:
+    """The selection that the stage and the queue's table share.
+
+    One message is current whenever any is listed, and message actions apply to it. While a node or
+    a timer is selected, `enter` and the node actions apply to that instead.
+
+    passable  the keys of the messages that no crash or partition blocks, oldest first
+    blocked   the other keys, oldest first
+    keys      both lists, without the messages that the filter or folding hides
+    """
+
+    def __init__(self, state: State) -> None:
+        self.state = state
+        self.index = 0
+        self.node: Pid | None = None
+        self.timer: Fire | None = None
+        self.marks: set[int] = set()
+        self.folded = False
+        self.kind_counts: dict[str, int] = {}
+        self._filter = MessageFilter(state.world.rules.pids)
+        self._all = sorted(state.flights)
+        self._list_keys()
+
+    def follow(self, state: State) -> None:
+        """Move to another state, staying on the current message or else at its position.
+
+        If all messages were blocked, the first deliverable one becomes current.
+        """
+        here = self.key if self.passable else None
+        if not self.passable:
+            self.index = 0
+        self._all = _update_keys(self._all, self.state, state)
+        self.state = state
+        self.marks = {key for key in self.marks if key in state.flights}
+        if self.timer and (self.timer.pid, self.timer.timer) not in state.world.timers:
+            self.node = self.timer = None
+        self._list_keys()
+        self._stay_at(here)
+
+    def _list_keys(self) -> None:
+        world, flights = self.state.world, self.state.flights
+        self.passable, self.blocked = self._all, list[int]()
+        if world.down or world.cuts:
+            self.passable = []
+            for key in self._all:
+                stuck = is_blocked(self.state, flights[key])
+                (self.blocked if stuck else self.passable).append(key)
+        self.keys = self._matching_keys()
+        if self.folded:
+            oldest: dict[str, int] = {}
+            self.kind_counts = {}
+            for key in self.keys:
+                kind = self.kind_of(key)
+                oldest.setdefault(kind, key)
+                self.kind_counts[kind] = self.kind_counts.get(kind, 0) + 1
+            self.keys = [*oldest.values()]
+
+    def _matching_keys(self) -> list[int]:
+        """Return the keys that match the filter, including folded ones."""
+        keys = self.passable + self.blocked if self.blocked else self.passable
+        return self._filter.filter_keys(keys, self.state) if self._filter.words else keys
+
+    def _stay_at(self, here: int | None) -> None:
+        """Make the message `here` current or, if the filter hides it, the next one."""
+        if here is not None and here in self.state.flights:
+            later = (index for index, key in enumerate(self.keys) if key > here)
+            self.index = self.keys.index(here) if here in self.keys else next(later, len(self.keys))
+        elif self.index >= len(self.passable) > 0 and here is not None and not self.is_filtered:
+            self.index -= self.index == len(self.passable)  # stay among the deliverable ones
+        self.index = max(min(self.index, len(self.keys) - 1), 0)
+
+    # ---- the current message, node or timer
+
+    @property
+    def key(self) -> int | None:
+        return self.keys[self.index] if self.keys else None
+
+    @property
+    def flight(self) -> InFlightMessage | None:
+        """The current message."""
+        return None if self.key is None else self.state.flights[self.key]
+
+    @property
+    def target(self) -> Target | None:
+        """What `enter` acts on."""
+        return self.timer or self.node or self.key
+
+    def select(self, target: Target | None) -> None:
+        """Select a node, a timer or a listed message; None returns to the current message."""
+        self.timer = target if isinstance(target, Fire) else None
+        self.node = self.timer.pid if self.timer else target if isinstance(target, str) else None
+        if isinstance(target, int) and target in self.keys:
+            self.index = self.keys.index(target)
+
+    def move(self, by: int) -> None:
+        """Select an older or a newer message."""
+        self.select(None)
+        self.index = max(min(self.index + by, len(self.keys) - 1), 0)
+
+    # ---- filtering and marking
+
+    @property
+    def is_filtered(self) -> bool:
+        return self.folded or bool(self._filter.words)
+
+    def set_filter(self, words: str | None = None, fold: bool | None = None) -> None:
+        """List only messages matching all `words`; with `fold`, only the oldest of each kind."""
+        here = self.key
+        if words is not None:
+            self._filter.set_words(words)
+        self.folded = self.folded if fold is None else fold
+        self._list_keys()
+        self._stay_at(here)
+
+    def kind_of(self, key: int) -> str:
+        return type(self.state.flights[key].envelope.message).__name__
+
+    def mark(self) -> None:
+        """Toggle the mark of the current message and of those folded into its row."""
+        if (here := self.key) is not None:
+            row = {here}
+            if self.folded:
+                kind = self.kind_of(here)
+                row = {key for key in self._matching_keys() if self.kind_of(key) == kind}
+            self.marks = self.marks - row if here in self.marks else self.marks | row
+
+    def mark_all(self) -> None:
+        """Mark all matching messages, or unmark them if all are already marked."""
+        shown = set(self._matching_keys())
+        self.marks = self.marks - shown if shown <= self.marks else self.marks | shown
+
+    def marked(self) -> list[InFlightMessage]:
+        """Return the marked messages, oldest first, or else the current one."""
+        keys = sorted(self.marks) or self.keys[self.index : self.index + 1]
+        return [self.state.flights[key] for key in keys]
+
+    def describe(self) -> str:
+        """Return the filter, the position and the number of marks."""
+        place = f"{self.index + 1:,} of {len(self.keys):,}" if self.keys else "none"
+        left = f" shown of {len(self._all):,}" if len(self.keys) < len(self._all) else ""
+        words = f"/{' '.join(self._filter.words)} · " if self._filter.words else ""
+        marks = f" · {len(self.marks):,} marked" if self.marks else ""
+        return f"{words}{place}{left}{marks}"
+
+
+def is_blocked(state: State, flight: InFlightMessage) -> bool:
+    """Return whether a crash or a partition keeps a message from arriving."""
+    envelope, world = flight.envelope, state.world
+    return envelope.dst in world.down or (envelope.src, envelope.dst) in world.cuts
+
+
+def _update_keys(keys: list[int], before: State, now: State) -> list[int]:
+    """Update the sorted keys of the messages in flight incrementally, from an adjacent state."""
+    flights = now.flights
+    if len(flights) < MAX_SORTED_MESSAGES or not 0 <= now.keys - before.keys <= len(flights) // 4:
+        return sorted(flights)
+    new = [key for key in range(before.keys, now.keys) if key in flights]
+    if keys and keys[0] not in flights and len(keys) - 1 + len(new) == len(flights):
+        return keys[1:] + new  # the oldest has arrived, and nothing else has gone
+    kept = [key for key in keys if key in flights] + new
+    return kept if len(kept) == len(flights) else sorted(flights)

@@ -1,0 +1,77 @@
+"""The sentences around the stage: what has just happened, and what `enter` would do."""
+
+from __future__ import annotations
+
+from playground.session.events import StepRecord
+from playground.session.session import Session
+from playground.text.elision import elide_line
+from playground.text.styled_text import Line, justify, line, line_width, make_visible
+from playground.views.effect import describe_trial, try_delivery, try_timer
+from playground.views.selection import Selection
+from playground.views.timers import timer_view
+from playground.views.view import event_text, node_view, queue_row
+
+NOTHING_IN_FLIGHT = line(("Nothing is in flight.", "dim"))
+
+FAULT_VERBS = {
+    "drop": "was lost",
+    "duplicate": "was duplicated",
+    "forge": "was forged",
+    "edit": "is the edited message",
+    "replay": "was sent again",
+    "hold": "is held",
+    "release": "was released",
+}
+
+NODE_VERBS = {"crash": "crashed", "recover": "recovered", "corrupt": "turned traitor"}
+
+NETWORK_SENTENCES = {"tick": "The round ended", "advance": "Time passed"}
+
+
+def describe_step(step: StepRecord) -> Line:
+    """Say in one sentence what a step did."""
+    what = (event_text(step.what) if step.what else "", "strong")
+    node = (step.pid or "", "name")
+    if step.action == "deliver":
+        cells = line((step.dst or "", "name"), " received ", what, f" from {step.src}")
+    elif step.action in FAULT_VERBS and step.what:
+        cells = line(what, f" from {step.src} to {step.dst} {FAULT_VERBS[step.action]}")
+    elif step.action == "ask":
+        cells = line(node, " got the request ", what)
+    elif step.action == "fire":
+        cells = line("The timer ", what, " fired at ", node)
+    elif step.action in NODE_VERBS and "after=" not in step.command:
+        cells = line(node, f" {NODE_VERBS[step.action]}")
+    else:
+        cells = line(NETWORK_SENTENCES.get(step.action) or (make_visible(step.command), "code"))
+    return line(*cells, (f"; {make_visible(step.note)}" if step.note else "", "warn"), ".")
+
+
+def describe_selection(session: Session, selection: Selection, columns: int) -> list[Line]:
+    """Return a line that names the selection and one that says what `enter` would do, or []."""
+    state, flight = selection.state, selection.flight
+    if fire := selection.timer:
+        name = line(
+            (f"{fire.pid} ◷ ", "key"), (str(timer_view(state, fire.pid, fire.timer)), "strong")
+        )
+        return [name, describe_trial(session, try_timer(session, state, fire), columns)]
+    if selection.node:
+        view = node_view(selection.node, None, state)
+        facts = view.role, view.status, "" if view.up else "crashed", view.cut
+        inbox = sum(each.envelope.dst == view.pid for each in state.flights.values())
+        about = line((f"{view.pid}  ", "key"), " · ".join(dict.fromkeys(filter(None, facts))))
+        waiting = f"{inbox:,} messages are" if inbox > 1 else f"{inbox or 'No'} message is"
+        return [elide_line(about, columns), line(f"{waiting} on the way to it.")]
+    if flight is None:
+        return []
+    row = queue_row(state, flight)
+    place = line(("←↑↓→ ", "key"), (f"{selection.describe()} in flight", "dim"))
+    flags = [
+        (f" ({flag.partition(' of ')[0].partition(' from ')[0]})", "warn") for flag in row.flags
+    ]
+    name = line((f"{row.src} → {row.dst}  ", "key"), (row.what, "strong"), *flags)
+    if line_width(name + place) >= columns:
+        place = line((selection.describe(), "dim"))
+    name = elide_line(name, columns - line_width(place) - 1)
+    effect = describe_trial(session, try_delivery(session, state, flight.key), columns)
+    return [justify(name, place, columns), effect]

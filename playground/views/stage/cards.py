@@ -1,0 +1,166 @@
+"""The text of a node's card: a header with its status, then its state, timers and last result."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from playground.core import Fire
+from playground.protocol.labels import SEPARATOR
+from playground.text.elision import elide, elide_line
+from playground.text.styled_text import Line, clip, line, line_width, pad, width
+from playground.views.node_rows import VariableRow, fit_value
+from playground.views.partitions import node_list
+from playground.views.requests import request_outcome
+from playground.views.stage.scene import Deck, Scene
+from playground.views.view import NodeView, event_text
+
+URGENT, CHANGED, RESULT, MAIN, TIMER, OTHER = range(6)
+"""The order in which the entries of a card get a row."""
+
+MAIN_FIELDS = 3
+"""The number of fields that come before a timer."""
+
+MIN_VALUE_COLUMNS = 6
+"""The width for which a value may shorten its field's name."""
+
+
+class Entry(NamedTuple):
+    """A row of a card."""
+
+    cells: Line
+    rank: int
+    timer: Fire | None = None
+
+
+class Header(NamedTuple):
+    """A card's first row and its background. `rest` is the part of the status that did not fit."""
+
+    cells: Line
+    fill: str
+    rest: str
+
+
+def draw_header(scene: Scene, deck: Deck, columns: int) -> Header:
+    view = deck[0]
+    pids = [each.pid for each in deck]
+    name = clip(
+        min(node_list(pids), f"{len(pids)} nodes" if pids[1:] else view.pid, key=len), columns
+    )
+    role, _, bug = view.role.partition(", ")
+    parts = (view.status or role).split(SEPARATOR)
+    sign, fill, tag = "", "head", "now" if view.status_changed else ""
+    if not view.up:
+        sign, parts, fill, tag = "✖ ", ["crashed"], "card", "dim"
+    elif view.corrupt:
+        # A traitor's role is its strategy.
+        strategy = [role] * (role not in map(str.lower, parts))
+        sign, parts, fill, tag = "☠ ", ["TRAITOR", *parts, *strategy], "traitor", ""
+    elif view.leads:
+        sign, fill, tag = "★ ", "leader", ""
+    parts += [bug] * bool(bug and view.up)
+    room = columns - width(name) - 1 - len(sign)
+    text, used = _fit_status(parts, room, is_role=not (view.status or sign))
+    if scene.node in pids:
+        fill = "pick"
+    name_tag = "" if fill in ("leader", "traitor") else "name" if view.up else "dim"
+    cells = line((name, name_tag), (f" {sign}{text}".rstrip(), tag))
+    return Header(elide_line(cells, columns), fill, SEPARATOR.join(parts[used:]))
+
+
+def _fit_status(parts: list[str], columns: int, is_role: bool) -> tuple[str, int]:
+    """Join as many parts of a status as fit, and return their number too."""
+    for count in range(len(parts), 0, -1):
+        for gap in (SEPARATOR, " "):
+            if width(text := gap.join(parts[:count])) <= columns:
+                return text, count
+    last = parts[0].rpartition(" ")[2]  # "reader" for "remembering reader"
+    return (last, 1) if is_role and width(last) <= columns else ("", 0)
+
+
+def count_rows(view: NodeView) -> int:
+    """Return the rows that a card needs for its header, fields, a timer and a result."""
+    return 2 + len(view.rows) + view.has_timers
+
+
+def draw_body(scene: Scene, view: NodeView, rest: str, columns: int, rows: int) -> list[Entry]:
+    """Return the most important entries that fit into `rows`, in their usual order."""
+    # A term or a view tells leaders apart, and a traitor's header has no room for its role.
+    telling = view.corrupt or view.status_changed or rest[-1:].isdigit()
+    status = line((elide(rest, columns), "now" if view.status_changed else "strong"))
+    entries = [Entry(status, RESULT if telling else OTHER)] if rest else []
+    names = max((width(row.name) for row in view.rows), default=0)
+    for index, row in enumerate(view.rows):
+        rank = CHANGED if row.was is not None else MAIN if index < MAIN_FIELDS else OTHER
+        entries.append(Entry(_draw_field(scene, view, row, names, columns), rank))
+    entries += list_extras(scene, view, columns)
+    ranked = sorted(range(len(entries)), key=lambda index: entries[index].rank)
+    return [entries[index] for index in sorted(ranked[: max(rows, 0)])]
+
+
+def _draw_field(scene: Scene, view: NodeView, row: VariableRow, names: int, columns: int) -> Line:
+    """Draw "promised ▸(1,p2)". Values line up, unless one needs more space."""
+    changed = row.was is not None and view.up
+    disk = line(("■" if row.stable else " ", "dim")) if scene.look.detailed else ()
+    columns -= len(disk)
+    name = row.name.replace("_", " ")
+    name = clip(name, max(columns - 1 - min(width(row.now), MIN_VALUE_COLUMNS), columns // 3))
+    value = draw_value(scene, view, row, columns - width(name) - 1)
+    name = pad(name, max(min(names + 1, columns - line_width(value) - 1), width(name)))
+    cells = line(*disk, (f"{name}{'▸' if changed else ' '}", "now" if changed else "dim"), *value)
+    was = line(*cells, (f" ← {row.was}", "old")) if changed and scene.look.detailed else cells
+    return was if line_width(was) <= columns + len(disk) else cells
+
+
+def draw_value(scene: Scene, view: NodeView, row: VariableRow, columns: int) -> Line:
+    text = fit_value(row, columns)
+    text = clip(row.now, columns) if text == "…" else text
+    tag = "dim" if not view.up else "now" if row.was is not None else "dim" if text == "-" else ""
+    return scene.hues.paint(line((text, tag)))
+
+
+def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[Entry]:
+    """Yield the entries that follow a node's fields."""
+    if view.crash_after is not None:
+        text = f"✂ crash after {view.crash_after}"
+        brief = text if len(text) <= columns else f"✂ after {view.crash_after}"
+        yield Entry(line((brief, "warn")), URGENT)
+    if view.clock:
+        yield Entry(line((elide(view.clock, columns), "dim")), OTHER)
+    for index, timer in enumerate(view.timers):
+        text = clip(f"◷ {timer.brief}", columns)
+        bar = f" {timer.bar}" if timer.bar and width(text) + 1 + len(timer.bar) <= columns else ""
+        selected = timer.fire == scene.selection.timer
+        cells = line((text, "strong" if selected else "old" if timer.new else "dim"), (bar, "wire"))
+        yield Entry(cells, URGENT if selected else OTHER if index else TIMER, timer.fire)
+    if view.queued:
+        yield Entry(elide_line(line(("then ", "dim"), view.queued), columns), OTHER)
+    if result := _draw_result(scene, view, columns):
+        yield Entry(scene.hues.paint(result), RESULT)
+
+
+def _draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
+    """Draw the request that a node is working on, or else its last decision or reply."""
+    request = scene.requests.get(view.pid)
+    if request is not None and request.pending and view.up:
+        asked = event_text(request.input)
+        waits = f"… {asked} waits"
+        return line((waits if width(waits) <= columns else _shorten("…", asked, columns), "warn"))
+    if view.since:  # it no longer holds what it decided, such as a lease
+        both = f"✓ {view.decision}{SEPARATOR}{view.since}"
+        return line((both if width(both) <= columns else elide(view.since, columns), "dim"))
+    if view.decision:
+        return line((_shorten("✓", view.decision, columns), "good" if view.up else "dim"))
+    if request is not None and request.reply is not None:
+        sign, text, tag = request_outcome(request, scene.state)
+        return line((_shorten(sign, text, columns), tag if view.up else "dim"))
+    return ()
+
+
+def _shorten(sign: str, event: str, columns: int) -> str:
+    """Shorten "✓ Delivered A · from p1". If name and value do not both fit, the value stays."""
+    first = event.partition(SEPARATOR)[0]
+    for text in (event, first, first.partition(" ")[2]):
+        if text and width(text) + 2 <= columns:
+            return f"{sign} {text}"
+    return clip(f"{sign} {first}", columns)

@@ -1,0 +1,61 @@
+"""The frames of a step: a chip slides into its card, then new ones leave their senders."""
+
+from __future__ import annotations
+
+from playground.session.events import StepRecord
+from playground.session.transitions import MessageAction
+from playground.text.styled_text import Line
+from playground.views.stage.surface import Chip, Point, StageDrawing
+
+ARRIVAL_SHARE = 0.4
+"""The part of the time that a delivery takes, if it causes messages."""
+
+FALL_ROWS = 2
+"""How far a dropped chip falls."""
+
+
+class Motion:
+    """The movement of one step. The cards already show its result."""
+
+    def __init__(self, old: StageDrawing, new: StageDrawing, step: StepRecord) -> None:
+        self._new = new
+        self._leaving: tuple[Chip, Point] | None = None
+        if isinstance(step.done, MessageAction) and step.dst in new.doors:
+            chip = next((chip for chip in old.chips if step.done.key in chip.keys), None)
+            if chip and step.action == "deliver":
+                x, y = new.doors[step.dst]
+                self._leaving = chip, (x - chip.columns // 2, y + 1 - len(chip.lines))
+            elif chip and step.action == "drop":
+                lost = tuple(tuple((text, "bad") for text, _ in row) for row in chip.lines)
+                self._leaving = chip._replace(lines=lost, fill=""), (chip.x, chip.y + FALL_ROWS)
+        senders = {flight.key: flight.envelope.src for flight in step.sent}
+        self._starts = {
+            chip.keys: new.doors[senders[chip.keys[0]]][0] - chip.columns // 2
+            for chip in new.chips
+            if senders.keys() >= set(chip.keys)
+        }
+
+    def __bool__(self) -> bool:
+        return bool(self._leaving or self._starts)
+
+    def draw(self, progress: float) -> list[Line]:
+        """Draw the frame at `progress`, from 0 to 1."""
+        share = 0 if not self._leaving else ARRIVAL_SHARE if self._starts else 1
+        chips = [chip for chip in self._new.chips if chip.keys not in self._starts]
+        if self._leaving and progress < share:
+            chip, end = self._leaving
+            chips.append(_move(chip, (chip.x, chip.y), end, progress / share))
+        elif share < 1:
+            travelled = (progress - share) / (1 - share)
+            chips += [
+                _move(chip, (self._starts[chip.keys], chip.y), (chip.x, chip.y), travelled)
+                for chip in self._new.chips
+                if chip.keys in self._starts
+            ]
+        return self._new.surface.lines(chips)
+
+
+def _move(chip: Chip, start: Point, end: Point, progress: float) -> Chip:
+    eased = 1 - (1 - min(progress, 1)) ** 2
+    x, y = (round(a + (b - a) * eased) for a, b in zip(start, end, strict=True))
+    return chip._replace(x=x, y=y)

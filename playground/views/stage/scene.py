@@ -1,0 +1,148 @@
+"""What the stage shows, whatever its size: the nodes in order, and the messages grouped by send."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable, Sequence
+from functools import cached_property
+from typing import NamedTuple, TypeVar
+
+from playground.protocol import Pid
+from playground.session.requests import ClientRequest
+from playground.session.state import InFlightMessage
+from playground.text.styled_text import Line, line
+from playground.views.hues import Hues
+from playground.views.partitions import node_list, partition_of
+from playground.views.selection import Selection
+from playground.views.view import NodeView
+
+T = TypeVar("T")
+K = TypeVar("K", bound=Hashable)
+
+Deck = tuple[NodeView, ...]
+"""The nodes that share a card: one, unless there are too many to draw."""
+
+Send = list[InFlightMessage]
+"""Messages of one kind that a node sent in one step, at most one for each receiver."""
+
+MAX_MESSAGES = 160
+"""The most messages to lay out. Of a longer queue, those around the current one are taken."""
+
+MAX_BLOCKED_SENDS = 3
+"""The most sends that are drawn although none of their messages can arrive."""
+
+
+class Look(NamedTuple):
+    """How the stage is drawn.
+
+    plain      there are no colours, so cards and chips need frames
+    detailed   cards mark fields on disk and previous values; a table lists the messages instead
+    selecting  the selection is shown
+    """
+
+    plain: bool = False
+    detailed: bool = False
+    selecting: bool = True
+
+
+class Traffic(NamedTuple):
+    """The messages in flight.
+
+    sends    oldest first
+    folded   for each receiver, the keys of the blocked messages that are only counted
+    omitted  the number of other messages
+    """
+
+    sends: list[Send]
+    folded: dict[Pid, list[int]]
+    omitted: int
+
+
+class Scene:
+    """One state with one selection."""
+
+    def __init__(
+        self, selection: Selection, views: Sequence[NodeView], hues: Hues, look: Look
+    ) -> None:
+        self.state, self.selection, self.hues, self.look = selection.state, selection, hues, look
+        self.current = selection.flight if look.selecting else None
+        """The message that message actions apply to."""
+        self.traced = self.current if selection.node is None else None
+        """The message whose path is drawn."""
+        self.node = selection.node if look.selecting else None
+        self.partition = partition = partition_of(self.state.world)
+        sides = partition.sides
+        # Clients that still reach every side stand with the largest one.
+        largest = max(sides, key=lambda side: (not partition.name_of(side), len(side)))
+        self.side = dict.fromkeys(partition.bridges, sides.index(largest))
+        self.side |= {pid: number for number, side in enumerate(sides) for pid in side}
+        self.views = sorted(views, key=lambda view: self.side[view.pid])
+
+    def name_side(self, pid: Pid) -> str:
+        """Return "cut off" or "side 2" for a node's side of a partition, or ""."""
+        return self.partition.name_of(self.partition.sides[self.side[pid]])
+
+    @property
+    def network_note(self) -> Line:
+        """The cuts that no wall can show."""
+        links, bridges = self.partition.links, self.partition.bridges
+        return line(
+            (f"═ cut {'  '.join(links)} " if links else "", "bad"),
+            (f"{node_list(bridges)} can reach every side " if bridges else "", "dim"),
+        )
+
+    @cached_property
+    def requests(self) -> dict[Pid, ClientRequest]:
+        """Each node's newest pending request, or else its newest."""
+        ranked = sorted(self.state.requests, key=lambda request: request.pending)
+        return {request.pid: request for request in ranked}
+
+    def make_decks(self, shared: bool) -> list[Deck]:
+        """Return the cards in order. If `shared`, nodes whose cards would be equal have one."""
+        if not shared:
+            return [(view,) for view in self.views]
+        envelope = self.traced.envelope if self.traced else None
+        apart = (envelope.src, envelope.dst) if envelope else (self.node,)
+
+        def describe(view: NodeView) -> Hashable:
+            own = view.pid if view.pid in apart or view.pid in self.requests else ""
+            badge = view.role, view.up, view.corrupt, view.status, view.outcome, view.crash_after
+            return own, self.side[view.pid], badge, *(row.now for row in view.rows)
+
+        return [*map(tuple, group_by(describe, self.views).values())]
+
+    @cached_property
+    def traffic(self) -> Traffic:
+        flights, selection = self.state.flights, self.selection
+        passable, blocked = selection.passable, selection.blocked
+        at = selection.index if selection.index < len(passable) else 0
+        start = max(min(at - MAX_MESSAGES // 2, len(passable) - MAX_MESSAGES), 0)
+        near = passable[start : start + MAX_MESSAGES]
+        recent = blocked[-MAX_MESSAGES // 4 :]
+        sends = _group_sends(flights[key] for key in sorted(near + recent))
+        moving = set(near)
+        live = [send for send in sends if any(flight.key in moving for flight in send)]
+        if len(recent) < len(blocked) or len(sends) - len(live) > MAX_BLOCKED_SENDS:
+            sends = live
+        drawn = {flight.key for send in sends for flight in send}
+        rest = (key for key in blocked if key not in drawn)
+        folded = group_by(lambda key: flights[key].envelope.dst, rest)
+        return Traffic(sends, folded, len(passable) - len(near))
+
+
+def _group_sends(flights: Iterable[InFlightMessage]) -> list[Send]:
+    sends: dict[Hashable, Send] = {}
+    earlier: dict[Hashable, int] = {}
+    for flight in flights:
+        envelope = flight.envelope
+        send = flight.step, envelope.src, type(envelope.message)
+        layer = earlier[send, envelope.dst] = earlier.get((send, envelope.dst), 0) + 1
+        sends.setdefault((send, layer), []).append(flight)
+    return [*sends.values()]
+
+
+def group_by(key: Callable[[T], K], items: Iterable[T]) -> dict[K, list[T]]:
+    """Group items by a key, in order of appearance."""
+    groups: dict[K, list[T]] = {}
+    for item in items:
+        groups.setdefault(key(item), []).append(item)
+    return groups

@@ -1,0 +1,173 @@
+"""A grid of styled characters, and a finished drawing of the stage."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from itertools import groupby
+from typing import NamedTuple
+
+from playground.protocol import Pid
+from playground.text.styled_text import FILL_SEPARATOR, Line, line_width, width
+from playground.views.selection import Target
+
+Point = tuple[int, int]
+
+INVERTED_FILLS = frozenset({"pick", "leader", "traitor"})
+"""The fills that become inverse video on a terminal without colours. The others are left out."""
+
+
+class Surface:
+    """Rows of characters with their tags. Later text covers earlier text."""
+
+    def __init__(self, columns: int, rows: int, plain: bool = False) -> None:
+        self.columns, self.rows, self.plain = columns, rows, plain
+        self._chars = [[" "] * columns for _ in range(rows)]
+        self._tags = [[""] * columns for _ in range(rows)]
+
+    def put(self, x: int, y: int, cells: Line, fill: str = "") -> None:
+        """Write a line from column `x`, on the background `fill`."""
+        if not 0 <= y < self.rows:
+            return
+        if self.plain:
+            fill = "inverse" if fill in INVERTED_FILLS else ""
+        for text, tag in cells:
+            if fill:
+                tag = f"{'' if fill == 'inverse' else tag}{FILL_SEPARATOR}{fill}"
+            chars = _split_columns(text)
+            start, end = max(x, 0), min(x + len(chars), self.columns)
+            if start < end:
+                self._write(y, start, chars[start - x : end - x], tag)
+            x += len(chars)
+
+    def _write(self, y: int, start: int, chars: Sequence[str], tag: str) -> None:
+        """Overwrite columns, and blank the other half of any wide character that this splits."""
+        row, end = self._chars[y], start + len(chars)
+        if start and not row[start]:
+            row[start - 1] = " "
+        if end < self.columns and not row[end]:
+            row[end] = " "
+        row[start:end] = chars
+        row[start] = row[start] or " "
+        if width(row[end - 1]) > 1:
+            row[end - 1] = " "
+        self._tags[y][start:end] = [tag] * len(chars)
+
+    def text(self, x: int, y: int, text: str, tag: str) -> None:
+        self.put(x, y, ((text, tag),))
+
+    def centre(self, x: int, y: int, cells: Line) -> None:
+        size = line_width(cells)
+        self.put(max(min(x - size // 2, self.columns - size), 0), y, cells)
+
+    def column(self, x: int, rows: range, char: str, tag: str) -> None:
+        for y in rows:
+            if 0 <= y < self.rows and 0 <= x < self.columns:
+                self._chars[y][x], self._tags[y][x] = char, tag
+
+    def lines(self, chips: Iterable[Chip] = ()) -> list[Line]:
+        """Return the rows with `chips` on top, leaving the surface unchanged."""
+        copy = Surface(self.columns, 0, self.plain)
+        copy.rows = self.rows
+        copy._chars, copy._tags = [*map(list, self._chars)], [*map(list, self._tags)]
+        for chip in chips:
+            for y, cells in enumerate(chip.lines, chip.y):
+                copy.put(chip.x, y, cells, chip.fill)
+        return [*map(_join_runs, copy._chars, copy._tags)]
+
+
+def _split_columns(text: str) -> Sequence[str]:
+    """Return a string for each column: "" is the second half of a wide character."""
+    if text.isascii() or (width(text) == len(text) and max(text) < "\u2e80" and text.isprintable()):
+        return text
+    columns: list[str] = []
+    for char in text:
+        if size := width(char):
+            columns += [char, *[""] * (size - 1)]
+        elif columns:
+            columns[-1 if columns[-1] else -2] += char
+    return columns
+
+
+def _join_runs(chars: list[str], tags: list[str]) -> Line:
+    cells, start = [], 0
+    for tag, run in groupby(tags):
+        end = start + len([*run])
+        cells.append(("".join(chars[start:end]), tag))
+        start = end
+    return tuple(cells)
+
+
+class Chip(NamedTuple):
+    """The label of a message, or of several equal ones, at its place."""
+
+    x: int
+    y: int
+    lines: tuple[Line, ...]
+    fill: str
+    keys: tuple[int, ...]
+
+    @property
+    def columns(self) -> int:
+        return line_width(self.lines[0])
+
+
+class Spot(NamedTuple):
+    """An area that selects `target` when it is clicked."""
+
+    columns: range
+    rows: range
+    target: Target
+
+
+class StageDrawing:
+    """The stage at one size. The chips are kept off the surface, so that they can move.
+
+    doors  for each node, where its messages leave and arrive
+    grid   the rows of targets that the arrow keys move through, each target with its column;
+           it includes messages that did not fit
+    """
+
+    def __init__(self, surface: Surface) -> None:
+        self.surface = surface
+        self.chips: list[Chip] = []
+        self.spots: list[Spot] = []
+        self.doors: dict[Pid, Point] = {}
+        self.grid: list[list[tuple[int, Target]]] = []
+
+    def add_chip(self, chip: Chip) -> None:
+        self.chips.append(chip)
+        rows = range(chip.y, chip.y + len(chip.lines))
+        self.spots.append(Spot(range(chip.x, chip.x + chip.columns), rows, chip.keys[0]))
+
+    def lines(self) -> list[Line]:
+        return self.surface.lines(self.chips)
+
+    def find_target(self, x: int, y: int) -> Target | None:
+        """Return the topmost target at a position."""
+        return next((s.target for s in self.spots[::-1] if x in s.columns and y in s.rows), None)
+
+    def find_neighbour(self, target: Target | None, right: int, down: int) -> Target | None:
+        """Return where an arrow key leads from `target`.
+
+        Left and right follow the reading order. Up and down take the nearest target in the next
+        row that has one, but never another node's timer; with no such row, they act as left and
+        right do.
+        """
+        places = [(y, x, each) for y, row in enumerate(self.grid) for x, each in row]
+        at = next((n for n, (_, _, each) in enumerate(places) if each == target), None)
+        if at is None:
+            return places[0][2] if places else None
+        y, x, _ = places[at]
+        for row in self.grid[y::down][1:] if down else ():
+            near = [(abs(to - x), n) for n, (to, t) in enumerate(row) if to == x or _is_shared(t)]
+            if near:
+                return row[min(near)[1]][1]
+        if right and isinstance(target, int):  # a message's neighbours are messages, if any are
+            ahead = (each for _, _, each in places[at::right][1:] if isinstance(each, int))
+            if (found := next(ahead, None)) is not None:
+                return found
+        return places[max(min(at + (right or down), len(places) - 1), 0)][2]
+
+
+def _is_shared(target: Target) -> bool:
+    return isinstance(target, int | str)
