@@ -86,16 +86,22 @@ class Stage(Lines):
         """Return the rows that the stage needs on a screen that can spare at most `limit`."""
         if limit != self._limit:
             self._limit, self._layout = limit, None
-        return Needs(*(rows + self._caption_rows for rows in self._arrange(columns).measure()))
+        return Needs(*(rows + self._caption_rows for rows in self.arrange(columns).measure()))
 
     @property
     def _caption_rows(self) -> int:
         return CAPTION_ROWS * (self.look.selecting and not self.look.detailed)
 
-    def _arrange(self, columns: int) -> StageLayout:
+    @property
+    def _plain_look(self) -> bool:
+        """Whether backgrounds cannot be told apart, as without colours or with only sixteen."""
+        return self.is_attached and (self.app.no_color or self.app.native_ansi_color)
+
+    def arrange(self, columns: int) -> StageLayout:
         if self._layout is None or self._layout[0] != columns:
-            look = self.look._replace(plain=self.app.no_color or self.app.native_ansi_color)
-            scene = Scene(self.selection, self.views, self._hues, look)
+            scene = Scene(
+                self.selection, self.views, self._hues, self.look._replace(plain=self._plain_look)
+            )
             limit = max(self._limit - self._caption_rows, 2)
             self._layout = columns, StageLayout(scene, columns, limit, self._card_rows)
         return self._layout[1]
@@ -111,7 +117,7 @@ class Stage(Lines):
         if self.hidden or not columns or not self._limit:
             self.drawing = None
             return
-        self.drawing = self._arrange(columns).draw(max(rows - self._caption_rows, 0))
+        self.drawing = self.arrange(columns).draw(max(rows - self._caption_rows, 0))
         caption = self._draw_caption(columns)
         self._still = [*self.drawing.lines(), *caption]
         self.show(self._still)
@@ -128,7 +134,7 @@ class Stage(Lines):
     def notify_style_update(self) -> None:
         """A new theme may have no colours."""
         super().notify_style_update()
-        if self.drawing and self.drawing.surface.plain != self.app.native_ansi_color:
+        if self.drawing and self.drawing.surface.plain != self._plain_look:
             self._layout = None
             self.redraw()
 
@@ -136,7 +142,7 @@ class Stage(Lines):
         if not self._caption_rows:
             return []
         lines = describe_selection(self._session, self.selection, columns - 2)
-        surface = Surface(columns, CAPTION_ROWS, self.app.no_color or self.app.native_ansi_color)
+        surface = Surface(columns, CAPTION_ROWS, self._plain_look)
         for y, cells in enumerate([*(lines or self.describe_idle(columns - 2)), (), ()]):
             blank = " " * (columns - 1 - line_width(cells))
             cells = (" ", ""), *self._hues.paint(cells), (blank, "")

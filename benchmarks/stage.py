@@ -1,0 +1,182 @@
+"""How much of a run the stage shows, in all scenarios and in free play of all protocols.
+
+    python -m benchmarks.stage
+
+Every step of a scenario is one state. Free play is a live run with a request, a partition, a crash
+and a heal. The panes are laid out as the play screen does it, but without a terminal.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from typing import NamedTuple
+
+from textual.geometry import Region
+
+from playground.catalog import catalog, scenario, scenarios
+from playground.session.journal.journal import Journal
+from playground.session.playback.playback import Playback
+from playground.session.schedule import why_not_deliverable
+from playground.session.session import Session
+from playground.session.simulate import workload
+from playground.text.errors import BadInput
+from playground.text.styled_text import line, plain_text, wrap
+from playground.tui.screens.play_layout import BAR_ROWS, ROOMY_ROWS
+from playground.tui.screens.play_story import reserve_story_rows, split_story
+from playground.tui.session.narrator import ScriptNarrator
+from playground.tui.session.open_session import OpenSession
+from playground.tui.widgets.lines import FRAME_COLUMNS
+from playground.tui.widgets.stage import CAPTION_ROWS
+from playground.tui.widgets.stage_panes import Plan, StagePanes
+from playground.views.stage.chips import split_label
+from playground.views.stage.surface import StageDrawing
+
+WANTED = {(120, 40): 0.95, (80, 24): 0.85}
+"""For each screen, the target share of states in which every deliverable message is visible."""
+
+MAX_STATES = 60
+"""The most states that are taken from one step of a script."""
+
+RUN_STEPS = 20
+"""The steps of the live schedule between two events of free play."""
+
+Size = tuple[int, int]
+
+
+class Frame(NamedTuple):
+    """One state on one screen. `needed` is the height that the stage's wires need."""
+
+    size: Size
+    panes: StagePanes
+    plan: Plan
+    drawing: StageDrawing
+    needed: int
+
+    @property
+    def shows_all(self) -> bool:
+        state = self.panes.selection.state
+        shown = {key for chip in self.drawing.chips for key in chip.keys}
+        return all(k in shown or why_not_deliverable(state, f) for k, f in state.flights.items())
+
+    @property
+    def tells_apart(self) -> bool:
+        """Whether the chips of deliverable messages with different labels differ."""
+        state, labels = self.panes.selection.state, {}
+        for chip in self.drawing.chips:
+            flight = state.flights[chip.keys[0]]
+            text, label = tuple(map(plain_text, chip.lines)), split_label(flight.envelope.message)
+            if not why_not_deliverable(state, flight) and labels.setdefault(text, label) != label:
+                return False
+        return True
+
+    @property
+    def wastes_rows(self) -> bool:
+        """Whether the picture is cut although the stage or the diagram could give it rows."""
+        picture = self.plan.get("picture")
+        cut = (
+            picture is not None
+            and picture.height < self.panes.picture.measure_size(self.size[0])[1]
+        )
+        below = "diagram" in self.plan and picture and self.plan["diagram"].y > picture.y
+        return cut and bool(below or self.plan["stage"].height > self.needed)
+
+    @property
+    def cards(self) -> object:
+        """The upper left corner of each card."""
+        spots = (spot for spot in self.drawing.spots if isinstance(spot.target, str))
+        top = self.plan["stage"].y
+        return [(spot.target, spot.columns.start, top + spot.rows.start) for spot in spots]
+
+
+def lay_out(opened: OpenSession, narrator: ScriptNarrator, panes: StagePanes, size: Size) -> Frame:
+    columns, rows = size
+
+    def count_rows(paragraphs):
+        return sum(len(wrap(each, columns - FRAME_COLUMNS)) for each in paragraphs)
+
+    state, story = panes.selection.state, reserve_story_rows(narrator, *size)
+    prompt = count_rows(split_story(narrator, line(""), story, columns, count_rows)[1])
+    verdicts = 2 if state.broken else bool(state.outside)
+    top = story + (rows >= ROOMY_ROWS)
+    limit = rows - BAR_ROWS - top
+    area = Region(0, top, columns, max(limit - verdicts - prompt, (limit - verdicts) // 3))
+    plan = panes.make_plan(area, limit, requests=opened.playback is None)
+    drawing = panes.stage.arrange(columns).draw(plan["stage"].height - CAPTION_ROWS)
+    return Frame(size, panes, plan, drawing, panes.stage.measure_rows(columns, limit).wired)
+
+
+def play_script(playback: Playback) -> Iterator[range]:
+    yield range(playback.session.state.step, playback.session.state.step + 1)
+    while playback.done < playback.total:
+        first = playback.session.state.step
+        playback.skip()
+        last = playback.session.state.step
+        yield range(min(first + 1, last), last + 1)
+
+
+def play_freely(session: Session) -> Iterator[range]:
+    pids, requests = session.world.rules.pids, workload(session)
+    half = (len(pids) - 1) // 2 or 1
+    cut = " | ".join(f"{{{','.join(side)}}}" for side in (pids[:half], pids[half:]))
+    for commands in (requests, requests[:1], [f"cut {cut}"], [f"crash {pids[-1]}"], ["heal"]):
+        first = session.state.step
+        for command in (*commands, f"run live {RUN_STEPS}"):
+            with suppress(BadInput):  # such as a run in which nothing can happen
+                session.say(command)
+        yield range(first + 1, session.state.step + 1)
+
+
+def list_frames(name: str, scripted: bool) -> Iterator[Frame]:
+    """Yield each state of a scenario, or of a protocol's free play, on both screens."""
+    playback = Playback(scenario.load(scenarios.find(name))) if scripted else None
+    session = playback.session if playback else Session(catalog.load(name))
+    opened = OpenSession(session, playback, Journal(Path()))
+    narrator = ScriptNarrator(opened)
+    panes = {size: StagePanes(session, opened.hues) for size in WANTED}
+    for steps in play_script(playback) if playback else play_freely(session):
+        for step in steps[:: len(steps) // MAX_STATES + 1]:
+            for size, each in panes.items():
+                each.stage.show_state(
+                    session.history.at(max(step - 1, 0)), session.history.at(step)
+                )
+                each.picture.draw(each.selection.state, each.selection.state)
+                yield lay_out(opened, narrator, each, size)
+
+
+def count_faults(name: str, scripted: bool) -> dict[Size, Counter[str]]:
+    counts: dict[Size, Counter[str]] = {size: Counter() for size in WANTED}
+    last: dict[Size, tuple[object, object]] = {}
+    for frame in list_frames(name, scripted):
+        here = frame.panes.selection.state.world.cuts, frame.cards
+        cuts, cards = last.get(frame.size, here)
+        last[frame.size] = here
+        counts[frame.size].update(
+            states=1,
+            hidden=not frame.shows_all,
+            alike=not frame.tells_apart,
+            wasted=frame.wastes_rows,
+            moved=cuts == here[0] and cards != here[1],
+        )
+    return counts
+
+
+def main() -> None:
+    protocols = catalog.names()
+    for what, names in (("scenarios", scenarios.names()), ("free play", protocols)):
+        runs = [count_faults(name, what == "scenarios") for name in names]
+        for size, wanted in WANTED.items():
+            total = sum((run[size] for run in runs), Counter[str]())
+            print(
+                f"{what}, {size[0]}x{size[1]}, {total['states']:,} states: every deliverable "
+                f"message visible in {1 - total['hidden'] / total['states']:.1%} ({wanted:.0%} "
+                f"wanted); different messages alike in {total['alike']}; picture cut beside spare "
+                f"rows in {total['wasted']}; cards moved in {total['moved']}",
+                flush=True,
+            )
+
+
+if __name__ == "__main__":
+    main()
