@@ -23,7 +23,17 @@ from tests.tui.driver import on_screen, playing, starting
 @pytest.mark.parametrize("size", [(80, 24), (120, 40)])
 @on_screen
 async def test_the_first_entry_of_the_menu_teaches_each_action(size):
-    exercises = ["enter", "x", "d", "enter", "f tab right enter", "enter", "u", "p enter"]
+    exercises = [
+        "enter",
+        "x",
+        "d",
+        "enter",
+        "f tab right enter",
+        "enter",
+        "u",
+        "p enter",
+        "c enter",
+    ]
     async with starting(Playground(), size) as d:
         await d.press("enter")
         narrator, taught = d.play.narrator, set()
@@ -78,16 +88,16 @@ async def test_the_tutorial_waits_recovers_from_detours_and_resumes():
         await d.press("space")
         assert d.step == 1 and "your turn" in d.notices()
         await d.press("x", "x")
-        assert "1 of 8" in d.text() and "Press B to reset" in d.text()
+        assert "1 of 9" in d.text() and "Press B to reset" in d.text()
         await d.press("B", "enter", "u", "u")
         assert "space starts the script" in d.text()
         await d.press("space", "x")
-        assert "3 of 8" in d.text()
+        assert "3 of 9" in d.text()
     task = resume_latest()
     task.finish()
     resumed = OpenSession.from_journal(task)
     resumed.close()
-    assert narrator_for(resumed).heading == "tutorial · 3 of 8"
+    assert narrator_for(resumed).heading == "tutorial · 3 of 9"
 
 
 @on_screen

@@ -1,7 +1,10 @@
 """Students answer a script's questions, and never read narration that the run has made false."""
 
+import re
+
 import pytest
 
+from playground.catalog import comparisons, scenarios
 from playground.text.styled_text import plain_text
 from playground.tui.app import Playground, open_comparison
 from playground.tui.session.narrator import ScriptNarrator
@@ -43,7 +46,7 @@ async def click(d, text, times=1):
 async def test_a_number_key_answers_once_and_then_selects_panes_again():
     async with playing(until=3) as d:
         await d.press("2")
-        assert all(each in d.text() for each in ("Incorrect", "✗ B", "✓ either"))
+        assert all(each in d.text() for each in ("Incorrect. If two of p1's", "✗ B", "✓ either"))
         await d.press("3")
         assert "Incorrect" in d.text() and d.app.focused.id == "diagram"
         await d.press("U", "space", "space")
@@ -83,6 +86,12 @@ def test_a_fault_hides_this_question_and_later_narration(command):
     assert [*map(plain_text, narrator.current_text())] == [DIVERGED]
     opened.session.say(f"goto {opened.playback.left}")
     assert narrator.open and DIVERGED not in read(narrator)
+
+
+def test_every_included_question_explains_its_answer():
+    for path in (*scenarios.files().values(), *comparisons.files().values()):
+        source = path.read_text("utf-8")
+        assert len(re.findall(r"\bwhy *= ", source)) == len(re.findall(r"\bchoices *= ", source))
 
 
 def test_a_detour_that_changes_nothing_keeps_the_narration():

@@ -82,7 +82,8 @@ class ScriptNarrator(Questions):
             if step.ask:
                 choices = [f"  · {choice}" for choice in step.ask.choices]
                 beside = sum(map(len, choices)) <= MAX_SHORT_LENGTH
-                page += ["", f"? {step.ask.question}", *([""] if beside else choices)]
+                page += [f"Incorrect. {step.ask.why}"]
+                page += [f"? {step.ask.question}", *([""] if beside else choices)]
             pages.append(page)
         pages[script.scenario.start] += map(
             plain_text, recap(script.scenario, script.scenario.start)
@@ -356,12 +357,12 @@ def _choice_line(narrator: Questions, question: Question, number: int) -> Line:
 
 
 def _feedback_line(narrator: Questions, question: Question) -> Line:
-    """Return a line that says whether the user's answer is correct, or () without an answer."""
+    """Return a line that says whether the user's answer is correct and, if not, why."""
     if narrator.picked is None:
         return ()
     if question.choices[narrator.picked - 1] == question.answer:
         return line(("Correct.", "good"))
-    return line(("Incorrect: ✓ marks the answer.", "bad"))
+    return line(("Incorrect. ", "bad"), *style_prose(question.why or "✓ marks the answer."))
 
 
 def answer_hint(narrator: Questions, reveal_key: str) -> str:
