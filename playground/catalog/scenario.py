@@ -30,6 +30,7 @@ class Question(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     choices: Annotated[list[str], msgspec.Meta(min_length=1)]
     answer: str
     proof: Annotated[str, msgspec.Meta(description="an earlier command that shows the answer")] = ""
+    why: Annotated[str, msgspec.Meta(description="the explanation for a wrong answer")] = ""
 
 
 class ScenarioStep(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
@@ -98,7 +99,7 @@ class Challenge(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
 class Exercise(msgspec.Struct, forbid_unknown_fields=True):
     """An action that the screen prompts the user to perform after the script."""
 
-    action: Literal["deliver", "drop", "duplicate", "forge", "cut", "undo"]
+    action: Literal["deliver", "drop", "duplicate", "forge", "crash", "cut", "undo"]
     say: Annotated[str, msgspec.Meta(description="narration, in Markdown")]
 
 
