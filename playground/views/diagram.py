@@ -269,7 +269,7 @@ def diagram_line(
     if event.src and event.id and lanes.ids:
         note = f"{event.id} {note[0]}", note[1]
     alarms = [
-        *(f"✗ {n}" for n, _ in event.broken),
+        *(f"✗ {n}" for n in event.captions),
         *(f"outside the model: {w}" for w in event.outside),
     ]
     alarm: list[Cell] = [(" · ".join(alarms), "bad"), (" · ", "dim")] if alarms else []

@@ -83,7 +83,7 @@ def describe_trial(session: Session, trial: Trial, columns: int) -> Line:
     """Return the most detailed sentence that fits. A violation is the last thing to be cut."""
     if trial.step is None:
         return elide_line(line((make_visible(trial.obstacle), "warn")), columns)
-    alarm = _describe_alarm(session, trial.step, trial.caveat)
+    alarm = _describe_alarm(trial.step, trial.caveat)
     room = columns - line_width(alarm)
     for fields, spelt in DETAIL_LEVELS:
         clauses = _join_clauses([*_list_clauses(trial, trial.step, fields, spelt)])
@@ -93,11 +93,9 @@ def describe_trial(session: Session, trial: Trial, columns: int) -> Line:
     return elide_line(line(*elide_line(sentence, room), *alarm), columns)
 
 
-def _describe_alarm(session: Session, step: StepRecord, caveat: str) -> Line:
+def _describe_alarm(step: StepRecord, caveat: str) -> Line:
     if step.broken:
-        name = step.broken[0][0]
-        label = next((p.label for p in session.properties if p.name == name), "")
-        return line((f" ✗ Violates {make_visible(label or name.replace('_', ' '))}.", "bad"))
+        return line((f" ✗ Violates {make_visible(step.captions[0])}.", "bad"))
     if caveat:
         return line((" It would overtake an earlier message.", "warn"))
     return line((" This breaks an assumption.", "warn")) if step.outside else ()

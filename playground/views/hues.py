@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from functools import lru_cache
 from typing import Literal, get_args, get_origin
 
 from playground.catalog.catalog import ProtocolFile
@@ -22,6 +23,8 @@ PAYLOAD_PATTERN = re.compile(
 COLOURABLE_TAGS = {"", "strong", "now", "code", "good", "name"}
 """The tags whose text may be coloured. The others are meant to be dim, or are warnings."""
 
+MAX_CACHED_LINES = 1024
+
 ARTICLES = {"A", "a", "I"}
 """Values that are also English words."""
 
@@ -33,6 +36,7 @@ class Hues:
         self._values: dict[str, str] = {}
         self._leaders: dict[str, str] = {}
         self._exact = self._prose = re.compile("(?!)")
+        self._paint_line = lru_cache(MAX_CACHED_LINES)(self._paint_cells)
         for command in commands:
             self.learn(command)
 
@@ -67,6 +71,7 @@ class Hues:
                 self._compile()
 
     def _compile(self) -> None:
+        self._paint_line.cache_clear()
         ballot = rf"\(\d+, ?(?P<leader>{_alternation(self._leaders)})\)"
         words = _alternation(self._values)
         alone = rf"(?<![\w.])(?:{words})(?:(?=[₀-₉])|(?![\w.=(✓]))"
@@ -78,8 +83,9 @@ class Hues:
 
     def paint(self, cells: Line, prose: bool = False) -> Line:
         """Colour the values and ballots in a line. In `prose`, "A" may be an article."""
-        if not self._values:
-            return cells
+        return self._paint_line(cells, prose) if self._values else cells
+
+    def _paint_cells(self, cells: Line, prose: bool) -> Line:
         return tuple(part for cell in cells for part in self._paint_cell(cell, prose))
 
     def _paint_cell(self, cell: Cell, prose: bool) -> Iterator[Cell]:

@@ -152,7 +152,7 @@ class Overview:
             if step <= chain.get(b, -1)
         ]
         found += [
-            Landmark(broken.step, "✗", "bad", f"{broken.property} violated", 5)
+            Landmark(broken.step, "✗", "bad", f"{broken.caption} violated", 5)
             for broken in self._last_state().broken
         ]
         return sorted(found, key=lambda m: (m.step, m.weight))

@@ -300,7 +300,7 @@ class PropertyBar(Bar):
 
     def _list_stuck_goals(self) -> list[Cell]:
         stuck = (row for row in self._rows if row.word in ("blocked", "livelock"))
-        return [(f" {row.sign} {_title(row, True)}: {row.word} ", "bad") for row in stuck]
+        return [(f" {row.sign} {make_visible(row.caption)}: {row.word} ", "bad") for row in stuck]
 
     def on_click(self, event: events.Click) -> None:
         event.stop()
@@ -312,11 +312,9 @@ class PropertyBar(Bar):
 
     def _draw_violation(self, columns: int) -> list[Line]:
         first = self.violated[0]
-        name = make_visible(first.label or first.name.replace("_", " ")).upper()
-        if name.startswith("NO"):  # NO DEADLOCK is violated would read as good news
+        name = make_visible(first.caption)
+        if name.lower().startswith("no"):  # No deadlock is violated would read as good news
             name = f'"{name}"'
-        if first.title != first.name:
-            name += f" ({first.name})"
         head = f" ✗ {name} is violated since step {first.step}: {make_visible(first.why)}"
         others = len(self.violated) - 1
         more = f"{others} more: press {key_of('properties')} " if others else ""
@@ -338,50 +336,34 @@ class PropertyBar(Bar):
         """Render the verdict bar without violations: goals, then safety properties that fit."""
         goals = [r for r in self._rows if r.goal]
         safe = [r for r in self._rows if not r.goal]
-        labels = self._label_width(safe, goals) <= columns
-        right = self._right_cells(goals, labels, words=True)
-        if safe and _width(right) + len(f"✓ {len(safe)} properties hold") > columns:
-            right = self._right_cells(goals, labels, words=False)
+        right = self._right_cells(goals, words=True)
+        if _width(right) + len(f"✓ {len(safe)} properties hold") * bool(safe) > columns:
+            right = self._right_cells(goals, words=False)
         used = _width(right)
         left: list[Line] = []
         for index, row in enumerate(safe):
             rest = len(safe) - index - 1
-            size = width(_title(row, labels)) + 4
+            size = width(make_visible(row.caption)) + 4
             reserve = len(f"✓ {rest} more hold  ") if rest else 0
             if used + size + reserve > columns:
                 more = f"{rest + 1} more hold" if left else f"{rest + 1} properties hold"
                 left.append((("✓ ", "good"), (more, "")))
                 break
             used += size
-            left.append((("✓ ", "good"), (_title(row, labels), "")))
+            left.append((("✓ ", "good"), (make_visible(row.caption), "")))
         return [*left, *right]
 
-    def _label_width(self, safe: Sequence[PropertyRow], goals: Sequence[PropertyRow]) -> int:
-        """Return the width needed to show the goals and the first safety property by label.
-
-        It assumes long verdicts, so that the bar does not switch to names in the middle of a run.
-        """
-        parts = [f"✓ {_title(row, label=True)}" for row in safe[:1]]
-        parts += [f"✓ {len(safe) - 1} more hold"] * (len(safe) > 1)
-        parts += [f"↻ {_title(row, label=True)}: livelock" for row in goals]
-        parts += [self._valence.ljust(len("bivalent A|B"))] * bool(self._valence)
-        return sum(width(part) + 2 for part in parts)
-
-    def _right_cells(self, goals: Iterable[PropertyRow], labels: bool, words: bool) -> list[Line]:
+    def _right_cells(self, goals: Iterable[PropertyRow], words: bool) -> list[Line]:
         """Return the goals, with or without their verdict `words`, and the valence."""
         tags = {"reached": "good", "livelock": "bad", "blocked": "bad", "open": "warn"}
         right: list[Line] = []
         for row in goals:
-            tag, title = tags.get(row.word, ""), _title(row, labels)
-            named = [(f"{title}{':' * labels} ", ""), (row.word, tag)] if words else [(title, "")]
+            tag, title = tags.get(row.word, ""), make_visible(row.caption)
+            named = [(f"{title}: ", ""), (row.word, tag)] if words else [(title, "")]
             right.append(((f"{row.sign} ", tag), *named))
         if self._valence:
             right.append(((make_visible(self._valence), "strong"),))
         return right
-
-
-def _title(row: PropertyRow, label: bool) -> str:
-    return make_visible(row.label if label and row.label else row.name)
 
 
 def _width(verdicts: Iterable[Line]) -> int:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from functools import cached_property
 from typing import ClassVar
 
 from playground.session.session import Session
@@ -12,7 +11,7 @@ from playground.tui.keys.actions import key_of
 from playground.tui.widgets.lines import Lines
 from playground.views.pictures import (
     Drawings,
-    drawings,
+    drawing_of,
     fit_pictures,
     is_truncated,
     split_wide_tables,
@@ -34,18 +33,21 @@ class PicturePane(Lines):
         about = (picture.name.replace("_", " ") for picture in session.protocol.pictures)
         super().__init__(id="picture", title=" · ".join(about))
         self._session = session
-        self._moments = session.state, session.state
+        self._state: State | None = None
+        self.drawings: Drawings = ()
         self._whole: tuple[int, list[Line]] = 0, []
 
-    @cached_property
-    def drawings(self) -> Drawings:
-        return drawings(self._session, *self._moments)
-
     def draw(self, before: State, state: State) -> None:
-        """Show the pictures of `state`, marking changes since `before`."""
-        self._moments, self._whole = (before, state), (0, [])
-        vars(self).pop("drawings", None)
-        self.fit_to_size()
+        """Take the pictures of `state`, marking changes since `before`. Then call `fit_to_size`."""
+        pictures = self._session.protocol.pictures
+        if before is self._state:  # as after every single step
+            earlier = [now for now, _ in self.drawings]
+        else:
+            earlier = [drawing_of(picture, before.world) for picture in pictures]
+        current = (drawing_of(picture, state.world) for picture in pictures)
+        self._state, drawings = state, [*zip(current, earlier, strict=True)]
+        if drawings != self.drawings:
+            self.drawings, self._whole = drawings, (0, [])
 
     def measure_size(self, columns: int) -> tuple[int, int]:
         """Return the width and the height of the whole pictures in a pane of at most `columns`."""
@@ -53,9 +55,14 @@ class PicturePane(Lines):
         return max([len(self._title), *map(line_width, lines)]), len(lines) + bool(lines)
 
     def _stack(self, columns: int) -> list[Line]:
-        if self._whole[0] != columns:
+        if self._whole[0] != columns and not self._fits(columns):
             self._whole = columns, stack_pictures(self.drawings, columns)
         return self._whole[1]
+
+    def _fits(self, columns: int) -> bool:
+        """Return whether the lines were drawn for a wider pane, and also suit this one."""
+        drawn, lines = self._whole
+        return max(map(line_width, lines), default=0) <= columns <= drawn
 
     def head(self) -> Line:
         return justify(line((self._title, "title")), line((self._remark, "dim")), self.columns)

@@ -86,7 +86,7 @@ class Stage(Lines):
         """Return the rows that the stage needs on a screen that can spare at most `limit`."""
         if limit != self._limit:
             self._limit, self._layout = limit, None
-        return Needs(*(rows + self._caption_rows for rows in self.arrange(columns).measure()))
+        return Needs(*(rows + self._caption_rows for rows in self.arrange(columns).needs))
 
     @property
     def _caption_rows(self) -> int:

@@ -8,6 +8,7 @@ from textual.geometry import Region
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.styled_text import line
+from playground.tui.keys.actions import key_of
 from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
 from playground.tui.widgets.picture import PicturePane
 from playground.tui.widgets.spacetime import SpaceTime
@@ -42,7 +43,9 @@ class RequestPane(Lines, can_focus=False):
 
     def fit_to_size(self) -> None:
         if not self.hidden:
-            listed = request_lines(self._selection.state, self.columns - 2, self.rows)
+            listed = request_lines(
+                self._selection.state, self.columns - 2, self.rows, key_of("again")
+            )
             self.show([line(" ", *cells) for _, cells in listed])
 
 
@@ -82,6 +85,7 @@ class StagePanes:
         step = self.selection.state.step
         self.stage.redraw(self.diagram.step_log[step].event if step else None)
         self.requests.fit_to_size()
+        self.picture.fit_to_size()
 
     def make_plan(self, area: Region, limit: int, requests: bool) -> Plan:
         """Share an area that has `limit` rows unless a violation or a question takes some."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import lru_cache
 from typing import NamedTuple
 
 from playground.core import Fire
@@ -92,31 +93,33 @@ def draw_body(scene: Scene, view: NodeView, rest: str, columns: int, rows: int) 
     names = max((width(row.name) for row in view.rows), default=0)
     for index, row in enumerate(view.rows):
         rank = CHANGED if row.was is not None else MAIN if index < MAIN_FIELDS else OTHER
-        entries.append(Entry(_draw_field(scene, view, row, names, columns), rank))
+        cells = _draw_field(row, view.up, scene.look.detailed, names, columns)
+        entries.append(Entry(scene.hues.paint(cells), rank))
     entries += list_extras(scene, view, columns)
     ranked = sorted(range(len(entries)), key=lambda index: entries[index].rank)
     return [entries[index] for index in sorted(ranked[: max(rows, 0)])]
 
 
-def _draw_field(scene: Scene, view: NodeView, row: VariableRow, names: int, columns: int) -> Line:
+@lru_cache(maxsize=512)
+def _draw_field(row: VariableRow, up: bool, detailed: bool, names: int, columns: int) -> Line:
     """Draw "promised ▸(1,p2)". Values line up, unless one needs more space."""
-    changed = row.was is not None and view.up
-    disk = line(("■" if row.stable else " ", "dim")) if scene.look.detailed else ()
+    changed = row.was is not None and up
+    disk = line(("■" if row.stable else " ", "dim")) if detailed else ()
     columns -= len(disk)
     name = row.name.replace("_", " ")
     name = clip(name, max(columns - 1 - min(width(row.now), MIN_VALUE_COLUMNS), columns // 3))
-    value = draw_value(scene, view, row, columns - width(name) - 1)
+    value = draw_value(row, up, columns - width(name) - 1)
     name = pad(name, max(min(names + 1, columns - line_width(value) - 1), width(name)))
     cells = line(*disk, (f"{name}{'▸' if changed else ' '}", "now" if changed else "dim"), *value)
-    was = line(*cells, (f" ← {row.was}", "old")) if changed and scene.look.detailed else cells
+    was = line(*cells, (f" ← {row.was}", "old")) if changed and detailed else cells
     return was if line_width(was) <= columns + len(disk) else cells
 
 
-def draw_value(scene: Scene, view: NodeView, row: VariableRow, columns: int) -> Line:
+def draw_value(row: VariableRow, up: bool, columns: int) -> Line:
     text = fit_value(row, columns)
     text = clip(row.now, columns) if text == "…" else text
-    tag = "dim" if not view.up else "now" if row.was is not None else "dim" if text == "-" else ""
-    return scene.hues.paint(line((text, tag)))
+    tag = "dim" if not up else "now" if row.was is not None else "dim" if text == "-" else ""
+    return line((text, tag))
 
 
 def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[Entry]:

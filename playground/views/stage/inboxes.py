@@ -122,7 +122,7 @@ class InboxLayout:
             name = f"{row.name.replace('_', ' ')}{'▸' if changed else ' '}"
             free = columns - sum(line_width(cells) + 2 for cells in shown.values()) - width(name)
             if (changed or row.now != "-") and free >= min(width(row.now), MIN_VALUE_COLUMNS):
-                value = draw_value(self._scene, view, row, min(VALUE_COLUMNS, free))
+                value = self._scene.hues.paint(draw_value(row, view.up, min(VALUE_COLUMNS, free)))
                 shown[index] = line((name, "now" if changed else "dim"), *value)
         cells = (cell for index in sorted(shown) for cell in (*shown[index], ("  ", "")))
         return elide_line(line(*cells), columns)

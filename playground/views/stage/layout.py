@@ -1,11 +1,12 @@
 """Chooses the stage's layout for a screen, measures it and draws it.
 
-The layout and the size of the cards depend only on the screen and the nodes. A change in the number
-of messages therefore never moves a card.
+The layout and the places of the cards depend only on the screen and the nodes. A change in the
+number of messages therefore never moves a card.
 """
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import NamedTuple
 
 from playground.views.stage.inboxes import InboxLayout
@@ -13,7 +14,8 @@ from playground.views.stage.scene import Deck, Scene
 from playground.views.stage.surface import StageDrawing, Surface
 from playground.views.stage.wires import CardRow, WireLayout, arrange_cards, count_wire_rows
 
-MAX_CARD_ROWS = 8
+MIN_CARD_ROWS, MAX_CARD_ROWS = 4, 8
+"""The height to which cards shrink to show more messages, and their full height."""
 
 ROOMY_ROWS = 26
 """The limit from which the wires get the larger of their two usual heights."""
@@ -47,7 +49,8 @@ class StageLayout:
         room = 0 if scene.look.detailed else limit * 3 // 4
         self._step = max(min(room // len(scene.views), 2), 1)
 
-    def measure(self) -> Needs:
+    @cached_property
+    def needs(self) -> Needs:
         if self._cards is None:
             shared = len(self._decks) < len(self._scene.views)  # their number changes at every step
             rows = self._limit if shared else self._fixed + len(self._decks) * self._step
@@ -60,7 +63,12 @@ class StageLayout:
         return Needs(top + max(least, 2), top + max(wired, 2), top + usual)
 
     def draw(self, rows: int) -> StageDrawing:
+        """Draw the stage. With fewer rows than it needs, the cards give up some of theirs."""
         surface = Surface(self._columns, rows, self._scene.look.plain)
         if self._cards is None:
-            return InboxLayout(self._scene, self._decks, self._step, surface).draw(rows)
-        return WireLayout(self._scene, self._decks, self._cards, surface).draw(rows)
+            step = self._step if self.needs.least <= rows else 1
+            return InboxLayout(self._scene, self._decks, step, surface).draw(rows)
+        tall = self._cards.rows
+        shortened = min(max(tall + rows - self.needs.least, MIN_CARD_ROWS), tall, rows - 1)
+        cards = self._cards._replace(rows=max(shortened, 1))
+        return WireLayout(self._scene, self._decks, cards, surface).draw(rows)

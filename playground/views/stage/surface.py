@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from functools import lru_cache
 from itertools import groupby
 from typing import NamedTuple
 
@@ -30,16 +31,13 @@ class Surface:
             return
         if self.plain:
             fill = "inverse" if fill in INVERTED_FILLS else ""
-        for text, tag in cells:
-            if fill:
-                tag = f"{'' if fill == 'inverse' else tag}{FILL_SEPARATOR}{fill}"
-            chars = _split_columns(text)
-            start, end = max(x, 0), min(x + len(chars), self.columns)
-            if start < end:
-                self._write(y, start, chars[start - x : end - x], tag)
-            x += len(chars)
+        chars, tags = _spread_line(cells, fill)
+        start, end = max(x, 0), min(x + len(chars), self.columns)
+        if start < end:
+            self._write(y, start, chars[start - x : end - x])
+            self._tags[y][start:end] = tags[start - x : end - x]
 
-    def _write(self, y: int, start: int, chars: Sequence[str], tag: str) -> None:
+    def _write(self, y: int, start: int, chars: Sequence[str]) -> None:
         """Overwrite columns, and blank the other half of any wide character that this splits."""
         row, end = self._chars[y], start + len(chars)
         if start and not row[start]:
@@ -50,7 +48,6 @@ class Surface:
         row[start] = row[start] or " "
         if width(row[end - 1]) > 1:
             row[end - 1] = " "
-        self._tags[y][start:end] = [tag] * len(chars)
 
     def text(self, x: int, y: int, text: str, tag: str) -> None:
         self.put(x, y, ((text, tag),))
@@ -75,9 +72,21 @@ class Surface:
         return [*map(_join_runs, copy._chars, copy._tags)]
 
 
+@lru_cache(maxsize=2048)
+def _spread_line(cells: Line, fill: str) -> tuple[list[str], list[str]]:
+    """Return the character and the tag of each column."""
+    chars: list[str] = []
+    tags: list[str] = []
+    for text, tag in cells:
+        chars += _split_columns(text)
+        whole = f"{'' if fill == 'inverse' else tag}{FILL_SEPARATOR}{fill}" if fill else tag
+        tags += [whole] * (len(chars) - len(tags))
+    return chars, tags
+
+
 def _split_columns(text: str) -> Sequence[str]:
     """Return a string for each column: "" is the second half of a wide character."""
-    if text.isascii() or (width(text) == len(text) and max(text) < "\u2e80" and text.isprintable()):
+    if text.isascii():
         return text
     columns: list[str] = []
     for char in text:
