@@ -31,24 +31,25 @@ from playground.views.view import describe_assumptions, node_view, property_rows
 
 SYMBOL_HELP = (
     ("- {} ()", "no value; an empty set or map; an empty list"),
-    ("■", "a field on disk: it survives a crash"),
-    ("▸ ←", "a field that has just changed, and its previous value"),
+    ("■", "in the details, a field on disk: it survives a crash"),
+    ("▸ ←", "a field that has just changed; in the details, its previous value"),
     ("+6", "entries that do not fit; enter on the node shows them"),
     ("2/3", "votes received, and votes needed for a quorum"),
     ("▰▰▱", "the time left on a timer in a live run"),
     ("+{ } -{ }", "entries just added to and removed from a long collection"),
     ("◷ +2", "a timer, with its deadline on the node's clock; two more timers are set"),
-    ("★", "what the node decided; in the diagram, any output; in the cluster view, a leader"),
-    ("┃ ○─▶", "in the cluster view: a partition, and messages from ○ to each arrowhead"),
+    ("★", "a node that considers itself leader; in the diagram, an output"),
+    ("┗━▲", "the path of the selected message, from its sender to its receiver"),
+    ("║", "a partition"),
+    ("↺ 3×", "a message from a node to itself; three equal messages"),
     ("✖ ┊", "a crashed node"),
-    ("☠", "a Byzantine node: you control it and hold its keys"),
+    ("☠", "a Byzantine node, whose keys you hold; a forged or edited message"),
     ("✂", "a node that will crash in the middle of its next step"),
     ("● ○", "in the diagram: a node ran; it ignored or rejected the message"),
     ("╌", "in the diagram: a message that was overtaken, or has missed its round"),
     ("×", "a lost message"),
     ("‶", "a duplicated or replayed message"),
-    ("!", "a forgery"),
-    ("~", "an edit"),
+    ("! ~", "in the table and the diagram: a forgery, an edit"),
     ("‖", "a held message"),
     ("◆ ↑ ↓ ·", "in the diagram: the selected step, its causes, its effects, concurrent steps"),
     ("═ ─ ║", "links are cut; links are healed; a partition is in effect"),
@@ -57,10 +58,11 @@ SYMBOL_HELP = (
     ("⚑ ┴", "a bookmark; another branch forks here"),
     ("█▌", "in the zoomed-out diagram: how many steps the node took"),
     ("┄", "a round has ended, or time has passed"),
-    ("✓ ✗", "holds or reached; violated"),
-    ("⊘", "blocked: not even a fair run reaches the goal"),
+    ("✓ ✗", "decided, answered, holds or reached; refused, lost or violated"),
+    ("⊘", "a message that cannot arrive; a goal that not even a fair run reaches"),
     ("↻", "livelock: the run repeats a cycle without progress"),
-    ("…", "open: not reached yet"),
+    ("…", "a pending request; a goal that is not reached yet"),
+    ("–", "a request that changed nothing, or came after the decision"),
     ("bivalent A|B", "either can still be decided, by messages in flight and at most one timeout"),
     ("A-valent", "within the same bounds, only A can still be decided"),
     ("valence ?", "the valence was not determined within 200,000 states"),
@@ -72,9 +74,10 @@ KEY_COLUMNS = 13
 """The minimum width of the key column on a help page."""
 
 PANE_HELP = {
-    "nodes": "The state of each node. ■ marks a field on disk, ▸ a change and ← the previous "
-    "value. Node keys act on the selected node. Click to select a node, double-click for its "
-    "details, or right-click for its actions.",
+    "stage": "A card for each node, and a wire for each send, with the message below its receiver. "
+    "Message keys act on the blue message, and node keys on its receiver or on the selected card. "
+    "Click to select a message, node or timer, double-click to deliver, inspect or fire it, "
+    "ctrl-click to mark, or right-click for other actions.",
     "picture": "The protocol as a lecturer would draw it, such as ballots against acceptors, or "
     "operations over time. Recent changes are marked.",
     "queue": "The messages in flight, with the reason if one cannot be delivered. Ages are in "
@@ -106,7 +109,8 @@ def pane_help(pane: Widget | None) -> list[Item]:
         Item(line((f"  {k:<{longest}}", "key"), description), "", 16)
         for k, description in keys.items()
     ]
-    return [*items, *map(_term_item, pane.terms if isinstance(pane, NarrationPane) else ())]
+    terms = dict.fromkeys(term for each in pane.screen.query(NarrationPane) for term in each.terms)
+    return [*items, *map(_term_item, terms)]
 
 
 class _Row(NamedTuple):
@@ -146,7 +150,7 @@ def help_page(actions: Iterable[UserAction], pane: Widget | None = None) -> list
     if pane is not None:
         items.append(Item(line(("Lists", "strong"))))
         moving = f"  {'↑ ↓ home end':<{keys}} "
-        items.append(Item(line((moving, "key"), "move; ", ("tab ", "key"), "next pane")))
+        items.append(Item(line((moving, "key"), "move; ", ("shift+tab ", "key"), "next pane")))
     items += _command_items(rows)
     items.append(Item(line(("Symbols", "strong"))))
     for sign, meaning in SYMBOL_HELP:

@@ -286,7 +286,7 @@ class ScriptNarrator(Questions):
             return Page([], [], [reason, *map(failure_line, failed)])
         if not playback.done:
             start = line((f"{key_of('next')} ", "key"), "starts the script.")
-            return Page([], self.current_text(), [start] * bool(playback.total))
+            return Page([], [*self.current_text(), *[start] * bool(playback.total)], [])
         over = playback.done == playback.total and not self.open
         return Page(
             recap(playback.scenario, playback.done) if self._preloaded else [],

@@ -15,6 +15,7 @@ from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.styled_text import Line, line_width
+from playground.tui.widgets.ascii_filter import AsciiFilter
 from playground.tui.widgets.lines import Lines
 from playground.views.hues import Hues
 from playground.views.selection import Selection, Target
@@ -94,8 +95,11 @@ class Stage(Lines):
 
     @property
     def _plain_look(self) -> bool:
-        """Whether backgrounds cannot be told apart, as without colours or with only sixteen."""
-        return self.is_attached and (self.app.no_color or self.app.native_ansi_color)
+        """Whether the terminal may not tell backgrounds apart, so that cards need frames."""
+        if not self.is_attached:
+            return False
+        in_ascii = any(isinstance(each, AsciiFilter) for each in self.get_line_filters())
+        return in_ascii or self.app.no_color or self.app.native_ansi_color
 
     def arrange(self, columns: int) -> StageLayout:
         if self._layout is None or self._layout[0] != columns:

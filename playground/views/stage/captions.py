@@ -42,6 +42,10 @@ def describe_step(step: StepRecord) -> Line:
         cells = line("The timer ", what, " fired at ", node)
     elif step.action in NODE_VERBS and "after=" not in step.command:
         cells = line(node, f" {NODE_VERBS[step.action]}")
+    elif step.action in ("cut", "heal"):
+        links = make_visible(step.command.partition(" ")[2])
+        verb = "cut" if step.action == "cut" else "healed"
+        cells = line(f"The network was {verb}", ": " * bool(links), (links, "strong"))
     else:
         cells = line(NETWORK_SENTENCES.get(step.action) or (make_visible(step.command), "code"))
     return line(*cells, (f"; {make_visible(step.note)}" if step.note else "", "warn"), ".")

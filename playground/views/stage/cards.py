@@ -22,8 +22,8 @@ URGENT, CHANGED, RESULT, MAIN, TIMER, OTHER = range(6)
 MAIN_FIELDS = 3
 """The number of fields that come before a timer."""
 
-MIN_VALUE_COLUMNS = 6
-"""The width for which a value may shorten its field's name."""
+MIN_VALUE_COLUMNS, SHORT_VALUE_COLUMNS = 6, 8
+"""The width for which a long value may shorten its field's name, and that of a short value."""
 
 
 class Entry(NamedTuple):
@@ -107,7 +107,9 @@ def _draw_field(row: VariableRow, up: bool, detailed: bool, names: int, columns:
     disk = line(("■" if row.stable else " ", "dim")) if detailed else ()
     columns -= len(disk)
     name = row.name.replace("_", " ")
-    name = clip(name, max(columns - 1 - min(width(row.now), MIN_VALUE_COLUMNS), columns // 3))
+    # A short value, such as a ballot, says nothing unless it is whole.
+    needed = width(row.now) if width(row.now) <= SHORT_VALUE_COLUMNS else MIN_VALUE_COLUMNS
+    name = clip(name, max(columns - 1 - needed, columns // 3))
     value = draw_value(row, up, columns - width(name) - 1)
     name = pad(name, max(min(names + 1, columns - line_width(value) - 1), width(name)))
     cells = line(*disk, (f"{name}{'▸' if changed else ' '}", "now" if changed else "dim"), *value)

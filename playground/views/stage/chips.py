@@ -110,31 +110,41 @@ class ChipMaker:
         return line(*signs, " " * bool(signs), (who, "dim"), (count, "strong"))
 
     def _fit_content(self, name: str, parts: tuple[str, ...], columns: int) -> tuple[str, bool]:
-        """Shorten a label, and return whether it still differs from those of the same name."""
+        """Shorten a label, and return whether it still differs from those of the same name.
+
+        One that does not ends with an ellipsis.
+        """
         whole = SEPARATOR.join(parts)
         if width(whole) <= columns:
             return whole, True
         others = [other for _, other in self._labels.get(name, ()) if other != parts]
-        fitting = [text for text in self._shorten(parts, others) if 0 < width(text) <= columns]
-        for text in fitting:
-            words = {*text.split()} - {"·"}
-            if all(words - {*" ".join(other).split()} for other in others):
-                return text, True
-        return fitting[0] if fitting else "", not others
+        values = [text for text, tag in self._scene.hues.paint(line(whole)) if tag in HUES]
 
-    def _shorten(self, parts: tuple[str, ...], others: list[tuple[str, ...]]) -> Iterator[str]:
-        """Yield ever shorter labels. Values and what differs from `others` are the last to go."""
-        paint = self._scene.hues.paint
-        values = [text for part in parts for text, tag in paint(line(part)) if tag in HUES]
-        differing = [part for part in parts if any(part not in other for other in others)]
-        valued = [part for part in parts if any(value in part for value in values)]
-        for kept in ([*parts[:1], *differing, *valued], [*differing, *valued], differing):
-            chosen = [part for part in parts if part in kept]
-            yield from (SEPARATOR.join(chosen), " ".join(chosen))
-        yield from (*differing, *valued)
-        words = [word for part in differing for word in part.split()]
-        unique = [w for w in words if any(w not in " ".join(other).split() for other in others)]
-        yield from (" ".join(unique), *values[::-1], *unique, *parts[:1])
+        def rate(text: str) -> tuple[bool, bool]:
+            words = {*text.split()} - {"·"}
+            distinct = all(words - {*" ".join(other).split()} for other in others)
+            return any(value in text for value in values), distinct
+
+        fitting = [text for text in _shorten(parts, others, values) if 0 < width(text) <= columns]
+        best = max(fitting, key=rate, default="")
+        distinct = rate(best)[1]
+        return best if distinct or width(best) >= columns else f"{best}…", distinct
+
+
+def _shorten(
+    parts: tuple[str, ...], others: list[tuple[str, ...]], values: list[str]
+) -> Iterator[str]:
+    """Yield ever shorter labels. Values and what differs from `others` are the last to go."""
+    differing = [part for part in parts if any(part not in other for other in others)]
+    valued = [part for part in parts if any(value in part for value in values)]
+    for kept in ([*parts[:1], *differing, *valued], [*differing, *valued], differing):
+        chosen = [part for part in parts if part in kept]
+        yield from (SEPARATOR.join(chosen), " ".join(chosen))
+    yield from (*differing, *valued)
+    words = [word for part in differing for word in part.split()]
+    unique = [w for w in words if any(w not in " ".join(other).split() for other in others)]
+    yield " ".join(dict.fromkeys([*values[-1:], *unique]))
+    yield from (" ".join(unique), *values[::-1], *unique, *parts[:1])
 
 
 def merge_equal(flights: Iterable[InFlightMessage]) -> list[list[InFlightMessage]]:
