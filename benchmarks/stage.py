@@ -9,7 +9,7 @@ and a heal. The panes are laid out as the play screen does it, but without a ter
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
@@ -23,7 +23,7 @@ from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text.errors import BadInput
-from playground.text.styled_text import line, plain_text, wrap
+from playground.text.styled_text import Line, line, plain_text, wrap
 from playground.tui.screens.play_layout import BAR_ROWS, ROOMY_ROWS
 from playground.tui.screens.play_story import reserve_story_rows, split_story
 from playground.tui.session.narrator import ScriptNarrator
@@ -63,12 +63,13 @@ class Frame(NamedTuple):
 
     @property
     def tells_apart(self) -> bool:
-        """Whether the chips of deliverable messages with different labels differ."""
-        state, labels = self.panes.selection.state, {}
+        """Whether chips for different deliverable messages differ, or show that they are cut."""
+        state, labels = self.panes.selection.state, dict[object, object]()
         for chip in self.drawing.chips:
             flight = state.flights[chip.keys[0]]
             text, label = tuple(map(plain_text, chip.lines)), split_label(flight.envelope.message)
-            if not why_not_deliverable(state, flight) and labels.setdefault(text, label) != label:
+            exempt = why_not_deliverable(state, flight) or "…" in "".join(text)
+            if not exempt and labels.setdefault(text, label) != label:
                 return False
         return True
 
@@ -94,7 +95,7 @@ class Frame(NamedTuple):
 def lay_out(opened: OpenSession, narrator: ScriptNarrator, panes: StagePanes, size: Size) -> Frame:
     columns, rows = size
 
-    def count_rows(paragraphs):
+    def count_rows(paragraphs: Sequence[Line]) -> int:
         return sum(len(wrap(each, columns - FRAME_COLUMNS)) for each in paragraphs)
 
     state, story = panes.selection.state, reserve_story_rows(narrator, *size)
@@ -129,15 +130,15 @@ def play_freely(session: Session) -> Iterator[range]:
         yield range(first + 1, session.state.step + 1)
 
 
-def list_frames(name: str, scripted: bool) -> Iterator[Frame]:
-    """Yield each state of a scenario, or of a protocol's free play, on both screens."""
+def list_frames(name: str, scripted: bool, most: int = MAX_STATES) -> Iterator[Frame]:
+    """Yield the states of a scenario, or of a protocol's free play, on both screens."""
     playback = Playback(scenario.load(scenarios.find(name))) if scripted else None
     session = playback.session if playback else Session(catalog.load(name))
     opened = OpenSession(session, playback, Journal(Path()))
     narrator = ScriptNarrator(opened)
     panes = {size: StagePanes(session, opened.hues) for size in WANTED}
     for steps in play_script(playback) if playback else play_freely(session):
-        for step in steps[:: len(steps) // MAX_STATES + 1]:
+        for step in steps[:: len(steps) // most + 1]:
             for size, each in panes.items():
                 each.stage.show_state(
                     session.history.at(max(step - 1, 0)), session.history.at(step)
