@@ -14,7 +14,10 @@ class Deliver(Record):
 
 
 class Drop(Record):
+    """Lose an envelope. On a FIFO link, `position` counts the equal envelopes ahead of it."""
+
     envelope: Envelope
+    position: int = 0
 
 
 class Duplicate(Record):
@@ -36,10 +39,13 @@ class Forge(Record):
 
 
 class Edit(Record):
-    """Replace the message in an envelope that is in flight."""
+    """Replace the message in an envelope that is in flight. On a FIFO link it keeps its place,
+    and `position` counts the equal envelopes ahead of it.
+    """
 
     envelope: Envelope
     message: Message
+    position: int = 0
 
 
 class Fire(Record):

@@ -35,6 +35,14 @@ def as_forged(world: World, envelope: Envelope) -> Envelope:
     return replace(envelope, genuine=not tagged, path=path)
 
 
+def forge_envelope(world: World, wanted: Envelope) -> tuple[World, Envelope]:
+    """Return the world and the forgery. The world is marked as tampered, unless the forgery fails
+    authentication.
+    """
+    forgery = as_forged(world, wanted)
+    return replace(world, tampered=world.tampered or forgery.genuine), forgery
+
+
 def corrupt_node(world: World, pid: Pid, strategy: type[Role] | None) -> World:
     """Corrupt a node. With a strategy, it keeps its fields but runs the strategy's handlers."""
     node = world.nodes[pid]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from functools import lru_cache
+from functools import lru_cache, reduce
 
 from playground.core.errors import NotEnabled
 from playground.core.persistent import PersistentMap
@@ -48,6 +48,10 @@ class Bag(Record):
         counts = self.counts
         return Bag(counts.set(envelope, counts.get(envelope, 0) + 1))
 
+    def swap(self, envelope: Envelope, position: int, others: tuple[Envelope, ...]) -> Bag:
+        """Replace one copy of `envelope` with `others`. Copies have no position here."""
+        return reduce(Bag.put, others, self.take(envelope))
+
     def take(self, envelope: Envelope) -> Bag:
         counts = self.counts
         copies = counts.get(envelope, 0)
@@ -90,12 +94,19 @@ class Fifo(Record):
 
     def take(self, envelope: Envelope) -> Fifo:
         """Remove the oldest copy of `envelope`, wherever it is in its queue."""
+        return self.swap(envelope, 0, ())
+
+    def swap(self, envelope: Envelope, position: int, others: tuple[Envelope, ...]) -> Fifo:
+        """Put `others` in the place of the copy of `envelope` that follows `position` older ones."""
         link = envelope.src, envelope.dst
-        queue = list(self.links.get(link, ()))
-        if envelope not in queue:
-            raise NotEnabled(f"{envelope} is not in flight")
-        queue.remove(envelope)
-        return Fifo(self.links.set(link, tuple(queue)) if queue else self.links.delete(link))
+        queue, at = self.links.get(link, ()), -1
+        try:
+            for _ in range(position + 1):
+                at = queue.index(envelope, at + 1)
+        except ValueError:
+            raise NotEnabled(f"{envelope} is not in flight") from None
+        queue = queue[:at] + others + queue[at + 1 :]
+        return Fifo(self.links.set(link, queue) if queue else self.links.delete(link))
 
     def count(self, envelope: Envelope) -> int:
         return self.links.get((envelope.src, envelope.dst), ()).count(envelope)

@@ -26,7 +26,7 @@ from playground.core.actions import (
     SetClock,
     Tick,
 )
-from playground.core.adversary import as_forged, corrupt_node
+from playground.core.adversary import corrupt_node, forge_envelope
 from playground.core.capacity import require_capacity
 from playground.core.choices import (
     ONE_CHOICE_MESSAGE,
@@ -148,8 +148,8 @@ def perform(world: World, action: Action) -> Step:
             return _react(
                 record_ask(world, action), pid, what, path=_input_path(world.nodes[pid], what)
             )
-        case Drop(envelope):
-            return Step(replace(world, network=world.network.take(envelope)))
+        case Drop(envelope, position):
+            return Step(replace(world, network=world.network.swap(envelope, position, ())))
         case Duplicate(envelope):
             world.network.take(envelope)
             return _put_in_flight(world, envelope)
@@ -157,10 +157,12 @@ def perform(world: World, action: Action) -> Step:
             return _put_in_flight(world, envelope)
         case Forge(envelope):
             require_known(world, envelope.dst)
-            return _inject(world, envelope)
-        case Edit(envelope, message):
-            rest = replace(world, network=world.network.take(envelope))
-            return _inject(rest, replace(envelope, message=message))
+            return _put_in_flight(*forge_envelope(world, envelope))
+        case Edit(envelope, message, position):
+            world.network.take(envelope)
+            world, edited = forge_envelope(world, replace(envelope, message=message))
+            network = world.network.swap(envelope, position, (edited,))
+            return Step(replace(world, network=network), sent=(edited,))
         case Crash(pid, None):
             require_up(world, pid)
             return Step(_crash(world, pid, world.nodes[pid]))
@@ -389,14 +391,6 @@ def _cut_links(world: World, links: frozenset[tuple[Pid, Pid]]) -> Step:
     world = replace(world, cuts=world.cuts | links)
     lost = tuple(e for e in world.network if is_dropped_by_partition(world, e))
     return Step(remove_envelopes(world, lost), lost=lost)
-
-
-def _inject(world: World, wanted: Envelope) -> Step:
-    """Put a forged envelope in flight. The run is marked as tampered, unless the forgery fails
-    authentication.
-    """
-    forgery = as_forged(world, wanted)
-    return _put_in_flight(replace(world, tampered=world.tampered or forgery.genuine), forgery)
 
 
 def _put_in_flight(world: World, envelope: Envelope) -> Step:

@@ -29,6 +29,7 @@ class InFlightMessage(Record):
     depth   message delays on its longest causal chain, including its own
     writes  disk writes on its longest causal chain
     origin  "" if a node sent it; "copy of m3", "forged", "edited from m3", "replay of m3"
+    place   on a FIFO link, the key of the message whose place an edited one has taken
     """
 
     key: int
@@ -40,6 +41,12 @@ class InFlightMessage(Record):
     writes: int
     origin: str = ""
     held: bool = False
+    place: int | None = None
+
+    @property
+    def order(self) -> int:
+        """Orders the messages of a link as they arrive."""
+        return self.key if self.place is None else self.place
 
     @property
     def name(self) -> str:
@@ -102,7 +109,9 @@ class State(Record):
     discards: int = 0  # steps whose handler failed after tampering
 
     def in_flight(self) -> list[InFlightMessage]:
-        """Return the messages in flight, oldest first."""
+        """Return the messages in flight, oldest first, and so in the order of each FIFO link."""
+        if self.world.rules.model.fifo:
+            return sorted(self.flights.values(), key=lambda flight: flight.order)
         return [self.flights[key] for key in sorted(self.flights)]
 
     def flight(self, name: str) -> InFlightMessage | None:

@@ -133,11 +133,14 @@ def advance(state: State, requested: Any, monitor: Monitor) -> Transition:
     """Apply an action and return the transition. Raises NotEnabled or HandlerFailed."""
     flight: InFlightMessage | None = None
     match requested:
-        case MessageAction("deliver" | "drop" | "duplicate" as verb, key):
+        case MessageAction("drop", key):
+            flight = _find_flight(state, key)
+            action: Action = Drop(flight.envelope, _count_copies_ahead(state, flight))
+        case MessageAction("deliver" | "duplicate" as verb, key):
             flight = _find_flight(state, key)
             if verb == "deliver" and flight.held:
                 raise NotEnabled(f"{flight.name} is held; release it first")
-            action = _ACTIONS[verb](flight.envelope)
+            action = (Deliver if verb == "deliver" else Duplicate)(flight.envelope)
         case MessageAction(verb, key):
             marked = replace(_find_flight(state, key), held=verb == "hold")
             flights = state.flights.set(key, marked)
@@ -145,7 +148,7 @@ def advance(state: State, requested: Any, monitor: Monitor) -> Transition:
             return Transition(after, None, Step(state.world))
         case EditInFlight(key, message):
             flight = _find_flight(state, key)
-            action = Edit(flight.envelope, message)
+            action = Edit(flight.envelope, message, _count_copies_ahead(state, flight))
         case ReplayMessage(_, envelope, to):
             action = Replay(envelope) if to is None else Forge(envelope)
         case _:
@@ -176,7 +179,12 @@ def _update_clock(before: State, action: Action, step: Step, after: State) -> St
     return after if same else replace(after, clock=clock, reports=reports)
 
 
-_ACTIONS: dict[str, Any] = {"deliver": Deliver, "drop": Drop, "duplicate": Duplicate}
+def _count_copies_ahead(state: State, flight: InFlightMessage) -> int:
+    """Return how many equal messages precede this one on a FIFO link."""
+    if not state.world.rules.model.fifo or state.world.network.count(flight.envelope) == 1:
+        return 0
+    copies = (f for f in state.flights.values() if f.envelope == flight.envelope)
+    return sum(copy.order < flight.order for copy in copies)
 
 
 def _find_flight(state: State, key: int) -> InFlightMessage:
@@ -200,7 +208,8 @@ def _record_step(
         case Duplicate() if flight is not None:
             after = _put_duplicate(after, flight, f"copy of {flight.name}")
         case Edit() if flight is not None:
-            after = _put_in_flight(after, step.sent[0], base, f"edited from {flight.name}")
+            place = flight.order if state.world.rules.model.fifo else None
+            after = _put_in_flight(after, step.sent[0], base, f"edited from {flight.name}", place)
         case Replay() | Forge() if isinstance(requested, ReplayMessage):
             after = _put_in_flight(
                 after, step.sent[0], Depth(1, 0), f"replay of m{requested.number}"
@@ -295,11 +304,13 @@ def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envel
 ZERO_DEPTH = Depth()
 
 
-def _put_in_flight(state: State, envelope: Envelope, depth: Depth, origin: str) -> State:
+def _put_in_flight(
+    state: State, envelope: Envelope, depth: Depth, origin: str, place: int | None = None
+) -> State:
     """Put a message in flight under a new id."""
     number = state.numbers + 1
     flight = InFlightMessage(
-        state.keys, number, 0, envelope, state.step, depth.delays, depth.writes, origin
+        state.keys, number, 0, envelope, state.step, depth.delays, depth.writes, origin, place=place
     )
     return replace(
         state, flights=state.flights.set(state.keys, flight), keys=state.keys + 1, numbers=number
@@ -312,7 +323,13 @@ def _put_duplicate(state: State, flight: InFlightMessage, origin: str) -> State:
         (f.primes for f in state.flights.values() if f.number == flight.number), default=0
     )
     copy = replace(
-        flight, key=state.keys, primes=primes, step=state.step, origin=origin, held=False
+        flight,
+        key=state.keys,
+        primes=primes,
+        step=state.step,
+        origin=origin,
+        held=False,
+        place=None,
     )
     return replace(state, flights=state.flights.set(state.keys, copy), keys=state.keys + 1)
 
