@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from playground.core.errors import NotEnabled
 from playground.core.network import Envelope
 from playground.core.world import World
 from playground.protocol import Pid, Role
 from playground.protocol.crypto import Tagged, needed, seal
-from playground.protocol.roles import outspoken, taker, turned
+from playground.protocol.roles import kinds, outspoken, taker, turned
 from playground.values import replace, text
 
 
@@ -41,6 +43,11 @@ def forge_envelope(world: World, wanted: Envelope) -> tuple[World, Envelope]:
     """
     forgery = as_forged(world, wanted)
     return replace(world, tampered=world.tampered or forgery.genuine), forgery
+
+
+def find_traitors(nodes: Iterable[Role]) -> frozenset[Pid]:
+    """Return the nodes with a role or layer that is declared with `@breaks(byzantine=True)`."""
+    return frozenset(n.pid for n in nodes if any(hasattr(k, "__byzantine__") for k in kinds(n)))
 
 
 def corrupt_node(world: World, pid: Pid, strategy: type[Role] | None) -> World:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from playground.core.actions import (
     Action,
@@ -21,20 +21,41 @@ from playground.core.actions import (
     SetClock,
     Tick,
 )
+from playground.core.crash_bounds import crash_groups
 from playground.core.network import Envelope
 from playground.core.step import Step
 from playground.core.world import World
 from playground.protocol import Pid
-from playground.protocol.model import Assumption
+from playground.protocol.model import Assumption, CrashGroup
 from playground.protocol.roles import kinds
 from playground.values import Record, text
 
 
 class Breach(Record):
-    """A violated assumption with a description, such as "drop on a reliable link"."""
+    """A violated assumption with a description, such as "drop on a reliable link".
+
+    excess  if the description is a running total, such as "3 crashes > 1", by how much it exceeds
+            the bound; otherwise 0
+    """
 
     assumption: Assumption
     what: str
+    excess: int = 0
+
+
+def merge_breaches(breaches: Iterable[Breach]) -> list[Breach]:
+    """Return each breach once, in order, and only the worst of an assumption's running totals."""
+    merged: dict[object, Breach] = {}
+    for breach in breaches:
+        key = breach.assumption if breach.excess else breach
+        if key not in merged or merged[key].excess < breach.excess:
+            merged[key] = breach
+    return list(merged.values())
+
+
+def describe_breaches(breaches: Iterable[Breach]) -> list[str]:
+    """Return the sentences with which every report lists a run's broken assumptions."""
+    return list(dict.fromkeys(breach.what for breach in merge_breaches(breaches)))
 
 
 def find_breaches(before: World, action: Action, after: Step) -> list[Breach]:
@@ -62,9 +83,8 @@ def find_breaches(before: World, action: Action, after: Step) -> list[Breach]:
                 found.append(Breach(left, f"{type(asked).__name__} at {pid}"))
         case Tick():
             if late := sum(_is_late(before, e) for e in before.network):
-                found.append(
-                    Breach("synchrony", f"{_format_count(late, 'message')} late for the round")
-                )
+                what = f"{_format_count(late, 'message')} late for the round"
+                found.append(Breach("synchrony", what, late))
         case Elapse() | Fire() | SetClock():
             found += _timing_breaches(before, action, after.world)
         case Recover(pid, amnesia):
@@ -86,30 +106,45 @@ def _describe_memory_fault(before: World, action: Action) -> str | None:
 
 
 def _check_fault_bounds(before: World, after: World) -> list[Breach]:
-    """Report a violated fault bound. Each crash beyond the crash bound counts as a silent Byzantine
-    node.
+    """Report a fault bound that the step has exceeded, or exceeded further."""
+    regrouped = after.rules.grouped and after.down  # any step may change the membership
+    if before.down is after.down and before.corrupt is after.corrupt and not regrouped:
+        return []
+    now = find_excess_faults(after)
+    earlier = find_excess_faults(before) if now else None
+    return [now] if now and (earlier is None or earlier.excess < now.excess) else []
+
+
+def find_excess_faults(world: World) -> Breach | None:
+    """Return the fault bound that this world exceeds, if any. Each crash beyond the crash bound
+    counts as a silent Byzantine node.
     """
-    if before.down is after.down and before.corrupt is after.corrupt:
-        return []
-    crashes, bound = before.rules.model.crashes, tolerated_traitors(before)
-    byzantine, silent = _count_traitors(after)
-    if not sum(_count_traitors(before)) < byzantine + silent > bound:
-        return []
+    traitors = world.corrupt | world.rules.traitors
+    if not (traitors or world.down):
+        return None
+    down, crashes = count_crashes(world, world.down - traitors)
+    if world.rules.model.byzantine:
+        traitors = traitors.intersection(counted_nodes(world))
+    byzantine, silent, bound = len(traitors), max(0, down - crashes), tolerated_traitors(world)
+    if (excess := byzantine + silent - bound) <= 0:
+        return None
     if not byzantine and not bound:
-        down = len(after.down.intersection(counted_nodes(after)))
-        return [Breach("crash bound", f"{_format_count(down, 'crash')} > {crashes}")]
+        return Breach("crash bound", f"{_format_count(down, 'crash')} > {crashes}", excess)
     faults = [_format_count(byzantine, "traitor")] * bool(byzantine) + [
         _format_count(silent, "crash")
     ] * bool(silent)
-    return [Breach("byzantine bound", f"{' and '.join(faults)} > {bound}")]
+    return Breach("byzantine bound", f"{' and '.join(faults)} > {bound}", excess)
 
 
-def _count_traitors(world: World) -> tuple[int, int]:
-    """Return the number of corrupted nodes, and the number of crashes beyond the crash bound."""
-    nodes, model = counted_nodes(world), world.rules.model
-    down = len((world.down - world.corrupt).intersection(nodes))
-    byzantine = world.corrupt.intersection(nodes) if model.byzantine else world.corrupt
-    return len(byzantine), max(0, down - model.crashes)
+def count_crashes(world: World, down: frozenset[Pid]) -> tuple[int, int]:
+    """Return how many of `down` count towards the crash bound, and that bound. If the model has
+    groups, the one that is furthest over its bound, or closest to it, decides.
+    """
+    groups = (crash_groups(world) if world.rules.grouped else []) or [
+        CrashGroup(counted_nodes(world), world.rules.model.crashes)
+    ]
+    counts = ((len(down.intersection(group.members)), group.crashes) for group in groups)
+    return max(counts, key=lambda count: (count[0] - count[1], count[0]))
 
 
 def counted_nodes(world: World) -> Sequence[Pid]:
@@ -134,11 +169,13 @@ def _format_count(number: int, what: str) -> str:
 
 
 def _is_late(world: World, envelope: Envelope) -> bool:
-    """Return whether an envelope that is still in flight at the end of a round violates synchrony.
+    """Return whether an envelope that is still in flight at its deadline violates synchrony.
 
-    It does not if its receiver is down, or if its sender is Byzantine and so could have sent it in
-    the next round.
+    It does not if its receiver is down, if its sender is Byzantine and so could have sent it later,
+    or if it waits at a partition that the model allows.
     """
+    if world.rules.model.partitionable and (envelope.src, envelope.dst) in world.cuts:
+        return False
     return envelope.dst not in world.down and envelope.src not in world.corrupt
 
 
@@ -167,13 +204,12 @@ def _timing_breaches(before: World, action: Action, after: World) -> list[Breach
 
 
 def _describe_late(before: World, after: World) -> list[str]:
-    """Describe the messages and timers that became late as time passed. Messages held at a
-    partition count too, and with bounded delays a due timer must fire immediately.
+    """Describe the messages and timers that became late as time passed. With bounded delays, a
+    due timer must fire immediately.
     """
     delay, now, then = before.rules.model.delay, before.time, after.time
     assert delay is not None and now is not None and then is not None
-    honest = [e for e in before.network if e.dst not in before.down and e.src not in before.corrupt]
-    due_by = [e.at + delay for e in honest if e.at is not None]
+    due_by = [e.at + delay for e in before.network if e.at is not None and _is_late(before, e)]
     late = []
     if any(now.now <= by < then.now for by in due_by):
         late.append(f"a message takes more than {text(delay)}")

@@ -1,10 +1,11 @@
-"""Bounds on the number of crashes in a run, either in total or per role."""
+"""Bounds on the number of crashes in a run: in total, per role, or per group of the model."""
 
 from __future__ import annotations
 
-from playground.core.errors import NotEnabled
+from playground.core.errors import GroupsFailed, NotEnabled
 from playground.core.world import World
 from playground.protocol import Map, Pid
+from playground.protocol.model import CrashGroup
 
 Crashes = int | Map[str, int]
 """A total, or a bound per role such as {acceptor: 1, proposer: 1}; other roles do not crash."""
@@ -53,3 +54,20 @@ def budget_of(world: World, crashes: Crashes) -> dict[Pid, str]:
         for pid in require_members(world, role):
             found.setdefault(pid, f"crashes of {role}")
     return found
+
+
+def crash_groups(world: World) -> list[CrashGroup]:
+    """Return the model's groups in this world, or [] if it has none. Raises GroupsFailed."""
+    groups = world.rules.model.groups
+    try:
+        return [CrashGroup(frozenset(pids), n) for pids, n in groups(world)] if groups else []
+    except Exception as error:  # the function is protocol code
+        if world.tampered:  # which need not cope with forged values
+            return []
+        raise GroupsFailed(error) from error
+
+
+def is_refined_by_groups(start: World) -> bool:
+    """Return whether the model's `crashes` is the bound of its groups, and was not overridden."""
+    lowest = min((group.crashes for group in crash_groups(start)), default=None)
+    return lowest == start.rules.model.crashes

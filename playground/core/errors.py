@@ -56,6 +56,13 @@ class MeasureFailed(CannotStep):
         super().__init__(f"the measure {name} failed: {_describe(cause)}{_format_location(cause)}")
 
 
+class GroupsFailed(CannotStep):
+    """The `groups` function of a model raised the exception in `__cause__`."""
+
+    def __init__(self, cause: Exception) -> None:
+        super().__init__(f"the model's groups failed: {_describe(cause)}{_format_location(cause)}")
+
+
 def nondeterminism_message(pid: Pid, role: Role, event: Event | None) -> str:
     """Return the error message for a nondeterministic handler."""
     name = role.handlers.get(type(event), "recover") if event is not None else "recover"

@@ -97,7 +97,7 @@ class Fifo(Record):
         return self.swap(envelope, 0, ())
 
     def swap(self, envelope: Envelope, position: int, others: tuple[Envelope, ...]) -> Fifo:
-        """Put `others` in the place of the copy of `envelope` that follows `position` older ones."""
+        """Replace the copy of `envelope` that has `position` copies ahead of it with `others`."""
         link = envelope.src, envelope.dst
         queue, at = self.links.get(link, ()), -1
         try:

@@ -26,7 +26,7 @@ from playground.core.actions import (
     SetClock,
     Tick,
 )
-from playground.core.adversary import corrupt_node, forge_envelope
+from playground.core.adversary import corrupt_node, find_traitors, forge_envelope
 from playground.core.capacity import require_capacity
 from playground.core.choices import (
     ONE_CHOICE_MESSAGE,
@@ -36,6 +36,7 @@ from playground.core.choices import (
 )
 from playground.core.client_programs import record_answer, record_ask
 from playground.core.clocks import PERFECT_CLOCK, Time
+from playground.core.crash_bounds import is_refined_by_groups
 from playground.core.errors import DiscardedStep, HandlerFailed, NotEnabled
 from playground.core.faults import (
     crash_node,
@@ -109,7 +110,7 @@ def start_nodes(nodes: Sequence[Role], model: Model, observed: Iterable[Observat
     if twice := [pid for pid, count in Counter(pids).items() if count > 1]:
         raise NotEnabled(f"two nodes are called {min(twice)}")
     memory = frozenset(node.pid for node in nodes if isinstance(node, Memory))
-    rules = Rules(model, pids, tuple(dict.fromkeys(observed)), memory)
+    rules = Rules(model, pids, tuple(dict.fromkeys(observed)), memory, find_traitors(nodes))
     world = World(
         rules=rules,
         nodes=Map((node.pid, node) for node in nodes),
@@ -122,7 +123,8 @@ def start_nodes(nodes: Sequence[Role], model: Model, observed: Iterable[Observat
         done = _run(world, node.pid, None, START)
         world = done.world
         node_steps += done.node_steps
-    return Step(world, tuple(node_steps))
+    rules = replace(rules, grouped=is_refined_by_groups(world))
+    return Step(replace(world, rules=rules), tuple(node_steps))
 
 
 def step(world: World, action: Action) -> World:

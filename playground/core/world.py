@@ -23,6 +23,8 @@ class Rules(Record, cache_hash=True):
     pids: tuple[Pid, ...]  # in the order of setup
     observed: tuple[Observation[Any], ...]
     memory: frozenset[Pid] = frozenset()  # the shared memory nodes
+    traitors: frozenset[Pid] = frozenset()  # the nodes whose code models a Byzantine node
+    grouped: bool = False  # whether the model's `groups` decide how many nodes may be down
 
     def accesses(self, envelope: Envelope) -> bool:
         """Return whether the envelope is a shared memory access rather than a message."""

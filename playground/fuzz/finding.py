@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Literal
 
 from playground.core import Action, CannotStep
+from playground.core.assumptions import describe_breaches
 from playground.fuzz.liveness import is_dead_end, run_live
 from playground.fuzz.runs.convergence import Stall
 from playground.fuzz.runs.fuzzer import Failure, Fuzzer
@@ -154,7 +155,8 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
     if live is None:
         return None
     goal, world = stall.goal, session.world
-    left = tuple(o.breach.what for o in session.state.outside if o.breach.assumption in goal.needs)
+    breaches = (o.breach for o in session.state.outside)
+    left = tuple(describe_breaches(b for b in breaches if b.assumption in goal.needs))
     dead_end = is_dead_end(world, goal)
     return Finding(
         "dead_end" if dead_end else "no_progress",
@@ -162,7 +164,7 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
         "the faults have stopped, and no order of messages and timeouts leads to it"
         if dead_end
         else f"no progress in {live.steps:,} steps after the faults stopped",
-        Blame(is_guaranteed(world.rules.model, goal) and not left, tuple(dict.fromkeys(left))),
+        Blame(is_guaranteed(world.rules.model, goal) and not left, left),
         (*trace, *(line.command for line in live.lines)),
         (*sentences, *(line.sentence for line in live.lines)),
         minimal,

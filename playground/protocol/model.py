@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass, replace
 from fractions import Fraction
-from typing import Any, Literal, get_args
+from typing import Any, Literal, NamedTuple, get_args
 
 from playground.values import Instant, Map
 
@@ -66,6 +67,18 @@ round to the layers above it.
 """
 
 
+class CrashGroup(NamedTuple):
+    """Some nodes, and how many of them may be down at the same time."""
+
+    members: Collection[str]
+    crashes: int
+
+
+def minority_of(members: Collection[str]) -> CrashGroup:
+    """Return a group in which a majority must be up."""
+    return CrashGroup(members, max(0, (len(members) - 1) // 2))
+
+
 @dataclass(frozen=True)
 class Model:
     """The system model: a protocol's assumptions about timing, links and faults.
@@ -86,6 +99,11 @@ class Model:
     graph       the network topology; by default the complete graph
     among       the role whose faults are counted, such as Replica; by default all nodes. Any number
                 of other nodes may crash, or be Byzantine if some replicas may be
+    groups      refines `crashes` if the bound depends on roles or on the current membership: a
+                function from the System to its `CrashGroup`s. Other nodes may crash freely. It is
+                ignored unless `crashes` is the lowest bound of the initial groups, so a scenario
+                can still set a fixed bound
+    partitionable  whether a partition may hold a message beyond its round or the delay bound
     """
 
     timing: Timing = "async"
@@ -103,6 +121,8 @@ class Model:
     among: type[Any] | None = None
     capacity: int | None = None
     graph: Map[str, tuple[str, ...]] | None = None
+    groups: Callable[[Any], Iterable[CrashGroup]] | None = None
+    partitionable: bool = False
 
     def __post_init__(self) -> None:
         for name, kind in (("timing", Timing), ("auth", Auth), ("partitions", Partitions)):
@@ -129,6 +149,7 @@ class Model:
         if {self.timing, below.timing} == {"rounds", "timed"}:
             raise ValueError("cannot combine a layer that uses rounds with one that uses clocks")
         timed = [m for m in (self, below) if m.timing == "timed"]
+        synchronous = [m.partitionable for m in (self, below) if m.makes("synchrony")]
         links: set[Link] = {*self.links} & {*below.links}
         if self.fifo or below.fifo:
             links = links - {"reordering"} | {"fifo"}
@@ -147,6 +168,7 @@ class Model:
             among=self.among if self.among is below.among else None,
             capacity=min((m.capacity for m in (self, below) if m.capacity), default=None),
             graph=self.graph or below.graph,
+            partitionable=any(synchronous) and all(synchronous),
         )
 
     def carried(self, transport: Model) -> Model:

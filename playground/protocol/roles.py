@@ -581,12 +581,15 @@ def _reset(node: Role, names: Iterable[str]) -> None:
         node.__dict__[name] = value
 
 
-def breaks(*properties: str, search: str = "") -> Callable[[type[R]], type[R]]:
+def breaks(
+    *properties: str, search: str = "", byzantine: bool = False
+) -> Callable[[type[R]], type[R]]:
     """Declare a known bug: a subclass of a role that violates the named properties (or ids).
 
     It replaces its role when a scenario's setup has `bug = "<class name in snake_case>"`.
 
-    search  options of `playground search` that find it, if `--timers 0` alone does not
+    search     options of `playground search` that find it, if `--timers 0` alone does not
+    byzantine  the class models a traitor, not a mistake: its nodes count as Byzantine
     """
     if not all(isinstance(p, str) for p in properties):
         raise TypeError('@breaks needs the names of properties, as in @breaks("agreement")')
@@ -594,6 +597,8 @@ def breaks(*properties: str, search: str = "") -> Callable[[type[R]], type[R]]:
     def mark(cls: type[R]) -> type[R]:
         cls.__breaks__ = properties  # type: ignore[attr-defined]
         cls.__found_by__ = search  # type: ignore[attr-defined]
+        if byzantine:  # subclasses inherit it
+            cls.__byzantine__ = True  # type: ignore[attr-defined]
         return cls
 
     return mark

@@ -61,7 +61,7 @@ def assumed(module: ModuleType, nodes: Nodes) -> Model:
         if theirs.crashes >= len(_sibling_layers(layers[name], layers)):  # all may crash: no bound
             theirs = replace(theirs, crashes=model.crashes, among=model.among)
         elif model.crashes >= len(nodes):
-            model = replace(model, crashes=theirs.crashes, among=theirs.among)
+            model = replace(model, crashes=theirs.crashes, among=theirs.among, groups=theirs.groups)
         model = model.over(theirs)
     return model
 

@@ -23,6 +23,7 @@ from playground.core import (
     Tick,
     World,
 )
+from playground.core.assumptions import describe_breaches
 from playground.core.monitor import Monitor
 from playground.core.perfect_detector import oracle_corrections
 from playground.core.step import start_nodes
@@ -196,7 +197,7 @@ class Session:
 
     def outside(self) -> list[str]:
         """Return the assumptions that the run has violated, each once, in order."""
-        return list(dict.fromkeys(o.breach.what for o in self.state.outside))
+        return describe_breaches(o.breach for o in self.state.outside)
 
     def last(self) -> StepRecord | None:
         """Return the record of the last step, or None at the start."""

@@ -9,6 +9,7 @@ from typing import Any, Literal, NamedTuple
 
 from playground.catalog.catalog import ProtocolFile
 from playground.core import CannotStep
+from playground.core.assumptions import describe_breaches
 from playground.core.monitor import evaluate_measure
 from playground.protocol import Decision, Map
 from playground.protocol.measures import Number
@@ -246,7 +247,7 @@ def _schedule(plan: Plan, seed: int) -> Schedule:
 def _violation(session: Session, seed: int, broken: BrokenProperty) -> BrokenInRun:
     p = session.protocol.property(broken.property)
     state = session.state
-    outside = [o.breach.what for o in state.outside if o.step <= broken.step]
+    outside = describe_breaches(o.breach for o in state.outside if o.step <= broken.step)
     session.history.go(broken.step)
     trace = script_lines(session)
     session.history.go(state.step)
@@ -255,7 +256,7 @@ def _violation(session: Session, seed: int, broken: BrokenProperty) -> BrokenInR
         property=p.name,
         why=broken.why,
         blame=blame(state, p, broken),
-        outside=list(dict.fromkeys(outside)),
+        outside=outside,
         trace=trace,
     )
 

@@ -26,7 +26,7 @@ from playground.core import (
     SetClock,
     Tick,
 )
-from playground.core.assumptions import find_breaches
+from playground.core.assumptions import find_breaches, find_excess_faults
 from playground.core.monitor import Monitor
 from playground.core.step import Step, perform
 from playground.core.world import World
@@ -126,7 +126,9 @@ def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -
             goals = goals.set(p.name, 0) if verdict else goals
         elif not verdict:
             broken.append(BrokenProperty(0, p.name, p.why(verdict)))
-    return replace(state, goals=goals, broken=tuple(broken))
+    excess = find_excess_faults(world)  # a node may be Byzantine from the start
+    outside = (Outside(0, excess),) if excess else ()
+    return replace(state, goals=goals, broken=tuple(broken), outside=outside)
 
 
 def advance(state: State, requested: Any, monitor: Monitor) -> Transition:

@@ -20,6 +20,7 @@ from typing import Any, Literal, NamedTuple, TypeVar
 
 from playground import protocol
 from playground.core import Ask, CannotStep, Elapse, Fire, Tick, World
+from playground.core.assumptions import describe_breaches
 from playground.core.monitor import Monitor
 from playground.core.ranks import canonical_key, is_overtaking
 from playground.protocol import Model, Property
@@ -211,7 +212,7 @@ def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
     model = state.world.rules.model
     needed = p.needs | {a for a in CARRIED.values() if model.makes(a)}
     steps = [o for o in state.outside if o.step <= broken.step and o.breach.assumption in needed]
-    left = tuple(dict.fromkeys(o.breach.what for o in steps))
+    left = tuple(describe_breaches(o.breach for o in steps))
     missing = tuple(a for a in sorted(p.needs) if not model.makes(a))
     return Blame(is_guaranteed(model, p) and not left, left, missing)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from fractions import Fraction
+from types import FunctionType
 from typing import Any
 
 from playground.protocol import Event, Map
@@ -27,6 +28,8 @@ def to_json(value: Any) -> Any:
             return [to_json(v) for v in sorted(value, key=_sort_key)]
         case Map() | Mapping():
             return {k if isinstance(k, str) else text(k): to_json(v) for k, v in value.items()}
+        case FunctionType():  # its repr has a memory address
+            return value.__name__
         case Event():
             return {"kind": type(value).__name__, **json_fields(value)}
         case _:

@@ -4,8 +4,8 @@ Promise  While there is a single group, all replicas apply the same updates in t
          each answers its own clients. The service behaves like a single copy, although reads may be
          stale. In a partition both sides continue, each with its own order (split brain). Their
          states then diverge permanently, because nothing merges them.
-Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. Any number
-         of replicas may crash, without recovery. A new view excludes only crashed replicas. No
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. All
+         replicas but one may crash, without recovery. A new view excludes only crashed replicas. No
          Byzantine faults.
 Why      Deterministic replicas reach the same state if they apply the same updates in the same
          order, which total order broadcast guarantees. But this broadcast lets any group continue

@@ -52,6 +52,7 @@ from playground.protocol.display import (
     phrase,
     tally,
 )
+from playground.protocol.model import CrashGroup
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 
 Nonce = tuple[int, int]  # a client's incarnation and operation number
@@ -441,7 +442,14 @@ def model(nodes: Nodes) -> Model:
         crashes=len(client.servers) - client.least,
         partitions="drop",
         gives_up=(*weaker, "atomic", "unanimous"),
+        groups=quorums,
     )
+
+
+def quorums(system: System) -> list[CrashGroup]:
+    """Enough servers for an operation stay up. Any number of clients may be down."""
+    [client, *_] = system.all(Client)
+    return [CrashGroup(client.servers, len(client.servers) - client.least)]
 
 
 def workload(nodes: Nodes) -> list[Ask]:

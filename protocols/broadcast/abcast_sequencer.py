@@ -6,9 +6,9 @@ Promise  Without crashes, every process delivers every message exactly once, and
          if it crashes right afterwards, the others may never deliver that message, or deliver it at
          another position. With `uniform`, no process delivers a message before all have it, so the
          order also holds for processes that crash.
-Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. Any number
-         of processes may crash, without recovery. A new view excludes only crashed processes. No
-         Byzantine faults.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. All
+         processes but one may crash, without recovery. A new view excludes only crashed processes.
+         No Byzantine faults.
 Why      No agreement on the order is needed if one process determines it. The price is a bottleneck
          through which every message passes, and which must be replaced when it crashes.
 Roles    p1, p2, .. are identical; the first process of the view is the sequencer. With `direct`,

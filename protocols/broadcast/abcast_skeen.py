@@ -4,9 +4,9 @@ Promise  Without crashes, every process delivers every message exactly once, and
          same order (atomic broadcast). After a crash the others block until a new view excludes the
          crashed process, and then continue in a common order. A process that crashes may have
          delivered messages in another order, or messages that no other process delivers.
-Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. Any number
-         of processes may crash, without recovery. A new view excludes only crashed processes. No
-         Byzantine faults.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. All
+         processes but one may crash, without recovery. A new view excludes only crashed processes.
+         No Byzantine faults.
 Why      Each process proposes a timestamp above all that it has seen, and the highest proposal
          becomes final. A message's timestamp can therefore only increase. A message can be
          delivered when its timestamp is final and lower than all pending proposals: any later

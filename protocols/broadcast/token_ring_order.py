@@ -5,9 +5,9 @@ Promise  Without crashes, every process delivers every message exactly once, and
          block until a new view regenerates it. A process that crashes may have delivered messages
          that the others never deliver, or deliver at another position. With `uniform`, no process
          delivers a message before all have it, so the order also holds for processes that crash.
-Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. Any number
-         of processes may crash, without recovery. A new view excludes only crashed processes. No
-         Byzantine faults.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. All
+         processes but one may crash, without recovery. A new view excludes only crashed processes.
+         No Byzantine faults.
 Why      There is one token, and it carries the next sequence number, so no number is used twice.
          Duplicates of the token are harmless: it carries a hop count, and a process ignores a token
          that is not newer than the last one it held.

@@ -44,6 +44,7 @@ from playground.protocol.display import (
     phrase,
     tally,
 )
+from playground.protocol.model import CrashGroup, minority_of
 from playground.protocol.pictures import Cell, Table, grid, picture
 
 Value = Literal["prepared", "aborted"]
@@ -445,7 +446,13 @@ def setup(
 def model(nodes: Nodes) -> Model:
     """Progress tolerates F acceptors and F leaders being down. Safety tolerates any number."""
     [F] = {len(node.leaders) - 1 for node in nodes if isinstance(node, Member)}
-    return Model(links=("lossy", "duplicating", "reordering"), crashes=F)
+    return Model(links=("lossy", "duplicating", "reordering"), crashes=F, groups=quorums)
+
+
+def quorums(system: System) -> list[CrashGroup]:
+    """F acceptors, F leaders and any number of participants may be down."""
+    [site, *_] = system.all(Member)
+    return [minority_of(site.acceptors), CrashGroup(site.leaders, len(site.leaders) - 1)]
 
 
 def workload(nodes: Nodes) -> list[Ask]:

@@ -18,8 +18,8 @@ Source   Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distrib
          Management System" (1986), without presumed abort or presumed commit.
 """
 
-from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Timer, commit, pids
-from playground.protocol import stable, upon
+from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, System, Timer, Verdict
+from playground.protocol import always, commit, pids, stable, upon
 from playground.protocol.commit import Ballot, Begin, Decided, Granted, Lock, Outcome, Refuse, Voted
 from playground.protocol.display import Pane, tally
 from playground.protocol.pictures import Arrow, Network, network, picture
@@ -189,7 +189,21 @@ agreement = commit.agreement
 irrevocable = commit.irrevocable
 unanimity = commit.unanimity
 isolation = commit.isolation
-no_unilateral_abort = commit.no_unilateral_abort
+
+
+@always("AC.S5", sees=[commit.decisions, commit.votes], label="No Unilateral Abort")
+def no_unilateral_abort(system: System) -> Verdict:
+    """A site that has voted "yes" never aborts unilaterally.
+    It aborts only after the root, or a site that has not voted "yes", has aborted.
+    """
+    aborted = {pid for pid, decided in system.seen(commit.decisions) if decided.outcome == "abort"}
+    bound = {pid for pid, voted in system.seen(commit.votes) if voted.vote == "yes"}
+    roots = {site.pid for site in system.all(Site) if site.above is None}
+    if aborted and aborted <= bound - roots:
+        return Clash(f"{min(aborted)} voted yes and then aborted unilaterally")
+    return True
+
+
 decided = commit.decided
 
 

@@ -1,7 +1,7 @@
 """Known bugs of two-phase commit in a tree."""
 
-from playground.protocol import breaks
-from protocols.commit.tree_commit import Site
+from playground.protocol import breaks, upon
+from protocols.commit.tree_commit import Impatience, Site
 
 
 @breaks("AC.S3", search="--set n=3 --set width=1 --timers 0")
@@ -10,3 +10,15 @@ class SpeaksTooSoon(Site):
 
     def all_below_agree(self) -> bool:
         return self.above is not None or super().all_below_agree()
+
+
+@breaks("AC.S1", "AC.S5", search="--set n=2 --timers 1")
+class TimeoutAborts(Site):
+    """A site that has voted "yes" aborts on a timeout, instead of asking its parent."""
+
+    @upon(Impatience)
+    def hurry(self) -> None:
+        if self.vote == "yes" and self.outcome is None:
+            self.decide("abort")
+        else:
+            super().hurry()

@@ -1,4 +1,4 @@
-"""Known bugs of two-phase commit: each class makes one mistake and breaks one guarantee."""
+"""Known bugs of two-phase commit, each a single mistake, and a Byzantine coordinator."""
 
 from typing import Literal
 
@@ -168,7 +168,7 @@ class CollectsUnlogged(Coordinator):
             self.set_timer(VoteTimeout())
 
 
-@breaks("AC.S1", search="--set participants=2 --timers 0")
+@breaks("AC.S1", search="--set participants=2 --timers 0", byzantine=True)
 class TwoFaced(Coordinator):
     """An equivocating coordinator tells the first participant to commit and the others to abort. It
     sends every message in its own name, so signatures do not expose it.

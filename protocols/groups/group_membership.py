@@ -31,6 +31,7 @@ from playground.protocol import upon
 from playground.protocol.detector import Accuse, Suspect, Trust
 from playground.protocol.display import Pane, as_list, describe, label_as, phrase, tally
 from playground.protocol.groups import Excluded, Installed, Join, Leave, Vid
+from playground.protocol.model import CrashGroup, minority_of
 
 Count = Annotated[int, ranked]
 Attempt = tuple[Count, Pid]  # totally ordered and unique to one leader
@@ -310,7 +311,13 @@ def model(nodes: Nodes) -> Model:
         crashes=(len(members[0].first) - 1) // 2,
         recovery=False,
         gives_up=("same_members",) if hasty else (),
+        groups=quorums,
     )
+
+
+def quorums(system: System) -> list[CrashGroup]:
+    """A minority of the latest view may be down."""
+    return [minority_of(max(system.all(Member), key=lambda member: member.vid).members)]
 
 
 def workload(nodes: Nodes) -> list[Ask]:

@@ -41,6 +41,7 @@ from playground.protocol import Role, System, Timer, Verdict, always, eventually
 from playground.protocol import majority, pids, ranked, showpiece, stable, upon
 from playground.protocol.display import Pane, as_list, as_log, label_as, subscript, tally
 from playground.protocol.logs import Command, Committed, Confirm, Confirmed, Slot, Submit
+from playground.protocol.model import CrashGroup, minority_of
 from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import no_reply
 
@@ -529,7 +530,14 @@ def setup(n: int = 3, spare: int = 0, noop: bool = True, prevote: bool = False) 
 def model(nodes: Nodes) -> Model:
     """A minority of the servers may be down at once.  Safety holds for any number of crashes."""
     founders = {pid for node in nodes if isinstance(node, Server) for pid in node.founders}
-    return Model(links=("lossy", "duplicating", "reordering"), crashes=(len(founders) - 1) // 2)
+    minority = (len(founders) - 1) // 2
+    return Model(links=("lossy", "duplicating", "reordering"), crashes=minority, groups=quorums)
+
+
+def quorums(system: System) -> list[CrashGroup]:
+    """A minority of the current members may be down."""
+    servers = sorted(system.up(Server) or system.all(Server), key=lambda server: server.last())
+    return [minority_of(newest.members()) for newest in servers[-1:]]
 
 
 def workload(nodes: Nodes) -> list[Ask]:

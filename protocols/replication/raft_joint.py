@@ -2,8 +2,8 @@
 
 Promise  Raft's guarantees hold while the cluster moves from a configuration C_old to any other,
          C_new, even one with no server in common.  Commands are committed throughout.
-Model    As in Raft.  Progress needs a majority of every configuration in use, so a change to a
-         smaller one lowers the number of crashes that the cluster tolerates.
+Model    As in Raft.  Progress needs a majority of every configuration in use, so the number of
+         crashes that the cluster tolerates follows its size.  Non-members may be down.
 Why      Servers cannot all switch at once, and a majority of C_old need not overlap one of C_new.
          So the leader first appends C_old,new, under which elections and commits need a majority
          of each.  Once that entry is committed, no server without it can be elected, and the
@@ -13,11 +13,11 @@ Compare  Plain raft adds or removes one server at a time, with one entry each.  
          from the paper.  Pre-vote, instead of a minimum election timeout, keeps removed servers
          from deposing the leader.  New servers vote at once, without first catching up as
          non-voting members, so commits may wait until they have the log.
-Roles    As in Raft with `prevote`.  `ChangeMembers` names the new configuration, and is forwarded
-         to the leader; like a command, it may be lost or repeated.  It is refused during another
-         change.  `AddServer` and `RemoveServer` also use joint consensus.  A leader outside C_new
-         steps down when C_new is committed.  Other removed servers never receive C_new, and keep
-         requesting pre-votes, without success, until they are shut down.
+Roles    As in Raft, with `prevote` on by default.  `ChangeMembers` names the new configuration, and
+         is forwarded to the leader; like a command, it may be lost or repeated.  It is refused
+         during another change.  `AddServer` and `RemoveServer` also use joint consensus.  A leader
+         outside C_new steps down when C_new is committed.  Other removed servers never receive
+         C_new, and keep requesting pre-votes, without success, until they are shut down.
 Cost     Two entries: 2 messages for each follower in C_old,new, then 2 for each follower in C_new.
          Bringing the log of a new server up to date takes at least 2 more.
 Source   Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended
@@ -25,14 +25,16 @@ Source   Ongaro and Ousterhout, "In Search of an Understandable Consensus Algori
 """
 
 from collections.abc import Iterable
+from dataclasses import field, replace
 
-from playground.protocol import Ask, Clash, Input, Message, Nodes, Output, Pid, System, Verdict
-from playground.protocol import always, eventually, majority, pids, upon
+from playground.protocol import Ask, Clash, Input, Message, Model, Nodes, Output, Pid, System
+from playground.protocol import Verdict, always, eventually, majority, pids, upon
 from playground.protocol.display import Pane, as_list, label_as, tally
 from playground.protocol.logs import Submit
+from playground.protocol.model import CrashGroup, minority_of
 from playground.protocol.replies import answers, carries
 from protocols.replication import raft
-from protocols.replication.raft import Careful, Members
+from protocols.replication.raft import Careful, ElectionTimeout, Members
 
 
 class Joint(Members):
@@ -73,7 +75,16 @@ class ForwardChange(Message): servers: frozenset[Pid]
 class Server(Careful):
     """A Raft server that changes the configuration in two phases."""
 
+    prevote: bool = field(default_factory=lambda: True, kw_only=True)
     requested: frozenset[Pid] = frozenset()  # a change that waits for an established leader
+
+    @upon(ElectionTimeout)
+    def time_out(self) -> None:
+        """Request pre-votes or, without `prevote`, start an election."""
+        if self.prevote:
+            super().time_out()
+        else:
+            raft.Server.time_out(self)
 
     # ---- quorums
 
@@ -189,15 +200,25 @@ label_as(MembersChanged, "{servers}")
 label_as(ChangeRefused, "{reason} · {servers}")
 
 
-def setup(n: int = 3, spare: int = 2) -> Nodes:
+def setup(n: int = 3, spare: int = 2, prevote: bool = True) -> Nodes:
     """The first configuration p1.. pn, and `spare` servers that may join."""
     if n < 1 or spare < 0:
         raise ValueError("n must be at least 1, and spare at least 0")
     p = pids("p", n + spare)
-    return [Server(pid, frozenset(p[:n]), True) for pid in p]
+    return [Server(pid, frozenset(p[:n]), True, prevote=prevote) for pid in p]
 
 
-model = raft.model
+def model(nodes: Nodes) -> Model:
+    """Raft's model, with a crash bound for each configuration in use."""
+    return replace(raft.model(nodes), groups=quorums)
+
+
+def quorums(system: System) -> list[CrashGroup]:
+    """A minority of each configuration in use may be down."""
+    servers = sorted(system.up(Server) or system.all(Server), key=lambda server: server.last())
+    return [minority_of(group) for newest in servers[-1:] for group in newest.configurations()]
+
+
 forgeries = raft.forgeries
 
 

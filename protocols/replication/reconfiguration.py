@@ -20,9 +20,11 @@ Source   Lamport, "The Part-Time Parliament" (1998), section 3.3.6, and "Paxos M
 
 from dataclasses import field
 
-from playground.protocol import Ask, Instant, Layers, Map, Model, Nodes, Pid, Record, logs, upon
+from playground.protocol import Ask, Instant, Layers, Map, Model, Nodes, Pid, Record, System
+from playground.protocol import logs, upon
 from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.logs import Slot, Submit
+from playground.protocol.model import CrashGroup, minority_of
 from protocols.replication import multi_paxos
 from protocols.replication.multi_paxos import Ballot, Gather, Read, Vote
 
@@ -123,7 +125,15 @@ def setup(
 def model(nodes: Nodes) -> Model:
     """A minority of the initial acceptors may be down at once."""
     founders = {pid for node in nodes if isinstance(node, Server) for pid in node.founders}
-    return Model(links=("lossy", "duplicating", "reordering"), crashes=(len(founders) - 1) // 2)
+    minority = (len(founders) - 1) // 2
+    return Model(links=("lossy", "duplicating", "reordering"), crashes=minority, groups=quorums)
+
+
+def quorums(system: System) -> list[CrashGroup]:
+    """A minority of the acceptors of each undecided slot may be down."""
+    newest = max(system.up(Server) or system.all(Server), key=lambda server: server.done)
+    slots = range(newest.done + 1, newest.last_slot() + 1)
+    return [minority_of(newest.acceptors(slot)) for slot in slots]
 
 
 def workload(nodes: Nodes) -> list[Ask]:

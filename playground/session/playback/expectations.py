@@ -14,6 +14,7 @@ detector = ["Omega"]      exactly these detector classes fit the outputs so far
 
 from __future__ import annotations
 
+import json
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, get_args
@@ -23,6 +24,11 @@ from playground.protocol.detector import CLASSES, classes
 from playground.protocol.model import Assumption
 from playground.session.oracle import scenes
 from playground.session.playback.fields import FieldCondition, parse_comparison, split_field_name
+from playground.session.playback.outside import (
+    find_former_breaches,
+    lists_exactly,
+    name_broken_assumptions,
+)
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import Status, bugs
@@ -44,13 +50,17 @@ STATUSES_BY_KIND: dict[str, tuple[Status, ...]] = {
 
 
 class Expectation(Record):
-    """An expected value and the actual one. `step` counts from 1; 0 is the end of the scenario."""
+    """An expected value and the actual one. `step` counts from 1; 0 is the end of the scenario.
+
+    An outdated expectation passes with a `warning`, and `expected` is then its corrected value.
+    """
 
     step: int
     what: str
     expected: str
     got: str
     ok: bool
+    warning: str = ""
 
 
 def flatten(session: Session, expected: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
@@ -212,14 +222,13 @@ def _compare_counts(
 
 def _compare_outside(session: Session, step: int, expected: list[str]) -> Expectation:
     """Compare the violated assumptions. Each must be listed, by its name or by its description."""
-    left = {o.breach for o in session.state.outside}
-    wanted = [e.lower() for e in expected]
-    ok = all(b.assumption in wanted or b.what.lower() in wanted for b in left) and all(
-        any(w in (b.assumption, b.what.lower()) for b in left) for w in wanted
-    )
-    return Expectation(
-        step, "outside", _join_entries(expected), _join_entries(session.outside()), ok
-    )
+    wanted, got = _join_entries(expected), _join_entries(session.outside())
+    ok = lists_exactly(expected, [o.breach for o in session.state.outside])
+    if ok or not lists_exactly(expected, find_former_breaches(session)):
+        return Expectation(step, "outside", wanted, got, ok)
+    old, new = (json.dumps(names) for names in (expected, name_broken_assumptions(session)))
+    warning = f"outside = {old} is what earlier versions reported; write outside = {new}"
+    return Expectation(step, "outside", got, got, True, warning)
 
 
 def _check_refused(session: Session, step: int, line: str) -> Expectation:

@@ -7,6 +7,7 @@ from typing import Any
 
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.scenario import Scenario, ScenarioStep
+from playground.session.playback.outside import name_broken_assumptions
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text import commands as c
@@ -30,5 +31,5 @@ def outline(protocol: ProtocolFile, setup: Mapping[str, Any] = Map()) -> Scenari
             *asked,
             ScenarioStep(say="The fair schedule runs to the end.", do=["finish"]),
         ],
-        end={**session.verdicts(), "outside": session.outside()},
+        end={**session.verdicts(), "outside": name_broken_assumptions(session)},
     )

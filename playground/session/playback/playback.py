@@ -74,6 +74,7 @@ class Playback:
         self.scenario: Scenario = file.scenario
         self._seed = seed
         self._marks: list[_Mark] = []
+        self._outdated: dict[int, list[str]] = {}  # the warnings of each step's expectations
         try:
             protocol = catalog.load(self.scenario.protocol, file.path.parent, again)
         except BadInput as error:
@@ -297,10 +298,11 @@ class Playback:
         return unexpected_bugs(self.session, self._tables)
 
     def warnings(self) -> list[str]:
-        """Describe the bugs other than the violations that the scenario expects."""
+        """Describe outdated expectations, and the bugs other than the expected violations."""
         edited = self.scenario.program_hash not in ("", self.session.protocol.program_hash())
         notes = ["the program has been edited since this scenario was saved"] * edited
-        return [*further_violations(self.session, self._tables), *notes]
+        outdated = dict.fromkeys(each for step in self._outdated.values() for each in step)
+        return [*further_violations(self.session, self._tables), *outdated, *notes]
 
     @property
     def _tables(self) -> list[dict[str, Any]]:
@@ -315,6 +317,7 @@ class Playback:
                 found += compare(self.session, step, what, expected)
             except BadInput as error:
                 raise error.at(self._locate_expectation(what, *keys)) from None
+        self._outdated[step] = [e.warning for e in found if e.warning]
         return found
 
     def _locate_expectation(self, what: str, *keys: str | int) -> Place:

@@ -18,6 +18,7 @@ from playground.protocol.roles import variables
 from playground.session.events import spell
 from playground.session.playback.expectations import SUMMARY_KEYS
 from playground.session.playback.fields import parse_comparison
+from playground.session.playback.outside import BreachDescriptions
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
@@ -71,7 +72,7 @@ def _build_scenario(
     world = session.world
     verdicts = session.verdicts().items()
     end: dict[str, Any] = {name: word for name, word in verdicts if name not in world.nodes}
-    end["outside"] = session.outside()
+    end["outside"] = BreachDescriptions(session)
     for pid in world.rules.pids:
         end |= _field_expectations(session, pid)
         if pid not in SUMMARY_KEYS:
@@ -182,7 +183,9 @@ def write(scenario: Scenario, path: Path) -> None:
             protocol = Path(os.path.relpath(protocol, path.parent.resolve())).as_posix()
         except ValueError:  # on another Windows drive
             protocol = Path(protocol).name
-    write_text(dump(msgspec.structs.replace(scenario, protocol=protocol)), path)
+    # Descriptions may be reworded; the names of assumptions are stable.
+    end = {k: v.names if isinstance(v, BreachDescriptions) else v for k, v in scenario.end.items()}
+    write_text(dump(msgspec.structs.replace(scenario, protocol=protocol, end=end)), path)
 
 
 def relative_to(path: Path, protocol: str) -> str:

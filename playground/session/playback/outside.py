@@ -1,0 +1,91 @@
+"""The `outside` expectation: which assumptions a run has broken.
+
+Saved files name assumptions, because those names are stable. Earlier versions saved the sentences
+that describe a breach, and judged some runs wrongly. Their files keep passing.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Sequence
+
+from playground.core import Action, Crash, Drop, Edit, World, step
+from playground.core.assumptions import Breach, find_breaches, merge_breaches
+from playground.core.step import Step, perform
+from playground.session.session import Session
+from playground.session.transitions import CrashInStep
+from playground.values import replace
+
+FORMER_WORDING = {
+    "is memory, which neither crashes nor lies": "is shared memory, which never fails",
+    "loss across a cut of reliable links": "loss on reliable links across a partition",
+    "went off early": "fired early",
+}
+"""The phrases that earlier versions saved, with their present wording, in lower case."""
+
+
+def name_broken_assumptions(session: Session) -> list[str]:
+    """Return the names of the assumptions that the run has broken, each once, in order."""
+    return list(dict.fromkeys(o.breach.assumption for o in session.state.outside))
+
+
+class BreachDescriptions(list[str]):
+    """The description of every breach of a run. A saved file has `names` instead."""
+
+    def __init__(self, session: Session) -> None:
+        super().__init__(dict.fromkeys(o.breach.what for o in session.state.outside))
+        self.names = name_broken_assumptions(session)
+
+
+def lists_exactly(entries: Sequence[str], breaches: Sequence[Breach]) -> bool:
+    """Check that each entry names or describes a breach, and that no breach is left out.
+
+    Of a running total, only the worst value has to be listed.
+    """
+    listed = set(map(_reword, entries))
+    known = {name for b in breaches for name in (b.assumption, b.what.lower())}
+    return listed <= known and all(
+        listed & {b.assumption, b.what.lower()} for b in merge_breaches(breaches)
+    )
+
+
+def _reword(entry: str) -> str:
+    entry = entry.lower()
+    for former, present in FORMER_WORDING.items():
+        entry = entry.replace(former, present)
+    return entry
+
+
+def find_former_breaches(session: Session) -> list[Breach]:
+    """Replay the run, and return the breaches that earlier versions reported for it.
+
+    They had one fixed crash bound, took a Byzantine variant for a correct node, counted a message
+    at a partition as late, and reordered a FIFO link when a message was edited or dropped.
+    """
+    history = session.history
+    world = history.at(0).world
+    model = dataclasses.replace(world.rules.model, partitionable=False)
+    rules = replace(world.rules, model=model, traitors=frozenset(), grouped=False)
+    world = replace(world, rules=rules)
+    found: list[Breach] = []
+    before, count = world, 0
+    for number, result in history.walk(1, history.step):
+        if isinstance(crash := history.action(number), CrashInStep):  # it repeats the last step
+            world = step(before, Crash(crash.pid, crash.after))
+            del found[count:]
+        before, count = world, len(found)
+        if result.action is not None:
+            done = _perform_as_formerly(world, result.action)
+            found += find_breaches(world, result.action, done)
+            world = done.world
+    return found
+
+
+def _perform_as_formerly(world: World, action: Action) -> Step:
+    if not isinstance(action, Drop | Edit):
+        return perform(world, action)
+    done = perform(world, action)
+    network = world.network.take(action.envelope)
+    for edited in done.sent:
+        network = network.put(edited)
+    return replace(done, world=replace(done.world, network=network))
