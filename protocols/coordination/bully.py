@@ -3,7 +3,7 @@
 Promise  At most one running process is the leader. If some process starts an election and there are
          no further crashes, all running processes eventually follow the highest of them.
 Model    Timed: a message takes at most `delay`. Links may reorder messages, but do not lose or
-         duplicate them. Any number of processes may crash, without recovery. No Byzantine faults.
+         duplicate them. All processes but one may crash, without recovery. No Byzantine faults.
 Why      A process that notices that the leader is gone sends ELECTION to all higher processes, and
          becomes the leader if none replies in time. With bounded delays, no reply within two delays
          implies a crash. A higher process that is up replies and takes over the election. A COORD

@@ -3,8 +3,8 @@
 Promise  At most one process is in the critical section. Every process that requests entry
          eventually enters, provided that every process that enters eventually leaves. If the holder
          crashes, the token is lost, and the others wait until the group regenerates it.
-Model    Asynchronous. Links may duplicate and reorder messages, but do not lose them. Any number of
-         processes may crash, without recovery. Only crashed processes are excluded from the ring.
+Model    Asynchronous. Links may duplicate and reorder messages, but do not lose them. All processes
+         but one may crash, without recovery. Only crashed processes are excluded from the ring.
          No Byzantine faults.
 Why      There is one token. Duplicates are harmless: the token carries a hop count, and a process
          ignores a token that is not newer than the last one it held.

@@ -97,3 +97,20 @@ def test_a_change_stalls_without_a_majority_of_the_new_configuration():
     run = leading("crash p4", "crash p5", CHANGE, RUN)
     assert run.world.nodes["p1"].commit_index == 1
     assert run.verdicts()["reconfigured"] != "reached"
+
+
+@pytest.mark.parametrize("prevote", [True, False])
+def test_a_change_completes_with_and_without_prevote(prevote):
+    run = leading(CHANGE, RUN, "ask p3 Submit command=A", RUN, prevote=prevote)
+    assert ("PreVote" in cost(run.state)["messages"]) == prevote
+    assert run.world.nodes["p5"].members() == {"p3", "p4", "p5"}
+    assert "violated" not in run.verdicts().values()
+    assert "A" in [command for _, command in run.world.nodes["p5"].log.values()]
+
+
+def test_prevote_is_the_default_and_survives_a_crash():
+    assert played(NAME).world.nodes["p1"].prevote
+    run = played(
+        NAME, "crash p1", "recover p1", "fire p1 ElectionTimeout", setup={"prevote": False}
+    )
+    assert run.world.nodes["p1"].state == "candidate"

@@ -25,8 +25,8 @@ from playground.protocol.model import Assumption
 from playground.session.oracle import scenes
 from playground.session.playback.fields import FieldCondition, parse_comparison, split_field_name
 from playground.session.playback.outside import (
-    find_former_breaches,
     lists_exactly,
+    lists_former_breaches,
     name_broken_assumptions,
 )
 from playground.session.session import Session
@@ -224,7 +224,7 @@ def _compare_outside(session: Session, step: int, expected: list[str]) -> Expect
     """Compare the violated assumptions. Each must be listed, by its name or by its description."""
     wanted, got = _join_entries(expected), _join_entries(session.outside())
     ok = lists_exactly(expected, [o.breach for o in session.state.outside])
-    if ok or not lists_exactly(expected, find_former_breaches(session)):
+    if ok or not lists_former_breaches(expected, session):
         return Expectation(step, "outside", wanted, got, ok)
     old, new = (json.dumps(names) for names in (expected, name_broken_assumptions(session)))
     warning = f"outside = {old} is what earlier versions reported; write outside = {new}"

@@ -12,6 +12,8 @@ from collections.abc import Sequence
 from playground.core import Action, Crash, Drop, Edit, World, step
 from playground.core.assumptions import Breach, find_breaches, merge_breaches
 from playground.core.step import Step, perform
+from playground.protocol import Model
+from playground.session.history import History
 from playground.session.session import Session
 from playground.session.transitions import CrashInStep
 from playground.values import replace
@@ -56,15 +58,20 @@ def _reword(entry: str) -> str:
     return entry
 
 
-def find_former_breaches(session: Session) -> list[Breach]:
-    """Replay the run, and return the breaches that earlier versions reported for it.
+def lists_former_breaches(entries: Sequence[str], session: Session) -> bool:
+    """Check whether the entries list exactly what an earlier version reported for this run.
 
-    They had one fixed crash bound, took a Byzantine variant for a correct node, counted a message
-    at a partition as late, and reordered a FIFO link when a message was edited or dropped.
+    Earlier versions had one fixed crash bound, took a Byzantine variant for a correct node, counted
+    a message at a partition as late, and reordered a FIFO link when a message was edited or
+    dropped. The first one also counted the faults of clients.
     """
-    history = session.history
+    model = dataclasses.replace(session.world.rules.model, partitionable=False)
+    models = dict.fromkeys([model, dataclasses.replace(model, among=None)])
+    return any(lists_exactly(entries, _replay_as_formerly(session.history, m)) for m in models)
+
+
+def _replay_as_formerly(history: History, model: Model) -> list[Breach]:
     world = history.at(0).world
-    model = dataclasses.replace(world.rules.model, partitionable=False)
     rules = replace(world.rules, model=model, traitors=frozenset(), grouped=False)
     world = replace(world, rules=rules)
     found: list[Breach] = []

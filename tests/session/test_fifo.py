@@ -1,0 +1,53 @@
+"""A fault on a FIFO link does not reorder the link."""
+
+from __future__ import annotations
+
+import pytest
+
+from playground.catalog.catalog import load, names
+from playground.session.session import Session
+from playground.session.transitions import EditInFlight
+from tests.helpers import played, with_workload
+
+FIFO = [name for name in names() if (p := load(name)).model(p.setup()).fifo]
+
+
+def paid(*amounts: int) -> Session:
+    return played("chandy_lamport", *(f"ask p1 Pay to=p2 amount={n}" for n in amounts))
+
+
+def received(run: Session) -> list[int]:
+    return [event.what.amount for event in run.past() if event.action == "deliver"]
+
+
+@pytest.mark.parametrize("name", FIFO)
+def test_an_edit_that_changes_nothing_leaves_every_link_as_it_was(name: str) -> None:
+    run, edits = with_workload(load(name)), 0
+    for _ in range(8):
+        for flight in run.state.in_flight()[::-1]:
+            before = run.world.network
+            run.history.do(EditInFlight(flight.key, flight.envelope.message))
+            assert run.world.network == before
+            edits += 1
+        run.say("run fifo 1")
+    assert edits
+
+
+@pytest.mark.parametrize("delivery", ["run fifo 9", "run live 9", "run random 9", "deliver *"])
+@pytest.mark.parametrize(
+    ("faults", "amounts"),
+    [
+        ("edit m1 amount=9", [9, 2, 1]),
+        ("edit m3 amount=9", [1, 2, 9]),
+        ("edit m2 amount=9; edit m4 amount=8; edit m1 amount=7", [7, 8, 1]),
+        ("edit m1 amount=2; edit m2 amount=9", [2, 9, 1]),
+        ("edit m1 amount=9; duplicate m4", [9, 2, 1, 9]),
+        ("drop m3", [1, 2]),
+    ],
+)
+def test_messages_arrive_in_the_order_of_sending(faults, amounts, delivery) -> None:
+    run = paid(1, 2, 1)
+    for line in [*faults.split("; "), delivery]:
+        run.say(line)
+    assert received(run) == amounts
+    assert "reordering on a FIFO link" not in run.outside()
