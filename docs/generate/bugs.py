@@ -44,7 +44,7 @@ Where the options begin with the name of a scenario, use it in place of the prot
 | steps | the length of the run, which is a shortest one |
 | 0 | the goal is unreachable from the start |
 | ~ | found by random walks; no step of the run can be left out |
-| ° | the model does not promise the property, but the correct protocol still satisfies it |
+| ° | the model does not promise the property in this run, but the correct protocol satisfies it |
 | states | how many states the search had visited by then |
 
 `python -m docs.generate.bugs` runs these searches and writes this page.

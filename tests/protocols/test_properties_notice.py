@@ -1,5 +1,7 @@
 """Properties fail when a promise is broken, and documented limits are not reported as bugs."""
 
+import dataclasses
+import re
 import tomllib
 from collections import defaultdict
 from functools import cache
@@ -9,10 +11,26 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.catalog.catalog import load, names
+from playground.core import World
+from playground.core.step import observe
+from playground.protocol import Event, Input, Output
+from playground.protocol.consensus import Decided
+from playground.protocol.events import Emit, Send
+from playground.protocol.groups import Installed
+from playground.protocol.logs import Committed, Confirmed
+from playground.protocol.observations import NodeStep
+from playground.protocol.services import Returned
+from playground.session.session import Session
 from playground.session.verdicts import bugs, is_guaranteed
+from playground.text.notation import fields_of, parse_value
+from playground.values import replace
+from protocols.byzantine.pbft import Executed
 from tests.helpers import played
 
 RUNS = tomllib.loads(Path(__file__).with_name("failing_runs.toml").read_text("utf-8"))["run"]
+
+RAFT_VARIANTS = ("raft_joint", "raft_lease", "raft_snapshots")
+TIMED_DETECTORS = ("eventually_perfect", "fixed_timeout", "heartbeat", "ping_ack")
 
 LOST = "ask p1 Broadcast m=a; drop *"
 WITHDRAW = "ask atm Withdraw amount=300"
@@ -80,10 +98,115 @@ def test_a_goal_that_the_page_excludes_is_not_promised(protocol, goal, script):
     assert not is_guaranteed(run.world.rules.model, load(protocol).property(goal))
 
 
+@pytest.mark.sampled
 @pytest.mark.parametrize("run", RUNS, ids=lambda run: "-".join([run["protocol"], *run["verdicts"]]))
 def test_a_property_fails_in_a_run_that_breaks_it(run):
-    verdicts = played(run["protocol"], *run["do"]).verdicts()
+    verdicts = played(run["protocol"], *run["do"], setup=run.get("setup", {})).verdicts()
     assert {name: verdicts[name] for name in run["verdicts"]} == run["verdicts"]
+
+
+GAP = "p1 Committed(2, -)"
+TWO_LEADERS = "; ".join(f"{p}.term=1; {p}.voted_for={p}; {p}.state=leader" for p in ("p1", "p2"))
+FORKED_LOGS = "p1.log={1: (1, A)}; p2.log={1: (1, B)}"
+TWO_COMMANDS = "p1 Committed(1, A); p2 Committed(1, B)"
+STALE_READ = "p1 Committed(1, -); p2 Confirm(1); p2 Confirmed(1, 0)"
+WRONG_RESULT = "c1 Call(read, -); c1 Returned(99)"
+EXECUTED_TWICE = "r1 Executed(1, d, -); r1 Executed(2, d, -)"
+TWO_CERTIFICATES = "r1 Commit(0, 1, d); r2 Commit(0, 1, e)"
+EARLY_GRANT = "p2 Voted(yes); p2 Granted(T2)"
+TWO_DECISIONS = "p1 Decided(A); p1 Decided(B)"
+OUT_OF_ORDER = "Transaction(2, 1, A), Transaction(1, 1, B)"
+SPLIT = "p2 Decided(ATTACK); p3 Decided(RETREAT)"
+ALL_ATTACK = "; ".join(f"ask p{n} Propose value=ATTACK" for n in range(1, 5))
+
+OUTPUTS = {c.__name__: c for c in (Committed, Confirmed, Decided, Executed, Installed, Returned)}
+
+MISTAKES = [
+    ("hotstuff_chained", "linearizable", WRONG_RESULT),
+    ("pbft", "linearizable", WRONG_RESULT),
+    ("pbft_mac", "linearizable", WRONG_RESULT),
+    ("pbft_mac", "one_certificate", TWO_CERTIFICATES),
+    ("pbft_mac", "exactly_once", EXECUTED_TWICE),
+    ("pbft_tentative", "one_certificate", TWO_CERTIFICATES),
+    ("pbft_tentative", "exactly_once", EXECUTED_TWICE),
+    ("pbft_tentative", "one_order", "r1 Executed(1, d, -); r2 Executed(1, e, -)"),
+    ("paxos_commit", "isolation", EARLY_GRANT),
+    ("three_phase_commit", "isolation", EARLY_GRANT),
+    ("tree_commit", "isolation", EARLY_GRANT),
+    ("omega_consensus", "one_value_per_ballot", "p1 Impose(1, A); p1 Impose(1, B)"),
+    ("eventually_perfect", "freshness", "p1.last={p2: (0, 2)}; p1.last={p2: (0, 1)}"),
+    ("fixed_timeout", "freshness", "p1.last={p2: (0, 2)}; p1.last={p2: (0, 1)}"),
+    ("virtual_synchrony", "self_inclusion", "p1 Installed(2, (p2, p3))"),
+    ("ben_or", "irrevocable", TWO_DECISIONS),
+    ("early_stopping", "irrevocable", TWO_DECISIONS),
+    ("flood_set", "irrevocable", TWO_DECISIONS),
+    ("master_lease", "no_gaps", GAP),
+    ("primary_backup", "no_gaps", GAP),
+    ("reconfiguration", "no_gaps", GAP),
+    ("viewstamped_replication", "no_gaps", GAP),
+    *((name, "no_gaps", GAP) for name in ("raft", *RAFT_VARIANTS)),
+    *((name, "one_leader_per_term", TWO_LEADERS) for name in RAFT_VARIANTS),
+    *((name, "log_matching", FORKED_LOGS) for name in RAFT_VARIANTS),
+    ("raft_joint", "same_log", TWO_COMMANDS),
+    ("raft_lease", "same_log", TWO_COMMANDS),
+    ("raft_joint", "validity", "p1 Committed(1, A)"),
+    ("raft_joint", "fresh", STALE_READ),
+    ("raft_snapshots", "fresh", STALE_READ),
+    ("zab", "global_order", f"p1.history=({OUT_OF_ORDER}); p1.delivered=2"),
+    ("bg_from_ic", "agreement", SPLIT),
+    ("c_from_ic", "agreement", SPLIT),
+    ("c_from_bg", "unanimity", f"{ALL_ATTACK}; p1 Decided(RETREAT)"),
+]
+"""Properties that no short run of the correct code breaks, and what faulty code would have to do:
+take an input, send a message, give an output, or set a field.
+"""
+
+
+def make_mistake(run: Session, world: World, mistake: str) -> World:
+    """Return the world after a step in which a node does this, whatever its handlers say."""
+    pid, field, value = re.fullmatch(r"(\w+)(?:\.(\w+)=| )(.*)", mistake).groups()
+    node, classes = world.nodes[pid], {**OUTPUTS, **run.protocol.classes}
+    step = NodeStep(pid, None, node, node, ())
+    if field:
+        held = parse_value(value, fields_of(type(node))[field], classes)
+        step = replace(step, after=dataclasses.replace(node, **{field: held}))
+    elif isinstance(event := parse_value(value, Event, classes), Input):
+        step = replace(step, event=event)
+    else:
+        effect = Emit(event) if isinstance(event, Output) else Send(pid, event)
+        step = replace(step, effects=(effect,))
+    return replace(world, nodes=world.nodes | {pid: step.after}, ghosts=observe(world, [step]))
+
+
+@pytest.mark.parametrize(("protocol", "name", "mistakes"), MISTAKES)
+def test_a_property_notices_a_mistake_of_the_code(protocol, name, mistakes):
+    lines = mistakes.split("; ")
+    run = played(protocol, *(line for line in lines if line.startswith("ask ")))
+    p, worlds = run.protocol.property(name), [run.world] * 2
+    systems = 2 if p.kind == "between" else 1
+    assert p(*worlds[-systems:])
+    for line in lines[run.state.step :]:
+        worlds.append(make_mistake(run, worlds[-1], line))
+    assert not p(*worlds[-systems:])
+
+
+UNMET_GOALS = [
+    *((name, "completeness", "crash p1") for name in TIMED_DETECTORS),
+    ("ping_ack", "eventual_accuracy", "cut {p1} | {p2,p3}; run live 100"),
+    ("ping_ack", "acquaintance", "crash p1; recover p1"),
+    ("om", "decided", "ask c Command value=ATTACK; tick"),
+    ("sm", "decided", "ask c Command value=ATTACK; tick"),
+    ("bg_from_c", "decided", "ask p1 Command value=ATTACK; tick"),
+    ("c_from_ic", "decided", f"{ALL_ATTACK}; tick"),
+    ("ic_from_c", "learned", f"{ALL_ATTACK}; tick"),
+]
+"""Goals that timeouts reach whatever the faults, and a run that has not reached them yet."""
+
+
+@pytest.mark.parametrize(("protocol", "name", "script"), UNMET_GOALS)
+def test_a_goal_is_not_reached_too_early(protocol, name, script):
+    run = played(protocol, *script.split("; "))
+    assert not run.protocol.property(name)(run.world)
 
 
 @cache
@@ -91,6 +214,7 @@ def failing_in_scripts() -> dict[str, set[str]]:
     """Return the properties that a scenario or a run above expects to fail, by protocol."""
     tables = [(run["protocol"], run["verdicts"]) for run in RUNS]
     tables += [(protocol, {name: verdict}) for protocol, name, verdict, _ in SHORT_RUNS]
+    tables += [(protocol, {name: "violated"}) for protocol, name, _ in MISTAKES + UNMET_GOALS]
     for path in scenarios.files().values():
         file = tomllib.loads(path.read_text("utf-8"))
         expected = [file.get("end", {}), *(step.get("expect", {}) for step in file.get("step", []))]
