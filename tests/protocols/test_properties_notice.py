@@ -153,6 +153,7 @@ MISTAKES = [
     ("raft_joint", "fresh", STALE_READ),
     ("raft_snapshots", "fresh", STALE_READ),
     ("zab", "global_order", f"p1.history=({OUT_OF_ORDER}); p1.delivered=2"),
+    ("bg_from_c", "agreement", SPLIT),
     ("bg_from_ic", "agreement", SPLIT),
     ("c_from_ic", "agreement", SPLIT),
     ("c_from_bg", "unanimity", f"{ALL_ATTACK}; p1 Decided(RETREAT)"),
@@ -200,7 +201,7 @@ UNMET_GOALS = [
     ("c_from_ic", "decided", f"{ALL_ATTACK}; tick"),
     ("ic_from_c", "learned", f"{ALL_ATTACK}; tick"),
 ]
-"""Goals that timeouts reach whatever the faults, and a run that has not reached them yet."""
+"""Goals that no short run blocks, and a run in which they do not hold yet."""
 
 
 @pytest.mark.parametrize(("protocol", "name", "script"), UNMET_GOALS)
