@@ -23,7 +23,7 @@ from playground.core import (
     World,
     perform,
 )
-from playground.core.assumptions import find_breaches
+from playground.core.assumptions import describe_breaches, find_breaches, find_excess_faults
 from playground.model_checker.errors import CoreMismatch, SearchError
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.traces.causality import reorder
@@ -104,10 +104,10 @@ class Violation:
     def _replay(
         cls, start: World, broken: Property, trace: tuple[Action, ...], minimal: Minimality
     ) -> Violation:
-        worlds, left = [start], dict[str, None]()
+        worlds, breaches = [start], [*filter(None, [find_excess_faults(start)])]
         for action in trace:
             done = perform(worlds[-1], action)
-            left |= {breach.what: None for breach in find_breaches(worlds[-1], action, done)}
+            breaches += find_breaches(worlds[-1], action, done)
             worlds.append(done.world)
         systems = worlds[-2:] if broken.kind == "between" else worlds[-1:]
         verdicts = [broken(*systems) for _ in range(DETERMINISM_CHECKS)]
@@ -118,7 +118,7 @@ class Violation:
         if verdict:
             message = f"the search found {broken.name} violated, but core.step does not confirm it"
             raise CoreMismatch(message)
-        return cls(broken, verdict, trace, worlds[-1], minimal, tuple(left))
+        return cls(broken, verdict, trace, worlds[-1], minimal, tuple(describe_breaches(breaches)))
 
     def phrase(self) -> str:
         """Return "agreement is violated", or "decided may never be reached"."""

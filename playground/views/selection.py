@@ -34,7 +34,7 @@ class Selection:
         self.folded = False
         self.kind_counts: dict[str, int] = {}
         self._filter = MessageFilter(state.world.rules.pids)
-        self._all = sorted(state.flights)
+        self._all = [flight.key for flight in state.in_flight()]
         self._list_keys()
 
     def follow(self, state: State) -> None:
@@ -168,6 +168,8 @@ def is_blocked(state: State, flight: InFlightMessage) -> bool:
 def _update_keys(keys: list[int], before: State, now: State) -> list[int]:
     """Update the sorted keys of the messages in flight incrementally, from an adjacent state."""
     flights = now.flights
+    if now.world.rules.model.fifo:  # an edited message has a new key, but keeps its place
+        return [flight.key for flight in now.in_flight()]
     if len(flights) < MAX_SORTED_MESSAGES or not 0 <= now.keys - before.keys <= len(flights) // 4:
         return sorted(flights)
     new = [key for key in range(before.keys, now.keys) if key in flights]

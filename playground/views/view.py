@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from operator import is_
 
 from playground.core import Crash, Envelope, World
-from playground.core.assumptions import counted_nodes, tolerated_traitors
+from playground.core.assumptions import count_crashes, counted_nodes, tolerated_traitors
 from playground.core.clocks import Time
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Model, Pid, Role, Timer
@@ -112,7 +112,7 @@ def node_view(pid: Pid, before: State | None, now: State, moved: bool = False) -
         decision=event_text(decision.output) if decision else "",
         since=event_text(last.output) if decision and last and last.step > decision.step else "",
         crash_after=now.world.crash_points.get(pid),
-        corrupt=pid in now.world.corrupt,
+        corrupt=pid in _traitors(now.world),
         clock=_format_clock(now.world.time, pid) if now.world.time else "",
         moved=moved,
         cut=partition_of(now.world).labels.get(pid, ""),
@@ -128,17 +128,6 @@ def node_view(pid: Pid, before: State | None, now: State, moved: bool = False) -
 
 def _pane(world: World, pid: Pid) -> Pane:
     return pane_of(world.nodes[pid], world.time.local(pid) if world.time else None)
-
-
-def status_summary(views: Sequence[NodeView]) -> Line:
-    """Summarize crashes, corruptions and decisions: "r0 ✖ down   p1,p2 ★ Decided A"."""
-    facts = [(view.pid, "✖ down") for view in views if not view.up]
-    facts += [(view.pid, "☠ corrupt") for view in views if view.corrupt]
-    facts += [(view.pid, view.outcome) for view in views if view.decision]
-    cells: list[Cell] = []
-    for who, fact in group_by_fact(facts):
-        cells += [(f"{who} ", "name"), (fact, "good" if fact[0] == "★" else "bad"), ("   ", "")]
-    return tuple(cells[:-1])
 
 
 def _format_clock(time: Time, pid: Pid) -> str:
@@ -387,11 +376,11 @@ def describe_assumptions(world: World) -> str:
     model = world.rules.model
     brief = {"duplicating": "dup", "reordering": "reorder"}
     links = " ".join(brief.get(link, link) for link in model.links) or "reliable links"
-    down = len(world.down.intersection(counted_nodes(world)))
-    crashes = f"crashes {down}/{model.crashes}"
-    if model.byzantine and down > model.crashes:  # extra crashes count as Byzantine
-        faulty = len((world.down | world.corrupt).intersection(counted_nodes(world)))
-        crashes = f"faulty {faulty}/{model.crashes + tolerated_traitors(world)}"
+    down, allowed = count_crashes(world, world.down)
+    crashes = f"crashes {down}/{allowed}"
+    if model.byzantine and down > allowed:  # extra crashes count as Byzantine
+        faulty = len((world.down | _traitors(world)).intersection(counted_nodes(world)))
+        crashes = f"faulty {faulty}/{allowed + tolerated_traitors(world)}"
     parts = [model.timing, links, crashes, *status_texts(world)]
     if model.auth != "channel":
         parts.append(f"auth {model.auth}")
@@ -400,9 +389,14 @@ def describe_assumptions(world: World) -> str:
     return " · ".join(parts)
 
 
+def _traitors(world: World) -> frozenset[Pid]:
+    """Return the nodes that were corrupted, and those whose variant models a traitor."""
+    return world.corrupt | world.rules.traitors
+
+
 def status_texts(world: World) -> list[str]:
     """Return status texts for the Byzantine nodes ("byzantine 1/1") and the elapsed time."""
-    model, traitors = world.rules.model, len(world.corrupt.intersection(counted_nodes(world)))
+    model, traitors = world.rules.model, len(_traitors(world).intersection(counted_nodes(world)))
     parts = []
     if model.byzantine or traitors:
         parts.append(

@@ -230,9 +230,10 @@ class SideBySide:
         return found
 
     def warnings(self) -> list[str]:
-        """Describe the bugs besides the violations that each lane expects."""
+        """Describe outdated expectations, and the bugs besides those that each lane expects."""
         further = expectations.further_violations
-        return [
+        checked = [*(each for row in self.rows for each in row.expectations), *self.end()]
+        return [f"{name}: {e.warning}" for name, e in checked if e.warning] + [
             f"{lane.name}: {warning}"
             for lane in self.lanes
             for warning in further(self.sessions[lane.name], self._expectation_tables(lane))

@@ -321,12 +321,13 @@ def model_sentences(model: Model) -> list[str]:
     byzantine = f"1 {node} is" if model.byzantine == 1 else f"{model.byzantine} {node}s are"
     others = ", and any number of other nodes" if model.among else ""
     else_down = "A crashed node counts as Byzantine." if model.byzantine else ""
+    bound = f"At most {nodes} down at a time{others}; crashed nodes {back}."
+    if model.groups and (grouped := inspect.getdoc(model.groups)):
+        bound = f"{' '.join(grouped.split())} Crashed nodes {back}."
     sentences = [
         _TIMING_SENTENCES[model.timing],
         f"Links are {links}; messages {order}.",
-        f"At most {nodes} down at a time{others}; crashed nodes {back}."
-        if model.crashes
-        else else_down or "No node crashes.",
+        bound if model.crashes or model.groups else else_down or "No node crashes.",
         f"At most {byzantine} Byzantine{others}." if model.byzantine else "No node is Byzantine.",
         _AUTH_SENTENCES[model.auth],
     ]
@@ -335,6 +336,8 @@ def model_sentences(model: Model) -> list[str]:
     if model.timing == "timed":
         delay = "any time" if model.delay is None else f"at most {text(model.delay)}"
         sentences.append(f"A message takes {delay}; clocks drift by at most {text(model.drift)}.")
+    if model.partitionable:
+        sentences.append("A partition may hold a message for longer.")
     if model.provides:
         provided = ", ".join(model.provides)
         sentences.append(f"A transport provides these guarantees to the layers above: {provided}.")

@@ -24,7 +24,7 @@ from playground.views.view import NodeView
 MAX_HEADER_COLUMNS = 24
 VALUE_COLUMNS = 18
 
-CHIP_COLUMNS = 15
+CHIP_COLUMNS = 14
 """The width below which fewer chips share a line."""
 
 PATH_COLUMNS = 4

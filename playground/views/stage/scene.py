@@ -118,7 +118,7 @@ class Scene:
         start = max(min(at - MAX_MESSAGES // 2, len(passable) - MAX_MESSAGES), 0)
         near = passable[start : start + MAX_MESSAGES]
         recent = blocked[-MAX_MESSAGES // 4 :]
-        sends = _group_sends(flights[key] for key in sorted(near + recent))
+        sends = _group_sends(sorted((flights[key] for key in near + recent), key=lambda f: f.order))
         moving = set(near)
         live = [send for send in sends if any(flight.key in moving for flight in send)]
         if len(recent) < len(blocked) or len(sends) - len(live) > MAX_BLOCKED_SENDS:

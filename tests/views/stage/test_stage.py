@@ -66,7 +66,7 @@ def test_every_chip_is_whole_and_under_its_receiver_and_no_card_moves(name):
             assert any(frame.panes.selection.key in chip.keys for chip in drawing.chips)
 
 
-@pytest.mark.parametrize("name", ["px_duel", "om1_n4_commander", "pbft_equivocate"])
+@pytest.mark.parametrize("name", ["px_duel", "om1_n4_commander", "pbft_normal"])
 def test_lessons_show_their_messages_and_keep_their_cards_in_place(name):
     for size, counts in count_faults(name, scripted=True).items():
         assert counts["hidden"] <= counts["states"] * (1 - WANTED[size])
