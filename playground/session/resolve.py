@@ -46,6 +46,21 @@ class Resolver:
             raise BadInput(describe_unknown("node", name, self._pids))
         return name
 
+    def _sender(self, name: str) -> str:
+        """Return the sender of a link. In n->a, the hyphen may be the end of a node's name."""
+        return f"{name}-" if name not in self._pids and f"{name}-" in self._pids else name
+
+    def _links(self, srcs: Iterable[str], dsts: Iterable[str]) -> list[Link]:
+        return [(self.node(self._sender(src)), self.node(dst)) for src in srcs for dst in dsts]
+
+    def _network_links(self, named: c.Links) -> list[Link]:
+        """Return each link once, except those from a node to itself, which can't be cut."""
+        links = self._links(*named)
+        if between := [(src, dst) for src, dst in dict.fromkeys(links) if src != dst]:
+            return between
+        link = notation.link_text(*links[0])
+        raise BadInput(f"{link} is not a link: a node's messages to itself always arrive")
+
     def check(self, command: c.Command) -> None:
         """Raise BadInput for an error that does not depend on the state: an unknown node, event or
         field, or a value of the wrong type.
@@ -62,8 +77,8 @@ class Resolver:
                 self._check_nodes(pid)
             case c.CutCommand():
                 self.cut(command)
-            case c.HealCommand(link):
-                self._check_nodes(*(link or ()))
+            case c.HealCommand(links) if links:
+                self._links(*links)
             case c.CrashCommand(pid) | c.RecoverCommand(pid) | c.ClockCommand(pid):
                 self._check_nodes(pid)
             case c.CorruptCommand(pid, to=to):
@@ -82,7 +97,7 @@ class Resolver:
             return None
         any_kind = selector.kind == "*"
         wanted = None if any_kind else self._event_patterns(Message, selector.kind, selector.fields)
-        self._check_nodes(selector.src, *selector.dsts)
+        self._check_nodes(*map(self._sender, selector.srcs), *selector.dsts)
         if selector.fields and any_kind:
             raise BadInput("selecting by fields needs one kind of message, not *")
         return wanted
@@ -114,7 +129,7 @@ class Resolver:
                 )
             return [flight]
         wanted = self._selected_kinds(selector)
-        found = [f for f in state.in_flight() if _matches_selector(f.envelope, selector, wanted)]
+        found = [f for f in state.in_flight() if self._matches(f.envelope, selector, wanted)]
         if not found:
             raise BadInput(f"no {selector} is in flight; {_list_flights(state.in_flight())}")
         if not selector.wild and len({f.envelope for f in found}) > 1:
@@ -123,7 +138,16 @@ class Resolver:
 
     def means(self, selector: c.Selector, envelope: Envelope) -> bool:
         """Check whether an envelope matches a selector that has no id."""
-        return _matches_selector(envelope, selector, self._selected_kinds(selector))
+        return self._matches(envelope, selector, self._selected_kinds(selector))
+
+    def _matches(
+        self, envelope: Envelope, selector: c.Selector, wanted: EventPatterns | None
+    ) -> bool:
+        return (
+            (selector.src == ANY_NODE or envelope.src in map(self._sender, selector.srcs))
+            and (ANY_NODE in selector.dsts or envelope.dst in selector.dsts)
+            and (wanted is None or _matches_fields(envelope.message, wanted))
+        )
 
     def edit(self, state: State, command: c.EditCommand) -> EditInFlight:
         [flight] = self.flights(state, command.which)
@@ -132,15 +156,15 @@ class Resolver:
         return EditInFlight(flight.key, replace(message, **changed))
 
     def forge(self, command: c.ForgeCommand) -> list[Forge]:
-        """Return one forgery for each receiver."""
+        """Return one forgery for each link."""
         message = self.build(Message, command.kind, command.fields)
-        src = self.node(command.src)
+        links = self._links(command.srcs, command.dsts)
         path = tuple(
             notation.parse_value(step, Any, self._protocol.classes) for step in command.layer
         )
         for dst in command.dsts:
             _require_layer(self._first[self.node(dst)], path)
-        return [Forge(Envelope(src, dst, message, path=path)) for dst in command.dsts]
+        return [Forge(Envelope(src, dst, message, path=path)) for src, dst in links]
 
     def ask(self, command: c.AskCommand) -> AskNode:
         pid = self.node(command.pid)
@@ -191,14 +215,10 @@ class Resolver:
             raise BadInput(f"{command} matches {names}; add its layer or its fields")
         return found
 
-    def cut(self, command: c.CutCommand) -> CutLinks:
-        if command.link:
-            src, dst = command.link
-            if src == dst:
-                raise BadInput(
-                    f"{src}>{dst} is not a link: a node's messages to itself always arrive"
-                )
-            return CutLinks(frozenset({(self.node(src), self.node(dst))}))
+    def cut(self, command: c.CutCommand) -> list[CutLinks]:
+        """Return one action for a partition, or one for each link that the command names."""
+        if command.links:
+            return [CutLinks(frozenset({link})) for link in self._network_links(command.links)]
         for group in command.groups:
             for name in group:
                 self.node(name)
@@ -206,15 +226,16 @@ class Resolver:
         twice = sorted({name for name in members if members.count(name) > 1})
         if twice:
             raise BadInput(f"{twice[0]} can't be on both sides of a partition")
-        return CutLinks(_links_between(command.groups))
+        return [CutLinks(_links_between(command.groups))]
 
-    def heal(self, state: State, command: c.HealCommand) -> Heal:
-        if command.link is None:
-            return Heal()
-        link = self.node(command.link[0]), self.node(command.link[1])
-        if link not in state.world.cuts:
-            raise BadInput(f"the link {link[0]}>{link[1]} is not cut")
-        return Heal(frozenset({link}))
+    def heal(self, state: State, command: c.HealCommand) -> list[Heal]:
+        if command.links is None:
+            return [Heal()]
+        links = self._network_links(command.links)
+        for link in links:
+            if link not in state.world.cuts:
+                raise BadInput(f"the link {notation.link_text(*link)} is not cut")
+        return [Heal(frozenset({link})) for link in links]
 
     def clock(self, command: c.ClockCommand) -> list[SetClock]:
         """Return one action for each clock that the command names."""
@@ -269,16 +290,6 @@ class Resolver:
             except TypeMismatch as mismatch:
                 raise BadInput(f"{kind.__name__}.{name}: {mismatch.sentence}") from None
         return values
-
-
-def _matches_selector(
-    envelope: Envelope, selector: c.Selector, wanted: EventPatterns | None
-) -> bool:
-    return (
-        selector.src in (ANY_NODE, envelope.src)
-        and (ANY_NODE in selector.dsts or envelope.dst in selector.dsts)
-        and (wanted is None or _matches_fields(envelope.message, wanted))
-    )
 
 
 def _matches_fields(event: Event, wanted: EventPatterns) -> bool:

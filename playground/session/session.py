@@ -262,9 +262,9 @@ class Session:
             case c.RecoverCommand(pid, amnesia):
                 return [Recover(self.resolver.node(pid), amnesia)]
             case c.CutCommand():
-                return [self.resolver.cut(command)]
+                return self.resolver.cut(command)
             case c.HealCommand():
-                return [self.resolver.heal(state, command)]
+                return self.resolver.heal(state, command)
             case c.CorruptCommand():
                 return [*self.resolver.corrupt(state, command)]
             case c.TickCommand():
@@ -277,9 +277,10 @@ class Session:
 
     def _apply_to_messages(self, verb: Verb, which: c.Selector) -> None:
         """Apply a verb to the selected messages. A wildcard skips those it does not apply to."""
-        if not which.wild and len(which.dsts) > 1:  # each receiver that is named must get one
-            for dst in which.dsts:
-                self._apply_to_messages(verb, replace(which, dsts=(dst,)))
+        links = [(src, dst) for src in which.srcs for dst in which.dsts]
+        if not which.wild and len(links) > 1:  # each link that is named must have one
+            for src, dst in links:
+                self._apply_to_messages(verb, replace(which, src=src, dsts=(dst,), more_srcs=()))
             return
         found = self.resolver.flights(self.state, which)
         why: str | None = None

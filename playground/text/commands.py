@@ -9,23 +9,31 @@ from __future__ import annotations
 from typing import Literal
 
 from playground.protocol import Instant
-from playground.text.notation import ANY_NODE, Tree, groups_text, link_text, name_text
+from playground.text.notation import ANY_NODE, Tree, groups_text, links_text, name_text
 from playground.values import Record, text
 
 Fields = tuple[tuple[str, Tree], ...]
+
+Links = tuple[tuple[str, ...], tuple[str, ...]]
+"""Senders and receivers, which stand for the link from each sender to each receiver."""
 
 MAX_INSTANT_STEPS = 500
 """The longest run that the screen executes without showing progress."""
 
 
 class Selector(Record):
-    """Selects messages by id, or by kind ("*" for any), sender, receivers and fields."""
+    """Selects messages by id, or by kind ("*" for any), senders, receivers and fields."""
 
     id: str = ""
     kind: str = "*"
     src: str = ANY_NODE
     dsts: tuple[str, ...] = (ANY_NODE,)
     fields: Fields = ()
+    more_srcs: tuple[str, ...] = ()
+
+    @property
+    def srcs(self) -> tuple[str, ...]:
+        return (self.src, *self.more_srcs)
 
     @property
     def wild(self) -> bool:
@@ -35,7 +43,7 @@ class Selector(Record):
     def __str__(self) -> str:
         if self.id:
             return self.id
-        return f"{self.kind} {link_text(self.src, *self.dsts)}" + _print_fields(self.fields)
+        return f"{self.kind} {links_text(self.srcs, self.dsts)}" + _print_fields(self.fields)
 
 
 class Command(Record):
@@ -71,10 +79,15 @@ class ForgeCommand(Command):
     dsts: tuple[str, ...]
     fields: Fields = ()
     layer: tuple[str, ...] = ()
+    more_srcs: tuple[str, ...] = ()
+
+    @property
+    def srcs(self) -> tuple[str, ...]:
+        return (self.src, *self.more_srcs)
 
     def __str__(self) -> str:
         kind = ".".join((*self.layer, self.kind))
-        return f"forge {kind} {link_text(self.src, *self.dsts)}{_print_fields(self.fields)}"
+        return f"forge {kind} {links_text(self.srcs, self.dsts)}{_print_fields(self.fields)}"
 
 
 class ReplayCommand(Command):
@@ -136,22 +149,22 @@ class RecoverCommand(Command):
 
 
 class CutCommand(Command):
-    """Partitions the network into groups, or blocks one directed link."""
+    """Partitions the network into groups, or blocks directed links."""
 
     groups: tuple[tuple[str, ...], ...] = ()
-    link: tuple[str, str] | None = None
+    links: Links | None = None
 
     def __str__(self) -> str:
-        if self.link:
-            return f"cut {link_text(*self.link)}"
+        if self.links:
+            return f"cut {links_text(*self.links)}"
         return f"cut {groups_text(*self.groups)}"
 
 
 class HealCommand(Command):
-    link: tuple[str, str] | None = None
+    links: Links | None = None
 
     def __str__(self) -> str:
-        return f"heal {link_text(*self.link)}" if self.link else "heal"
+        return f"heal {links_text(*self.links)}" if self.links else "heal"
 
 
 class StepCommand(Command):

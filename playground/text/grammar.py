@@ -24,6 +24,7 @@ from playground.text.commands import (
     ForgeCommand,
     GoToCommand,
     HealCommand,
+    Links,
     MessageCommand,
     OracleCommand,
     OracleVerb,
@@ -41,6 +42,7 @@ from playground.text.commands import (
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.notation import ANY_NODE, NAME_PATTERN, Reader, Tree, parse_name, split_at_word
 from playground.text.numbers import parse_fraction
+from playground.text.quotes import straighten_quotes
 
 
 def parse(line: str) -> Command:
@@ -53,7 +55,7 @@ def parse(line: str) -> Command:
         if meant := _VERB_SYNONYMS.get(words[0].lower()):
             raise BadInput(f"unknown command {words[0]!r}; did you mean {meant}?")
         raise BadInput(describe_unknown("command", words[0], _PARSERS))
-    rest = words[1].strip() if len(words) > 1 else ""
+    rest = straighten_quotes(words[1].strip()) if len(words) > 1 else ""
     try:
         return parser(rest)
     except BadInput as error:
@@ -65,7 +67,10 @@ def parse(line: str) -> Command:
 _TIMER = rf"{NAME_PATTERN}(?:\.\([^()\s]*\)\.[\w.]+)?"
 """A timer name, which may include a layer whose key is a tuple: slots.(1,p1).Beat."""
 _ID = re.compile(r"m\d{1,18}(?!\d)'*")
-_LINK = re.compile(rf"(\*|{NAME_PATTERN})\s*>\s*(\*|{NAME_PATTERN}(?:\s*,\s*{NAME_PATTERN})*)")
+_NAMES = rf"{NAME_PATTERN}(?:\s*,\s*{NAME_PATTERN})*"
+_ARROW = r"(?:->|(?<!-)>|\u2192)"
+"""The arrow of a link: >, ->, or the character that word processors make of ->."""
+_LINK = re.compile(rf"(\*|{_NAMES})\s*{_ARROW}\s*(\*|{_NAMES})")
 _LAYER = re.compile(r'([\w-]+|"[^"]*"|\w*\([^>]*?\))\.')
 _KIND = re.compile(r"\*|[\w-]+")
 
@@ -85,7 +90,7 @@ def _parse_fields(rest: str) -> Fields:
     return tuple(fields)
 
 
-_KIND_WITH_WILDCARD = re.compile(r"([\w-]+)\s+\*(?![\s>]*>)")
+_KIND_WITH_WILDCARD = re.compile(rf"([\w-]+)\s+\*(?!\s*{_ARROW})")
 
 
 _SELECTOR_HINT = (
@@ -95,16 +100,22 @@ _SELECTOR_HINT = (
 _FORGE_HINT = "expected a kind, sender and receiver, as in forge Accept p1>a2 n=(9,p1) value=X"
 
 
-def _parse_kind_and_link(
-    rest: str, wanted: str = _SELECTOR_HINT
-) -> tuple[str, str, tuple[str, ...], str]:
+def _parse_kind_and_link(rest: str, wanted: str = _SELECTOR_HINT) -> tuple[str, Links, str]:
     kind = _KIND.match(rest)
     link = _LINK.match(rest, kind.end()) if kind else None
     if kind and link is None and (blank := re.match(r"\s+", rest[kind.end() :])):
         link = _LINK.match(rest, kind.end() + blank.end())
     if kind is None or link is None:
         raise BadInput(wanted)
-    return kind.group(), parse_name(link.group(1)), _parse_names(link.group(2)), rest[link.end() :]
+    return kind.group(), (_parse_names(link[1]), _parse_names(link[2])), rest[link.end() :]
+
+
+def _parse_links(rest: str) -> Links | None:
+    """Parse a line that consists of links between named nodes, or return None."""
+    link = _LINK.fullmatch(rest)
+    if link is None or "*" in link.groups():
+        return None
+    return _parse_names(link[1]), _parse_names(link[2])
 
 
 def _parse_names(listed: str) -> tuple[str, ...]:
@@ -120,8 +131,8 @@ def _parse_selector(rest: str) -> Selector:
         return Selector()
     if match := _KIND_WITH_WILDCARD.match(rest):
         return Selector(kind=match.group(1), fields=_parse_fields(rest[match.end() :]))
-    kind, src, dsts, fields = _parse_kind_and_link(rest)
-    return Selector("", kind, src, dsts, _parse_fields(fields))
+    kind, (srcs, dsts), fields = _parse_kind_and_link(rest)
+    return Selector("", kind, srcs[0], dsts, _parse_fields(fields), srcs[1:])
 
 
 def _message_parser(verb: Verb) -> Callable[[str], Command]:
@@ -141,10 +152,10 @@ def _parse_forge(rest: str) -> Command:
     while step := _LAYER.match(rest):
         layer.append(step.group(1))
         rest = rest[step.end() :]
-    kind, src, dsts, fields = _parse_kind_and_link(rest, _FORGE_HINT)
-    if kind == "*" or ANY_NODE in (src, *dsts):
+    kind, (srcs, dsts), fields = _parse_kind_and_link(rest, _FORGE_HINT)
+    if kind == "*" or ANY_NODE in (*srcs, *dsts):
         raise BadInput("* is not allowed in a forgery; name its kind, sender and receivers")
-    return ForgeCommand(kind, src, dsts, _parse_fields(fields), tuple(layer))
+    return ForgeCommand(kind, srcs[0], dsts, _parse_fields(fields), tuple(layer), srcs[1:])
 
 
 def _parse_replay(rest: str) -> Command:
@@ -195,7 +206,7 @@ def _parse_corrupt(rest: str) -> Command:
     """Parse `corrupt` for one node, or for all nodes with a given constant, such as a version."""
     if same := re.fullmatch(r"(\w+)=(\S+)(?:\s+(\w+))?", rest):
         return CorruptCommand(ANY_NODE, same.group(3) or "", (same.group(1), same.group(2)))
-    to = rf"\s+to\s*=\s*({NAME_PATTERN}(?:\s*,\s*{NAME_PATTERN})*)"
+    to = rf"\s+to\s*=\s*({_NAMES})"
     match = re.fullmatch(rf"({NAME_PATTERN})(?:\s+(\w+))?(?:{to})?", rest)
     if match is None:
         raise BadInput("name a node, and optionally its strategy: corrupt a3 silent")
@@ -240,12 +251,12 @@ def _parse_clock(rest: str) -> Command:
     return ClockCommand(parse_name(who), _parse_number(rate), _parse_number(offset), bool(strobe))
 
 
-_GROUP = rf"\{{\s*({NAME_PATTERN}(?:\s*,\s*{NAME_PATTERN})*)\s*\}}"
+_GROUP = rf"\{{\s*({_NAMES})\s*\}}"
 
 
 def _parse_cut(rest: str) -> Command:
-    if link := re.fullmatch(rf"({NAME_PATTERN})\s*>\s*({NAME_PATTERN})", rest):
-        return CutCommand(link=(parse_name(link.group(1)), parse_name(link.group(2))))
+    if links := _parse_links(rest):
+        return CutCommand(links=links)
     if not re.fullmatch(rf"{_GROUP}(?:\s*\|\s*{_GROUP})*", rest):
         raise BadInput("expected groups or a link, as in cut {p1,a1} | {a2,a3} or cut p1>a2")
     groups = tuple(_parse_names(group) for group in re.findall(_GROUP, rest))
@@ -257,10 +268,10 @@ def _parse_cut(rest: str) -> Command:
 def _parse_heal(rest: str) -> Command:
     if not rest:
         return HealCommand()
-    link = re.fullmatch(rf"({NAME_PATTERN})\s*>\s*({NAME_PATTERN})", rest)
-    if link is None:
-        raise BadInput("heal takes no argument or one link, as in heal p1>a2")
-    return HealCommand((parse_name(link.group(1)), parse_name(link.group(2))))
+    links = _parse_links(rest)
+    if links is None:
+        raise BadInput("heal takes no argument or links, as in heal p1>a2 or heal a1,a2>p1")
+    return HealCommand(links)
 
 
 def _parse_run(rest: str) -> Command:

@@ -25,6 +25,8 @@ from playground.protocol import Event, Layers, Map, Role, Signed, Tagged
 from playground.protocol import Record as AnyRecord
 from playground.text.errors import BadInput, describe_unknown, nearest_name
 from playground.text.numbers import MAX_LENGTH
+from playground.text.quotes import ANY_QUOTED_PATTERN, OPENING_MARKS, straighten_quotes
+from playground.text.quotes import QUOTED_PATTERN as QUOTED_PATTERN
 from playground.values import Record, names_of, quoted
 
 
@@ -63,8 +65,6 @@ class BracketedItems(Record):
 
 Tree = BareWord | QuotedString | BracketedItems
 
-QUOTED_PATTERN = r'"(?:[^"\\]|\\.)*"'
-
 _TOKEN = re.compile(
     rf"""\s*(?:(?P<quoted>{QUOTED_PATTERN})|(?P<single>'[^']*')"""
     r"""|(?P<mark>[(){},:])|(?P<word>[^\s(){},:"=|>]+))"""
@@ -84,11 +84,19 @@ def name_text(pid: str) -> str:
     """Format a node name, or the wildcard, as it is typed in a command."""
     if pid == ANY_NODE:
         return "*"
-    return pid if re.fullmatch(rf"({_BARE_NAME})?", pid) else quoted(pid)
+    bare = re.fullmatch(rf"({_BARE_NAME})?", pid) and OPENING_MARKS.isdisjoint(pid)
+    return pid if bare else quoted(pid)
 
 
 def link_text(src: str, *dsts: str) -> str:
-    return f"{name_text(src)}>{','.join(map(name_text, dsts))}"
+    return links_text((src,), dsts)
+
+
+def links_text(srcs: Iterable[str], dsts: Iterable[str]) -> str:
+    """Format the links from each of `srcs` to each of `dsts`, as in "r1,r2>c1"."""
+    # A final hyphen would be read as part of the arrow.
+    senders = (quoted(src) if src.endswith("-") else name_text(src) for src in srcs)
+    return f"{','.join(senders)}>{','.join(map(name_text, dsts))}"
 
 
 def groups_text(*groups: Iterable[str]) -> str:
@@ -181,7 +189,7 @@ class Reader:
 
 def read(line: str) -> Tree:
     """Parse a line that consists of exactly one value."""
-    reader = Reader(line)
+    reader = Reader(straighten_quotes(line))
     tree = reader.read_tree()
     if reader.rest():
         raise BadInput(f"unexpected {reader.rest()!r} after {tree}")
@@ -190,7 +198,8 @@ def read(line: str) -> Tree:
 
 def split_at_word(line: str, word: str) -> list[str]:
     """Split a line at `word`, except inside quotes."""
-    joined = re.finditer(rf"""{QUOTED_PATTERN}|(?<!\w)'[^']*'|(?P<word>\s+{word}\s+)""", line)
+    line = straighten_quotes(line)
+    joined = re.finditer(rf"{ANY_QUOTED_PATTERN}|(?P<word>\s+{word}\s+)", line)
     ends = [0, *(at for match in joined if match["word"] for at in match.span()), len(line)]
     return [line[a:b] for a, b in zip(ends[::2], ends[1::2], strict=True)]
 

@@ -177,8 +177,9 @@ SELECTORS = st.one_of(
         DSTS | ANY.map(lambda name: (name,)),
         FIELDS,
     ),
+    st.builds(c.Selector, kind=KINDS, src=NAMES, dsts=DSTS, more_srcs=DSTS),
 )
-LINKS = st.tuples(NAMES, NAMES)
+LINKS = st.tuples(DSTS, DSTS)
 COMMANDS: st.SearchStrategy[c.Command] = st.one_of(
     st.builds(
         c.MessageCommand,
@@ -187,6 +188,7 @@ COMMANDS: st.SearchStrategy[c.Command] = st.one_of(
     ),
     st.builds(c.EditCommand, st.builds(c.Selector, IDS), FIELDS.filter(bool)),
     st.builds(c.ForgeCommand, KINDS, NAMES, DSTS, FIELDS),
+    st.builds(c.ForgeCommand, KINDS, NAMES, DSTS, FIELDS, more_srcs=DSTS),
     st.builds(c.ReplayCommand, IDS),
     st.builds(c.FireCommand, NAMES | STAR | ANY, KINDS.filter(str.isalpha), FIELDS),
     st.builds(c.AskCommand, NAMES, KINDS.filter(str.isalpha), FIELDS),

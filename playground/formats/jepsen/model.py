@@ -14,6 +14,7 @@ from playground.formats.jepsen.places import Source
 from playground.protocol.consistency.history import UNKNOWN, Operation
 from playground.protocol.consistency.objects import Keyed, Sequential
 from playground.text.errors import BadInput
+from playground.text.quotes import straighten_quotes
 from playground.values import Map
 
 
@@ -65,6 +66,7 @@ class HistoryModel:
 
 def parse_initial_state(words: str) -> Hashable:
     """Parse `--init` as EDN, JSON or a bare word, which is a string. Raises BadInput."""
+    words = straighten_quotes(words)
     try:
         return freeze(json.loads(words))
     except (ValueError, RecursionError):
