@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 import sys
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
 from types import ModuleType
@@ -14,6 +14,7 @@ from warnings import warn_explicit
 
 from playground.catalog import comparisons, courses, scenarios
 from playground.catalog.arguments import convert_argument
+from playground.catalog.injection import describe_foreign_base, inject_bug
 from playground.catalog.modules import (
     import_bundled,
     import_file,
@@ -257,6 +258,8 @@ class ProtocolFile:
         module = self._import_sibling("_traitor")
         classes = [x for x in vars(module).values() if isinstance(x, type)] if module else []
         found = [c for c in classes if issubclass(c, honest) and c not in self.roles]
+        if module and not found:
+            _warn_of_foreign_strategies(module, honest)
         return {"silent": make_silent(honest)} | {to_snake_case(c.__name__): c for c in found}
 
     @cached_property
@@ -308,13 +311,7 @@ class ProtocolFile:
     def _with_bug(self, nodes: Nodes, name: Any) -> Nodes:
         if str(name) not in self.bugs:
             raise BadInput(describe_unknown(f"bug of {self.name}", str(name), self.bugs))
-        wrong = self.bugs[name].role
-        base = wrong.__mro__[1]
-        there = dict.fromkeys(type(part).__name__ for node in nodes for part in kinds(node))
-        if base.__name__ not in there:
-            has = f"this setup has only {', '.join(there)}"
-            raise BadInput(f"the bug {name} needs a {base.__name__}, but {has}")
-        return [_inject_bug(wrong, base, node) for node in nodes]
+        return inject_bug(name, self.bugs[name].role, nodes)
 
     def model(self, nodes: Nodes) -> Model:
         """Return the protocol's model, combined with the models of its layers."""
@@ -415,13 +412,14 @@ def _warn_of_addresses(protocol: ProtocolFile) -> None:
             warn_explicit(f"{message}; {advice}", UserWarning, protocol.name, line, registry=shown)
 
 
+def _warn_of_foreign_strategies(module: ModuleType, honest: type[Role]) -> None:
+    shown = vars(module).setdefault("__warningregistry__", {})
+    own = (x for x in vars(module).values() if getattr(x, "__module__", "") == module.__name__)
+    mismatches = (describe_foreign_base(x, [honest]) for x in own if isinstance(x, type))
+    if mismatch := next(filter(None, mismatches), ""):
+        message = f"the strategies for {honest.__name__} are not used: {mismatch}"
+        warn_explicit(message, UserWarning, str(module.__file__), 1, registry=shown)
+
+
 def _is_sequence_of(kind: type[Any], found: object) -> bool:
     return isinstance(found, Sequence) and all(isinstance(x, kind) for x in found)
-
-
-def _inject_bug(wrong: type[Role], base: type[Role], node: Role) -> Role:
-    """Return the node with its role `base` replaced by the buggy subclass `wrong`, in any layer."""
-    parts = {f.name: getattr(node, f.name) for f in fields(node) if f.init}
-    below = {name: part for name, part in parts.items() if isinstance(part, Role)}
-    parts |= {name: _inject_bug(wrong, base, part) for name, part in below.items()}
-    return (wrong if type(node) is base else type(node))(**parts)
