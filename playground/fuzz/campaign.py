@@ -18,11 +18,13 @@ from playground.fuzz.finding import confirm_failure, copy_session
 from playground.fuzz.planning import Scope, list_fault_kinds
 from playground.fuzz.result import FuzzResult, Reason
 from playground.fuzz.runs.fuzzer import LATER_BATCHES, Effort, Tally
+from playground.model_checker.alarm import Alarm
 from playground.model_checker.errors import SearchError, Stopped
 from playground.model_checker.exhaustive.breadth_first import pause_gc
 from playground.search.cluster import connect_cluster
-from playground.search.find import convert_errors
+from playground.search.find import convert_errors, is_large
 from playground.session.session import Session
+from playground.text.errors import BadInput
 
 POLL_SECONDS = 0.01
 """The polling interval for workers, in seconds."""
@@ -73,8 +75,7 @@ def fuzz(
     for action in healing:  # runs make their own partitions, and goals need this one to end
         start.history.do(action)
     with convert_errors(copy_session(session), healing), pause_gc():
-        campaign = _Campaign(start, scope, budget, progress)
-        campaign.run()
+        campaign = _run_campaign(start, scope, budget, progress)
         effort, failure = campaign.tally.effort, campaign.tally.failure
         seconds, plan = campaign.seconds, campaign.fuzzer.plan
         found = failure and confirm_failure(
@@ -98,6 +99,27 @@ def fuzz(
         checked=tuple(dict.fromkeys(p.name for p in plan.properties)),
         workload_goals=tuple(sorted(plan.workload_goals)),
     )
+
+
+def _run_campaign(
+    session: Session, scope: Scope, budget: Budget, progress: Callable[[FuzzProgress], None]
+) -> _Campaign:
+    """Plan and run a campaign. Raises BadInput if a large cluster leaves no time for a run."""
+    alarm = Alarm(budget.seconds)
+    try:
+        with alarm.watch(is_large(session)):
+            campaign = _Campaign(session, scope, budget, progress)
+            campaign.run()
+    except KeyboardInterrupt:
+        if alarm.cause is None:
+            raise
+        raise BadInput(
+            f"planning runs of {len(session.nodes):,} nodes alone exceeds the time limit; "
+            "raise it, or choose a smaller size"
+        ) from None
+    if alarm.cause and campaign.stopped == "interrupt":
+        campaign.stopped = "seconds"
+    return campaign
 
 
 class _Campaign:

@@ -16,7 +16,14 @@ from playground.model_checker.errors import PropertyRaised, Raised
 from playground.model_checker.faults import ALL_CRASH_POINTS, TIME_HORIZON, Faults
 from playground.model_checker.liveness.goals import find_liveness_violation
 from playground.model_checker.liveness.lost_goals import find_lost_goal
-from playground.model_checker.result import Bounds, Progress, Result, Violation, merge_results
+from playground.model_checker.result import (
+    Bounds,
+    Progress,
+    Result,
+    Violation,
+    mark_interrupted,
+    merge_results,
+)
 from playground.model_checker.walks.walk import walk
 from playground.protocol import Instant, Property
 from playground.protocol.observations import NodeStep
@@ -113,11 +120,15 @@ class Driver:
         liveness = liveness and bool(goals) and not self.walks
         safety = not (liveness and goals == properties)
         found = self._check_required(properties, required) if safety else None
-        if found is None or (liveness and not _is_final(found.result)):
-            found = self._check_liveness(goals, found.result if found else None)
-        if found.result.complete:
-            lasting = [g for g in goals if g.lasting and g.name not in found.result.never_reached]
-            found = self._check_lasting([*filter(required, lasting)], found.result, liveness)
+        try:
+            if found is None or (liveness and not _is_final(found.result)):
+                found = self._check_liveness(goals, found.result if found else None)
+            if found.result.complete:
+                missed = found.result.never_reached
+                lasting = [g for g in goals if g.lasting and g.name not in missed]
+                found = self._check_lasting([*filter(required, lasting)], found.result, liveness)
+        except KeyboardInterrupt:
+            found = Finding(mark_interrupted(found.result if found else None))
         result = found.result
         if result.violation is not None:
             return found
@@ -133,12 +144,15 @@ class Driver:
         """Search from every start until a safety property breaks."""
         began, busy, result = monotonic(), 0, None
         searches = ((start, self._launch(start, properties)) for start in self._starts())
-        for start, search in list(searches) if self.distribute else searches:
-            with _prefix_traces(start):
-                part = _note_coverage(search(), start)
-            result, busy = merge_results(result, part), busy + part.workers
-            if _is_final(part) or (part.stopped == "seconds" and not self.distribute):
-                break
+        try:
+            for start, search in list(searches) if self.distribute else searches:
+                with _prefix_traces(start):
+                    part = _note_coverage(search(), start)
+                result, busy = merge_results(result, part), busy + part.workers
+                if _is_final(part) or (part.stopped == "seconds" and not self.distribute):
+                    break
+        except KeyboardInterrupt:
+            result = mark_interrupted(result)
         assert result is not None
         if self.distribute:  # the searches ran in parallel
             result = replace(result, seconds=monotonic() - began, workers=min(busy, self.workers))
@@ -189,6 +203,8 @@ class Driver:
                 )
                 if _is_final(part):
                     return Finding(result, start.prefix)
+            if part.stopped == "seconds":
+                break
         assert result is not None
         return Finding(result)
 
@@ -212,6 +228,8 @@ class Driver:
                 return Finding(merge_results(result, part), start.prefix)
             if named and not part.complete:
                 notes["only short runs checked for a goal that is lost again"] = None
+            if part.stopped == "seconds":
+                break
         return Finding(replace(result, untried=tuple(notes)))
 
     def _launch(self, start: Start, properties: tuple[Property, ...]) -> Callable[[], Result]:

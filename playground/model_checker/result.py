@@ -234,6 +234,16 @@ class Result:
         return f"{head}{left}\n{broken.heading()}:\n{steps}"
 
 
+def mark_interrupted(result: Result | None) -> Result:
+    """Return the result so far of a search that Ctrl-C ended between two of its parts.
+
+    Raises KeyboardInterrupt if there is none yet.
+    """
+    if result is None:
+        raise KeyboardInterrupt
+    return result if result.violation else replace(result, outcome="bounded", stopped="interrupt")
+
+
 def merge_results(before: Result | None, result: Result) -> Result:
     """Merge the results of two searches that differ only in their traitors or their walks."""
     if before is None:

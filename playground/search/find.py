@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import cache, partial
+from time import monotonic
 from typing import Any
 
 from playground.catalog.program_names import is_program
@@ -21,6 +22,7 @@ from playground.core import (
     perform,
 )
 from playground.core.crash_bounds import total_crashes
+from playground.model_checker.alarm import Alarm
 from playground.model_checker.driver import Driver, Finding, Start
 from playground.model_checker.errors import Raised, SearchError
 from playground.model_checker.exhaustive.coverage import (
@@ -30,6 +32,7 @@ from playground.model_checker.exhaustive.coverage import (
     find_unrun_lines,
 )
 from playground.model_checker.faults import Faults
+from playground.model_checker.packed.space import LARGE_CLUSTER
 from playground.model_checker.result import Bounds, Progress, Result, Violation
 from playground.model_checker.valency import Valence, find_valence
 from playground.protocol import Property
@@ -102,6 +105,8 @@ class SearchOutcome:
     def never_run(self) -> tuple[Line, ...]:
         """Return the lines of the protocol that no handler executed."""
         hurried = self.result.stopped in ("seconds", "interrupt")
+        if is_large(self.session) and (hurried or self.result.stopped == "memory"):
+            return ()  # running the handlers again would overrun the limit
         return find_unrun_lines(self.result.behaviour, hurried) if self.result.behaviour else ()
 
     def scenario(self) -> Scenario:
@@ -166,12 +171,13 @@ def find_violation(
     session: Session,
     options: SearchOptions = SearchOptions(),
     progress: Callable[[Progress], None] = lambda _: None,
+    spent: float = 0.0,
 ) -> SearchOutcome:
     """Search from the current state for a safety violation and, for named goals, for a dead end or
     a livelock.
 
     A violation of a property that the model does not guarantee is reported, but ends the search
-    only if the property is named.
+    only if the property is named. `spent` seconds of the time limit are already used.
 
     Raises BadInput for an unknown property, a negative bound, a nondeterministic handler or an
     exception in a property, and FailingRun for an exception in a handler.
@@ -181,8 +187,8 @@ def find_violation(
     if options.properties and all(p.kind == "eventually" for p in properties):
         _refuse_for_goals(options)
     named, model = bool(options.properties), session.world.rules.model
-    with _open_driver(session, properties, options, progress) as driver:
-        found = search_in_two_passes(
+    with _open_driver(session, properties, deduct_time(options, spent), progress) as driver:
+        found = _search_within_limits(
             session,
             driver,
             lambda d: d.verify(properties, named, lambda p: named or is_guaranteed(model, p)),
@@ -213,7 +219,7 @@ def find_path(
         doc=f"{goal.name} is reached",
     )
     with _open_driver(session, (never,), options, progress) as driver:
-        found = search_in_two_passes(session, driver, lambda d: d.check_safety((never,)))
+        found = _search_within_limits(session, driver, lambda d: d.check_safety((never,)))
     return replace(_build_outcome(session, found), options=options)
 
 
@@ -281,6 +287,27 @@ def _open_driver(
         yield driver
 
 
+def is_large(session: Session) -> bool:
+    """Check whether there are so many nodes that a single step may overrun a limit."""
+    return len(session.nodes) > LARGE_CLUSTER
+
+
+def _search_within_limits(
+    session: Session, driver: Driver, ask: Callable[[Driver], Finding]
+) -> Finding:
+    """Run a search, which has a result even if Ctrl-C or a limit ends it before its first state."""
+    alarm = Alarm(driver.bounds.seconds, driver.bounds.memory)
+    try:
+        with alarm.watch(is_large(session)):
+            result, prefix = search_in_two_passes(session, driver, ask)
+    except KeyboardInterrupt:
+        seconds = monotonic() - driver.began
+        result, prefix = Result("bounded", session.world, 0, 0, 0, 0, seconds, 0, "interrupt"), ()
+    if alarm.cause and result.stopped == "interrupt":
+        result = replace(result, stopped=alarm.cause)
+    return Finding(result, prefix)
+
+
 def _build_outcome(session: Session, found: Finding) -> SearchOutcome:
     result, prefix = found
     if result.violation is None:
@@ -291,7 +318,7 @@ def _build_outcome(session: Session, found: Finding) -> SearchOutcome:
 def deduct_time(options: SearchOptions, spent: float) -> SearchOptions:
     """Return the options with `spent` seconds deducted from the time limit."""
     seconds = options.bounds.seconds
-    if seconds is None:
+    if seconds is None or not spent:
         return options
     return replace(options, bounds=replace(options.bounds, seconds=max(0.0, seconds - spent)))
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from playground.core.assumptions import tolerated_traitors
 from playground.model_checker.driver import Driver, Finding, Start
-from playground.model_checker.result import merge_results
+from playground.model_checker.result import mark_interrupted, merge_results
 from playground.search.traitors import has_listed_forgeries, unlisted_forgeries
 from playground.session.session import Session
 
@@ -41,14 +41,16 @@ def search_in_two_passes(
     first = found.result
     if first.violation or first.stopped == "interrupt":
         return found
-    starts = [
-        wider for start in driver.starts() if (wider := _add_derived_forgeries(session, start))
-    ]
-    if not starts:
-        return found
-    if not driver.walks:
-        bounds = replace(bounds, states=_states_per_start(starts, bounds.states))
-    second, prefix = replace(driver, starts=lambda: starts, bounds=bounds).retry_past_failures(ask)
+    try:
+        wider = (_add_derived_forgeries(session, start) for start in driver.starts())
+        if not (starts := [start for start in wider if start]):
+            return found
+        if not driver.walks:
+            bounds = replace(bounds, states=_states_per_start(starts, bounds.states))
+        again = replace(driver, starts=lambda: starts, bounds=bounds)
+        second, prefix = again.retry_past_failures(ask)
+    except KeyboardInterrupt:
+        return Finding(mark_interrupted(first))
     if second.violation or second.stopped == "interrupt":
         return Finding(merge_results(first, second), prefix)
     both = merge_results(second, first)

@@ -146,8 +146,9 @@ def _describe_completeness(found: SearchOutcome, spelling: str) -> Iterator[Sent
         early = "" if result.stopped == "walks" else early
         yield Sentence(f"No violation found.{early} Random walks do not cover every run.", "warn")
     else:
-        unexplored = f"with {result.frontier:,} states unexplored"
-        yield Sentence(f"Incomplete: {describe_stop(found, spelling)}, {unexplored}.", "warn")
+        unexplored = f", with {result.frontier:,} state{'s' * (result.frontier != 1)} unexplored"
+        unexplored = unexplored if result.frontier else ""
+        yield Sentence(f"Incomplete: {describe_stop(found, spelling)}{unexplored}.", "warn")
         yield Sentence("No violation in the explored states.")
         if result.no_proof:
             yield Sentence(f"No proof for the remaining states: {result.no_proof}.")

@@ -6,13 +6,14 @@ import gc
 import sys
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING
 
 from playground.core import NotEnabled
+from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.errors import AsymmetricProperty, CoreMismatch, Raised, Stopped
 from playground.model_checker.packed.networks import Move, Overflow, ParentMap
-from playground.model_checker.packed.space import Space
+from playground.model_checker.packed.space import LARGE_CLUSTER, MAX_CACHED_STEPS, Space
 from playground.model_checker.properties.checks import Checks, PackedViolation, find_vacuous
 from playground.model_checker.result import Bound, Bounds, Outcome, Progress, Result, Violation
 from playground.model_checker.symmetry.canonical import Symmetry
@@ -32,17 +33,14 @@ CHUNK_SIZE = 2_048
 checking a world may take time quadratic in the number of nodes.
 """
 
-LARGE_CLUSTER = 16
-"""The number of nodes above which chunks shrink."""
+POLL_SECONDS = 0.25
+"""The time after which the limits on time and memory are also checked within a chunk."""
 
 PROOF_THRESHOLD = 20_000
 """The number of visited states at which the search starts to share its time with the prover."""
 
-MAX_CACHED_STEPS = 400_000
-"""The number of entries at which the transition cache is cleared."""
 
-
-class _TimeIsUp(Exception):
+class _BoundReached(Exception):
     """Ends a search in the middle of a chunk."""
 
 
@@ -75,6 +73,7 @@ class Search:
         self.broken: PackedViolation | None = None
         self.stopped: Bound | None = None
         self.prover: Prover | None = None
+        self._next_poll = time.monotonic() + POLL_SECONDS
 
     @property
     def states(self) -> int:
@@ -86,12 +85,11 @@ class Search:
                 self.explore()
             except (KeyboardInterrupt, Stopped):
                 self.stopped = "interrupt"
-            except _TimeIsUp:
-                self.stopped = "seconds"
         outcome: Outcome = "bounded" if self.stopped else "complete"
         violation = None
         if self.broken is not None:
-            outcome, violation = "violation", self._build_violation(self.broken)
+            with pause_alarms():
+                outcome, violation = "violation", self._build_violation(self.broken)
         goals = [p.name for p in self.properties if p.kind == "eventually"]
         return Result(
             outcome=outcome,
@@ -111,6 +109,15 @@ class Search:
 
     def explore(self) -> None:
         """Expand level by level until a violation, a bound, or the end of the state space."""
+        behaviour = self.space.behaviour
+        idle, behaviour.poll = behaviour.poll, self._poll
+        try:
+            with suppress(_BoundReached):
+                self._expand_levels()
+        finally:
+            behaviour.poll = idle
+
+    def _expand_levels(self) -> None:
         self.broken = self.checks.check_worlds(self.level)
         while self.level and self.broken is None and self.stopped is None:
             if self.bounds.depth is not None and self.depth >= self.bounds.depth:
@@ -122,7 +129,7 @@ class Search:
 
     def _expand(self, level: list[int]) -> int:
         """Expand one level, and return the number of new worlds."""
-        space, seen = self.space, self.seen
+        space = self.space
         chunk = min(
             CHUNK_SIZE, max(1, CHUNK_SIZE * LARGE_CLUSTER**2 // len(space.behaviour.pids) ** 2)
         )
@@ -131,25 +138,44 @@ class Search:
         for at in range(0, len(level), chunk):
             part = level[at : at + chunk]
             try:
-                self.transitions += self.advance(part, space.table(), seen, new)
-            except Raised as raised:
-                if self.symmetry is None:  # a path through renamed worlds is not a real trace
-                    trace_back(space, self.path, part, raised)
+                self._expand_chunk(part, new)
+            except (_BoundReached, KeyboardInterrupt, Stopped):
+                self._forget_worlds(new[checked:])
+                self.level = level[at:] + new[:checked]
+                self.frontier = len(self.level)
                 raise
-            fresh = new[checked:]
             checked = len(new)
-            # A counter that has overflowed would corrupt its neighbour in the next step.
-            if (guard := space.network.guard) and any(map(guard.__and__, fresh)):
-                raise Overflow("copies")
             self.frontier = len(level) - at - len(part) + len(new)
-            self.broken = self.check(part, fresh)
             if self.broken is None:
-                self.do_housekeeping()
+                with suppress(_BoundReached):
+                    self.do_housekeeping()
             if self.broken is not None or self.stopped is not None:
                 self.level = level[at + len(part) :] + new
                 return len(new)
         self.level = new
         return len(new)
+
+    def _expand_chunk(self, part: list[int], new: list[int]) -> None:
+        """Append the unvisited successors of these worlds to `new`, and check them."""
+        space, known = self.space, len(new)
+        try:
+            self.transitions += self.advance(part, space.table(), self.seen, new)
+        except Raised as raised:
+            space.behaviour.poll = lambda: None
+            if self.symmetry is None:  # a path through renamed worlds is not a real trace
+                with pause_alarms():
+                    trace_back(space, self.path, part, raised)
+            raise
+        fresh = new[known:]
+        # A counter that has overflowed would corrupt its neighbour in the next step.
+        if (guard := space.network.guard) and any(map(guard.__and__, fresh)):
+            raise Overflow("copies")
+        self.broken = self.check(part, fresh)
+
+    def _forget_worlds(self, unchecked: list[int]) -> None:
+        """Remove the worlds of an unfinished chunk, so that they do not count as explored."""
+        for world in unchecked if self.broken is None else ():
+            self.seen.pop(world, None)
 
     def check(self, expanded: list[int], new: list[int]) -> PackedViolation | None:
         """Return the first property violation by a step from the `expanded` worlds or in the `new`
@@ -159,13 +185,14 @@ class Search:
 
     def _symmetric_images(self, world: int) -> list[int]:
         """Return the worlds obtained by permuting the interchangeable nodes. There may be many, so
-        this raises _TimeIsUp if the time limit has passed.
+        this raises _BoundReached if the time limit has passed.
         """
         if self.symmetry is None:
             return []
         seconds = self.bounds.seconds
         if seconds is not None and self.frontier and time.monotonic() - self.clock >= seconds:
-            raise _TimeIsUp
+            self.stopped = "seconds"
+            raise _BoundReached
         return self.symmetry.images(world)
 
     def do_housekeeping(self) -> None:
@@ -182,16 +209,28 @@ class Search:
         for node in self.space.behaviour.uncacheable_nodes(self.states):
             (self.symmetry or self.space).stop_caching(node)
 
+    def _poll(self) -> None:
+        """Raise _BoundReached if a slow chunk has used up the time or the memory."""
+        if time.monotonic() >= self._next_poll:
+            self._check_resources()
+            if self.stopped:
+                raise _BoundReached
+
     def _check_bounds(self) -> None:
-        bounds, now = self.bounds, time.monotonic() - self.clock
-        if bounds.states is not None and self.states >= bounds.states and self.frontier:
+        self._check_resources()
+        if self.bounds.states is not None and self.states >= self.bounds.states and self.frontier:
             self.stopped = "states"
-        elif bounds.seconds is not None and now >= bounds.seconds and self.frontier:
+        states = self.states + (self.prover.states if self.prover else 0)
+        now = time.monotonic() - self.clock
+        self.tell(Progress(states, self.transitions, self.depth, self.frontier, now))
+
+    def _check_resources(self) -> None:
+        bounds, now = self.bounds, time.monotonic() - self.clock
+        self._next_poll = self.clock + now + POLL_SECONDS
+        if bounds.seconds is not None and now >= bounds.seconds and self.frontier:
             self.stopped = "seconds"
         elif bounds.memory is not None and self.estimate_bytes() >= bounds.memory and self.frontier:
             self.stopped = "memory"
-        states = self.states + (self.prover.states if self.prover else 0)
-        self.tell(Progress(states, self.transitions, self.depth, self.frontier, now))
 
     def _try_proof(self, prover: Prover) -> None:
         """Run the prover for one time slice. It is abandoned if it and the search together exceed
@@ -216,7 +255,7 @@ class Search:
         """Estimate the memory that the stored worlds use."""
         world = sys.getsizeof(next(reversed(self.seen)))
         worlds = sys.getsizeof(self.seen) + len(self.seen) * world + 8 * self.frontier
-        return worlds + self.space.behaviour.bytes
+        return worlds + self.space.behaviour.bytes + self.space.bytes
 
     def _build_violation(self, broken: PackedViolation) -> Violation:
         if self.symmetry is not None:

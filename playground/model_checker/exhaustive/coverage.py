@@ -71,6 +71,8 @@ def find_unrun_lines(behaviour: Behaviour, hurried: bool = False) -> tuple[Line,
     try:
         for each in searches:
             each.rerun()
+    except KeyboardInterrupt:  # the search is over, and its verdict is still to be printed
+        return ()
     finally:
         sys.settrace(before)
     return tuple(

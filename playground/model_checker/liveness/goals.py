@@ -9,6 +9,7 @@ from dataclasses import replace
 from playground.core import World
 from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.crash_bounds import total_crashes
+from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.exhaustive.breadth_first import Search
 from playground.model_checker.faults import Faults
 from playground.model_checker.liveness.goal_space import GoalSpace
@@ -187,6 +188,7 @@ class _Search(Search):
             return self.goal.lasting
         return self.space.has_too_many_down(world)
 
+    @pause_alarms()
     def _find_dead_end(self) -> int | None:
         """Propagate reachability backwards to a fixed point, and return the first dead end."""
         viable, space = self.viable, self.space

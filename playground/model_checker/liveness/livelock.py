@@ -24,6 +24,7 @@ from playground.core import (
     why_undeliverable,
 )
 from playground.core.ranks import canonical_key, is_overtaking
+from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.result import Bounds, Violation
 from playground.protocol import Choice, Clash, Property
 
@@ -73,7 +74,8 @@ def find_livelock(
     if best is None:
         return None
     message = f"livelock: the last {best.length} steps return to the same state"
-    found = Violation.of(start, goal, best.trace, "circle")
+    with pause_alarms():
+        found = Violation.of(start, goal, best.trace, "circle")
     return replace(found, verdict=Clash(f"{message}, apart from higher ballot numbers"))
 
 

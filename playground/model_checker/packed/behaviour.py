@@ -7,7 +7,7 @@ check that the handler is deterministic.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from functools import lru_cache
@@ -114,10 +114,12 @@ class Behaviour:
     effective  the (role, event type) pairs that ever had an effect
     forged     the message types that could be forged
     trusting   check only a sample for determinism, because another search has checked the handlers
+    poll       called between pieces of slow work; it may raise an exception to end the search
     """
 
     def __init__(self, start: World, trusting: bool = False) -> None:
         self._trusting = trusting
+        self.poll: Callable[[], None] = lambda: None
         self._ignored = set[Action]()  # deliveries that had no effect last time
         self.start = start
         self.pids = start.rules.pids
@@ -212,6 +214,7 @@ class Behaviour:
         key = body, action, now
         reaction = self._reactions[i].get(key)
         if reaction is None:
+            self.poll()
             reaction = self._compute_reaction(i, body, action, now)
             if i not in self._uncached:
                 self._reactions[i][key] = reaction

@@ -91,13 +91,15 @@ ParentMap = dict[int, int | None]
 
 
 class BitAllocator:
-    """An allocator of bit fields."""
+    """An allocator of bit fields. `offsets` is the sum of their offsets."""
 
     def __init__(self) -> None:
         self.used = 0
+        self.offsets = 0
 
     def field(self, width: int) -> int:
         """Allocate a field, and return its offset."""
+        self.offsets += self.used
         self.used += width
         return self.used - width
 

@@ -39,6 +39,15 @@ from playground.values import replace
 MAX_MERGED_CACHE = 50_000
 """The maximum product of two caches' sizes for which they are merged into one."""
 
+MAX_CACHED_STEPS = 400_000
+"""The number of entries at which the transition cache is cleared."""
+
+LARGE_CLUSTER = 16
+"""The number of nodes above which single worlds take noticeable time and memory."""
+
+BITS_PER_BYTE = 7
+"""Python stores 30 bits of an integer in 4 bytes."""
+
 
 class _NodeSteps(NamedTuple):
     """The cached steps of a node in one state. The deliveries are stored per message, so that the
@@ -103,6 +112,7 @@ class Space(Layout):
             for i in range(len(self.pids))
         ]
         self._uncached: set[int] = set()
+        self._compiled = 0  # an upper bound on the steps in the caches
         self.situations = [StepCache(self._make_step_function(i)) for i in range(len(self.pids))]
         self._groups = self._single_node_groups()
         clocks = self.timed and not self.start.rules.model.delay
@@ -148,6 +158,7 @@ class Space(Layout):
         for situations in (*self.situations, self._everywhere):
             situations.clear()
         self._parts.clear()
+        self._compiled = 0
         self._groups = self._single_node_groups()
 
     def stop_caching(self, i: int) -> None:
@@ -165,6 +176,18 @@ class Space(Layout):
             + len(self._parts)
             + sum(len(situations) for _, situations in self._groups)
         )
+
+    @property
+    def bytes(self) -> int:
+        """The estimated memory of the masks and cached steps, on average half as wide as a world.
+
+        It matters only in large clusters, where a world has bits for millions of messages.
+        """
+        if len(self.pids) <= LARGE_CLUSTER:
+            return 0
+        cached = self.remembered + min(self._compiled, MAX_CACHED_STEPS)
+        masks = 2 * self.bits.offsets  # each field has a mask and a unit
+        return (masks + cached * self.bits.used // 2) // BITS_PER_BYTE
 
     def moves(self, world: int) -> Iterator[Move]:
         """Yield all moves that are enabled in a world."""
@@ -220,7 +243,10 @@ class Space(Layout):
         return self._compile_moves(self.common_moves(world))
 
     def _compile_moves(self, moves: Iterable[Move]) -> Steps:
-        return tuple([self.network.compile(move) for move in moves])
+        self.behaviour.poll()
+        steps = tuple([self.network.compile(move) for move in moves])
+        self._compiled += len(steps)
+        return steps
 
     def local_moves(self, i: int, bits: int) -> Iterator[Move]:
         """Return the enabled moves of one node."""

@@ -84,6 +84,7 @@ class VerdictCache:
 
     def evaluate(self, *worlds: int) -> Verdict:
         """Return the verdict on a world, or on a step from one to the next."""
+        self._space.behaviour.poll()
         key = self._key(worlds)
         verdict = self._known.get(key)
         if verdict is None:

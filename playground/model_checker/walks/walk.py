@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable
 from random import Random
 
 from playground.core import Action, World
+from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.errors import Stopped
 from playground.model_checker.exhaustive.breadth_first import pause_gc
 from playground.model_checker.faults import Faults
@@ -61,6 +62,7 @@ def walk(
     return walker.result(violation)
 
 
+@pause_alarms()
 def shrink_violation(start: World, broken: Property, actions: Iterable[Action]) -> Violation:
     """Shrink the trace of a walk that violated a property, and return it as a Violation."""
     short = tuple(actions)

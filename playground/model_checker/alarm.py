@@ -1,0 +1,92 @@
+"""Ends work that has overrun its limits without coming to a point where it checks them.
+
+With a thousand nodes, one call of a protocol's setup, handler or property can take minutes. An
+alarm ends it as Ctrl-C would. It needs a POSIX timer and the main thread; elsewhere only the
+regular checks apply.
+"""
+
+from __future__ import annotations
+
+import signal
+import sys
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+from time import monotonic
+from typing import Literal
+
+Cause = Literal["seconds", "memory"]
+
+TICK_SECONDS = 0.1
+"""The CPU time between two looks at the limits."""
+
+GRACE_TICKS = {"seconds": 7, "memory": 3}
+"""The number of ticks beyond each limit in which the work may still end by itself."""
+
+MEMORY_SLACK = 50_000_000
+"""The bytes by which the process may outgrow the limit, which the regular checks only estimate."""
+
+_pauses: list[None] = []
+
+
+class Alarm:
+    """Limits on time and on the growth of the process in bytes; None means unlimited.
+
+    cause  the limit for which it raised KeyboardInterrupt, if it did
+    """
+
+    def __init__(self, seconds: float | None, memory: int | None = None) -> None:
+        self.cause: Cause | None = None
+        self._deadline = None if seconds is None else monotonic() + seconds
+        self._memory = memory
+        self._baseline: int | None = None
+        self._overdue = 0
+
+    @contextmanager
+    def watch(self, wanted: bool = True) -> Iterator[None]:
+        """Enforce the limits within this block, if that is `wanted` and possible."""
+        posix = sys.platform not in ("win32", "emscripten")
+        if not (wanted and posix and threading.current_thread() is threading.main_thread()):
+            yield
+            return
+        before = signal.signal(signal.SIGVTALRM, lambda *_: self.tick())
+        signal.setitimer(signal.ITIMER_VIRTUAL, TICK_SECONDS, TICK_SECONDS)
+        try:
+            yield
+        finally:
+            signal.setitimer(signal.ITIMER_VIRTUAL, 0)
+            signal.signal(signal.SIGVTALRM, before)
+
+    def tick(self) -> None:
+        """Raise KeyboardInterrupt if a limit is overrun."""
+        late = self._deadline is not None and monotonic() >= self._deadline
+        full = self._is_full()
+        self._overdue = self._overdue + 1 if (late or full) and not _pauses else 0
+        cause: Cause = "memory" if full else "seconds"
+        if self._overdue > GRACE_TICKS[cause]:
+            self.cause, self._overdue = cause, 0
+            raise KeyboardInterrupt
+
+    def _is_full(self) -> bool:
+        if self._memory is None:
+            return False
+        size = _measure_peak_memory()
+        self._baseline = self._baseline or size
+        return size - self._baseline > self._memory + MEMORY_SLACK
+
+
+def _measure_peak_memory() -> int:
+    import resource  # not on Windows
+
+    unit = 1 if sys.platform == "darwin" else 1024
+    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * unit
+
+
+@contextmanager
+def pause_alarms() -> Iterator[None]:
+    """Let this block finish, because it turns what has been found into a counterexample."""
+    _pauses.append(None)
+    try:
+        yield
+    finally:
+        _pauses.pop()
