@@ -6,7 +6,6 @@ A command returns its exit status, or None for 0.
 from __future__ import annotations
 
 import os
-import re
 import sys
 from collections.abc import Container
 from importlib import import_module
@@ -17,7 +16,10 @@ from typer._click.shell_completion import CompletionItem
 from typer.core import TyperCommand, TyperGroup
 
 from playground.cli import names
+from playground.cli.interrupts import report_interrupt
+from playground.cli.out import print_error, print_json
 from playground.cli.table import COMMANDS, COMPLETION_VARIABLE
+from playground.cli.usage import describe_repeats, describe_usage_error
 from playground.consent import FLAG
 from playground.text.errors import BadInput, nearest_name
 
@@ -31,9 +33,23 @@ class OutputClosed(Exception):
 
 
 class PlaygroundCommand(TyperCommand):
-    """A command whose usage line shows required arguments without braces, as man pages do."""
+    """The behaviour that all commands share."""
+
+    def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
+        for warning in () if ctx.resilient_parsing else describe_repeats(self, ctx, args):
+            print_error(f"warning: {warning}", 0)
+        return super().parse_args(ctx, args)
+
+    def invoke(self, ctx: Any) -> Any:
+        try:
+            return super().invoke(ctx)
+        except KeyboardInterrupt as interrupt:
+            if ctx.params.get("as_json"):
+                print_json(report_interrupt(interrupt))
+            raise
 
     def collect_usage_pieces(self, ctx: Any) -> list[str]:
+        """Show required arguments without braces, as man pages do."""
         return [piece.strip("{}") for piece in super().collect_usage_pieces(ctx)]
 
 
@@ -154,7 +170,7 @@ def main(arguments: list[str]) -> int:
     try:
         status = program.main(arguments, prog_name="playground", standalone_mode=False)
     except typer.TyperException as bad:
-        raise BadInput(_format_usage_error(bad)) from None
+        raise BadInput(describe_usage_error(bad)) from None
     except Interrupted as interrupted:
         raise KeyboardInterrupt(*interrupted.args) from None
     except OutputClosed:
@@ -169,16 +185,3 @@ def _find_used_commands(arguments: list[str]) -> Container[str]:
         return COMMANDS
     words = (argument for argument in arguments if not argument.startswith("-"))
     return {"open", next(words, "open")}
-
-
-def _format_usage_error(bad: typer.TyperException) -> str:
-    """Turn a Typer usage error into one sentence that points to --help."""
-    ctx = getattr(bad, "ctx", None)
-    message = bad.format_message().rstrip(".")
-    for name, words in (("float", "a number"), ("integer", "an integer"), ("int", "an integer")):
-        message = re.sub(f"a valid {name}( range)?", words, message)
-    message = re.sub(
-        r"Got unexpected extra argument\(s\) \((.*)\)", r"unexpected argument \1", message
-    )
-    message = message[:1].lower() + message[1:]
-    return f"{message}; try {ctx.command_path.strip()} --help" if ctx else message

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import Annotated, Any, NamedTuple
 
 import typer
 
 from playground.catalog import comparisons, course, courses, scenario, scenarios
 from playground.cli import names
+from playground.cli.interrupts import PartialResult
+from playground.cli.listing import JSON
 from playground.cli.out import print_error, print_json, print_text
 from playground.cli.play import open_playback
 from playground.consent import NotAllowed
+from playground.text.english import format_count
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 
@@ -22,22 +25,68 @@ Files = Annotated[
 ]
 
 
-def command(file: Files) -> int:
+def command(file: Files, as_json: JSON = False) -> int:
     """Validate the structure, names and notation of scenarios, comparisons and courses.
 
     Nothing is played. Exits with 0 if all files are valid, and with 2 otherwise.
     """
-    status = 0
-    for name in file:
+    results: list[_Checked] = []
+    try:
+        for name in file:
+            results.append(_check(name))
+            if not as_json:
+                _print_result(results[-1])
+    except KeyboardInterrupt:
+        sentence = f"Interrupted after {len(results)} of {format_count(len(file), 'file')}."
+        raise PartialResult(sentence, _report(results)) from None
+    if as_json:
+        print_json(_report(results))
+    return 2 if any(result.error for result in results) else 0
+
+
+class _Checked(NamedTuple):
+    """The result for one file. Its names are not checked if that would start a program."""
+
+    file: str
+    error: BadInput | None = None
+    names_checked: bool = True
+
+
+def _check(name: str) -> _Checked:
+    names_checked = True
+    try:
         try:
             _validate(name)
         except NotAllowed:
-            status = max(status, _check_without_program(name))
-        except BadInput as bad:
-            status = print_error(str(bad), 2)
-        else:
-            print_text(f"{name}: fine")
-    return status
+            names_checked = False
+            _validate_syntax(name)
+    except BadInput as bad:
+        return _Checked(name, bad, names_checked)
+    return _Checked(name, None, names_checked)
+
+
+def _print_result(result: _Checked) -> None:
+    if result.error:
+        print_error(str(result.error), 2)
+    elif result.names_checked:
+        print_text(f"{result.file}: fine")
+    else:
+        why = "its names are not checked, as check never starts a program"
+        print_text(f"{result.file}: fine in form; {why}")
+
+
+def _report(results: list[_Checked]) -> dict[str, Any]:
+    rows = [
+        {
+            "file": file,
+            "verdict": "fail" if error else "pass",
+            "why": error.sentence if error else "",
+            "place": error.place._asdict() if error and error.place else None,
+            "names_checked": names_checked,
+        }
+        for file, error, names_checked in results
+    ]
+    return {"verdict": "fail" if any(r.error for r in results) else "pass", "results": rows}
 
 
 def _validate(name: str) -> None:
@@ -57,7 +106,7 @@ def _validate(name: str) -> None:
     SideBySide(comparisons.find(name))
 
 
-def _check_without_program(name: str) -> int:
+def _validate_syntax(name: str) -> None:
     """Check what can be checked of a file without starting the program that it names."""
     if scenarios.exists(name) and not comparisons.exists(name):
         file = scenario.load(scenarios.find(name))
@@ -66,9 +115,7 @@ def _check_without_program(name: str) -> int:
                 try:
                     parse(line)
                 except BadInput as bad:
-                    return print_error(str(bad.at(file.place("step", number, "do", index))), 2)
-    print_text(f"{name}: fine in form; its names are not checked, as check never starts a program")
-    return 0
+                    raise bad.at(file.place("step", number, "do", index)) from None
 
 
 def schema() -> None:

@@ -11,6 +11,7 @@ import typer
 
 from playground.catalog import protocol_index
 from playground.cli import names
+from playground.cli.interrupts import PartialResult
 from playground.cli.listing import JSON
 from playground.cli.narrate import print_question
 from playground.cli.out import print_json, print_table, print_text
@@ -170,9 +171,20 @@ def comparison_json(
     script: str, side_by_side: SideBySide, until: int | None = None
 ) -> dict[str, Any]:
     """Return the runs, or their first `until` steps, as one JSON object."""
-    steps = [_row_json(row) for row in islice(side_by_side.play(), until)]
-    ended = side_by_side.end() if side_by_side.done == side_by_side.total else []
+    steps: list[dict[str, Any]] = []
+    try:
+        steps.extend(map(_row_json, islice(side_by_side.play(), until)))
+        ended = side_by_side.end() if side_by_side.done == side_by_side.total else []
+    except KeyboardInterrupt:
+        sentence = f"Interrupted at step {len(steps)} of {side_by_side.total}."
+        raise PartialResult(sentence, _report(script, side_by_side, steps, [])) from None
     end = [{"lane": name, **_expectation_json(e)} for name, e in ended]
+    return _report(script, side_by_side, steps, end)
+
+
+def _report(
+    script: str, side_by_side: SideBySide, steps: list[dict[str, Any]], end: list[dict[str, Any]]
+) -> dict[str, Any]:
     compared = [e for step in steps for e in step["expectations"]] + end
     passed = all(e["ok"] for e in compared)
     return {

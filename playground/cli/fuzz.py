@@ -74,6 +74,7 @@ def command(
     """
     from playground.fuzz.campaign import Budget, fuzz
     from playground.fuzz.planning import Scope
+    from playground.model_checker.result import Bounds
     from playground.search.failing_run import FailingRun
 
     if workload or nodes is not None:
@@ -82,23 +83,25 @@ def command(
     shared.check_options(time, save, force)
     if jobs and cluster:
         raise BadInput("a cluster uses all its workers; leave out --jobs or --cluster")
-    budget = Budget(time, steps or inf, jobs or min(_count_cores(), DEFAULT_JOBS), cluster)
+    jobs = jobs or min(_count_cores(), DEFAULT_JOBS)
     try:
         with shared.progress_line(str) as progress, redirect_stdout(sys.stderr):
-            session, asked = shared.starting_point(target, set_ or [], ask or [], until, "")
+            session, asked, spent = shared.starting_point(
+                target, set_ or [], ask or [], until, "", Bounds(seconds=time)
+            )
+            budget = Budget(max(0.0, time - spent), steps or inf, jobs, cluster)
             scope = Scope(asked, not ask, tuple(property_ or ()), seed)
             result = fuzz(session, scope, budget, progress)
-            if save is not None and result.violation:
-                result.save(save)
     except FailingRun as failing:
         return shared.print_exception(failing, save)
+    saved = not result.violation or shared.try_saving(result.save, save)
     if as_json:
         print_json(result.report())
     else:
-        _print_result(result, save)
-    return (
-        130 if result.stopped == "interrupt" else int(bool(result.violation or result.complaints))
-    )
+        _print_result(result, save if saved else None)
+    if result.stopped == "interrupt":
+        return 130
+    return int(bool(result.violation or result.complaints)) if saved else 2
 
 
 def _count_cores() -> int:

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from playground.cli import names
+from playground.cli.interrupts import PartialResult
 from playground.cli.listing import JSON
 from playground.cli.out import print_error, print_json, print_table
 from playground.text.english import format_count
@@ -28,11 +29,12 @@ Files = Annotated[
         autocompletion=names.complete_file,
     ),
 ]
-Challenge = Annotated[
-    str,
+Challenges = Annotated[
+    list[str] | None,
     typer.Option(
         metavar="NAME",
-        help="Grade against this challenge, which may load Python. Without files, verify its par.",
+        help="Grade against this challenge, which may load Python. Without files, verify its par. "
+        "Repeatable.",
         autocompletion=names.complete_challenge,
     ),
 ]
@@ -46,7 +48,7 @@ Memory = Annotated[
 
 def command(
     file: Files = None,
-    challenge: Challenge = "",
+    challenge: Challenges = None,
     as_json: JSON = False,
     as_csv: CSV = False,
     time: Seconds = 10,
@@ -65,31 +67,35 @@ def command(
         raise BadInput("--json and --csv can't be combined; choose one")
     if math.isnan(time):
         raise BadInput("--time should be a number of seconds, not nan")
-    if not (file or challenge):
+    chosen = [name for name in challenge or () if name]
+    if not (file or chosen):
         raise BadInput("missing argument 'FILE...'; try playground grade --help")
     submissions, skipped = collect(file or [], ignore=_is_output)
-    found = grader.grade(submissions, challenge, Limits(time, steps, memory * 1e6))
+    found = grader.grade(submissions, chosen, Limits(time, steps, memory * 1e6))
     unreadable = any(row.kind == "unreadable" for row in found)
     if unreadable and len(found) == 1 and all(s.explicit for s in submissions) and not as_csv:
         print_error(found[0].why, 2)
         if not as_json:
             return 2
-    warnings = [] if challenge else grader.warnings(found)
+    warnings = [] if chosen else grader.warnings(found)
     if skipped:
         others = format_count(len(skipped), "other file")
         warnings.append(f"skipped {others} next to the solutions, such as {skipped[0]}")
-    solved = all(row.solved for row in found)
-    if as_json:
-        results = [row._asdict() | {"student": student_name(row.file)} for row in found]
-        print_json(
-            {"verdict": "pass" if solved else "fail", "results": results, "warnings": warnings}
-        )
-    elif as_csv:
+    graded = [row for row in found if row.kind != "ungraded"]
+    solved = all(row.solved for row in graded)
+    if as_csv:
         sys.stdout.buffer.write(rows.as_csv(found))
-    else:
+    elif not as_json:
         print_table(("file", "challenge", "verdict", "moves", "par", ""), map(_format_cells, found))
     for warning in warnings:
         print_error(f"warning: {warning}", 0)
+    results = [row._asdict() | {"student": student_name(row.file)} for row in found]
+    report = {"verdict": "pass" if solved else "fail", "results": results, "warnings": warnings}
+    if len(graded) < len(found):
+        files = format_count(len(found), "file")
+        raise PartialResult(f"Interrupted after {len(graded)} of {files}.", report)
+    if as_json:
+        print_json(report)
     return 2 if unreadable else int(not solved)
 
 

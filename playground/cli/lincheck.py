@@ -7,6 +7,7 @@ from typing import Annotated
 
 import typer
 
+from playground.cli.interrupts import PartialResult
 from playground.cli.listing import JSON
 from playground.cli.out import print_json
 from playground.text.errors import BadInput
@@ -128,6 +129,8 @@ def command(
     from playground.formats.jepsen.loading import load
     from playground.protocol.consistency.errors import BadHistory
     from playground.protocol.consistency.guarantees import check_guarantee as judge
+    from playground.protocol.consistency.history import CheckResult
+    from playground.protocol.consistency.linear import InterruptedRefutation
     from playground.text.errors import describe_unknown
 
     if not time > 0:  # also rejects nan
@@ -135,13 +138,23 @@ def command(
     if guarantee not in GUARANTEES:
         raise BadInput(describe_unknown("guarantee", guarantee, GUARANTEES))
     recording = load(file, model, init, porcupine, strict)
-    began = perf_counter()
+    result, notes = CheckResult(None, "the check was interrupted"), []
+    began, seconds, interrupted = perf_counter(), 0.0, False
     try:
         result = judge(guarantee, recording.operations, recording.obj, time)
+        seconds = perf_counter() - began
+        notes = find_hints(recording, result, max(time - seconds, 0.1))
     except BadHistory as bad:
         raise BadInput(f"{file}: {bad}") from None
-    seconds = perf_counter() - began
-    notes = find_hints(recording, result, max(time - seconds, 0.1))
-    show = (lambda *arguments: print_json(report(*arguments))) if as_json else print_result
-    show(str(file), recording, guarantee, result, seconds, notes)
+    except KeyboardInterrupt as interrupt:
+        interrupted, seconds = True, seconds or perf_counter() - began
+        if isinstance(interrupt, InterruptedRefutation) and guarantee == "linearizable":
+            result = result if result.holds is False else interrupt.result
+    found = (str(file), recording, guarantee, result, seconds, notes)
+    if not as_json:
+        print_result(*found)
+    if interrupted:
+        raise PartialResult("", report(*found))
+    if as_json:
+        print_json(report(*found))
     return EXIT_STATUS[result.holds]

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import keyword
+import os
 import re
 import shutil
 import sys
-from collections.abc import Mapping
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager, suppress
 from importlib.machinery import PathFinder
 from pathlib import Path
 from typing import Annotated
@@ -16,6 +18,7 @@ import typer
 from playground.cli import names
 from playground.cli.out import print_text
 from playground.text.errors import BadInput, describe_unknown
+from playground.text.writing import write_text
 
 KINDS = ("protocol", "scenario", "programs")
 DEFAULT_PROTOCOL = "consensus/paxos"
@@ -57,7 +60,10 @@ def command(
         return
     path = _new_file_path(name, ".py" if kind == "protocol" else ".toml")
     if kind == "protocol":
-        _write(_generate_protocol(path))
+        sources = _generate_protocol(path)
+        with _create_all(sources):
+            for file, source in sources.items():
+                write_text(source, file)
         print_text(f"Created {path} and its test {path.with_name(f'test_{path.name}')}. Try these:")
         print_text(f"playground explain {_format_path(path)}", indent=2)
         print_text(
@@ -67,19 +73,21 @@ def command(
         print_text(f"playground fuzz {_format_path(path)} --steps 2000", indent=2)
         print_text(f"python -m pytest {path.with_name(f'test_{path.name}')}", indent=2)
     else:
-        _write({path: _generate_scenario(path, of)})
+        with _create_all([path]):
+            _write_scenario(path, of)
         print_text(f"Created {path}, a scenario of {of}. Try these:")
         print_text(f"playground play {_format_path(path)}", indent=2)
         print_text(f"playground {_format_path(path)}", indent=2)
 
 
 def _copy_programs(folder: Path) -> None:
-    if folder.exists():
-        raise BadInput(f"{folder} already exists; name a new folder")
     try:
-        shutil.copytree(PROGRAMS, folder, ignore=shutil.ignore_patterns("__*"))
+        with _create_all([folder]):
+            shutil.copytree(PROGRAMS, folder, ignore=shutil.ignore_patterns("__*"))
     except OSError as error:
-        raise BadInput(f"{folder} can't be written: {error.strerror}") from None
+        # A shutil.Error has a source, a target and a reason for each file.
+        why = error.strerror or re.sub(r"^\[\w+ \d+\] |: .*", "", error.args[0][0][2])
+        raise BadInput(f"{folder} can't be written: {why}") from None
     print_text(f"Created {folder}, with example programs for Maelstrom's workloads. Try these:")
     print_text(f"playground node {folder / 'broadcast.py'} --workload broadcast", indent=2)
     print_text(f"playground fuzz {folder / 'broadcast_no_retry.py'} --workload broadcast", indent=2)
@@ -116,35 +124,40 @@ def _generate_protocol(path: Path) -> dict[Path, str]:
     """Return the sources of the template protocol and its test, by path."""
     title = path.stem.replace("_", " ").capitalize()
     texts = {path: "echo.py", path.with_name(f"test_{path.name}"): "test_echo.py"}
+    words = {"Echo": title, "echo": path.stem}
     return {
-        target: (SCAFFOLD / source)
-        .read_text("utf-8")
-        .replace("Echo", title)
-        .replace("echo", path.stem)
+        target: re.sub(
+            r"\b[Ee]cho\b", lambda m: words[m[0]], (SCAFFOLD / source).read_text("utf-8")
+        )
         for target, source in texts.items()
     }
 
 
-def _generate_scenario(path: Path, protocol: str) -> str:
-    """Return a scenario that submits the workload, finishes fairly and expects the outcome."""
-
+def _write_scenario(path: Path, protocol: str) -> None:
+    """Write a scenario that submits the workload, finishes fairly and expects the outcome."""
     from playground.catalog.catalog import load
     from playground.catalog.scenario import dump
     from playground.session.playback.outline import outline
 
     scenario = outline(load(protocol))
+    if scenario.protocol.lower().endswith(".py") and not Path(scenario.protocol).is_absolute():
+        with suppress(ValueError):  # on another Windows drive
+            beside = os.path.relpath(Path(scenario.protocol).resolve(), path.parent.resolve())
+            scenario.protocol = Path(beside).as_posix()
     scenario.title = path.stem.replace("_", " ").capitalize()
-    return dump(scenario)
+    write_text(dump(scenario), path)
 
 
-def _write(texts: Mapping[Path, str]) -> None:
-    """Write all files, or none if any of them already exists."""
-    for path in texts:
-        if path.exists():
+@contextmanager
+def _create_all(paths: Collection[Path]) -> Iterator[None]:
+    """Raise BadInput if one of the paths exists. If the block fails, remove what it created."""
+    for path in paths:
+        if os.path.lexists(path):
             raise BadInput(f"{path} already exists; choose another name")
-    for path, text in texts.items():
-        try:
-            with path.open("x", encoding="utf-8") as file:
-                file.write(text)
-        except OSError as failed:
-            raise BadInput(f"{path} can't be written: {failed.strerror}") from None
+    try:
+        yield
+    except BaseException:
+        for path in paths:
+            with suppress(OSError):
+                (shutil.rmtree if path.is_dir() else Path.unlink)(path)
+        raise

@@ -141,4 +141,5 @@ def _play_as_text(name: str, until: int | None, setup: dict[str, Any]) -> int:
 
     require_known(name)
     scenario = outline(load(name), setup)
-    return PlaybackPrinter(Playback(parse(dump(scenario), Path(name)))).play()
+    here = Path(Path(name).name)  # the protocol's path starts at the working directory
+    return PlaybackPrinter(Playback(parse(dump(scenario), here))).play()

@@ -6,6 +6,7 @@ paragraph is one line.
 
 from __future__ import annotations
 
+import io
 import os
 import shutil
 import sys
@@ -110,8 +111,28 @@ def print_json(value: Any) -> None:
 def print_error(sentence: str, status: int) -> int:
     """Print one sentence on stderr and return `status`."""
     line = " ".join(escape_controls(shorten(sentence, MAX_ERROR_LENGTH)).splitlines())
-    print(colour_text("playground: ", "bad", sys.stderr) + line, file=sys.stderr)
+    try:
+        print(colour_text("playground: ", "bad", sys.stderr) + line, file=sys.stderr, flush=True)
+    except OSError:  # the status must get through, even if stderr is on a full disk
+        discard_output(sys.stderr)
     return status
+
+
+def discard_output(stream: TextIO) -> None:
+    """Redirect a stream that can't be written, so that flushing it at exit does not fail again."""
+    os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())
+
+
+def buffer_stdout() -> None:
+    """Make stdout a buffered stream, which writes all of its text or raises OSError.
+
+    Under PYTHONUNBUFFERED, Python ignores a write that a full disk cuts short.
+    """
+    stream: Any = sys.stdout
+    if stream is None:  # the process started with stdout closed
+        sys.stdout = os.fdopen(os.open(os.devnull, os.O_WRONLY), "w", encoding="utf-8")
+    elif isinstance(getattr(stream, "buffer", None), io.FileIO):
+        sys.stdout = os.fdopen(stream.fileno(), "w", 1, stream.encoding, closefd=False)
 
 
 def escape_unencodable() -> None:

@@ -9,11 +9,13 @@ import typer
 
 from playground.catalog import comparisons, courses, protocol_index, scenarios
 from playground.cli import names
+from playground.cli.interrupts import PartialResult, report_interrupt
 from playground.cli.listing import JSON
 from playground.cli.out import print_json, print_text
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
+    from playground.session.playback.expectations import Expectation
     from playground.session.playback.playback import Playback
 
 Scenarios = Annotated[
@@ -61,13 +63,20 @@ def command(
 
 
 def _print_json(names: list[str], until: int | None, seed: int | None) -> int:
-    results = [scenario_json(name, until, seed) for name in names]
-    failed = any(r["verdict"] == "fail" for r in results)
-    if len(results) == 1:
-        print_json(results[0])
-    else:
-        print_json({"verdict": "fail" if failed else "pass", "results": results})
-    return int(failed)
+    results: list[dict[str, Any]] = []
+
+    def report() -> dict[str, Any]:
+        failed = any(r["verdict"] == "fail" for r in results)
+        several = {"verdict": "fail" if failed else "pass", "results": results}
+        return results[0] if len(names) == 1 else several
+
+    try:
+        results.extend(scenario_json(name, until, seed) for name in names)
+    except KeyboardInterrupt as interrupt:
+        results.append({"scenario": names[len(results)], **report_interrupt(interrupt)})
+        raise PartialResult(str(interrupt), report()) from None
+    print_json(report())
+    return int(report()["verdict"] == "fail")
 
 
 def scenario_json(name: str, until: int | None = None, seed: int | None = None) -> dict[str, Any]:
@@ -75,8 +84,14 @@ def scenario_json(name: str, until: int | None = None, seed: int | None = None) 
     from playground.formats.export.playback_json import report
 
     playback = open_playback(name, seed)
-    compared = [e for played in playback.play(until) for e in played.expectations]
-    compared += playback.end() if playback.done == playback.total else playback.surprises()
+    compared: list[Expectation] = []
+    try:
+        for played in playback.play(until):
+            compared += played.expectations
+        compared += playback.end() if playback.done == playback.total else playback.surprises()
+    except KeyboardInterrupt:
+        sentence = f"Interrupted at step {playback.done} of {playback.total}."
+        raise PartialResult(sentence, report(name, playback, compared)) from None
     return report(name, playback, compared)
 
 

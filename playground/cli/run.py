@@ -14,7 +14,7 @@ from pathlib import Path
 
 from playground import consent
 from playground.cli import confirm, opening
-from playground.cli.out import escape_controls, escape_unencodable, print_error
+from playground.cli.out import discard_output, escape_controls, escape_unencodable, print_error
 from playground.text.errors import BadInput
 
 PACKAGE_FOLDER = Path(__file__).resolve().parents[1]
@@ -25,18 +25,19 @@ def run(arguments: list[str]) -> int:
     escape_unencodable()
     try:
         with confirm.policy_for(arguments):
-            status = _dispatch([word for word in arguments if word != consent.FLAG])
-        if sys.stdout:  # None if the process started with stdout closed
-            sys.stdout.flush()
+            try:
+                status = _dispatch([word for word in arguments if word != consent.FLAG])
+            finally:  # a command that fails or is interrupted may have printed results, too
+                sys.stdout.flush()
     except BadInput as bad:
         return print_error(str(bad), 2)
     except KeyboardInterrupt as interrupted:
         return print_error(str(interrupted) or "Interrupted.", 130)
     except BrokenPipeError:
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        discard_output(sys.stdout)
         return 141
     except OSError as failed:
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        discard_output(sys.stdout)
         if os.name == "nt" and failed.errno == errno.EINVAL and not failed.filename:
             return 141  # how Windows reports a closed pipe
         return print_error(f"{failed.filename or 'the output'} can't be used: {failed.strerror}", 2)

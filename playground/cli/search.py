@@ -5,6 +5,8 @@ from __future__ import annotations
 import shlex
 import sys
 from contextlib import redirect_stdout
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -46,9 +48,12 @@ def command(
     from playground.search.save_run import save_counterexample
 
     shared.check_options(given["time"], save, force)
-    session, asked = shared.starting_point(target, set_ or [], ask or [], until, auth)
     values = {name: OPTIONS[name].read(value) for name, value in given.items()}
-    options = SearchOptions.of(values, properties=tuple(property_ or ()), asks=asked)
+    options = SearchOptions.of(values, properties=tuple(property_ or ()))
+    session, asked, spent = shared.starting_point(
+        target, set_ or [], ask or [], until, auth, options.bounds
+    )
+    options = replace(options, asks=asked)
     if session.world.time is None and (given["grain"] or given["horizon"]):
         raise BadInput(f"{target}: this model has no clocks; leave out --horizon and --grain")
     try:
@@ -56,12 +61,11 @@ def command(
             shared.progress_line(_format_progress) as progress,
             redirect_stdout(sys.stderr),
         ):  # keep a protocol's print() calls out of the report
-            found = find_violation(session, options, progress)
+            found = find_violation(session, options, progress, spent)
     except FailingRun as failing:
         return shared.print_exception(failing, save)
-    if save is not None and found.result.violation:
-        with redirect_stdout(sys.stderr):
-            save_counterexample(found, save)
+    saving = partial(save_counterexample, found)
+    saved = not found.result.violation or shared.try_saving(saving, save)
     if as_json:
         with redirect_stdout(sys.stderr):
             report = found.report()
@@ -70,10 +74,12 @@ def command(
         print_json(report)
     else:
         sets = [word for setting in set_ or () for word in ("--set", setting)]
-        _print_result(found, save, shlex.join(["playground", "fuzz", target, *sets]))
+        _print_result(
+            found, save if saved else None, shlex.join(["playground", "fuzz", target, *sets])
+        )
     if found.result.stopped == "interrupt":
         return 130
-    return int(found.result.violation is not None)
+    return int(found.result.violation is not None) if saved else 2
 
 
 def _format_progress(p: Progress) -> str:

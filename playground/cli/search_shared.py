@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, redirect_stdout
 from dataclasses import replace
 from pathlib import Path
+from time import monotonic
 from typing import TYPE_CHECKING, TypeVar
 
 from playground.catalog.settings import parse_settings
@@ -18,6 +19,7 @@ from playground.text.writing import refuse_overwrite
 
 if TYPE_CHECKING:
     from playground.core import Ask
+    from playground.model_checker.result import Bounds
     from playground.protocol import Model
     from playground.search.failing_run import FailingRun
     from playground.search.sentences import Sentence
@@ -43,10 +45,13 @@ def check_options(time: float, save: Path | None, force: bool) -> None:
 
 
 def starting_point(
-    target: str, sets: list[str], lines: list[str], until: int, auth: str
-) -> tuple[Session, tuple[Ask, ...]]:
-    """Return the session to search from and the inputs that the search may submit."""
+    target: str, sets: list[str], lines: list[str], until: int, auth: str, bounds: Bounds
+) -> tuple[Session, tuple[Ask, ...], float]:
+    """Return the session to search from, the inputs that the search may submit, and the seconds
+    of the time limit that setting up a large cluster has used.
+    """
     from playground.catalog import catalog, scenario, scenarios
+    from playground.search.find import is_large
     from playground.search.inputs import parse_inputs, remaining_inputs
     from playground.session.playback.playback import Playback
     from playground.session.session import Session
@@ -54,11 +59,13 @@ def starting_point(
     if not scenarios.exists(target):
         if until:
             raise BadInput(f"{target} is a protocol and has no steps; leave out --until")
-        protocol = catalog.load(target)
-        session = Session(protocol, parse_settings(sets))
-        if auth:
-            session = Session(protocol, session.setup, _with_auth(session, auth))
-        return session, parse_inputs(session, lines)
+        protocol, began = catalog.load(target), monotonic()
+        with _limit_setup(sets, bounds):
+            session = Session(protocol, parse_settings(sets))
+            if auth:
+                session = Session(protocol, session.setup, _with_auth(session, auth))
+            asked = parse_inputs(session, lines)
+        return session, asked, monotonic() - began if is_large(session) else 0.0
     if auth:
         raise BadInput(f"{target} is a scenario and has its own model; leave out --auth")
     if sets:
@@ -69,7 +76,25 @@ def starting_point(
     for _ in playback.play(until):
         pass
     asked = parse_inputs(playback.session, lines) if lines else remaining_inputs(playback)
-    return playback.session, asked
+    return playback.session, asked, 0.0
+
+
+@contextmanager
+def _limit_setup(sets: list[str], bounds: Bounds) -> Iterator[None]:
+    """Raise BadInput if creating the nodes that `sets` ask for overruns the limits."""
+    from playground.model_checker.alarm import Alarm
+
+    alarm = Alarm(bounds.seconds, bounds.memory)
+    try:
+        with alarm.watch(bool(sets)):
+            yield
+    except KeyboardInterrupt:
+        if alarm.cause is None:
+            raise
+        flag = "--time" if alarm.cause == "seconds" else "--memory"
+        raise BadInput(
+            f"setting up {', '.join(sets)} alone exceeds {flag}; raise it, or choose a smaller size"
+        ) from None
 
 
 def _with_auth(session: Session, given: str) -> Model:
@@ -138,6 +163,21 @@ def print_exception(failing: FailingRun, save: Path | None) -> int:
                 f"Saved as {save}, without the last step; playground {quote(str(save))} opens it."
             )
     return status
+
+
+def try_saving(save: Callable[[Path], None], path: Path | None) -> bool:
+    """Save a counterexample if there is a path, and return whether nothing failed.
+
+    A failure is only printed, so that the result of a long search is still reported.
+    """
+    try:
+        if path is not None:
+            with redirect_stdout(sys.stderr):
+                save(path)
+    except BadInput as bad:
+        print_error(str(bad), 2)
+        return False
+    return True
 
 
 def print_saved(save: Path | None) -> None:

@@ -3,24 +3,26 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator
-from contextlib import contextmanager
-from typing import TYPE_CHECKING, Annotated
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
 from playground.catalog.settings import parse_settings
 from playground.cli.explain import Protocol
+from playground.cli.interrupts import PartialResult
 from playground.cli.listing import JSON
 from playground.cli.open_tui import SetOptions
 from playground.cli.out import is_terminal, print_json
+from playground.text.english import format_count
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.numbers import parse_by_role
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from playground.session.simulate import Outcome, Policy
+    from playground.session.simulate import Outcome, Policy, Summary
 
 SCHEDULES: tuple[Policy, ...] = ("fifo", "live", "random", "rounds")
 
@@ -100,7 +102,7 @@ def command(
     from playground.catalog.catalog import load
     from playground.cli.simulate_text import print_summaries
     from playground.session.schedule import Odds
-    from playground.session.simulate import Plan, simulate
+    from playground.session.simulate import Plan, Summary, run
     from playground.session.simulate_setups import variations
 
     for name, odd in (("loss", loss), ("duplicate", duplicate)):
@@ -110,16 +112,34 @@ def command(
     odds = Odds(loss, duplicate, parse_by_role("--crash", crash))
     plan = Plan(load(protocol), parse_settings(set_ or []), tuple(ask or ()), policy, odds)
     plans = variations(plan, vary)
-    with _show_progress(runs * len(plans)) as on_outcome:
-        summaries = {name: simulate(each, runs, seed, on_outcome) for name, each in plans.items()}
-    drawn = histogram or ()
-    if not as_json:
+    outcomes: dict[str, list[Outcome]] = {name: [] for name in plans}
+    total, drawn = runs * len(plans), histogram or ()
+    with suppress(KeyboardInterrupt), _show_progress(total) as advance:
+        # The set-ups take turns, so that an interrupted comparison has results for each.
+        for number in range(runs):
+            for name, each in plans.items():
+                outcomes[name].append(run(each, seed + number))
+                advance()
+    done = sum(map(len, outcomes.values()))
+    summaries = {n: Summary.of(plans[n], seed, found) for n, found in outcomes.items() if found}
+    if summaries and not as_json:
         print_summaries(plan, summaries, drawn)
-    elif vary:
-        print_json({"vary": vary, "setups": {n: s.report(drawn) for n, s in summaries.items()}})
-    else:
-        print_json(summaries[""].report(drawn))
+    if done < total:
+        report = _report(summaries, vary, drawn) if summaries and as_json else {}
+        raise PartialResult(f"Interrupted after {done} of {format_count(total, 'run')}.", report)
+    if as_json:
+        print_json(_report(summaries, vary, drawn))
     return int(any(summary.bug for summary in summaries.values()))
+
+
+def _report(summaries: Mapping[str, Summary], vary: str, drawn: Sequence[str]) -> dict[str, Any]:
+    if not vary:
+        return summaries[""].report(drawn)
+    return {
+        "verdict": "fail" if any(summary.bug for summary in summaries.values()) else "pass",
+        "vary": vary,
+        "setups": {name: summary.report(drawn) for name, summary in summaries.items()},
+    }
 
 
 def _parse_policy(name: str) -> Policy:
@@ -130,10 +150,10 @@ def _parse_policy(name: str) -> Policy:
 
 
 @contextmanager
-def _show_progress(runs: int) -> Iterator[Callable[[Outcome], None]]:
+def _show_progress(runs: int) -> Iterator[Callable[[], None]]:
     """Show a progress bar on stderr, if that is a terminal and there are several runs."""
     if runs == 1 or not is_terminal(sys.stderr):
-        yield lambda _: None
+        yield lambda: None
         return
     from rich.console import Console
     from rich.progress import BarColumn, MofNCompleteColumn, Progress, TimeRemainingColumn
@@ -144,4 +164,4 @@ def _show_progress(runs: int) -> Iterator[Callable[[Outcome], None]]:
     )  # fmt: skip
     with bar:
         task = bar.add_task("", total=runs)
-        yield lambda _: bar.advance(task)
+        yield lambda: bar.advance(task)

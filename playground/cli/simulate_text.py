@@ -9,6 +9,7 @@ from playground.core.crash_bounds import crash_budgets
 from playground.protocol.measures import Number
 from playground.session.simulate import BrokenInRun, Plan, Summary
 from playground.session.statistics import histogram, spread
+from playground.text.english import join_words
 from playground.text.property_names import full_title
 
 VERDICT_ORDER = ("holds", "violated", "reached", "blocked", "livelock", "open")
@@ -34,7 +35,11 @@ def print_summaries(
 
 def _print_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
     first = next(iter(summaries.values()))
-    print_text(f"{plan.protocol.name}, {_describe_runs(plan, first)}, for each set-up.", "bold")
+    fewer = [name for name, s in summaries.items() if len(s.outcomes) < len(first.outcomes)]
+    cut = f"; one run fewer for {join_words(fewer)}" if fewer else ""  # after Ctrl-C
+    print_text(
+        f"{plan.protocol.name}, {_describe_runs(plan, first)}, for each set-up{cut}.", "bold"
+    )
     print_text()
     verdicts = [summary.verdicts() for summary in summaries.values()]
     print_table(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal, NamedTuple
 
@@ -93,6 +93,10 @@ class Summary:
     outcomes: list[Outcome]
     labels: Mapping[str, str] = Map()  # by property name
 
+    @classmethod
+    def of(cls, plan: Plan, seed: int, outcomes: list[Outcome]) -> Summary:
+        return cls(seed, outcomes, Map({p.name: p.label for p in plan.protocol.properties}))
+
     @property
     def violations(self) -> list[BrokenInRun]:
         return [v for outcome in self.outcomes for v in outcome.violations]
@@ -135,6 +139,7 @@ class Summary:
         counts = {name: sorted(Counter(self.numbers(name)).items()) for name in histograms}
         more |= {"histograms": to_json(counts)} if counts else {}
         return {
+            "verdict": "fail" if self.bug else "pass",
             "runs": len(self.outcomes),
             "seed": self.seed,
             "verdicts": self.verdicts(),
@@ -144,6 +149,8 @@ class Summary:
                     "seed": v.seed,
                     "property": v.property,
                     "label": self.labels.get(v.property, ""),
+                    "why": v.why,
+                    "bug": v.blame.bug,
                     "outside": v.outside,
                     "trace": v.trace,
                 }
@@ -153,15 +160,9 @@ class Summary:
         }
 
 
-def simulate(
-    plan: Plan, runs: int = 1, seed: int = 0, on_outcome: Callable[[Outcome], None] = lambda _: None
-) -> Summary:
-    """Run a plan `runs` times with consecutive seeds, reporting each outcome. Raises BadInput."""
-    outcomes = []
-    for i in range(runs):
-        outcomes.append(run(plan, seed + i))
-        on_outcome(outcomes[-1])
-    return Summary(seed, outcomes, Map({p.name: p.label for p in plan.protocol.properties}))
+def simulate(plan: Plan, runs: int = 1, seed: int = 0) -> Summary:
+    """Run a plan `runs` times with consecutive seeds. Raises BadInput."""
+    return Summary.of(plan, seed, [run(plan, seed + i) for i in range(runs)])
 
 
 def run(plan: Plan, seed: int = 0) -> Outcome:

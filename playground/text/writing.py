@@ -38,15 +38,17 @@ def refuse_overwrite(path: Path, is_own: Callable[[str], object], what: str) -> 
 def write_text(content: str, path: Path, in_place: bool = False) -> None:
     """Write a file completely or not at all, keeping its permissions and symbolic links to it.
 
-    `in_place` gives up atomicity, but keeps hard links and open handles, and works in a read-only
-    folder. Raises BadInput.
+    `in_place` keeps hard links and open handles, and works in a read-only folder. It is not atomic,
+    but restores the earlier content after a failure. Raises BadInput.
     """
     data = content.encode("utf-8", "backslashreplace")
     try:
         if (descriptor := _descriptor(path)) is not None:  # reopening would truncate a log
             with os.fdopen(descriptor, "wb", closefd=False) as stream:
                 stream.write(data)
-        elif in_place or (path.exists() and not has_content(path)):  # may be a device or a pipe
+        elif path.is_file() and (in_place or not has_content(path)):
+            _overwrite(data, path)
+        elif path.exists() and not path.is_file():  # a device or a pipe
             path.write_bytes(data)
         else:
             _replace(data, Path(os.path.realpath(path)))
@@ -54,6 +56,23 @@ def write_text(content: str, path: Path, in_place: bool = False) -> None:
         raise BadInput(f"{path} can't be written: {error.strerror}") from None
     except ValueError:
         raise BadInput(f"{str(path)!r} is not a valid file name") from None
+
+
+def _overwrite(data: bytes, path: Path) -> None:
+    """Write over a file without emptying it first, so that its earlier content keeps its space."""
+
+    def put(content: bytes) -> None:
+        with path.open("r+b") as file:
+            file.write(content)
+            file.truncate()
+
+    earlier = path.read_bytes()
+    try:
+        put(data)
+    except BaseException:
+        with suppress(OSError):  # if it stops where the first write did, the rest is unchanged
+            put(earlier)
+        raise
 
 
 def _replace(data: bytes, path: Path) -> None:

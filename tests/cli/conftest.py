@@ -36,8 +36,8 @@ def cli(capfd: pytest.CaptureFixture[str]) -> Cli:
 
     def call(*arguments: str | Path) -> Ran:
         words = [str(a) for a in arguments]
-        if words[:1] in (["search"], ["fuzz"]):  # so that a slow machine gives the same verdict
-            words[1:1] = ["--time", "150"]
+        if words[:1] in (["search"], ["fuzz"]) and "--time" not in words:
+            words[1:1] = ["--time", "150"]  # so that a slow machine gives the same verdict
         status = run(words)
         out, err = capfd.readouterr()
         return Ran(status, out, err)

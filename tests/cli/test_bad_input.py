@@ -59,7 +59,7 @@ def refused(ran: Ran) -> str:
         ("play px_happy --speed fast", "'fast' is not a number"),
         ("play px_happy --speed nan", "--speed should be a number of events per second"),
         ("play px_happy --until x", "'x' is not an integer"),
-        ("play px_happy --sped 2", "no such option: --sped (Possible options: --seed, --speed)"),
+        ("play px_happy --sped 2", "no such option: --sped (did you mean --speed?)"),
         ("play", "missing argument"),
         ("simulate paxos --schedule fifi", "did you mean fifo?"),
         ("simulate paxos --set acceptor=3", "did you mean acceptors?"),

@@ -102,7 +102,15 @@ def test_a_seed_draws_other_lots_for_random_runs(cli: Cli, tmp_path: Path) -> No
 def test_simulate_prints_one_object(cli: Cli) -> None:
     ran = cli("simulate", "consensus/paxos", "--json")
     assert ran.status == 0
-    assert list(ran.json) == ["runs", "seed", "verdicts", "cost", "violations", "measures"]
+    assert list(ran.json) == [
+        "verdict",
+        "runs",
+        "seed",
+        "verdicts",
+        "cost",
+        "violations",
+        "measures",
+    ]
     assert ran.json["verdicts"]["agreement"] == {"holds": 1}
     assert ran.json["verdicts"]["decided"] == {"reached": 1}
     assert ran.json["cost"]["total"] == 15 and ran.json["cost"]["delays"] == 5

@@ -178,3 +178,25 @@ def test_a_solution_names_its_challenge_without_folders():
     write({"old.toml": GOOD.replace("task.toml", "/home/student/task.toml")})
     assert load(Path("task.toml")).solves == load(Path("old.toml")).solves == "task.toml"
     assert load(scenarios.find("one_forged_yes")).solves == "challenges/one_forged_yes"
+
+
+def test_each_solution_is_graded_against_its_own_of_several_challenges(cli):
+    strict = TASK.replace("forgeries=1", "forgeries=0")
+    write({"strict.toml": strict, "week2/task.toml": strict})
+    names = {"own": "task.toml", "other": "strict.toml", "renamed": "task (1).toml"}
+    write({f"in/{file}.toml": GOOD.replace("task.toml", name) for file, name in names.items()})
+    write({"in/lost.toml": solution(*BEGIN).replace("challenges/one_forged_yes", "")})
+    chosen = ["strict.toml", "week2/task.toml", "task.toml", "./task.toml"]
+    found = rows(cli, *(word for name in chosen for word in ("--challenge", name)), "in")
+    assert {Path(file).stem: (row["judged_by"], row["solved"]) for file, row in found.items()} == {
+        "own": ("task.toml", True),
+        "other": ("strict.toml", False),
+        "renamed": ("task.toml", True),
+        "lost": ("", False),
+    }
+    assert "none of the challenges (strict.toml: the goal is" in found["in/lost.toml"]["why"]
+
+
+def test_the_par_of_every_given_challenge_is_verified(cli):
+    found = rows(cli, "--challenge", "task.toml", "--challenge", "one_forged_yes")
+    assert [(row["kind"], row["solved"]) for row in found.values()] == [("challenge", True)] * 2

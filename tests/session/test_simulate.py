@@ -26,10 +26,8 @@ def test_run_i_of_several_uses_the_seed_plus_i() -> None:
     assert simulate(plan, runs=3, seed=7).outcomes[2] == run(plan, 9)
 
 
-def test_each_run_is_reported_as_it_ends() -> None:
-    heard: list[int] = []
-    simulate(Plan(PAXOS), runs=3, on_outcome=lambda outcome: heard.append(outcome.seed))
-    assert heard == [0, 1, 2]
+def test_runs_have_consecutive_seeds() -> None:
+    assert [outcome.seed for outcome in simulate(Plan(PAXOS), runs=3).outcomes] == [0, 1, 2]
 
 
 def test_the_fifo_schedule_without_faults_draws_no_lots() -> None:

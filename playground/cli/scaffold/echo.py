@@ -97,7 +97,7 @@ class Server(Role):
         self.send(Answer(text), to=src)
 
 
-label_as(Answer, "echoes {text}")  # in the queue and the diagram; optional
+label_as(Answer, "repeats {text}")  # in the queue and the diagram; optional
 
 
 def setup(clients: int = 1) -> Nodes:

@@ -52,6 +52,14 @@ class LinearizabilityResult(CheckResult):
     tried: int = 0
 
 
+class InterruptedRefutation(KeyboardInterrupt):
+    """Ctrl-C after a history was refuted, while its shortest failing prefix was being sought."""
+
+    def __init__(self, result: LinearizabilityResult) -> None:
+        super().__init__()
+        self.result = result
+
+
 def linearizable(
     history: History, obj: Sequential[Any], seconds: float | None = None
 ) -> LinearizabilityResult:
@@ -64,23 +72,30 @@ def linearizable(
     order: list[Operation] = []
     worst: _Prefix | None = None
     tried, late = 0, False
-    for one, part in _split_history(history, obj):
+    try:
+        for one, part in _split_history(history, obj):
+            if worst is not None:
+                part = until(part, worst.end - 1)
+            try:
+                found = _decide(part, one, deadline)
+            except OutOfTime:
+                late = True
+                continue
+            tried += found.tried
+            if found.possible:
+                order += unwind(found.path)
+            else:
+                worst = _Prefix(one, tuple(part), max(op.responded or 0 for op in part))
+                worst = _find_shortest_prefix(part, one, deadline, found)
         if worst is not None:
-            part = until(part, worst.end - 1)
-        try:
-            found = _decide(part, one, deadline)
-        except OutOfTime:
-            late = True
-            continue
-        tried += found.tried
-        if found.possible:
-            order += unwind(found.path)
-        else:
-            worst = _find_shortest_prefix(part, one, deadline, found)
-    if worst is not None:
-        return _build_refutation(
-            replace(worst, shortest=worst.shortest and not late), tried, deadline
-        )
+            return _build_refutation(
+                replace(worst, shortest=worst.shortest and not late), tried, deadline
+            )
+    except KeyboardInterrupt:
+        if worst is None:
+            raise
+        refutation = _build_refutation(replace(worst, shortest=False), tried, monotonic())
+        raise InterruptedRefutation(refutation) from None
     if late:
         return LinearizabilityResult(None, f"no answer within {seconds:g} seconds", tried=tried)
     return LinearizabilityResult(True, order=tuple(order), tried=tried)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import os
 from collections import Counter
-from collections.abc import Sequence
-from contextlib import closing
+from collections.abc import Iterator, Sequence
+from contextlib import closing, suppress
 from functools import partial
 from pathlib import Path, PureWindowsPath
 
@@ -26,21 +26,32 @@ MAX_REASON_LENGTH = 400
 """The maximum length of a reason, which may quote a submission's lines of any length."""
 
 
-def grade(submissions: Sequence[Submission], challenge: str, limits: Limits) -> list[Row]:
-    """Return a gradebook row for each submission.
+def grade(submissions: Sequence[Submission], names: Sequence[str], limits: Limits) -> list[Row]:
+    """Return a gradebook row for each submission, graded against one of the named challenges.
 
-    Without submissions, verify the par of `challenge`: the stated length of its shortest solution.
-    Raises BadInput only for a mistake in `challenge`.
+    Without submissions, verify each challenge's par: the stated length of its shortest solution.
+    After Ctrl-C, the remaining rows are "ungraded". Raises BadInput only for a mistake in a named
+    challenge.
     """
-    with closing(Worker()) as worker:
-        grader = _Grader(worker, limits)
-        if not challenge:
-            return grader.grade_each(submissions)
-        chosen = Challenge(challenge, scenarios.find(challenge), trusted=True)
-        worker.run(partial(jobs.prepare, chosen), UNLIMITED)
-        if not submissions:
-            return [grader.prove(chosen)]
-        return [grader.grade_submission(each, chosen) for each in submissions]
+    chosen = _find_chosen(names)
+    files = [each.file for each in submissions] or [each.name for each in chosen]
+    rows = {file: Row(file, why="grading was interrupted", kind="ungraded") for file in files}
+    with suppress(KeyboardInterrupt), closing(Worker()) as worker:
+        grader = _Grader(worker, limits, chosen)
+        for challenge in chosen:
+            worker.run(partial(jobs.prepare, challenge), UNLIMITED)
+        for row in grader.grade_each(submissions) if submissions else map(grader.prove, chosen):
+            rows[row.file] = row
+    return list(rows.values())
+
+
+def _find_chosen(names: Sequence[str]) -> list[Challenge]:
+    """Return the named challenges, each file once. Raises BadInput."""
+    found: dict[Path, Challenge] = {}
+    for name in names:
+        path = scenarios.find(name)
+        found.setdefault(path.resolve(), Challenge(name, path, trusted=True))
+    return list(found.values())
 
 
 def warnings(rows: Sequence[Row]) -> list[str]:
@@ -61,19 +72,27 @@ def warnings(rows: Sequence[Row]) -> list[str]:
 
 
 class _Grader:
-    def __init__(self, worker: Worker, limits: Limits) -> None:
+    def __init__(self, worker: Worker, limits: Limits, chosen: Sequence[Challenge]) -> None:
+        self._chosen = chosen
         self._worker = worker
         self._limits = limits
         self._installed = scenarios.installed_files()
         self._given: list[Challenge] = []
 
-    def grade_each(self, submissions: Sequence[Submission]) -> list[Row]:
-        """Grade each submission against the challenge that it names.
+    def grade_each(self, submissions: Sequence[Submission]) -> Iterator[Row]:
+        """Yield a row for each submission, in any order.
 
-        Challenge files among the arguments are verified first, so that solutions can refer to them.
+        If no challenge is chosen, challenge files among the arguments are verified first, so that
+        solutions can refer to them.
         """
-        proofs = {each: self._as_challenge(each) for each in submissions if each.may_be_challenge}
-        return [proofs.get(each) or self.grade_submission(each, None) for each in submissions]
+        solutions = []
+        for each in submissions:
+            proof = self._as_challenge(each) if each.may_be_challenge and not self._chosen else None
+            if proof:
+                yield proof
+            else:
+                solutions.append(each)
+        yield from map(self._grade_submission, solutions)
 
     def _as_challenge(self, submission: Submission) -> Row | None:
         try:
@@ -99,18 +118,44 @@ class _Grader:
             self._worker.close()  # the search's memory must not count against the next file
         return _make_row(challenge.name, challenge, outcome)._replace(kind="challenge")
 
-    def grade_submission(self, submission: Submission, challenge: Challenge | None) -> Row:
+    def _grade_submission(self, submission: Submission) -> Row:
+        file = submission.file
         try:
             contents = self._read(submission)
-            if challenge is None and contents.is_challenge:
+            if not self._chosen and contents.is_challenge:
                 why = "this is a challenge, not a solution; name your own with --challenge"
-                return Row(submission.file, why=why)
-            challenge = challenge or self._find_challenge(submission.file, contents.solves)
+                return Row(file, why=why)
+            candidates = self._find_candidates(file, contents.solves)
+        except BadInput as error:
+            return _error_row(file, self._chosen[0] if len(self._chosen) == 1 else None, error)
+        rows = []
+        for challenge in candidates:
+            rows.append(self._replay(file, contents, challenge))
+            if rows[-1].solved or len(candidates) == 1:
+                return rows[-1]
+        reasons = "; ".join(f"{row.judged_by}: {row.why}" for row in rows)
+        why = shorten(f"it solves none of the challenges ({reasons})", MAX_REASON_LENGTH)
+        unreadable = any(row.kind == "unreadable" for row in rows)
+        return Row(file, why=why, kind="unreadable" if unreadable else "solution")
+
+    def _replay(self, file: str, contents: Contents, challenge: Challenge) -> Row:
+        try:
             self._prepare(challenge)
             job = partial(jobs.replay, challenge, contents, self._limits.steps)
-            return _make_row(submission.file, challenge, self._worker.run(job, self._limits))
+            return _make_row(file, challenge, self._worker.run(job, self._limits))
         except BadInput as error:
-            return _error_row(submission.file, challenge, error)
+            return _error_row(file, challenge, error)
+
+    def _find_candidates(self, file: str, solves: str) -> Sequence[Challenge]:
+        """Return the challenges that a submission may be meant for. Raises BadInput.
+
+        Students rename files, so if `solves` names no chosen challenge, it may be any of them.
+        """
+        if not self._chosen:
+            return [self._find_challenge(file, solves)]
+        name = PureWindowsPath(solves).name
+        named = [each for each in self._chosen if name in (each.path.name, each.path.stem)]
+        return named or self._chosen
 
     def _read(self, submission: Submission) -> Contents:
         job = partial(jobs.read, _submission_path(submission), follow_links=submission.explicit)

@@ -32,12 +32,12 @@ class Row(NamedTuple):
     moves: int | None = None
     par: int | None = None
     why: str = ""
-    kind: Literal["solution", "challenge", "unreadable"] = "solution"
+    kind: Literal["solution", "challenge", "unreadable", "ungraded"] = "solution"
     judged_by: str = ""
 
     @property
     def verdict(self) -> str:
-        if self.kind == "unreadable":
+        if self.kind in ("unreadable", "ungraded"):
             return self.kind
         if self.kind == "challenge":
             return "par proven" if self.solved else "par not proven"
@@ -51,7 +51,7 @@ def as_csv(rows: Iterable[Row]) -> bytes:
     writer.writerow(("file", "student", "challenge", "verdict", "solved", "moves", "par", "why"))
     for row in rows:
         names = map(_escape_cell, (row.file, student_name(row.file), row.judged_by))
-        point = int(row.solved and row.kind == "solution")
+        point = None if row.kind == "ungraded" else int(row.solved and row.kind == "solution")
         writer.writerow((*names, row.verdict, point, row.moves, row.par, _escape_cell(row.why)))
     text = out.getvalue()
     return text.encode("utf-8" if text.isascii() else "utf-8-sig")

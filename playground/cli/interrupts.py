@@ -1,0 +1,25 @@
+"""What a command reports when Ctrl-C ends it early."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+
+class PartialResult(KeyboardInterrupt):
+    """Ctrl-C, with a sentence on how far the command came and its JSON report up to there."""
+
+    def __init__(self, sentence: str, report: Mapping[str, Any]) -> None:
+        super().__init__(sentence)
+        self.report = report
+
+
+def report_interrupt(interrupt: KeyboardInterrupt) -> dict[str, Any]:
+    """Return the JSON of an interrupted command. A failure stands, but a pass is not certain."""
+    found = interrupt.report if isinstance(interrupt, PartialResult) else {}
+    verdict = found.get("verdict", "pass")
+    return {
+        **found,
+        "verdict": "interrupted" if verdict == "pass" else verdict,
+        "stopped": "interrupt",
+    }

@@ -1,0 +1,68 @@
+"""Sentences about mistakes in the options of a command line."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Collection, Iterator
+from typing import Any
+
+import typer
+from typer._click.exceptions import NoSuchOption
+
+from playground.text.errors import nearest_name
+
+FAULT_FLAGS = (
+    ("--crash", "--crashes"),
+    ("--loss", "--losses", "--drop", "--drops"),
+    ("--duplicate", "--duplicates", "--copy", "--copies"),
+    ("--recover", "--recovery", "--recoveries"),
+    ("--timer", "--timers", "--timeout", "--timeouts"),
+    ("--forge", "--forgery", "--forgeries"),
+    ("--corrupt", "--traitor", "--traitors"),
+    ("--drift", "--drifts"),
+)
+"""The spellings that users try for each kind of fault. Search and simulate take different ones."""
+
+
+def describe_repeats(command: Any, ctx: Any, arguments: list[str]) -> Iterator[str]:
+    """Yield a warning for each option that takes one value and is given several."""
+    values, _, given = command.make_parser(ctx).parse_args(args=list(arguments))
+    for option, times in Counter(given).items():
+        if times > 1 and not (option.multiple or option.is_flag):
+            flag, last = _long_flags(option)[0], values[option.name]
+            yield f"{flag} is given {times} times but takes one value; using the last, {last!r}"
+
+
+def describe_usage_error(bad: typer.TyperException) -> str:
+    """Turn a Typer usage error into one sentence that points to --help."""
+    ctx = getattr(bad, "ctx", None)
+    message = bad.format_message().rstrip(".")
+    if isinstance(bad, NoSuchOption) and ctx:
+        flags = [flag for option in ctx.command.get_params(ctx) for flag in _long_flags(option)]
+        message = bad.message + _suggest_flag(bad.option_name, flags, ctx.info_name)
+    for name, words in (("float", "a number"), ("integer", "an integer"), ("int", "an integer")):
+        message = re.sub(f"a valid {name}( range)?", words, message)
+    message = re.sub(
+        r"Got unexpected extra argument\(s\) \((.*)\)", r"unexpected argument \1", message
+    )
+    message = message[:1].lower() + message[1:]
+    return f"{message}; try {ctx.command_path.strip()} --help" if ctx else message
+
+
+def _long_flags(option: Any) -> list[str]:
+    return [flag for flag in option.opts if flag.startswith("--")]
+
+
+def _suggest_flag(typed: str, flags: Collection[str], command: str) -> str:
+    fault = next((spellings for spellings in FAULT_FLAGS if typed in spellings), ())
+    if typed.startswith("--timeout") and "--time" in flags and "--timers" not in flags:
+        return " (did you mean --time?)"
+    if same := [flag for flag in flags if flag in fault]:
+        return f" (did you mean {same[0]}?)"
+    if fault and command == "fuzz":
+        return " (fuzz injects every fault that the model allows; search takes bounds on them)"
+    if fault:
+        return " (search takes a bound on this kind of fault)"
+    near = nearest_name(typed.lstrip("-"), [flag.lstrip("-") for flag in flags])
+    return f" (did you mean --{near}?)" if near else ""
