@@ -67,12 +67,14 @@ CONDITIONS = (
 )  # fmt: skip
 
 CONFIG = """\
-`playground locate config` prints where the file belongs. It sets the theme, and keys for the
+`playground locate config` prints where the file belongs. It sets the look, and keys for the
 actions in the tables above. An action may have several keys, separated by commas. Write a key as it
 appears in the tables, or by its name, such as `f5`, `alt+x` or `question_mark`.
 
 ```toml title=config.toml
 theme = "playground-light"
+motion = false  # messages do not move; TEXTUAL_ANIMATIONS=none does the same
+ascii = true    # only ASCII signs, for fonts that lack the others; so does PLAYGROUND_ASCII=1
 
 [keys]
 "message.drop" = "x,delete"

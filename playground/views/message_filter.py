@@ -63,7 +63,7 @@ class MessageFilter:
 
     def _search_text(self, word: str) -> str:
         """Return the text to search for. In a link, * is a wildcard and a1 does not match a10."""
-        src, arrow, dst = word.partition(">")
+        src, arrow, dst = word.replace("->", ">").replace("→", ">").partition(">")
         if not arrow:
             return word
         before, after = (" " if end in self._pids else "" for end in (src, dst))

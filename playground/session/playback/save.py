@@ -25,6 +25,7 @@ from playground.session.transitions import MessageAction, SessionAction
 from playground.session.verdicts import run_to_end
 from playground.text.commands import Selector
 from playground.text.errors import BadInput
+from playground.text.quotes import straighten_quotes
 from playground.text.writing import write_text
 from playground.values import text
 
@@ -40,7 +41,7 @@ _DEVICE = re.compile(r"(con|prn|aux|nul|com\d|lpt\d) *(\.|$)|.*:", re.IGNORECASE
 
 def file_of(name: str) -> Path:
     """Return the path for a typed name, which may be in quotes. Raises BadInput."""
-    name = re.sub(r"""^(["'])(.*)\1$""", r"\2", name.strip())
+    name = re.sub(r"""^(["'])(.*)\1$""", r"\2", straighten_quotes(name.strip()))
     try:
         path = Path(name).expanduser()
     except RuntimeError:
