@@ -90,6 +90,9 @@ class Challenge(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
 
     goal: Annotated[str, msgspec.Meta(description="a search command, with the allowed faults")]
     par: Annotated[int, msgspec.Meta(ge=0, description="moves in a shortest solution")]
+    solvers: Annotated[
+        bool, msgspec.Meta(description="allow search and ready-made attacks before it is solved")
+    ] = False
 
 
 class Exercise(msgspec.Struct, forbid_unknown_fields=True):

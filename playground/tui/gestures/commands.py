@@ -54,6 +54,7 @@ class Commands(Part):
         began = self.play.opened.began if continues else first
         try:
             command = parse(command) if isinstance(command, str) else command
+            self.play.opened.check_allowed(command)
             if isinstance(command, c.RunCommand) and command.long:
                 self.play.call_later(self._run_long, command)
                 return None
@@ -127,7 +128,7 @@ class Commands(Part):
         commands, refused = [], []
         for each in lines:
             try:
-                commands.append(parse(each))
+                commands.append(self.play.opened.check_allowed(parse(each)))
             except BadInput as error:
                 refused.append(error.sentence)
         total = sum(map(long_run.estimate_steps, commands))

@@ -106,8 +106,14 @@ class SaveGestures(Part):
             self._saved[path] = try_read_text(path)
             self.play.query_one(Log).add(line(("saved ", "good"), make_visible(str(path))))
             self.play.notice(host.current.announce_save(path), wrong=False)
+            self._warn_if_unsolved(path)
 
         return self.play.commands.wait_for(task, done)
+
+    def _warn_if_unsolved(self, path: Path) -> None:
+        attempt = self.play.opened.attempt
+        if attempt and (why := attempt.find_fault(scenario.load(path).scenario)):
+            self.play.notice(f"saved {path.name}, but it does not solve the challenge: {why}")
 
 
 def _target_path(name: str) -> Path:

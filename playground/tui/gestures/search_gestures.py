@@ -14,6 +14,7 @@ from playground.tui import host
 from playground.tui.gestures.part import Part
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
+from playground.tui.session.open_session import SOLVERS_OFF
 from playground.tui.widgets.bars import MIN_UNTABBED_SIZE, Tabs
 from playground.tui.widgets.prose import Log
 from playground.tui.worker import WorkerLost
@@ -64,6 +65,8 @@ class SearchGestures(Part):
     def search(self, typed: str) -> str | None:
         """Start a search and return the error message, if any."""
         session = self.play.opened.session
+        if not self.play.opened.solvers_allowed:
+            return SOLVERS_OFF
         if self._search is not None:
             return "a search is already running; esc stops it"
         self.play.auto.pause()  # the result is a branch from this state
@@ -86,6 +89,8 @@ class SearchGestures(Part):
             self.stop_search()
         elif self._offer is not None:
             self._show_offer(self._offer)
+        elif not self.play.opened.solvers_allowed:
+            self.play.notice(SOLVERS_OFF)
         else:
             preview = partial(search_form.search_preview, self.play.opened.session)
             self.play.dialogs.open_form(search_form.search_form, look=preview)
@@ -94,7 +99,9 @@ class SearchGestures(Part):
         """Search for one of the protocol's showpieces."""
         protocol = self.play.opened.session.protocol
         pieces = list(protocol.showpieces.values())
-        if not pieces:
+        if not self.play.opened.solvers_allowed:
+            self.play.notice(SOLVERS_OFF)
+        elif not pieces:
             self.play.notice(f"{protocol.name} has no showpieces; S opens the search form")
         elif len(pieces) == 1:
             self.play.commands.act(f"show {pieces[0].name}")

@@ -57,13 +57,13 @@ class Valence(Part):
     @property
     def _decides(self) -> bool:
         """Whether valence applies: an untimed agreement protocol with decisions and no violation
-        yet.
+        yet. In an unsolved challenge it would tell the good moves from the bad.
         """
         session = self.play.opened.session
         rules = session.world.rules
         together = any(p.name == "agreement" for p in session.properties)
         seen = rules.model.timing != "timed" and bool(decisions(rules.observed))
-        return together and seen and not session.state.broken
+        return together and seen and not session.state.broken and self.play.opened.solvers_allowed
 
     @property
     def _here(self) -> tuple[int, int]:

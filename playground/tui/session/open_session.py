@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Generator, Sequence
+from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -21,16 +22,21 @@ from playground.views.hues import Hues
 if TYPE_CHECKING:
     from playground.catalog import course
     from playground.session.journal.reload import Move, Replay
+    from playground.teaching.grading import attempt as attempts
     from playground.tui.forms import setup_form
 else:
     setup_form = lazy_import("playground.tui.forms.setup_form")
     course = lazy_import("playground.catalog.course")
+    attempts = lazy_import("playground.teaching.grading.attempt")
 
 MAX_EARLY_STEPS = 100
 """The number of initial steps to scan for values to colour."""
 
 CONTINUED_SUFFIX = ", continued"
 """The suffix of a saved scenario's title."""
+
+SOLVERS_OFF = "searches and ready-made attacks are off until you have solved this challenge"
+"""The reason to give where `solvers_allowed` is False."""
 
 
 class OpenSession:
@@ -170,6 +176,28 @@ class OpenSession:
     def scripted(self) -> bool:
         """Whether the script has any steps left."""
         return self.playback is not None and self.playback.done < self.playback.total
+
+    @cached_property
+    def attempt(self) -> attempts.Attempt | None:
+        """The attempt at a challenge, if this session plays one or continues a saved attempt."""
+        if self.playback is None or not self.playback.file.solves:
+            return None
+        return attempts.Attempt(self.playback.file, self.session)
+
+    @property
+    def solvers_allowed(self) -> bool:
+        """Whether the app may search for the user, or offer ready-made attacks.
+
+        Both would give away the solution of a challenge. SOLVERS_OFF says so.
+        """
+        return self.attempt is None or self.attempt.solvers_allowed
+
+    def check_allowed(self, command: c.Command) -> c.Command:
+        """Return the command.  Raises BadInput if it searches while solvers are off."""
+        searches = isinstance(command, c.RunCommand) and command.policy == "bivalent"
+        if searches and not self.solvers_allowed:
+            raise BadInput(SOLVERS_OFF)
+        return command
 
     def begin(self) -> LongTask[ExecutedCommands]:
         """Start the next step of the script, as a task to complete before calling `finish`."""
