@@ -10,10 +10,13 @@ the order in which messages flow, and these definitions:
                      problem module (`playground.protocol.consensus`, for example)
     showpieces       optional functions under `@showpiece`: states worth demonstrating
     measures         optional functions under `@measure`: metrics of a run
+    attacks          optional functions under `@attack`: named forgeries for the screen
 
 Known bugs are subclasses under `@breaks(...)`, in a file `<name>_wrong.py` beside the protocol.
 """
 
+from playground.protocol.attacks import attack as attack
+from playground.protocol.attacks import name_fields as name_fields
 from playground.protocol.crypto import Digest as Digest
 from playground.protocol.crypto import Signed as Signed
 from playground.protocol.crypto import Tagged as Tagged

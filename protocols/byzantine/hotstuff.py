@@ -30,7 +30,7 @@ from typing import Literal
 
 from playground.protocol import Clash, Digest, Instant, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, Signed, System, Timer, Verdict, always, at_most_one_per, ever
-from playground.protocol import initially, outputs, pids, upon
+from playground.protocol import initially, name_fields, outputs, pids, upon
 from playground.protocol.display import Pane, as_list, as_log, describe, label_as, tally
 from playground.protocol.logs import by_slot
 from playground.protocol.pictures import Table, of_nodes, picture
@@ -453,3 +453,7 @@ def order(system: System) -> Table:
         for r in system.all(Orderer)
     }
     return of_nodes(system, by_slot(logs, {pid: max(log, default=0) for pid, log in logs.items()}))
+
+
+name_fields(NewView, Prepare, PreCommit, high="highest QC", qc="certificate")
+name_fields(Commit, Decide, qc="certificate")

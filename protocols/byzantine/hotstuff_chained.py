@@ -22,6 +22,7 @@ Source   Yin, Malkhi, Reiter, Golan Gueta and Abraham, "HotStuff: BFT Consensus 
 from dataclasses import replace
 
 from playground.protocol import Instant, Message, Model, Nodes, Pid, Record, Signed, System, upon
+from playground.protocol import name_fields
 from playground.protocol.display import Pane, as_log, describe, label_as, tally
 from playground.protocol.pictures import Table, of_nodes, picture
 from playground.protocol.services import Kind
@@ -245,3 +246,6 @@ def _staged(replica: Replica, chain: Chain) -> str:
 
 
 order = hotstuff.order
+
+
+name_fields(Block, NewView, m="request", high="highest QC")

@@ -38,7 +38,7 @@ from typing import Annotated, Any
 from playground.protocol import Clash, Digest, Instant, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Record, Role, Signed, System, Timer, Verdict, always
 from playground.protocol import at_most_one_per, digest, eventually, ever, initially, outputs, pids
-from playground.protocol import ranked, sent, services, upon
+from playground.protocol import attack, name_fields, ranked, sent, services, upon
 from playground.protocol.display import Listing, Pane, as_list, as_log, describe, label_as, tally
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.services import OBJECTS, Call, Kind, Returned, Value, applied
@@ -734,3 +734,19 @@ def order(system: System) -> Table:
         cells[pid, str(n)] = Cell(f"{label} ✗", "bad") if split else f"{label} ✓"
     numbers = sorted({n for _, n in cells}, key=int)
     return of_nodes(system, grid("number", [r.pid for r in system.all(Orderer)], numbers, cells))
+
+
+name_fields(Operation, f="operation", t="timestamp")
+name_fields(Request, PrePrepare, Prepare, Commit, Checkpoint, Fetch, n="number", m="request")
+name_fields(Reply, State, t="timestamp", C="checkpoints")
+name_fields(ViewChange, NewView, C="checkpoints", P="certificates", V="view changes", O="proposals")
+
+
+@attack("Propose the null request instead", PrePrepare)
+def propose_null(proposal: PrePrepare, backup: Orderer) -> PrePrepare:
+    return PrePrepare(proposal.v, proposal.n, NULL, None)
+
+
+@attack("Assign the request a second number", PrePrepare)
+def order_twice(proposal: PrePrepare, backup: Orderer) -> PrePrepare | None:
+    return PrePrepare(proposal.v, proposal.n + 1, proposal.d, proposal.m) if proposal.m else None

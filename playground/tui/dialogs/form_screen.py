@@ -90,6 +90,7 @@ class FormScreen(Modal[None]):
         self.form = make(values)
         self.filled = self.form.values()
         self._noted = 0
+        self.set_class(any(field.dial for field in self.form.fields), "-console")
 
     def compose(self) -> ComposeResult:
         with Vertical(id="form"):

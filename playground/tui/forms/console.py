@@ -8,14 +8,15 @@ from typing import Any, get_args, get_origin
 
 from playground.core import Envelope
 from playground.protocol import Message, Pid, Role, Signed
+from playground.search.attacks.equivocation import name_messages
+from playground.search.attacks.forger import Forger
+from playground.search.attacks.ready import listed_forgeries
 from playground.search.forging import has_type
 from playground.session.events import StepRecord
 from playground.session.session import Session
-from playground.session.state import State
 from playground.text.notation import types_in
 from playground.text.signatures import format_compact
 from playground.text.styled_text import Line, line
-from playground.tui.forms.forgeries import declared_forgeries, name_messages
 from playground.tui.forms.form import (
     Form,
     IncompleteForm,
@@ -24,7 +25,7 @@ from playground.tui.forms.form import (
     multi_choice_field,
     split_values,
 )
-from playground.tui.forms.message_forms import event_kinds, receivers_of
+from playground.tui.forms.message_forms import event_kinds
 from playground.tui.forms.traitor_options import (
     BY_HAND_LABEL,
     NOTHING_LABEL,
@@ -77,12 +78,13 @@ def build_console(session: Session, values: Values, like: Envelope | None = None
         "strategy", "strategy", [*dict.fromkeys([as_now, *known])], values, steers=True
     )
     moment = find_sending_state(session, traitors, follows.value)
-    sorts = _message_kinds(session, moment.state, traitors, like)
+    forger = Forger(session, state=moment.state)
+    sorts = _message_kinds(forger, traitors, like)
     kind = choice_field("kind", "message", list(sorts), values, steers=True)
     found: dict[Pid, Options] = {}
     delivered, signed = Texts(), Texts()
     if traitors and (sort := sorts.get(kind.value)):
-        found, delivered = _collect_options(session, moment.state, traitors, sort, like)
+        found, delivered = _collect_options(forger, traitors, sort, like)
         signed = _reusable_signatures(session, traitors, sort)
     about = " ".join((src.value, follows.value, kind.value))  # the choices depend on these
     keys = {dst: f"to {dst}: {about}" for dst in found}
@@ -104,26 +106,22 @@ def build_console(session: Session, values: Values, like: Envelope | None = None
 
 
 def _collect_options(
-    session: Session,
-    state: State,
-    traitors: Sequence[Pid],
-    kind: type[Message],
-    like: Envelope | None,
+    forger: Forger, traitors: Sequence[Pid], kind: type[Message], like: Envelope | None
 ) -> tuple[dict[Pid, Options], Texts]:
     """Return the traitors' options for each receiver, and the messages already delivered.
 
     If a receiver has no message in flight from the traitors, its last delivered message is shown as
     its first option ("sent ...") instead of among the delivered messages.
     """
-    step = session.state.step
-    past = [*session.past(range(max(1, step - LOOKBACK_STEPS + 1), step + 1))]
+    step = forger.session.state.step
+    past = [*forger.session.past(range(max(1, step - LOOKBACK_STEPS + 1), step + 1))]
     sent = [flight for event in past for flight in event.sent]
     found, delivered = dict[Pid, Options](), _delivered_messages(past, traitors, kind)
-    for dst in [pid for pid in receivers_of(session, kind) if pid not in traitors]:
-        own = receiver_options(session, state, traitors, dst, kind, like)
+    for dst in [pid for pid in forger.receivers_of(kind) if pid not in traitors]:
+        own = receiver_options(forger, traitors, dst, kind, like)
         if NOTHING_LABEL in own and own[NOTHING_LABEL] == Option() and dst in delivered:
             own = {f"sent {delivered.pop(dst)[-1]}": own.pop(NOTHING_LABEL), **own}
-        found[dst] = own | replay_options(session, state, dst, kind, sent)
+        found[dst] = own | replay_options(forger, dst, kind, sent)
     return found, delivered
 
 
@@ -185,14 +183,14 @@ def _delivered_messages(
 
 
 def _message_kinds(
-    session: Session, state: State, traitors: Sequence[Pid], like: Envelope | None
+    forger: Forger, traitors: Sequence[Pid], like: Envelope | None
 ) -> dict[str, type[Message]]:
     """Return the message kinds: the selected one, those just sent or forgeable, then the rest."""
-    flights = (flight.envelope for flight in reversed(state.in_flight()))
+    flights = (flight.envelope for flight in reversed(forger.state.in_flight()))
     sent = [
         e
-        for e in (*filter(None, [like]), *flights, *declared_forgeries(session, traitors))
+        for e in (*filter(None, [like]), *flights, *listed_forgeries(forger, traitors))
         if e.src in traitors
     ]
     known = {type(e.message).__name__: type(e.message) for e in sent}
-    return {**known, **event_kinds(session, Message)}
+    return {**known, **event_kinds(forger.session, Message)}

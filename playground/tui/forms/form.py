@@ -8,17 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from enum import Enum
-from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, Union, get_args, get_origin
+from typing import Any
 
-from playground.protocol import Event, Instant, Map, Pid, Signed
+from playground.protocol import Event, Map, Pid
 from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput, describe_unknown
+from playground.text.examples import example_value, list_choices
 from playground.text.grammar import parse
-from playground.text.notation import Classes, conform, describe_type, fields_of, has_fields, read
-from playground.values import naturally, text
+from playground.text.notation import Classes, conform, describe_type, fields_of, read
+from playground.values import text
 
 Values = Mapping[str, str]
 
@@ -148,7 +147,7 @@ def typed_field(
 
     A type with few values gets choices. Any other gets free text that is checked on each key press.
     """
-    choices = _choices(kind, pids)
+    choices = list_choices(kind, pids)
     if choices and value and value not in choices:
         choices = (*choices, value)  # always allow the message's actual value
 
@@ -158,42 +157,6 @@ def typed_field(
     return FormField(
         key, name, value or (choices or ("",))[0], describe_type(kind), choices, check=check
     )
-
-
-def _choices(kind: Any, pids: Sequence[Pid]) -> tuple[str, ...]:
-    if get_origin(kind) is Annotated:
-        inner, *marks = get_args(kind)
-        return tuple(pids) if "pid" in marks else _choices(inner, pids)
-    if get_origin(kind) is Literal:
-        return tuple(map(str, get_args(kind)))
-    if isinstance(kind, type) and issubclass(kind, Enum):
-        return tuple(map(text, kind))
-    return ("true", "false") if kind is bool else ()
-
-
-def example_value(kind: Any, pids: Sequence[Pid]) -> str:
-    """Return a sample value of a type, as the default when there is none to copy."""
-    origin, args = get_origin(kind), get_args(kind)
-    if choices := _choices(kind, pids):
-        return choices[0]
-    if origin is Annotated:
-        return example_value(args[0], pids)
-    if origin in (Union, UnionType):
-        return "-" if NoneType in args else example_value(args[0], pids)
-    if origin is tuple:
-        if args[-1] is Ellipsis:  # of any length: one entry shows how to write it
-            return f"({example_value(args[0], pids)},)"
-        return "(" + ", ".join(example_value(part, pids) for part in args) + ")"
-    if origin in (frozenset, Map):
-        return "{}"
-    if kind is Signed:
-        return f"Signed(A, {pids[0]})"
-    if origin is Signed:
-        return f"Signed({example_value(args[0], pids)}, {pids[0]})"
-    if has_fields(kind):
-        values = ", ".join(example_value(k, pids) for k in fields_of(kind).values())
-        return f"{kind.__name__}({values})"
-    return {int: "1", float: "1.0", Instant: "1", str: "A"}.get(kind, "-")
 
 
 def split_values(value: str) -> list[str]:
@@ -209,12 +172,7 @@ def event_fields(
     for name, hint in fields_of(kind).items():
         key = f"field.{name}"
         recent = tuple(_recent_values(session, name, hint))
-        start = (
-            recent[0]
-            if Signed in (hint, get_origin(hint)) and recent
-            else example_value(hint, pids)
-        )
-        copied = text(getattr(like, name)) if like is not None else start
+        copied = text(getattr(like, name)) if like is not None else example_value(hint, pids)
         value = values.get(key, copied)
         field = typed_field(key, name, hint, value, pids, session.protocol.classes)
         found.append(replace(field, recent=recent))
@@ -222,15 +180,11 @@ def event_fields(
 
 
 def _recent_values(session: Session, name: str, kind: Any) -> Iterator[str]:
-    """Yield the values of a field in messages in flight and in nodes.
-
-    For a signed field, also yield every value signed so far, since any node can replay those.
-    """
+    """Yield the values of a field in messages in flight and in nodes."""
     flights = sorted(session.state.flights.values(), key=lambda f: -f.key)[:MAX_SCANNED]
     messages = [f.envelope.message for f in flights if name in f.envelope.message.names()]
     nodes = [node for node in session.world.nodes.values() if name in node.variables()]
     seen = [getattr(holder, name) for holder in (*messages, *nodes)]
-    seen += naturally(session.world.spoken) if Signed in (kind, get_origin(kind)) else []
     values = dict.fromkeys(map(text, seen))
     yield from (value for value in values if _has_type(value, kind, session))
 

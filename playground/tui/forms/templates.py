@@ -10,13 +10,15 @@ from itertools import islice
 from playground.core.perfect_detector import detector_inputs
 from playground.protocol import Message
 from playground.protocol.roles import variables
+from playground.search.attacks.forger import Forger
+from playground.search.attacks.rows import RECEIVERS, SENDER
 from playground.session.session import Session
 from playground.text.commands import CorruptCommand, CrashCommand, RecoverCommand
 from playground.text.errors import BadInput
-from playground.text.notation import groups_text, link_text, name_text
+from playground.text.notation import groups_text, link_text, name_text, read
 from playground.tui.forms import fault_forms as faults
 from playground.tui.forms.form import Form
-from playground.tui.forms.message_forms import event_kinds, forge_form
+from playground.tui.forms.message_forms import event_kinds
 from playground.values import naturally, text
 from playground.views.view import spell_envelope
 
@@ -35,22 +37,16 @@ def _suggest_forge(session: Session, start: str) -> Iterator[str]:
 
     If `start` already names a kind and a link, yield only that forgery.
     """
-    if named := re.match(r"forge (\w+) (\w+)>([\w,]+) ", start):
-        kind, src, dst = named.groups()
-        yield from _default_forgery(session, {"kind": kind, "src": src, "dst": dst})
-        return
-    for flight in islice(session.state.in_flight(), MAX_MESSAGES):
+    forger = Forger(session)
+    named = re.match(r"forge (\w+) (\w+)>([\w,]+) ", start)
+    for flight in () if named else islice(session.state.in_flight(), MAX_MESSAGES):
         yield f"forge {spell_envelope(flight.envelope)}"
-    for kind in event_kinds(session, Message):
-        yield from _default_forgery(session, {"kind": kind})
-
-
-def _default_forgery(session: Session, values: dict[str, str]) -> Iterator[str]:
-    """Yield the forge command with the form's default values."""
-    with suppress(BadInput):
-        form = forge_form(session, values)
-        if not form.problems(form.values()):
-            yield _default_command(form)
+    for kind in [named[1]] if named else forger.samples:
+        with suppress(BadInput):
+            draft = forger.start(kind)
+            if named:
+                draft = draft.put(SENDER, read(named[2])).put(RECEIVERS, read(f"({named[3]})"))
+            yield forger.spell(draft)
 
 
 def _suggest_edit(session: Session, _: str) -> Iterator[str]:

@@ -10,15 +10,17 @@ from typing import NamedTuple
 from playground.core import CannotStep, Envelope, Forge, Tick
 from playground.protocol import Message, Pid, Role
 from playground.protocol.crypto import seal
+from playground.search.attacks.equivocation import name_messages, suggest_lies
+from playground.search.attacks.forger import Forger
+from playground.search.attacks.ready import Attack, describe_attack, find_failed_check, try_attack
+from playground.search.attacks.rows import Draft
 from playground.session.events import spell
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight, advance
 from playground.text.commands import CorruptCommand, ReplayCommand
-from playground.text.errors import BadInput
 from playground.text.notation import to_snake_case
-from playground.tui.forms.forgeries import name_messages, suggest_forgeries
-from playground.views.preview import Preview, preview_arrival
+from playground.text.styled_text import plain_text
 from playground.views.view import event_text
 
 NOTHING_LABEL, NO_MORE_LABEL, LATER_LABEL, NOW_LABEL = "nothing", "nothing more", "later", "now"
@@ -28,6 +30,9 @@ UNCHANGED_LABEL = "unchanged"
 """The option that changes nothing, when several traitors have sent different messages."""
 
 BY_HAND_LABEL = "by hand"
+
+EFFECT_COLUMNS = 130
+"""The most columns of a reaction, which may take two lines."""
 
 MAX_REPLAYS = 2
 """The number of other nodes' recent messages to offer for replay."""
@@ -77,39 +82,35 @@ def find_sending_state(session: Session, traitors: Sequence[Pid], strategy: str)
 
 
 def receiver_options(
-    session: Session,
-    state: State,
+    forger: Forger,
     traitors: Sequence[Pid],
     dst: Pid,
     kind: type[Message],
     like: Envelope | None,
 ) -> Options:
     """Return the traitors' options for one receiver and message kind. `like` selects a message."""
-    each = [_traitor_options(session, state, src, dst, kind, like) for src in traitors]
+    each = [_traitor_options(forger, src, dst, kind, like) for src in traitors]
     return each[0] if len(each) == 1 else _merge_options(each)
 
 
 def _traitor_options(
-    session: Session,
-    state: State,
+    forger: Forger,
     src: Pid,
     dst: Pid,
     kind: type[Message],
     like: Envelope | None,
 ) -> Options:
     """Return one traitor's options for one receiver."""
+    state = forger.state
     flights = [f for f in state.in_flight() if (f.envelope.src, f.envelope.dst) == (src, dst)]
     flight = _most_similar_flight([f for f in flights if type(f.envelope.message) is kind], like)
     original = flight.envelope.message if flight else None
-    found = suggest_forgeries(session, state, src, dst, kind, original)
-    names = name_messages(
-        [*([original] if original else []), *(forgery.message for forgery in found)]
-    )
+    found = suggest_lies(forger, src, dst, kind, original)
+    names = name_messages([*([original] if original else []), *found])
     altered: Options = {}
-    for forgery in found:
-        m = forgery.message
+    for m, attack in found.items():
         action = EditInFlight(flight.key, m) if flight else Forge(Envelope(src, dst, m))
-        altered[names[m]] = Option((spell(state, action),), _describe_effect(forgery.reaction))
+        altered[names[m]] = Option((spell(state, action),), _describe_effect(forger, attack))
     silent = str(CorruptCommand(src, "silent", to=(dst,)))
     no_more = Option((*(f"drop {f.name}" for f in flights), silent))
     if flight is None or original is None:
@@ -129,16 +130,17 @@ def _traitor_options(
 
 
 def replay_options(
-    session: Session, state: State, dst: Pid, kind: type[Message], sent: Sequence[InFlightMessage]
+    forger: Forger, dst: Pid, kind: type[Message], sent: Sequence[InFlightMessage]
 ) -> Options:
     """Return the options that replay to `dst` what correct nodes have `sent` to others."""
-    return dict(islice(_find_replays(session, state, dst, kind, sent), MAX_REPLAYS))
+    return dict(islice(_find_replays(forger, dst, kind, sent), MAX_REPLAYS))
 
 
 def _find_replays(
-    session: Session, state: State, dst: Pid, kind: type[Message], sent: Sequence[InFlightMessage]
+    forger: Forger, dst: Pid, kind: type[Message], sent: Sequence[InFlightMessage]
 ) -> Iterator[tuple[str, Option]]:
     """Yield replays of signed messages, skipping those already in flight to `dst`."""
+    state = forger.state
     auth, loyal = state.world.rules.model.auth, {*state.world.rules.pids} - state.world.corrupt
     known = {(e.src, e.message) for f in state.in_flight() if (e := f.envelope).dst == dst}
     for flight in reversed(sent):
@@ -146,23 +148,20 @@ def _find_replays(
         news = src in loyal - {dst} and (src, m) not in known
         if type(m) is kind and news and seal(m, src, auth):
             known.add((src, m))
-            with suppress(BadInput):
-                _, reaction = preview_arrival(session, state, Forge(Envelope(src, dst, m)))
-                if not reaction.idle:
-                    line = str(ReplayCommand(flight.name, dst))
-                    yield (
-                        f"{src}'s {flight.name}",
-                        Option((line,), f"{event_text(m)} {_describe_effect(reaction)}"),
-                    )
+            attack = try_attack(forger, "", Draft.of(Envelope(src, dst, m)))
+            if attack.outcome:
+                replay = str(ReplayCommand(flight.name, dst))
+                effect = f"given {event_text(m)}, {_describe_effect(forger, attack)}"
+                yield f"{src}'s {flight.name}", Option((replay,), effect)
 
 
-def _describe_effect(reaction: Preview) -> str:
-    """Describe the receiver's reaction: a violation, its reply, or its change of state."""
-    if reaction.idle:
-        why = next(iter((*reaction.alarms, *reaction.effects)), "never receives it")
-        return f"✗ rejects it: {reaction.refused}" if reaction.refused else f"✗ {why}"
-    answers = (effect for effect in reaction.effects if effect.startswith("sends "))
-    return f"→ {[*reaction.alarms, *answers, *reaction.effects][0]}"
+def _describe_effect(forger: Forger, attack: Attack) -> str:
+    """Describe the receiver's reaction without naming it, so that equal reactions look alike."""
+    if check := find_failed_check(forger, attack):
+        return f"✗ would ignore it: {check}"
+    sentence = plain_text(describe_attack(forger, attack, EFFECT_COLUMNS))
+    sentence = sentence.removeprefix(f"{attack.trial.pid} " if attack.trial else "")
+    return sentence if attack.outcome else f"✗ {sentence}"
 
 
 def _most_similar_flight(

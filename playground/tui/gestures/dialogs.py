@@ -14,12 +14,15 @@ from playground.tui.keys.actions import PLAY_ACTIONS
 from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
-    from playground.tui.dialogs import form_screen, pages, pick_screen
+    from playground.core import Envelope
+    from playground.session.state import InFlightMessage
+    from playground.tui.dialogs import forge_sheet, form_screen, pages, pick_screen
     from playground.tui.dialogs.form_screen import FormPreview
     from playground.tui.dialogs.pick_screen import Item
     from playground.tui.forms.form import FormMaker
     from playground.tui.screens.play import Play
 else:
+    forge_sheet = lazy_import("playground.tui.dialogs.forge_sheet")
     form_screen = lazy_import("playground.tui.dialogs.form_screen")
     pages = lazy_import("playground.tui.dialogs.pages")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
@@ -49,6 +52,18 @@ class Dialogs(Part):
             self.play.notice(error.sentence)
             return
         self.play.app.push_screen(screen)
+
+    def open_sheet(self, like: Envelope | None, flight: InFlightMessage | None = None) -> None:
+        """Open the sheet that forges a message similar to `like`, or that edits `flight`."""
+        opened, submit = self.play.opened, self.play.commands.execute
+        try:
+            sheet = forge_sheet.ForgeSheet(
+                opened.session, submit, like, flight, opened.solvers_allowed
+            )
+        except BadInput as error:
+            self.play.notice(error.sentence)
+            return
+        self.play.app.push_screen(sheet)
 
     def inspect(self, pid: Pid) -> None:
         """Open the page with a node's full state and its actions."""

@@ -4,20 +4,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from playground.protocol import Pid
 from playground.session.events import StepRecord
 from playground.session.state import InFlightMessage
-from playground.text.styled_text import Line, line
 from playground.tui.gestures.part import Part
-from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
-from playground.views.preview import preview_arrivals, preview_lines
 
 if TYPE_CHECKING:
     from playground.tui.forms import message_forms as messages
-    from playground.tui.forms.form import Form
     from playground.tui.gestures import command_line as entry
 else:
     entry = lazy_import("playground.tui.gestures.command_line")
@@ -93,17 +88,12 @@ class MessageGestures(Part):
 
     def action_edit(self) -> None:
         if flight := self._highlighted_flight():
-            form = self.play.dialogs.open_form
-            form(
-                lambda session, v: messages.edit_form(session, v, flight),
-                look=self._preview_arrivals,
-            )
+            self.play.dialogs.open_sheet(flight.envelope, flight)
 
     def action_forge(self) -> None:
         flight, event = self._queue().flight, self._selected_step()
         like = event.envelope if event else flight.envelope if flight else None
-        form = self.play.dialogs.open_form
-        form(lambda session, v: messages.forge_form(session, v, like), look=self._preview_arrivals)
+        self.play.dialogs.open_sheet(like)
 
     def action_replay(self) -> None:
         event = self._selected_step()
@@ -118,27 +108,3 @@ class MessageGestures(Part):
             return None
         event = diagram.step_log[diagram.step].event
         return event if event.envelope else None
-
-    def _preview_arrivals(self, form: Form, values: dict[str, str]) -> list[Line]:
-        """Preview how each receiver would react to the form's message, grouping equal reactions."""
-        commands = form.commands(values)
-        alike: dict[tuple[Line, ...], list[Pid]] = {}
-        for dst, found in (
-            a for each in commands for a in preview_arrivals(self.play.opened.session, each)
-        ):
-            preview = preview_lines(found)
-            effects = tuple(part for part in preview if part and part[0][0] in ("→ ", "! "))
-            alike.setdefault(effects, []).append(dst)
-        lines: list[Line] = []
-        for (first, *rest), dsts in alike.items():
-            alarm = first[0][0] == "! "
-            head: Line = ((f"{', '.join(dsts)} would:  ", "name"),)
-            lines += [head + first, *rest] if alarm else [head, first, *rest]
-        if any("rejected:" in text for each in lines for text, _ in each):
-            lines.append(
-                line(
-                    (f"{key_of('corrupt')} ", "key"),
-                    ("corrupts a node, which gives you its keys", "dim"),
-                )
-            )
-        return lines

@@ -1,0 +1,148 @@
+"""The forging sheet: ready-made attacks beside the fields of a message, below the nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import ClassVar
+
+from textual import events, on
+from textual.app import ComposeResult
+from textual.binding import Binding, BindingType
+from textual.containers import Horizontal, Vertical
+
+from playground.core import Envelope
+from playground.search.attacks.forger import Forger
+from playground.search.attacks.ready import describe_draft, find_attacks, try_attack
+from playground.search.attacks.rows import Draft
+from playground.session.session import Session
+from playground.session.state import InFlightMessage
+from playground.text.errors import BadInput
+from playground.text.styled_text import Line, clip_line, line, wrap
+from playground.tui.dialogs.modal import Modal
+from playground.tui.keys.actions import key_of
+from playground.tui.widgets.bars import Buttons, Hints, SplitBar
+from playground.tui.widgets.forge_lists import AttackList, PartList
+from playground.tui.widgets.lines import Lines
+
+BY_HAND_LABEL = "By hand"
+
+OUTCOME_ROWS = 2
+
+
+class ForgeSheet(Modal[None]):
+    """Forges a message similar to `like`, or edits `flight`. The last attack is the user's own."""
+
+    CSS_PATH = "forge_sheet.tcss"
+    BINDINGS: ClassVar[list[BindingType]] = [
+        Binding("enter", "submit", "send", show=False),
+        Binding("escape", "dismiss", "cancel", show=False),
+    ]
+
+    def __init__(
+        self,
+        session: Session,
+        submit: Callable[[str], str | None],
+        like: Envelope | None,
+        flight: InFlightMessage | None,
+        ready_made: bool,
+    ) -> None:
+        """`submit` executes a command and returns any error. Raises BadInput."""
+        super().__init__()
+        self._forger = forger = Forger(session, flight)
+        self._submit = submit
+        own = Draft.of(like) if like else forger.start()
+        found = find_attacks(forger, like) if ready_made else []
+        found.append(try_attack(forger, BY_HAND_LABEL, own))
+        self.attacks = AttackList(forger, found)
+        self.parts = PartList(forger, own, compare=like is not None)
+        self.attacks.display = len(found) > 1
+
+    def compose(self) -> ComposeResult:
+        with Vertical(id="sheet"):
+            yield SplitBar(id="heading")
+            yield Horizontal(self.attacks, self.parts)
+            yield Lines(id="outcome")
+            yield Hints()
+
+    def on_mount(self) -> None:
+        self.hues = getattr(self.app.screen_stack[-2], "hues", None)  # from the screen below
+        self.query_one("#outcome").can_focus = False
+        self.parts.load(self.attacks.chosen.draft)
+        (self.attacks if self.attacks.display else self.parts).focus()
+
+    @on(PartList.Edited)
+    def _keep_edit(self) -> None:
+        self.attacks.attacks[-1] = try_attack(self._forger, BY_HAND_LABEL, self.parts.draft)
+        self.attacks.place(self.attacks.count() - 1)
+        self.attacks.fit_to_size()
+        self._show_outcome()
+
+    @on(Lines.Moved)
+    def _follow_cursor(self, event: Lines.Moved) -> None:
+        if event.control is self.attacks:
+            self.parts.load(self.attacks.chosen.draft)
+        self._show_outcome()
+
+    @on(events.Resize)
+    @on(events.DescendantFocus)
+    def _show_outcome(self, _: object = None, problem: str = "") -> None:
+        """Show what each receiver would do, the command, and the keys that apply."""
+        forger, draft, columns = self._forger, self.parts.draft, self.size.width - 2
+        src, dsts = forger.endpoints(draft)
+        verb = f"Edit {forger.flight.name}" if forger.flight else "Forge"
+        title = line((f" {verb} {draft.kind.__name__}", "title"), f"   {src} → {', '.join(dsts)}")
+        notes, remark = describe_draft(forger, draft, columns, OUTCOME_ROWS)
+        if not forger.world.corrupt and "key" in self.attacks.chosen.obstacle:
+            remark = f"{key_of('corrupt')} corrupts a node, which gives you its keys"
+        try:
+            command = line((":", "dim"), (forger.spell(draft).replace("\n", "  :"), "code"))
+        except BadInput as error:
+            command = line((error.sentence, "dim"))
+        if problem := problem or self.parts.problem:
+            notes = wrap(line((f"✗ {problem}", "bad")), columns)
+        rows: list[Line] = [*[*notes, *[()] * OUTCOME_ROWS][:OUTCOME_ROWS], command]
+        self.query_one("#outcome", Lines).show([line(" ", *clip_line(r, columns)) for r in rows])
+        self.query_one(SplitBar).set_content(title, line((f"{remark} ", "warn")))
+        self.query_one(Hints).set_content(*self._list_keys())
+
+    def _list_keys(self) -> list[tuple[str, str, str]]:
+        editing, row = self.parts.has_focus, self.parts.row
+        keys = [(" enter", "add" if editing and not row.tree else "send", "submit")]
+        keys.append(("esc", "cancel", "dismiss"))
+        if self.attacks.display:
+            keys.append(("tab", "attacks" if editing else "edit the fields", "app.focus_next"))
+        if editing and row.tree:
+            keys.append(("← → or type", "change", "focused.turn(1)"))
+        if editing and row.item:
+            keys.append(("del", "remove", "focused.remove"))
+        return [*keys, ("↑ ↓", "choose", "focused.move(1)")]
+
+    @on(Buttons.Pressed)
+    async def _handle_press(self, event: Buttons.Pressed) -> None:
+        event.stop()
+        await self.run_action(event.action)
+
+    @on(Lines.Chosen, "#attacks")
+    def _send_on_double_click(self, event: Lines.Chosen) -> None:
+        event.stop()
+        if event.chain > 1:
+            self.action_submit()
+
+    def action_submit(self) -> None:
+        if self.parts.has_focus and self.parts.row.tree is None:
+            self.parts.action_turn(1)
+        elif not self.parts.problem:
+            try:
+                lines = self._forger.spell(self.parts.draft).splitlines()
+                self._forger.send(self.parts.draft)  # so that no round starts in vain
+                wrong = next(filter(None, map(self._submit, lines)), "")
+            except BadInput as error:
+                wrong = error.sentence
+            if wrong:
+                self._show_outcome(problem=wrong)
+            else:
+                self.dismiss()
+
+    def on_click(self, event: events.Click) -> None:
+        if event.widget is self:  # above the sheet
+            self.dismiss()

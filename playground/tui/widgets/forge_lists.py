@@ -1,0 +1,208 @@
+"""The two lists of the forging sheet: ready-made attacks, and the rows of a message."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from textual import events
+from textual.message import Message
+
+from playground.search.attacks.forger import Forger
+from playground.search.attacks.ready import Attack, describe_attack
+from playground.search.attacks.rows import FIRST_FIELD, KIND, Draft, Row, items_of
+from playground.search.attacks.variants import with_indefinite_article
+from playground.text.errors import BadInput
+from playground.text.notation import BracketedItems
+from playground.text.styled_text import Line, clip, clip_line, justify, line, pad, plain_text, width
+from playground.tui.widgets.lines import CursorLines
+
+
+class AttackList(CursorLines):
+    """The attacks, on two lines each: the name with the link, and the effect."""
+
+    HEADED = True
+
+    def __init__(self, forger: Forger, attacks: list[Attack]) -> None:
+        super().__init__(id="attacks")
+        self._forger, self.attacks = forger, attacks
+
+    @property
+    def chosen(self) -> Attack:
+        return self.attacks[self.cursor // 2]
+
+    def count(self) -> int:
+        return 2 * len(self.attacks)
+
+    @property
+    def below(self) -> int:
+        return self.rows % 2  # so that an attack's name is never scrolled out above its effect
+
+    def head(self) -> Line:
+        title = line(("  Attacks", "focus" if self.has_focus else "dim"))
+        place = f"{self.cursor // 2 + 1} of {len(self.attacks)}  "
+        return justify(title, line((place, "dim")), self.columns)
+
+    def line(self, index: int) -> Line:
+        attack = self.attacks[index // 2]
+        if index % 2:
+            return line("  ", *describe_attack(self._forger, attack, self.columns - 4))
+        src, dsts = self._forger.endpoints(attack.draft)
+        sign = "▸ " if self.is_highlighted(index) else "⊘ " if attack.obstacle else "  "
+        name = line((sign + attack.name, "dim" if attack.obstacle else "key"))
+        return justify(name, line((f"{src} → {','.join(dsts)}  ", "dim")), self.columns)
+
+    def is_highlighted(self, index: int) -> bool:
+        return index // 2 == self.cursor // 2
+
+    def action_move(self, by: int) -> None:
+        """Move by one attack, around the ends, or by more lines."""
+        if abs(by) == 1:
+            self.cursor = (self.cursor + 2 * by) % self.count()
+        else:
+            super().action_move(by)
+
+    def reveal(self, index: int) -> None:
+        first = index // 2 * 2
+        self.jump(min(max(self.scroll_offset.y, first + 2 - self.rows // 2 * 2), first))
+
+
+class PartList(CursorLines):
+    """The rows of a draft. `typed` is the text that is replacing the highlighted row's value."""
+
+    HEADED = True
+
+    class Edited(Message):
+        """The user has changed the draft, or has typed text that is not valid."""
+
+    def __init__(self, forger: Forger, original: Draft, compare: bool) -> None:
+        super().__init__(id="parts")
+        self._forger, self._original = forger, original if compare else None
+        self.draft = self._before = original
+        self.parts: Sequence[Row] = ()
+        self.typed: str | None = None
+        self.problem = ""
+
+    @property
+    def row(self) -> Row:
+        return self.parts[self.cursor]
+
+    def load(self, draft: Draft) -> None:
+        """Show a draft, and highlight the first value in which it differs from the original."""
+        self._show_draft(draft)
+        leaves = [at for at, row in enumerate(self.parts) if row.tree and not items_of(row.tree)]
+        own = [at for at in leaves if self.parts[at].place[0] >= FIRST_FIELD]
+        changed = [at for at in leaves if self._note(self.parts[at])]
+        self.place([*changed, *own, 0][0])
+        self.jump(self.cursor + 2 - self.rows)
+
+    def _show_draft(self, draft: Draft) -> None:
+        self.draft, self.parts = draft, self._forger.list_rows(draft)
+        self.typed, self.problem = None, ""
+        self.sync()
+
+    def _note(self, row: Row) -> str:
+        """Say how a value differs from that in the selected message."""
+        if not self._original or self.draft.kind is not self._original.kind:
+            return ""
+        if (old := self._original.get(row.place)) == row.tree or items_of(row.tree):
+            return ""
+        return "new" if old is None else "changed" if items_of(old) else f"was {old}"
+
+    def count(self) -> int:
+        return len(self.parts)
+
+    def head(self) -> Line:
+        more = "↓ more " if self.scroll_offset.y + self.rows < self.count() else ""
+        title = line(("  Fields", "focus" if self.has_focus else "dim"))
+        return justify(title, line((more, "dim")), self.columns)
+
+    def line(self, index: int) -> Line:
+        row, here = self.parts[index], self.is_highlighted(index)
+        start = f"{'▸' if here else ' '} {'  ' * row.depth}"
+        if row.tree is None:
+            return line((f"{start}+ add {with_indefinite_article(row.name)}", "key"))
+        label, room = pad(start + row.name, self._label_columns), self.columns - self._label_columns
+        if here and self.typed is not None:
+            typed = (f"  {self.typed[-max(room - 5, 1) :]}▏", "bad" if self.problem else "now")
+            return line(label, typed, (" ✗" if self.problem else "", "bad"))
+        note, value = self._note(row), str(row.tree)
+        if isinstance(row.tree, BracketedItems):
+            value = row.tree.kind or ("…" * here if row.tree.items else "empty")
+        tag = "dim" if isinstance(row.tree, BracketedItems) else "now" if note else "strong"
+        left, right = ("< ", " > ") if here else ("  ", "  ")
+        cells = line((left, "key"), (clip(value, room - 4), tag), (right, "key"), (note, "old"))
+        return line(label, *clip_line(cells, room))
+
+    @property
+    def _label_columns(self) -> int:
+        names = (2 * row.depth + width(row.name) for row in self.parts if row.tree)
+        return min(max(names) + 3, self.columns * 3 // 5)
+
+    def is_highlighted(self, index: int) -> bool:
+        return self.has_focus and index == self.cursor
+
+    def on_focus(self) -> None:
+        self.sync()
+
+    def on_blur(self) -> None:
+        self.handle_move()
+
+    def handle_move(self) -> None:
+        """Finish typing. Text that is not valid is discarded."""
+        self._show_draft(self.draft)
+
+    def _edit(self, draft: Draft) -> None:
+        self._show_draft(draft)
+        self.post_message(self.Edited())
+
+    def action_turn(self, by: int) -> None:
+        if self.row.tree is None:
+            self._edit(self._forger.grow(self.draft, self.row))
+        else:
+            self._edit(self._forger.turn(self.draft, self.row, by))
+
+    def action_remove(self) -> None:
+        if item := self.row.item:
+            self.place(next((at for at, r in enumerate(self.parts) if r.item == item), 0))
+            self._edit(self._forger.change(self.draft, item))
+
+    def _type(self, typed: str) -> None:
+        """Apply each version of the text to the draft as it was, and keep the rows in place."""
+        self._before = self.draft if self.typed is None else self._before
+        self.typed, self.problem = typed, ""
+        try:
+            self.draft = self._forger.type_in(self._before, self.row, typed)
+        except BadInput as error:
+            self.draft, self.problem = self._before, error.sentence if typed else "type a value"
+        rows = self._forger.list_rows(self.draft)
+        if self.row.place == KIND or [r.place for r in rows] == [r.place for r in self.parts]:
+            self.parts = [self.row if at == self.cursor else r for at, r in enumerate(rows)]
+        self.sync()
+        self.post_message(self.Edited())
+
+    def check_consume_key(self, key: str, character: str | None) -> bool:
+        return character is not None and character.isprintable()
+
+    def on_key(self, event: events.Key) -> None:
+        if event.key in ("left", "right"):
+            self.action_turn(1 if event.key == "right" else -1)
+        elif event.key == "delete":
+            self.action_remove()
+        elif self.row.tree and event.key == "backspace":
+            self._type((str(self.row.tree) if self.typed is None else self.typed)[:-1])
+        elif self.row.tree and event.is_printable:
+            self._type(f"{self.typed or ''}{event.character}")
+        else:
+            return
+        event.stop()
+
+    def on_paste(self, event: events.Paste) -> None:
+        if self.row.tree:
+            self._type((self.typed or "") + " ".join(event.text.split()))
+
+    def on_instant_scroll_view_chosen(self, event: CursorLines.Chosen) -> None:
+        """A click on an arrow changes the value, and one on "+ add" adds an item."""
+        event.stop()
+        near = plain_text(self.line(self.cursor))[max(event.column - 1, 0) : event.column + 2]
+        if self.row.tree is None or ">" in near or "<" in near:
+            self.action_turn(-1 if "<" in near else 1)
