@@ -70,7 +70,7 @@ def select_forgeries(session: Session, traitors: tuple[Corrupt, ...] = ()) -> tu
     names = {traitor.pid for traitor in traitors} | session.world.corrupt
     if offer is None:
         return tuple(derive_forgeries(session, names))
-    offered = _listed_forgeries(session, offer)
+    offered = list_forgeries(session, offer)
     return tuple(e for e in offered if not names or e.src in names) or tuple(
         derive_forgeries(session, names)
     )
@@ -88,7 +88,7 @@ def unlisted_forgeries(
     )
 
 
-def _listed_forgeries(session: Session, offer: Callable[..., Any]) -> list[Envelope]:
+def list_forgeries(session: Session, offer: Callable[..., Any]) -> list[Envelope]:
     """Return the protocol's listed forgeries. Raises BadInput for an invalid or endless list."""
     name, found = session.protocol.name, list[Envelope]()
     try:

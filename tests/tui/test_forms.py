@@ -7,26 +7,13 @@ from tests.tui.driver import on_screen, playing
 
 
 @on_screen
-async def test_a_form_does_not_jump_while_one_types() -> None:
-    async with playing(size=(80, 24)) as d:
-        await d.press("space", "f", "down", "down", "down")
-        await d.type("(9,p1)")
-        box = d.app.screen.query_one("#form")
-        there = box.region
-        await d.type("(9,p")  # invalid, so there is no preview
-        assert "ends too early" in d.text() and box.region == there
-        await d.type("(9,p1)")
-        assert "a1 would" in d.text() and box.region == there
-
-
-@on_screen
 async def test_a_field_error_takes_only_the_lines_that_it_needs() -> None:
     async with playing(size=(80, 24)) as d:
-        await d.press("space", "f", "down", "down", "down")
+        await d.press("a", "down", "down")
         await d.type("{1,2} and more than that, a lot more of what nobody can read here")
-        [row] = [r for r in d.app.screen.query(FieldRow) if r.field.name == "n"]
+        [row] = [r for r in d.app.screen.query(FieldRow) if r.field.name == "value"]
         assert row.region.height > 1
-        await d.type("(9,p1)")
+        await d.type("B")
         assert row.region.height == 1
 
 
@@ -45,8 +32,8 @@ async def test_the_last_command_shows_its_seed() -> None:
 @on_screen
 async def test_an_invalid_choice_shows_its_error_beside_it() -> None:
     async with playing(size=(80, 24)) as d:
-        await d.press("space", "f", "down", "down", "space")  # no receiver is left
-        [row] = [r for r in d.app.screen.query(FieldRow) if r.field.name == "to"]
+        await d.press("p", "down", "asterisk", "asterisk")  # no node is left
+        [row] = [r for r in d.app.screen.query(FieldRow) if r.field.key == "side"]
         assert not row.entry.value, d.text()
         assert "✗" in d.text() and row.hint.region.width > 0
 
@@ -61,40 +48,22 @@ async def test_the_name_of_a_file_is_visible() -> None:
 @on_screen
 async def test_on_any_screen_the_command_and_the_keys_of_a_form_are_visible() -> None:
     async with playing(size=(120, 40)) as d:
-        await d.press("space", "f")
+        await d.press("a")
         for size in [(60, 16), (80, 24), (200, 60)]:
             await d.pilot.resize_terminal(*size)
             await d.pilot.pause()
-            assert ":forge Accept p1>a1" in d.text() and "enter apply" in d.text(), size
-            assert "a1 would" in d.text(), size
+            assert ":ask p1 Propose" in d.text() and "enter apply" in d.text(), size
 
 
 @on_screen
 async def test_a_form_shows_the_keys_of_the_focused_field() -> None:
     async with playing() as d:
-        await d.press("f")
+        await d.press("p")
         assert "← → choose" in d.text()
-        await d.press("down", "down")
-        assert "← → move   space toggle   * all" in d.text()
-        await d.press("asterisk")
-        assert ":forge Prepare p1>p1,p2,a1,a2,a3" in d.text()
         await d.press("down")
+        assert "← → move   space toggle   * all" in d.text()
+        await d.press("escape", "z")
         assert "pgup pgdn earlier values" in d.text()
-
-
-@on_screen
-async def test_a_rejected_forgery_explains_how_to_get_keys() -> None:
-    async with playing("synchronous/sm") as d:
-        await d.press("i", "f")
-        assert "rejected: bad tag" in d.text() and "C corrupts a node, which gives you" in d.text()
-
-
-@on_screen
-async def test_there_is_no_form_to_edit_what_has_no_fields() -> None:
-    async with playing("commit/tpc_happy") as d:
-        await d.command("forge Prepare c>p1")
-        await d.press("end", "e")
-        assert d.where == "Play" and "Prepare has no field" in d.notices()
 
 
 @on_screen
@@ -115,9 +84,9 @@ async def test_a_live_run_waits_while_a_form_is_open() -> None:
 @on_screen
 async def test_a_message_of_the_past_is_forged_and_replayed_from_its_step_in_the_diagram() -> None:
     async with playing() as d:
-        await d.press("space", "space", "3", "home", "down", "f")  # m1 arrived at step 2
+        await d.press("space", "space", "3", "home", "down", "f", "end")  # m1 arrived at step 2
         assert ":forge Prepare p1>a1 n=(1, p1)" in d.text()
         await d.press("escape", "y")
         assert ":replay m1" in d.text()
-        await d.press("escape", "home", "f")  # a step without a message
+        await d.press("escape", "home", "f", "end")  # a step without a message
         assert ":forge Accept p1>a1" in d.text()

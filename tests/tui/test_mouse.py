@@ -35,11 +35,11 @@ async def click_word(d: Driver, word: str, inside: Widget) -> None:
 @on_screen
 async def test_a_form_is_filled_in_and_done_by_clicks() -> None:
     async with playing() as d:
-        await d.press("space", "f")
+        await d.press("space", "p")
         keys = d.app.screen.query_one(Buttons)
         await click_word(d, "[ ] a2", d.app.screen)
         await click_word(d, "enter apply", keys)
-        assert d.where == "Play" and d.log()[-1].startswith("forge Accept p1>a1,a2")
+        assert d.where == "Play" and d.log()[-1].startswith("cut {a1,a2}")
 
 
 @on_screen

@@ -9,7 +9,6 @@ import pytest
 from playground.catalog import scenario
 from playground.session.playback.playback import Playback
 from playground.session.verdicts import Status
-from playground.tui.dialogs.form_screen import FormScreen
 from playground.tui.keys.actions import PLAY_ACTIONS
 from playground.tui.screens.play import Play
 from playground.tui.session.open_session import OpenSession
@@ -149,37 +148,6 @@ async def test_undo_goes_back_one_step_and_backspace_one_command() -> None:
 
 
 # ---- forms
-
-
-@on_screen
-async def test_a_forgery_is_filled_in_checked_and_done() -> None:
-    async with playing() as d:
-        await d.press("space", "f")
-        form = d.app.screen
-        assert isinstance(form, FormScreen)
-        assert "forge a message" in d.text()
-        await d.press("down", "down", "down")
-        await d.type("nine")
-        assert "✗ nine is not (an integer, a node)" in d.text()
-        await d.press("enter")
-        assert d.app.screen is form and d.step == 7  # nothing is lost, nothing is done
-        await d.type("(9,p1)")
-        assert ":forge Accept p1>a1 n=(9,p1) value=A" in d.text()
-        assert "a1 would:" in d.text()
-        await d.press("enter")
-        assert d.log()[-1] == "forge Accept p1>a1 n=(9, p1) value=A"
-        assert "1 assumption broken" in d.text() and "! forged" in d.text()
-        assert d.highlighted == "m10"  # previewed, and enter delivers it
-
-
-@on_screen
-async def test_another_kind_of_message_makes_another_form() -> None:
-    async with playing() as d:
-        await d.press("space", "f", "d")  # jumps to Decide
-        assert ":forge Decide p1>a1 value=A" in d.text()
-        assert "(an integer, a node)" not in d.text()
-        await d.press("escape")
-        assert d.step == 7
 
 
 @pytest.mark.parametrize(

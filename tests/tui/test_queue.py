@@ -166,11 +166,9 @@ async def test_messages_steps_and_nodes_are_copied_as_they_can_be_typed() -> Non
 @on_screen
 async def test_a_field_offers_recent_and_previously_typed_values() -> None:
     async with playing() as d:
-        await d.press("space", "space", "f", "tab", "tab", "tab")  # to n of an Accept like m7
-        await d.press("pageup")
-        assert "n=(1, p2)" in d.text()  # as the Prepares of p2 in flight
-        await d.type("(7, p2)")
+        await d.press("space", "space", "a", "tab", "tab")
+        await d.type("Q")
         await d.press("enter")
-        assert d.log()[-1] == "forge Accept p1>a1 n=(7, p2) value=A"
-        await d.press("home", "f", "tab", "tab", "tab", "pageup")
-        assert ":forge Accept p1>a1 n=(7, p2)" in d.text()
+        assert d.log()[-1].endswith(" Propose value=Q")
+        await d.press("a", "tab", "tab", "pageup")
+        assert " Propose value=Q" in d.text().split(":ask")[1]

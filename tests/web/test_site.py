@@ -65,7 +65,7 @@ def test_a_student_meddles_searches_reloads_and_shares_the_run(site: Site, new_t
     tab.press("d")
     tab.sees("last: duplicate m8")
     tab.press("f")
-    tab.sees("forge ")
+    tab.sees("Attacks")
     tab.press("Escape")
     tab.command("forge Accept p1>a2 n=(9, p1) value=X")
     tab.sees("last: forge Accept")

@@ -11,15 +11,15 @@ from typing import Any
 from playground.core import Envelope
 from playground.protocol import Message, Pid, Signed
 from playground.search.attacks.forger import Forger
-from playground.search.attacks.ready import Attack, listed_forgeries, try_attack
+from playground.search.attacks.ready import Attack, try_attack
 from playground.search.attacks.rows import Draft
 from playground.search.attacks.variants import declare_variants, derive_variants
 from playground.text.errors import BadInput
 from playground.text.signatures import format_compact
 from playground.text.styled_text import format_short
 
-MAX_CANDIDATES = 40
-"""The number of messages to try on a receiver."""
+MAX_TRIALS = 160
+"""The number of messages to try on all receivers together."""
 
 MAX_ACCEPTED, MAX_IGNORED = 3, 2
 """The number of messages to offer that have an effect or, if none has, that have none."""
@@ -30,7 +30,8 @@ def suggest_lies(
 ) -> dict[Message, Attack]:
     """Return alternatives to the message `original` from the traitor `src`, best first."""
     tried: dict[Message, Attack] = {}
-    for draft in islice(_candidates(forger, src, dst, kind, original), MAX_CANDIDATES):
+    share = max(MAX_TRIALS // len(forger.world.nodes), MAX_ACCEPTED)
+    for draft in islice(_candidates(forger, src, dst, kind, original), share):
         with suppress(BadInput):
             if (message := forger.build(draft)) not in (original, *tried):
                 tried[message] = try_attack(forger, "", draft)
@@ -44,7 +45,7 @@ def _candidates(
     forger: Forger, src: Pid, dst: Pid, kind: type[Message], original: Message | None
 ) -> Iterator[Draft]:
     """Yield the protocol's listed forgeries, then variants of the original or a similar message."""
-    listed = [e for e in listed_forgeries(forger, [src]) if e.dst == dst]
+    listed = [e for e in forger.listed if e.dst == dst and e.src == src]
     known = [e.message for e in listed if type(e.message) is kind]
     known = known or [e.message for e in forger.samples.get(kind.__name__, ())][:1]
     yield from (Draft.of(Envelope(src, dst, message)) for message in known)

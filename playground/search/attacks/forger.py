@@ -31,6 +31,7 @@ from playground.search.attacks.samples import (
     recent_messages,
     rehearsed_messages,
 )
+from playground.search.traitors import list_forgeries
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight, advance
@@ -59,6 +60,7 @@ class Forger:
         self.world = self.state.world
         self.rows = Rows(session.protocol.classes)
         self._digests: dict[type[Message], dict[str, Formula]] = {}
+        self._suggested: dict[Any, list[Tree]] = {}
         if flight and not flight.envelope.message.names():
             raise BadInput(f"{type(flight.envelope.message).__name__} has no fields to edit")
 
@@ -78,6 +80,14 @@ class Forger:
                 to_tree(e.message)
                 found.setdefault(type(e.message).__name__, []).append(e)
         return dict(sorted(found.items()))
+
+    @cached_property
+    def listed(self) -> Sequence[Envelope]:
+        """What the protocol's `forgeries` lists; nothing if it has none, or if that fails."""
+        with suppress(BadInput):
+            if offer := getattr(self.session.protocol.module, "forgeries", None):
+                return list_forgeries(self.session, offer)
+        return ()
 
     def receivers_of(self, kind: type[Message]) -> list[Pid]:
         """Return the nodes that handle this kind of message, directly or in a layer."""
@@ -124,8 +134,10 @@ class Forger:
         """Return valid values for a row, in an order that does not depend on its value."""
         if row.place == KIND:
             return [to_tree(name) for name in self.samples]
-        found = dict.fromkeys(self._candidates(row.kind, row.name))
-        return [tree for tree in found if self._is_valid(tree, row.kind)]
+        if (pool := _pool_of(row.kind, row.name)) not in self._suggested:
+            found = dict.fromkeys(self._candidates(row.kind, row.name))
+            self._suggested[pool] = [tree for tree in found if self._is_valid(tree, row.kind)]
+        return self._suggested[pool]
 
     def _candidates(self, kind: Any, name: str) -> Iterator[Tree]:
         pids = self.world.rules.pids
@@ -272,6 +284,10 @@ class Forger:
         tick = "tick\n" if draft.next_round else ""
         return f"{tick}forge {kind} {link_text(src, *dsts)}{fields}"
 
+    @cached_property
+    def _next_round(self) -> State:
+        return advance(self.state, Tick(), self.session.monitor).state
+
     def send(self, draft: Draft) -> tuple[State, Sequence[int]]:
         """Return the state after a draft's command, and the keys of the messages that it puts in
         flight. Raises BadInput if the attacker can't create them.
@@ -285,8 +301,7 @@ class Forger:
             else [resolver.edit(state, command)]
         )
         try:
-            if draft.next_round:
-                state = advance(state, Tick(), self.session.monitor).state
+            state = self._next_round if draft.next_round else state
             first = state.keys
             for action in actions:
                 state = advance(state, action, self.session.monitor).state

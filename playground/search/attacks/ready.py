@@ -8,8 +8,9 @@ from itertools import chain, islice
 from typing import Any, NamedTuple
 
 from playground.catalog.program_names import is_program
-from playground.core import Corrupt, Envelope, Forge
+from playground.core import Envelope, Forge
 from playground.protocol import Pid
+from playground.protocol.roles import stack
 from playground.search.attacks.forger import INVENTED_VALUES, Forger, to_tree
 from playground.search.attacks.rows import RECEIVERS, Draft
 from playground.search.attacks.samples import strip
@@ -20,7 +21,6 @@ from playground.search.attacks.variants import (
     interleave,
     readdress,
 )
-from playground.search.traitors import has_listed_forgeries, select_forgeries
 from playground.text.elision import elide_line
 from playground.text.english import add_full_stop
 from playground.text.errors import BadInput
@@ -120,7 +120,8 @@ def find_attacks(forger: Forger, like: Envelope | None) -> list[Attack]:
     if is_program(forger.session.protocol.name):
         return []
     state, own, named = forger.state, list[Attack](), set[str]()
-    size = len(state.world.nodes) / 12 + len(state.flights) / 400 + state.step / 400
+    roles = sum(1 for node in state.world.nodes.values() for _ in stack(node))
+    size = (roles / 16) ** 2 + (len(state.flights) + state.step) / 400  # the cost of a trial
     trials = max(int(MAX_TRIALS / max(size, 1)), MIN_TRIALS)
     usual: set[tuple[Any, ...]] = {()}
     if like is not None:
@@ -139,7 +140,7 @@ def find_attacks(forger: Forger, like: Envelope | None) -> list[Attack]:
     is_over = state.world.rules.model.timing == "rounds" and not state.flights
     if is_over and all(attack.outcome in usual for attack in tried):
         later = ((f"Next round: {name}", replace(d, next_round=True)) for name, d in fakes)
-        tried = own + _try_all(forger, later)
+        tried = own + [attack for attack in _try_all(forger, later) if attack.trial]
     selected = {attack.draft for attack in own}
     effective = [attack for attack in tried if attack.outcome not in usual]
     effective.sort(key=lambda attack: _rank(forger, attack, selected, named), reverse=True)
@@ -210,8 +211,9 @@ def _outcome(trial: Trial) -> tuple[Any, ...]:
 
 def _find_bases(forger: Forger) -> Iterator[Envelope]:
     """Yield messages of each kind on several links, from the traitors if there are any."""
-    world, listed = forger.world, listed_forgeries(forger, forger.world.corrupt)
+    world = forger.world
     traitors = [pid for pid in world.rules.pids if pid in world.corrupt]
+    listed = [e for e in forger.listed if e.src in traitors or not traitors]
     by_kind = []
     for name, seen in forger.samples.items():
         if not seen:
@@ -220,7 +222,7 @@ def _find_bases(forger: Forger) -> Iterator[Envelope]:
                 src, _ = forger.endpoints(draft)
                 receivers = forger.receivers_of(draft.kind)
                 seen = [Envelope(src, dst, forger.build(draft)) for dst in receivers]
-        offered = [e for e in listed if type(e.message).__name__ == name]
+        offered = [e for e in listed if type(e.message).__name__ == name][:MAX_LINKS]
         links: dict[tuple[Pid, Pid, bool], Envelope] = {}
         for e in sorted(seen, key=lambda e: e.src not in traitors) + offered:
             e = replace(e, src=traitors[0]) if traitors and e.src not in traitors else e
@@ -229,14 +231,6 @@ def _find_bases(forger: Forger) -> Iterator[Envelope]:
                 links.setdefault((e.src, e.dst, e in offered), e)
         by_kind.append(islice(links.values(), MAX_LINKS))
     return interleave(by_kind)
-
-
-def listed_forgeries(forger: Forger, senders: Iterable[Pid]) -> list[Envelope]:
-    """Return what the protocol's `forgeries` lists for these senders; nothing if that fails."""
-    with suppress(BadInput):
-        if has_listed_forgeries(forger.session):
-            return [*select_forgeries(forger.session, tuple(map(Corrupt, senders)))]
-    return []
 
 
 def _fake(forger: Forger, base: Envelope, named: set[str]) -> Iterator[Variant]:

@@ -98,7 +98,7 @@ class Rows:
     """Splits drafts into rows, according to the types of a protocol."""
 
     def __init__(self, classes: Classes) -> None:
-        self._classes = Map({"Signed": Signed, "Tagged": Tagged, **classes})
+        self._classes: Classes = Map({"Signed": Signed, "Tagged": Tagged, **classes})
         self._names = Names(classes.values())
         self._values: dict[tuple[Tree, Any], Any] = {}  # converting a signature is slow
 

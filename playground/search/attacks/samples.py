@@ -73,13 +73,13 @@ def learn_digests(samples: Iterable[Message]) -> dict[str, Formula]:
 
 
 def _formulas(message: Message, name: str) -> Iterator[Formula]:
-    module = sys.modules.get(type(message).__module__)
-    own = [f for f in vars(module).values() if inspect.isfunction(f)] if module else []
-    hashes = [digest, *(f for f in own if f.__annotations__.get("return") in (str, "Digest"))]
+    module = sys.modules.get(type(message).__module__, sys)
+    own: list[Any] = [f for f in vars(module).values() if inspect.isfunction(f)]
+    hashes = [f for f in own if f.__annotations__.get("return") in (str, "Digest")]
     others = [other for other in message.names() if other != name]
     value = getattr(message, name)
     covered = [[other] for other in others if text(getattr(message, other)) != text(value)]
-    for hash_of, names, unsign in product(hashes, [*covered, others], (False, True)):
+    for hash_of, names, unsign in product([digest, *hashes], [*covered, others], (False, True)):
         if names and (len(names) > 1 or names in covered):
             yield partial(_hash_fields, hash_of, names, unsign)
 

@@ -81,7 +81,7 @@ def _vary_part(forger: Forger, draft: Draft, row: Row, ambiguous: bool) -> Itera
             if new != number:
                 yield title, forger.change(draft, row.place, to_tree(new))
     elif row.name != "signed by":
-        if row.place == row.item:
+        if row.place == row.item and draft.get((*row.place[:-1], row.place[-1] + 1)) is None:
             yield f"Leave out {what}", forger.change(draft, row.place)
         for tree in _alternatives(forger, row):
             value = forger.rows.convert(tree, row.kind)
@@ -136,7 +136,8 @@ def _peers(forger: Forger, pid: Pid) -> list[Pid]:
 
 
 def _with_article(name: str) -> str:
-    return name if name[-1:].isdigit() or len(name) < 3 else f"the {name}"
+    is_noun = len(name) > 2 and not re.search(r"(\d|ed|seen)$", name)
+    return f"the {name}" if is_noun else name
 
 
 def with_indefinite_article(noun: str) -> str:

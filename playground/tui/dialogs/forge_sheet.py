@@ -56,6 +56,7 @@ class ForgeSheet(Modal[None]):
         self.attacks = AttackList(forger, found)
         self.parts = PartList(forger, own, compare=like is not None)
         self.attacks.display = len(found) > 1
+        self._remark = "" if ready_made else "no ready-made attacks in a challenge"
 
     def compose(self) -> ComposeResult:
         with Vertical(id="sheet"):
@@ -102,7 +103,7 @@ class ForgeSheet(Modal[None]):
             notes = wrap(line((f"✗ {problem}", "bad")), columns)
         rows: list[Line] = [*[*notes, *[()] * OUTCOME_ROWS][:OUTCOME_ROWS], command]
         self.query_one("#outcome", Lines).show([line(" ", *clip_line(r, columns)) for r in rows])
-        self.query_one(SplitBar).set_content(title, line((f"{remark} ", "warn")))
+        self.query_one(SplitBar).set_content(title, line((f"{self._remark or remark} ", "warn")))
         self.query_one(Hints).set_content(*self._list_keys())
 
     def _list_keys(self) -> list[tuple[str, str, str]]:
@@ -144,5 +145,5 @@ class ForgeSheet(Modal[None]):
                 self.dismiss()
 
     def on_click(self, event: events.Click) -> None:
-        if event.widget is self:  # above the sheet
+        if event.screen_y < self.query_one("#sheet").region.y:
             self.dismiss()

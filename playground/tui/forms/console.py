@@ -10,7 +10,6 @@ from playground.core import Envelope
 from playground.protocol import Message, Pid, Role, Signed
 from playground.search.attacks.equivocation import name_messages
 from playground.search.attacks.forger import Forger
-from playground.search.attacks.ready import listed_forgeries
 from playground.search.forging import has_type
 from playground.session.events import StepRecord
 from playground.session.session import Session
@@ -187,10 +186,6 @@ def _message_kinds(
 ) -> dict[str, type[Message]]:
     """Return the message kinds: the selected one, those just sent or forgeable, then the rest."""
     flights = (flight.envelope for flight in reversed(forger.state.in_flight()))
-    sent = [
-        e
-        for e in (*filter(None, [like]), *flights, *listed_forgeries(forger, traitors))
-        if e.src in traitors
-    ]
+    sent = [e for e in (*filter(None, [like]), *flights, *forger.listed) if e.src in traitors]
     known = {type(e.message).__name__: type(e.message) for e in sent}
     return {**known, **event_kinds(forger.session, Message)}

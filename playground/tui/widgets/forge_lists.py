@@ -156,12 +156,14 @@ class PartList(CursorLines):
         self.post_message(self.Edited())
 
     def action_turn(self, by: int) -> None:
+        self.handle_move()
         if self.row.tree is None:
             self._edit(self._forger.grow(self.draft, self.row))
         else:
             self._edit(self._forger.turn(self.draft, self.row, by))
 
     def action_remove(self) -> None:
+        self.handle_move()
         if item := self.row.item:
             self.place(next((at for at, r in enumerate(self.parts) if r.item == item), 0))
             self._edit(self._forger.change(self.draft, item))

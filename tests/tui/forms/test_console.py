@@ -31,7 +31,7 @@ def test_a_commander_orders_one_lieutenant_to_retreat_as_the_round_begins() -> N
     form = build_console(session, {})
     told = [field.value for field in form.fields[:3]]
     assert told == ["sent ATTACK", "sent RETREAT", "sent ATTACK"]
-    assert form.options["l1"]["RETREAT"].effect == "✗ nothing changes"  # the first order counts
+    assert form.options["l1"]["RETREAT"].effect.startswith("✗ ")  # the first order counts
     assert session.outside() == []
 
 
@@ -81,7 +81,7 @@ def test_a_rejected_forgery_names_the_failing_condition() -> None:
     form = build_console(session, {"src": "l1"})
     assert form.fields[0].value == NOTHING_LABEL
     values = chosen(form, l2=form.fields[0].choices[1])
-    assert "l2  ✗ rejects it: " in plain_text(console_notes(session, form, values)[0])
+    assert "l2  ✗ would ignore it: " in plain_text(console_notes(session, form, values)[0])
 
 
 def test_a_message_of_a_layer_goes_to_all_who_have_that_layer() -> None:

@@ -6,8 +6,6 @@ from typing import Any
 import pytest
 
 from playground.catalog.catalog import load
-from playground.catalog.protocol_index import names
-from playground.protocol import Message
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.tui.forms import fault_forms as faults
@@ -24,19 +22,6 @@ def session() -> Session:
     return session
 
 
-def test_a_forged_message_has_the_fields_of_its_kind_with_their_choices(session: Session) -> None:
-    form = messages.forge_form(session, {"kind": "Accept", "src": "p2", "dst": "a1,a3"})
-    assert [f.name for f in form.fields] == ["kind", "from", "to", "n", "value"]
-    values = form.values() | {"field.n": "(9,p2)", "field.value": "X"}
-    assert str(form.command(values)) == "forge Accept p2>a1,a3 n=(9, p2) value=X"
-
-
-def test_a_forgery_starts_as_a_copy_of_what_is_highlighted(session: Session) -> None:
-    [m1, *_] = session.state.in_flight()
-    form = messages.forge_form(session, {}, m1.envelope)
-    assert str(form.command(form.values())) == "forge Prepare p1>a1 n=(1, p1)"
-
-
 def test_only_nodes_that_are_up_are_asked(session: Session) -> None:
     session.say("crash p1")
     assert messages.ask_form(session, {"pid": "p1"}).fields[0].choices == ("p2",)
@@ -46,36 +31,9 @@ def test_only_nodes_that_are_up_are_asked(session: Session) -> None:
         messages.ask_form(session, {})
 
 
-def test_each_invalid_field_has_an_error_message(session: Session) -> None:
-    form = messages.forge_form(session, {"kind": "Accept"})
-    values = form.values() | {"field.n": "nine", "dst": ""}
-    problems = form.problems(values)
-    assert problems["field.n"] == "nine is not (an integer, a node)"
-    assert problems["dst"] == "choose at least one"
-    with pytest.raises(BadInput):
-        form.command(values)
-
-
-def test_another_kind_asks_for_other_fields(session: Session) -> None:
-    form = messages.forge_form(
-        session, messages.forge_form(session, {}).values() | {"kind": "Decide"}
-    )
-    assert [f.name for f in form.fields] == ["kind", "from", "to", "value"]
-
-
 def test_fields_of_few_values_are_choices() -> None:
-    session = Session(load("commit/two_phase_commit"))
-    form = messages.forge_form(session, {"kind": "Vote"})
-    vote = next(f for f in form.fields if f.name == "vote")
-    assert vote.choices == ("yes", "no", "readonly")
-
-
-def test_an_edit_spells_only_what_is_changed(session: Session) -> None:
-    [m1, *_] = session.state.in_flight()
-    form = messages.edit_form(session, {}, m1)
-    with pytest.raises(BadInput, match="change at least one field"):
-        form.command(form.values())
-    assert str(form.command({"field.n": "(9,p2)"})) == "edit m1 n=(9, p2)"
+    form = messages.ask_form(Session(load("synchronous/om")), {})
+    assert form.fields[-1].choices == ("ATTACK", "RETREAT")
 
 
 def test_a_node_is_asked_what_its_workload_says(session: Session) -> None:
@@ -175,47 +133,6 @@ def test_a_clock_is_set_by_a_rate_an_offset_or_to_the_right_time() -> None:
         assert form.spell(form.values()) == f"clock h1 {command}"
 
 
-def test_a_forgery_defaults_to_a_receiver_that_handles_its_kind() -> None:
-    session = Session(load("commit/two_phase_commit"), {"participants": 3})
-    first = messages.forge_form(session, {"kind": "Prepare"})
-    assert (first.values()["src"], first.values()["dst"]) == ("c", "p3")
-    vote = messages.forge_form(session, first.values() | {"kind": "Vote"})
-    assert vote.values()["dst"] == "c"
-    kept = messages.forge_form(session, first.values() | {"dst": "p1,p2"})
-    assert kept.values()["dst"] == "p1,p2"
-
-
-def test_a_forgery_defaults_to_a_byzantine_sender() -> None:
-    session = Session(load("synchronous/sm"), {"n": 4})
-    session.say("corrupt l2")
-    assert messages.forge_form(session, {}).values()["src"] == "l2"
-
-
-@pytest.mark.parametrize("name", names())
-def test_the_defaults_of_every_forge_form_are_valid(
-    name: str,
-) -> None:
-    session = Session(load(name))
-    for kind in messages.event_kinds(session, Message):
-        form = messages.forge_form(session, {"kind": kind})
-        assert not form.problems(form.values())
-        session.resolver.check(form.command(form.values()))
-
-
-def test_a_message_without_fields_can_not_be_edited() -> None:
-    session = Session(load("commit/two_phase_commit"))
-    session.say("forge Prepare c>p1")
-    [prepare] = session.state.in_flight()
-    with pytest.raises(BadInput, match="Prepare has no field"):
-        messages.edit_form(session, {}, prepare)
-
-
-def test_an_unsigned_value_gets_a_hint_on_the_syntax() -> None:
-    form = messages.forge_form(Session(load("synchronous/sm")), {})
-    problems = form.problems(form.values() | {"field.order": "RETREAT"})
-    assert problems == {"field.order": "RETREAT is not a signed value, as in Signed(A, p1)"}
-
-
 def test_nodes_links_and_timers_are_offered_in_natural_order() -> None:
     session = Session(load("consensus/paxos"), {"proposers": 11, "acceptors": 11})
     for pid in ("p10", "p2", "p1"):
@@ -227,13 +144,3 @@ def test_nodes_links_and_timers_are_offered_in_natural_order() -> None:
     for pid in ("a10", "a2"):
         session.say(f"crash {pid}")
     assert faults.recover_form(session, {}).fields[0].choices == ("a2", "a10")
-
-
-def test_a_signed_field_defaults_to_an_existing_signature() -> None:
-    session = Session(load("synchronous/sm"))
-    assert messages.forge_form(session, {}).values()["field.order"] == "Signed(A, c)"
-    for line in ("ask c Command value=ATTACK", "tick", "deliver Order c>*", "tick", "drop * *>*"):
-        session.say(line)
-    [order] = [f for f in messages.forge_form(session, {}).fields if f.name == "order"]
-    assert order.value == "Signed(ATTACK, c)"
-    assert "Signed(Signed(ATTACK, c), l1)" in order.recent

@@ -1,0 +1,124 @@
+"""The forging sheet: an effective forgery takes a few keys, and any other can be made by hand."""
+
+from __future__ import annotations
+
+import pytest
+
+from playground.tui.dialogs.forge_sheet import ForgeSheet
+from tests.tui.driver import Driver, on_screen, playing
+
+MOST_KEYS = 5
+
+
+async def click(d: Driver, word: str, times: int = 1) -> None:
+    """Click the last occurrence of a word, which is on the sheet."""
+    assert word in d.text(), d.text()
+    y, text = [(y, text) for y, text in enumerate(d.text().splitlines()) if word in text][-1]
+    await d.pilot.click(offset=(text.rindex(word), y), times=times)
+    await d.pilot.pause()
+
+
+@pytest.mark.parametrize(
+    ("protocol", "before", "key"),
+    [
+        ("consensus/paxos", (), "f"),
+        ("replication/raft", (), "f"),
+        ("commit/two_phase_commit", (), "f"),
+        ("available/dynamo", (), "e"),
+        ("synchronous/om", ("corrupt c",), "f"),
+        ("byzantine/pbft", ("deliver *", "corrupt r0"), "e"),
+        ("byzantine/hotstuff", ("deliver *", "corrupt r1"), "f"),
+    ],
+)
+@on_screen
+async def test_an_effective_forgery_takes_few_keys(
+    protocol: str, before: tuple[str, ...], key: str
+) -> None:
+    keys = key, "enter", "enter"
+    assert len(keys) <= MOST_KEYS
+    async with playing(protocol, (80, 24)) as d:
+        for line in before:
+            await d.command(line)
+        honest = {flight.envelope for flight in d.session.state.in_flight()}
+        await d.press(*keys)
+        forged, delivered = d.session.past(range(d.step - 1, d.step + 1))
+        assert forged.action in ("forge", "edit") and delivered.envelope == forged.envelope
+        assert delivered.envelope not in honest and (delivered.changes or delivered.sent)
+        assert bool(d.session.outside()) == (not before)  # a traitor stays within the model
+
+
+@on_screen
+async def test_a_field_is_typed_checked_and_sent() -> None:
+    async with playing(size=(80, 24)) as d:
+        await d.press("space", "f", "up", "tab", "down", "up", *"nine")
+        assert "✗ nine is not an integer" in d.text()
+        await d.press("enter")
+        assert d.where == "ForgeSheet" and d.step == 7
+        await d.press(*["backspace"] * 4, "8", "right", "down", "down", "Ж")
+        assert "a1 would set promised to (9,p1)" in d.text() and "was 1" in d.text()
+        await d.press("enter")
+        assert d.session.state.in_flight()[-1].origin == "forged"
+        assert str(d.session.transcript[-1][0]).replace('"', "") == (
+            "forge Accept p1>a1 n=(9, p1) value=Ж"
+        )
+
+
+@on_screen
+async def test_a_forgery_is_made_with_the_mouse() -> None:
+    async with playing() as d:
+        await d.press("space", "f")
+        await click(d, "Change the value to X")
+        await click(d, "+ add a receiver")
+        await click(d, "round")
+        await click(d, "> ")
+        assert "a1 would" in d.text() and "a2 would" in d.text()
+        await click(d, "enter send")
+        assert str(d.session.transcript[-1][0]) == "forge Accept p1>a1,a2 n=(2, p1) value=X"
+        await d.press("f")
+        await click(d, "Fake Decide", times=2)
+        assert d.where == "Play" and str(d.session.transcript[-1][0]).startswith("forge Decide")
+
+
+@on_screen
+async def test_the_kind_is_typed_and_a_list_is_edited_with_keys() -> None:
+    async with playing("replication/raft") as d:
+        await d.press("f", "tab", "home", *"appenden", "end", "up", "enter", "down", "down", "Q")
+        assert " Q)) commit=" in d.text()
+        await d.press("delete")
+        assert ":forge AppendEntries" in d.text() and " Q)" not in d.text()
+
+
+@on_screen
+async def test_the_sheet_leaves_the_top_of_any_screen_free() -> None:
+    async with playing() as d:
+        await d.press("space", "f")
+        for columns, rows in [(80, 24), (120, 40), (200, 60), (60, 16)]:
+            await d.pilot.resize_terminal(columns, rows)
+            await d.pilot.pause()
+            sheet = d.app.screen.query_one("#sheet").region
+            assert sheet.bottom == rows and sheet.y >= min(rows // 2, rows - 13)
+            assert all(text in d.text() for text in ("✗ Violates", ":forge ", "enter send"))
+
+
+@on_screen
+async def test_an_impossible_forgery_says_why_and_how_to_get_keys() -> None:
+    async with playing("byzantine/pbft") as d:
+        await d.press("enter", "e")
+        assert "you lack r0's key" in d.text() and "C corrupts a node" in d.text()
+        await d.press("down", "enter")
+        assert d.where == "ForgeSheet" and "✗ refused: c1 never signed" in d.text()
+
+
+@on_screen
+async def test_a_challenge_is_forged_by_hand() -> None:
+    async with playing("one_forged_yes") as d:
+        await d.press("f")
+        assert isinstance(d.app.screen, ForgeSheet)
+        assert "Attacks" not in d.text() and "Fields" in d.text() and ":forge " in d.text()
+
+
+@on_screen
+async def test_a_message_without_fields_is_not_edited() -> None:
+    async with playing("commit/two_phase_commit") as d:
+        await d.press("e")
+        assert d.where == "Play" and "Prepare has no fields" in d.notices()
