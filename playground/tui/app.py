@@ -21,6 +21,7 @@ from playground.tui import host
 from playground.tui.base_app import BaseApp
 from playground.tui.keys.actions import MENU_ACTIONS, key_of
 from playground.tui.lazy import lazy_import
+from playground.tui.session.first_lessons import FIRST_LESSONS, lesson_name
 from playground.tui.textual_internals import make_replaceable
 from playground.tui.widgets.lines import STYLE_CLASSES
 
@@ -34,17 +35,17 @@ if TYPE_CHECKING:
     from playground.teaching.compare.lanes import SideBySide
     from playground.teaching.lecture import place as lecture_place
     from playground.tui.dialogs import long_run_screen, pages, pick_screen
-    from playground.tui.gestures import palette
     from playground.tui.gestures.restart_gestures import Restarted
     from playground.tui.screens import (
         compare,
         course,
         menu,
         menu_entries,
+        palette,
         play,
         presenter,
     )
-    from playground.tui.session import open_session
+    from playground.tui.session import open_session, tutorial
     from playground.tui.session.open_session import OpenSession
 else:
     lanes = lazy_import("playground.teaching.compare.lanes")
@@ -56,11 +57,12 @@ else:
     course = lazy_import("playground.tui.screens.course")
     presenter = lazy_import("playground.tui.screens.presenter")
     open_session = lazy_import("playground.tui.session.open_session")
+    tutorial = lazy_import("playground.tui.session.tutorial")
     long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
     pages = lazy_import("playground.tui.dialogs.pages")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
     menu = lazy_import("playground.tui.screens.menu")
-    palette = lazy_import("playground.tui.gestures.palette")
+    palette = lazy_import("playground.tui.screens.palette")
     play = lazy_import("playground.tui.screens.play")
     menu_entries = lazy_import("playground.tui.screens.menu_entries")
 
@@ -105,8 +107,8 @@ class Playground(BaseApp):
         """End any step animation on a key press or a click."""
         if self.opened is not None and isinstance(event, events.Key | events.MouseDown):
             for screen in self.screen_stack:
-                if steps := getattr(screen, "steps", None):
-                    steps.end()
+                if isinstance(screen, play.Play):
+                    screen.end_motion()
         await super().on_event(event)
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
@@ -132,7 +134,7 @@ class Playground(BaseApp):
 
     def on_menu_opened(self, event: menu.Menu.Opened) -> None:
         name = event.entry.name
-        until = 1 if name in menu_entries.FIRST_LESSONS else None
+        until = 1 if name in FIRST_LESSONS else None
         try:
             if event.entry.kind == "comparison":
                 self._replace_screens(compare.Compare(open_comparison(name, until)))
@@ -180,6 +182,8 @@ class Playground(BaseApp):
         """Open the next part of the course."""
         shown = self._shown
         following = shown.following if shown is not None else None
+        if self.opened is not None:
+            following = tutorial.find_next_lesson(self.opened)
         if following is None:
             self.notify("there is no next lesson", markup=False)
         else:
@@ -195,7 +199,7 @@ class Playground(BaseApp):
         """Toggle whether the scripts of a course open in lecture mode."""
         self._lecturing = not self._lecturing
         self.clear_notifications()
-        how = "as lectures" if self._lecturing else "with all panes"
+        how = "as lectures" if self._lecturing else "for playing"
         self.notify(f"lessons now open {how}", markup=False, timeout=2)
 
     def _visit(self, place: CoursePlace) -> None:
@@ -275,8 +279,8 @@ class Playground(BaseApp):
     def action_example(self, name: str) -> None:
         """Open the scenario that illustrates a term."""
         if isinstance(self.screen, play.Play):
-            self.screen.auto.pause()
-            self.screen.show_title()
+            self.screen.gestures.auto.pause()
+            self.screen.show_status()
         self._cover_with(open_session.OpenSession.open_example(name), "where you were")
 
     def _cover_with(self, opened: OpenSession, below: str) -> None:
@@ -336,7 +340,7 @@ def _entry_of(shown: OpenSession | compare.Compare | course.CourseScreen | None)
         return shown.session.protocol.name
     path = shown.playback.file.path
     here = path.exists() and Path(path.name).exists() and path.samefile(path.name)
-    return path.name if here else "/".join(path.with_suffix("").parts[-2:])
+    return path.name if here else lesson_name(path)
 
 
 def resume_latest() -> LongTask[ResumedSession]:
