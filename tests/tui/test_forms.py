@@ -24,7 +24,7 @@ async def test_the_last_command_shows_its_seed() -> None:
         await d.press("z")
         await d.type("7")
         await d.press("enter")
-        assert "last: seed 7 random 20 (20 steps) · " in d.text()
+        assert "seed 7 random 20 (20 steps) · " in d.text()
         await d.press("u")
         assert "seed 7" not in d.text()
 
@@ -71,7 +71,7 @@ async def test_a_live_run_waits_while_a_form_is_open() -> None:
     async with playing("detectors/heartbeat") as d:
         await d.press("r")
         await d.until(lambda: d.step > 1)
-        assert d.play.auto.running
+        assert d.play.gestures.auto.running
         await d.press("c")
         there = d.step
         await d.pilot.pause(0.5)

@@ -47,8 +47,9 @@ class AttackList(CursorLines):
         if index % 2:
             return line("  ", *describe_attack(self._forger, attack, self.columns - 4))
         src, dsts = self._forger.endpoints(attack.draft)
-        sign = "▸ " if self.is_highlighted(index) else "⊘ " if attack.obstacle else "  "
-        name = line((sign + attack.name, "dim" if attack.obstacle else "key"))
+        grey = attack.obstacle and attack is not self.attacks[-1]  # the user's own can be changed
+        sign = "▸ " if self.is_highlighted(index) else "⊘ " if grey else "  "
+        name = line((sign + attack.name, "dim" if grey else "key"))
         return justify(name, line((f"{src} → {','.join(dsts)}  ", "dim")), self.columns)
 
     def is_highlighted(self, index: int) -> bool:
