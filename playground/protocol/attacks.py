@@ -23,7 +23,7 @@ def attack(
     """Declare a named attack for the forging sheet: a function from a message of this kind and its
     receiver to the forged message, or to None where the attack does not apply.
     """
-    if not (isinstance(name, str) and isinstance(kind, type) and issubclass(kind, Message)):
+    if not (type(kind) is type(Message) and issubclass(kind, Message)):
         raise TypeError('attack() takes a name and a message class, as in @attack("Lie", Vote)')
     return lambda forge: NamedAttack(name, kind, forge)
 

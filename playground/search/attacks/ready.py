@@ -132,8 +132,8 @@ def find_attacks(forger: Forger, like: Envelope | None) -> list[Attack]:
         named.update(declared)
         derived = islice(derive_variants(forger, draft), trials // 4)
         moved = () if forger.flight else readdress(forger, draft)
-        variants = chain(declared.items(), derived, moved)
-        own = _try_all(forger, ((name, each) for name, each in variants if each != draft))
+        changed = (v for v in chain(declared.items(), derived) if _differs(forger, v[1], like))
+        own = _try_all(forger, chain(changed, moved))
     bases = () if forger.flight else _find_bases(forger)
     fakes = list(islice(interleave([_fake(forger, e, named) for e in bases]), trials - len(own)))
     tried = own + _try_all(forger, fakes)
@@ -161,6 +161,14 @@ def _try_all(forger: Forger, variants: Iterable[Variant]) -> list[Attack]:
         names.setdefault(draft, name)
     tried = (try_attack(forger, name, draft) for draft, name in names.items())
     return [attack for attack in tried if not (attack.trial and _is_duplicate(attack.trial))]
+
+
+def _differs(forger: Forger, draft: Draft, original: Envelope) -> bool:
+    """Check whether a draft is valid and another message. A repeated member changes no set."""
+    try:
+        return forger.build(draft) != original.message
+    except BadInput:
+        return False
 
 
 def _is_duplicate(trial: Trial) -> bool:

@@ -63,7 +63,7 @@ class Dialogs(Part):
         except BadInput as error:
             self.play.notice(error.sentence)
             return
-        self.play.app.push_screen(sheet)
+        self.screen.app.push_screen(sheet)
 
     def inspect(self, pid: Pid) -> None:
         """Open the page with a node's full state and its actions."""

@@ -114,11 +114,6 @@ class SaveGestures(Part):
         if attempt and (why := attempt.find_fault(scenario.load(path).scenario)):
             self.play.notice(f"saved {path.name}, but it does not solve the challenge: {why}")
 
-    def _warn_if_unsolved(self, path: Path) -> None:
-        attempt = self.play.opened.attempt
-        if attempt and (why := attempt.find_fault(scenario.load(path).scenario)):
-            self.play.notice(f"saved {path.name}, but it does not solve the challenge: {why}")
-
 
 def _target_path(name: str) -> Path:
     """Return the file that a typed name saves to.  Raises BadInput."""
