@@ -105,7 +105,7 @@ def lay_out(opened: OpenSession, narrator: ScriptNarrator, panes: StagePanes, si
     limit = rows - BAR_ROWS - top
     area = Region(0, top, columns, max(limit - verdicts - prompt, (limit - verdicts) // 3))
     plan = panes.make_plan(area, limit, requests=opened.playback is None)
-    drawing = panes.stage.arrange(columns).draw(plan["stage"].height - CAPTION_ROWS)
+    drawing = panes.stage.choose_layout(columns).draw(plan["stage"].height - CAPTION_ROWS)
     return Frame(size, panes, plan, drawing, panes.stage.measure_rows(columns, limit).wired)
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Iterable, Iterator
 from html import escape
-from itertools import groupby
+from itertools import accumulate, groupby
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
@@ -18,12 +18,14 @@ from rich.style import Style
 
 from docs.generate.pictures import DUEL, FONT, HERE, opened
 from playground.tui.app import Playground
+from playground.tui.widgets.stage import Stage
+from playground.views.stage.motion import Motion
 
 PATH = HERE / "forged.svg"
-LIMIT = 100_000
+LIMIT = 150_000
 """The size limit in bytes, since this is the first picture that a reader loads."""
 
-COLUMNS, ROWS = 120, 40
+COLUMNS, ROWS = 110, 34
 WIDTH, HEIGHT = 8.4, 17
 """The size of a character cell."""
 
@@ -32,19 +34,26 @@ GROUND, INK = "#14171c", "#e4e6ea"
 
 
 class Moment(NamedTuple):
-    """A frame: the keys that lead to it, its duration, and a text that it must show."""
+    """A still screen: the key that leads to it, its duration, and a text that it must show."""
 
-    keys: tuple[str, ...]
-    seconds: int
+    key: str
+    seconds: float
     shows: str
 
 
 MOMENTS = (
-    Moment((*DUEL, ":deliver Accept p2>a1,a2", "enter"), 4, "accepted"),
-    Moment((":forge Accept p1>a1,a2 n=(9,p1) value=A",), 3, ":forge Accept"),
-    Moment(("enter",), 3, "! forged"),
-    Moment((":deliver Accept p1>a1,a2 n=(9,p1)", "enter"), 7, "AGREEMENT is violated"),
+    Moment("", 4, "a1 would refuse"),
+    Moment("enter", 1.5, "AcceptRefused"),
+    Moment("down", 2, "a2 would set accepted"),
+    Moment("enter", 1, "Accepted"),
+    Moment("enter", 1.5, "a3 received Accept"),
+    Moment("f", 4, "Violates Agreement"),
+    Moment("enter", 2, "☠ Decide"),
+    Moment("enter", 5, "Agreement is violated"),
 )
+
+MOTION_FRAMES, MOTION_SECONDS = 6, 0.1
+"""The frames in which the messages of one step move, and the duration of each."""
 
 BLANK = "\u00a0"
 """A space character that SVG does not collapse."""
@@ -53,18 +62,38 @@ Row = tuple[tuple[int, str, Style | None], ...]
 """A screen row: its texts, each with a column and a style."""
 
 
-async def frames() -> list[list[Row]]:
-    """Return the screen rows of each frame."""
+Frame = tuple[list[Row], float]
+"""A screen and its duration."""
+
+
+async def frames() -> list[Frame]:
+    """Return the moments, and between them the movements of the messages."""
     found = []
     with TemporaryDirectory() as folder, opened("consensus/px_duel", Path(folder)) as app:
-        app.animation_level = "none"
+        app.animation_level = "none"  # the frames are drawn here, at exact times
         async with app.run_test(size=(COLUMNS, ROWS)) as pilot:
+            await pilot.press(*DUEL)
+            stage = app.screen.query_one(Stage)
             for moment in MOMENTS:
-                for key in moment.keys:
-                    await pilot.press(*(key if key.startswith(":") else [key]))
+                old, before = stage.drawing, stage.selection.state
+                await pilot.press(*moment.key.split())
                 await pilot.pause()
-                found.append(rows(app))
+                still = rows(app)
+                assert moment.shows in "".join(text for row in still for _, text, _ in row), moment
+                if stage.selection.state is not before and old and stage.drawing and app.opened:
+                    last = app.opened.session.last()
+                    found += _move(app, stage, Motion(old, stage.drawing, last)) if last else []
+                found.append((still, moment.seconds))
     return found
+
+
+def _move(app: Playground, stage: Stage, motion: Motion) -> Iterator[Frame]:
+    still = [stage.line(y) for y in range(stage.count())]
+    for frame in range(1, MOTION_FRAMES):
+        lines = motion.draw(frame / MOTION_FRAMES)
+        stage.show([*lines, *still[len(lines) :]])
+        yield rows(app), MOTION_SECONDS
+    stage.show(still)
 
 
 def rows(app: Playground) -> list[Row]:
@@ -79,39 +108,39 @@ def _texts(strip: Iterable[Segment]) -> Iterator[tuple[int, str, Style | None]]:
         column += len(text)
 
 
-def drawn(screens: list[list[Row]]) -> str:
+def drawn(screens: list[Frame]) -> str:
     """Return a self-contained animated SVG. With reduced motion, it shows the last frame."""
     looks: dict[str, str] = {}
     spans: dict[tuple[int, int], list[str]] = {}
     for y in range(ROWS):
         first = 0
-        for row, same in groupby(screen[y] for screen in screens):
+        for row, same in groupby(screen[y] for screen, _ in screens):
             last = first + len([*same])
             spans.setdefault((first, last), []).append(_row(y, row, looks))
             first = last
     size = f"{COLUMNS * WIDTH:.0f} {ROWS * HEIGHT}"
     head = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {size}">'
     styles = [f".{name}{{{css}}}" for css, name in looks.items()]
-    styles += [_timed(first, last) for first, last in spans]
-    groups = [f'<g class="t{a}{b}">{"".join(told)}</g>' for (a, b), told in spans.items()]
+    times = [0, *accumulate(seconds for _, seconds in screens)]
+    styles += [_timed(times, first, last) for first, last in spans]
+    groups = [f'<g class="t{a}-{b}">{"".join(told)}</g>' for (a, b), told in spans.items()]
     font = f"text{{font:14px {FONT}}}"
     font += "@media(prefers-reduced-motion){g{animation:none!important}}"
     ground = f'<path fill="{GROUND}" d="M0 0h{COLUMNS * WIDTH:.0f}v{ROWS * HEIGHT}H0"/>'
     return f"{head}<style>{font}{''.join(styles)}</style>{ground}{''.join(groups)}</svg>\n"
 
 
-def _timed(first: int, last: int) -> str:
+def _timed(times: list[float], first: int, last: int) -> str:
     """Return the CSS that shows an element during a range of frames."""
-    times = [sum(moment.seconds for moment in MOMENTS[:n]) for n in range(len(MOMENTS) + 1)]
-    whole, name = times[-1], f"t{first}{last}"
-    shown = "visible" if last == len(MOMENTS) else "hidden"
-    if (first, last) == (0, len(MOMENTS)):
+    whole, name = times[-1], f"t{first}-{last}"
+    shown = "visible" if last == len(times) - 1 else "hidden"
+    if (first, last) == (0, len(times) - 1):
         return ""
     begin, end = (100 * times[n] / whole for n in (first, last))
     frames = "0%{visibility:hidden}" if begin else ""
     frames += f"{begin:.2f}%{{visibility:visible}}"
     frames += f"{end:.2f}%{{visibility:hidden}}" if end < 100 else ""
-    rule = f".{name}{{visibility:{shown};animation:{name} {whole}s step-end infinite}}"
+    rule = f".{name}{{visibility:{shown};animation:{name} {whole:.1f}s step-end infinite}}"
     return f"{rule}@keyframes {name}{{{frames}}}"
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import html
+import os
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -14,8 +15,10 @@ from itertools import chain
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
+from unittest.mock import patch
 
 from playground.catalog import catalog, comparisons, scenario, scenarios
+from playground.folders import DATA_VARIABLE
 from playground.session.journal.journal import Journal
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
@@ -60,7 +63,7 @@ PICTURES = (
         (":ask p1 Submit command=A", ":run live 14", ":cut {p1} | {p2,p3}",
          ":ask p1 Submit command=X", ":run live 12",
          ":ask p2 Submit command=Y", ":run live 5", "space"),
-        ("p1 LEADER · term 1", "LEADER · term 2", "pending: only at p1 (cut off)",
+        ("p1 ★ LEADER · term 1", "p2 ★ LEADER · term 2", "pending: only at p1 (cut off)",
          "committed in slot 4"),
     ),
     Picture(
@@ -68,8 +71,8 @@ PICTURES = (
         "consensus/px_duel",
         SIZE,
         DUEL,
-        ("Dueling leaders", "in flight", "what m7 would do", "narration · 4 of 11", "space-time",
-         "p1 > a1", "refuses: sends AcceptRefused", "chosen: open", "Agreement"),
+        ("Dueling leaders · 4 of 11", "1 of 6 in flight", "a1 would refuse", "space-time",
+         "safe so far"),
     ),
     Picture(
         "broken",
@@ -77,16 +80,16 @@ PICTURES = (
         SIZE,
         (*DUEL, ":deliver Accept p2>a1,a2", ":forge Accept p1>a1,a2 n=(9,p1) value=A",
          ":deliver Accept p1>a1,a2 n=(9,p1)"),
-        ("AGREEMENT is violated", "ballot 1 of p2 chose B, ballot 9 of p1 chose A",
-         "Not a bug: the model excludes forged Accept", "1 assumption broken", "! m21"),
+        ("Agreement is violated", "ballot 1 of p2 chose B, ballot 9 of p1 chose A",
+         "Not a bug: the model excludes forged Accept"),
     ),
     Picture(
         "commander",
         "synchronous/om1_n4_commander",
         SIZE,
         ("space",) * 7,
-        ("An equivocating commander", "byzantine 1/1, n=4 > 3f", "c commander ☠ corrupt",
-         "l3 > l1", "Order RETREAT · via c>l3", "~ m4", "edit m3 value=RETREAT"),
+        ("An equivocating commander", "byzantine 1/1, n=4 > 3f", "c ☠ TRAITOR",
+         "Order RETREAT"),
     ),
     Picture(
         "cap",
@@ -114,7 +117,12 @@ async def screenshot(picture: Picture) -> str:
 
 @contextmanager
 def opened(name: str, folder: Path) -> Iterator[Playground]:
-    """Return the app on a scenario, comparison or protocol, with its journal in `folder`."""
+    """Return the app on a scenario, comparison or protocol, with its data in `folder`."""
+    with patch.dict(os.environ, {DATA_VARIABLE: str(folder)}):  # not the author's own choices
+        yield from _open(name, folder)
+
+
+def _open(name: str, folder: Path) -> Iterator[Playground]:
     if comparisons.exists(name):
         yield Playground(lanes=SideBySide(comparisons.find(name)))
         return

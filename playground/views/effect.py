@@ -85,12 +85,16 @@ def describe_trial(session: Session, trial: Trial, columns: int) -> Line:
         return elide_line(line((make_visible(trial.obstacle), "warn")), columns)
     alarm = _describe_alarm(trial.step, trial.caveat)
     room = columns - line_width(alarm)
+    subject = line((trial.pid, "name"), " would ")
     for fields, spelt in DETAIL_LEVELS:
-        clauses = _join_clauses([*_list_clauses(trial, trial.step, fields, spelt)])
-        sentence = line((trial.pid, "name"), " would ", *clauses, ".")
+        clauses = [*_list_clauses(trial, trial.step, fields, spelt)]
+        if line_width(sentence := line(*subject, *_join_clauses(clauses), ".")) <= room:
+            return sentence + alarm
+    for count in range(len(clauses) - 1, 0, -1):  # half a clause could say something false
+        sentence = line(*subject, *_join_clauses(clauses[:count]), (" …", "dim"))
         if line_width(sentence) <= room:
-            break
-    return elide_line(line(*elide_line(sentence, room), *alarm), columns)
+            return sentence + alarm
+    return elide_line(line((alarm[0][0].lstrip(), alarm[0][1])) if alarm else sentence, columns)
 
 
 def _describe_alarm(step: StepRecord, caveat: str) -> Line:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import doctest
+import inspect
 import os
 import re
 import shlex
@@ -117,6 +118,13 @@ def test_make_has_every_target_that_a_page_names() -> None:
 def test_the_first_commands_of_the_readme_set_up_and_run_and_set_up_and_test() -> None:
     first = [block.text.strip() for block in blocks("README.md") if block.language == "sh"]
     assert first[:2] == ["make play", "make test"]
+
+
+def test_the_handlers_in_the_readme_are_those_of_the_acceptor() -> None:
+    [shown] = [block.text for block in blocks("README.md") if block.title == "acceptor.py"]
+    source = inspect.getsource(load("paxos").module.Acceptor)
+    code = re.sub(r'""".*?"""', "", source, flags=re.DOTALL)
+    assert "".join(shown.split()) in "".join(code.split())
 
 
 def test_the_ring_has_about_30_lines_and_can_be_broken_by_a_forgery(

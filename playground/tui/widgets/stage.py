@@ -87,7 +87,7 @@ class Stage(Lines):
         """Return the rows that the stage needs on a screen that can spare at most `limit`."""
         if limit != self._limit:
             self._limit, self._layout = limit, None
-        return Needs(*(rows + self._caption_rows for rows in self.arrange(columns).needs))
+        return Needs(*(rows + self._caption_rows for rows in self.choose_layout(columns).needs))
 
     @property
     def _caption_rows(self) -> int:
@@ -101,7 +101,7 @@ class Stage(Lines):
         in_ascii = any(isinstance(each, AsciiFilter) for each in self.get_line_filters())
         return in_ascii or self.app.no_color or self.app.native_ansi_color
 
-    def arrange(self, columns: int) -> StageLayout:
+    def choose_layout(self, columns: int) -> StageLayout:
         if self._layout is None or self._layout[0] != columns:
             scene = Scene(
                 self.selection, self.views, self._hues, self.look._replace(plain=self._plain_look)
@@ -121,7 +121,7 @@ class Stage(Lines):
         if self.hidden or not columns or not self._limit:
             self.drawing = None
             return
-        self.drawing = self.arrange(columns).draw(max(rows - self._caption_rows, 0))
+        self.drawing = self.choose_layout(columns).draw(max(rows - self._caption_rows, 0))
         caption = self._draw_caption(columns)
         self._still = [*self.drawing.lines(), *caption]
         self.show(self._still)

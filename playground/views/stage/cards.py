@@ -56,7 +56,12 @@ def draw_header(scene: Scene, deck: Deck, columns: int) -> Header:
     elif view.corrupt:
         # A traitor's role is its strategy.
         strategy = [role] * (role not in map(str.lower, parts))
-        sign, parts, fill, tag = "☠ ", ["TRAITOR", *parts, *strategy], "traitor", ""
+        sign, parts, fill, tag = (
+            "☠ ",
+            ["TRAITOR" + " ★" * view.leads, *parts, *strategy],
+            "traitor",
+            "",
+        )
     elif view.leads:
         sign, fill, tag = "★ ", "leader", ""
     parts += [bug] * bool(bug and view.up)
@@ -88,7 +93,10 @@ def draw_body(scene: Scene, view: NodeView, rest: str, columns: int, rows: int) 
     """Return the most important entries that fit into `rows`, in their usual order."""
     # A term or a view tells leaders apart, and a traitor's header has no room for its role.
     telling = view.corrupt or view.status_changed or rest[-1:].isdigit()
-    status = line((elide(rest, columns), "now" if view.status_changed else "strong"))
+    rest = rest if not rest or view.corrupt or rest[-1].isdigit() else f"({rest})"
+    status = line(
+        (elide(rest, columns), "now" if view.status_changed else "strong" if telling else "")
+    )
     entries = [Entry(status, RESULT if telling else OTHER)] if rest else []
     names = max((width(row.name) for row in view.rows), default=0)
     for index, row in enumerate(view.rows):
@@ -156,9 +164,10 @@ def _draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
         return line((both if width(both) <= columns else elide(view.since, columns), "dim"))
     if view.decision:
         return line((_shorten("✓", view.decision, columns), "good" if view.up else "dim"))
-    if request is not None and request.reply is not None:
-        sign, text, tag = request_outcome(request, scene.state)
-        return line((_shorten(sign, text, columns), tag if view.up else "dim"))
+    if request is not None and view.pid in request.replies:  # not what only other nodes know
+        sign, _, tag = request_outcome(request, scene.state)
+        reply = event_text(request.replies[view.pid])
+        return line((_shorten(sign, reply, columns), tag if view.up else "dim"))
     return ()
 
 

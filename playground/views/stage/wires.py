@@ -207,7 +207,10 @@ class WireLayout:
             self._captions.append((src, wire - (step > 1), label))
             for x, flights in inboxes.items():
                 chip = self._maker.make(flights, self._find_width(x, ends), False, step == 4)
-                self._place(chip, x, y, behind=path is None)
+                chip = self._place(chip, x, y, behind=path is None)
+                if step == 1 and x != src:  # on the wire itself, a chip needs an arrowhead
+                    tip = (chip.x - 1, "▸") if src < x else (chip.x + chip.columns, "◂")
+                    self._captions.append((tip[0], y, line((tip[1], "key" if selected else "dim"))))
             self._drawing.grid.append([(x, f.key) for x, each in inboxes.items() for f in each])
         return path
 
@@ -220,7 +223,7 @@ class WireLayout:
             self._pitch - 1 if near <= self._pitch else self._pitch * 3 // 2, right - left - 1
         )
 
-    def _place(self, chip: Chip, x: int, y: int, behind: bool) -> None:
+    def _place(self, chip: Chip, x: int, y: int, behind: bool) -> Chip:
         """Centre a chip on a column. If the selected path runs `behind` it, it is dimmed."""
         left = max((wall + 1 for wall in self._walls if wall < x), default=0)
         right = min((wall for wall in self._walls if wall > x), default=self._surface.columns)
@@ -230,6 +233,7 @@ class WireLayout:
             chip = chip._replace(lines=tuple(map(dim, chip.lines)))
         start = max(min(x - chip.columns // 2, right - chip.columns), left)
         self._drawing.add_chip(chip._replace(x=start, y=y))
+        return self._drawing.chips[-1]
 
     def _draw_stacks(self, sends: list[Send], room: int) -> None:
         """Draw each inbox as a stack, scrolled to the selection."""
