@@ -114,6 +114,8 @@ def fit_change(now: str, was: str, columns: int) -> str:
     word = changed[0]
     if width(word) <= columns:
         return word
-    while width(word) >= columns:  # the end of "key:value" is the part that changes
-        word = word[1:]
+    # The end of "key:value" is the part that changes. It is cut between two tokens, if possible.
+    tails = [word[token.start() :] for token in re.finditer(r"\w+", word)]
+    tails += [word[start:] for start in range(len(word) + 1)]
+    word = next(tail for tail in tails if width(tail) < columns)
     return f"…{word}"

@@ -282,7 +282,8 @@ class Play(QuizScreen):
 
     @on(Lines.Moved, "#diagram")
     @on(SpaceTime.Zoomed)
-    def on_descendant_focus(self) -> None:
+    @on(events.DescendantFocus)
+    def _handle_focus(self) -> None:
         self._show_focus()
 
     @on(Lines.Moved, "#queue")

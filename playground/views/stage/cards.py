@@ -177,4 +177,5 @@ def _shorten(sign: str, event: str, columns: int) -> str:
     for text in (event, first, first.partition(" ")[2]):
         if text and width(text) + 2 <= columns:
             return f"{sign} {text}"
-    return clip(f"{sign} {first}", columns)
+    whole_words = elide(f"{sign} {first}", columns)
+    return whole_words if whole_words.strip(f"{sign} …") else clip(f"{sign} {first}", columns)

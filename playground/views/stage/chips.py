@@ -9,6 +9,7 @@ from playground.protocol import Message
 from playground.protocol.labels import SEPARATOR
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import InFlightMessage
+from playground.text.elision import elide
 from playground.text.styled_text import HUES, Line, clip, dim, line, line_width, width
 from playground.values import naturally
 from playground.views.partitions import node_list
@@ -126,6 +127,8 @@ class ChipMaker:
             return any(value in text for value in values), distinct
 
         fitting = [text for text in _shorten(parts, others, values) if 0 < width(text) <= columns]
+        if not fitting and columns > MIN_NAME_COLUMNS:
+            return elide(whole, columns), not others
         best = max(fitting, key=rate, default="")
         distinct = rate(best)[1]
         return best if distinct or width(best) >= columns else f"{best}…", distinct
