@@ -31,7 +31,9 @@ def command(
     from playground.web.shared import collect
     from playground.web.site.build import build
 
-    shared = collect(files or [])
+    # An absolute path says nothing about the root, and its folders must not end up in links.
+    relative = not any(Path(name).is_absolute() for name in files or [])
+    shared = collect(files or [], Path.cwd() if relative else None)
     size = build(Path(folder), shared, lambda step: print(step, flush=True))
     print_text(f"Wrote {folder} ({size / 1e6:.1f} MB).")
     if shared.files:

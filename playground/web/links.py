@@ -5,11 +5,14 @@ from __future__ import annotations
 import re
 import zlib
 from base64 import urlsafe_b64decode, urlsafe_b64encode
+from contextlib import suppress
 from dataclasses import dataclass, fields, replace
+from difflib import get_close_matches
 from typing import Any
 from urllib.parse import parse_qsl, urlencode
 
-from playground.text.errors import BadInput, nearest_name
+from playground.text.errors import BadInput
+from playground.web.link_repair import read_pairs
 
 MAX_COMMANDS = 2000
 MAX_LENGTH = 200_000
@@ -17,6 +20,11 @@ MAX_LENGTH = 200_000
 
 MAX_READABLE_LENGTH = 400
 """A longer link has its commands compressed, since mail and chat programs cut long links."""
+
+TYPO_SIMILARITY = 0.8
+"""How close an unknown parameter must be to a known one to get a warning."""
+
+MAX_CHECKED_PARAMETERS = 50
 
 
 @dataclass(frozen=True)
@@ -50,7 +58,8 @@ class Link:
 
     def query(self) -> str:
         given = {key: value for key in KEYS if (value := getattr(self, key)) not in ("", None)}
-        return urlencode(given, doseq=True, safe="/")
+        query = urlencode(given, doseq=True, safe="/")
+        return re.sub(r"\.\Z", "%2E", query)  # or it would be taken for the end of a sentence
 
 
 KEYS = tuple(field.name for field in fields(Link))
@@ -59,9 +68,15 @@ _LIST_KEYS = ("set", "model", "do")
 
 
 def parse(suffix: str) -> Link:
-    """Read the query and the fragment of an address.  Raises BadInput."""
+    """Read the query and the fragment of an address.  Raises BadInput.
+
+    Unknown parameters are ignored, since hosts and mail programs add their own.
+    """
     found: dict[str, Any] = {}
-    for key, value in _parse_pairs(suffix):
+    pairs = [pair for pair in _parse_pairs(suffix) if pair[0] in KEYS]
+    half = pairs[: len(pairs) // 2]
+    repeated = pairs == half * 2 and "open" in dict(half)  # a redirect has appended the query again
+    for key, value in half if repeated else pairs:
         if key in _LIST_KEYS:
             found.setdefault(key, []).append(value)
         elif key in found:
@@ -70,10 +85,8 @@ def parse(suffix: str) -> Link:
             if not re.fullmatch("[0-9]{1,6}", value):
                 raise BadInput(f"{key} must be a whole number, not {value[:20]!r}")
             found[key] = int(value)
-        elif key == "open":
-            found[key] = value.strip()
-        elif near := nearest_name(key[:20].lower(), KEYS):  # mail programs add keys of their own
-            raise BadInput(f"unknown parameter {key[:20]!r}; did you mean {near}?")
+        else:
+            found[key] = value
     if len(found.get("do", ())) > MAX_COMMANDS:
         raise BadInput(f"a link may hold at most {MAX_COMMANDS:,} commands")
     if found and not found.get("open"):
@@ -81,11 +94,27 @@ def parse(suffix: str) -> Link:
     return Link(**found | {key: tuple(found.get(key, ())) for key in _LIST_KEYS})
 
 
+def names_target(suffix: str) -> bool:
+    """Check whether an address says what to open."""
+    return "open" in dict(read_pairs(suffix))
+
+
+def describe_typo(suffix: str) -> str:
+    """Return a warning about an ignored parameter that looks like a misspelling, or ""."""
+    unknown = [pair for pair in read_pairs(suffix[:MAX_LENGTH]) if pair[0] not in KEYS]
+    for key, value in unknown[:MAX_CHECKED_PARAMETERS]:
+        for near in get_close_matches(key[:20].lower(), KEYS, 1, TYPO_SIMILARITY):
+            fits = value.isdecimal() if near in _NUMBER_KEYS else near == "open" or "=" in value
+            if fits:
+                return f"The link's parameter {key[:20]!r} was ignored; did you mean {near}?"
+    return ""
+
+
 def _parse_pairs(suffix: str) -> list[tuple[str, str]]:
     if len(suffix) > MAX_LENGTH:
         raise BadInput("it is too long")
     pairs = []
-    for key, value in parse_qsl(suffix.removeprefix("?").replace("#", "&"), keep_blank_values=True):
+    for key, value in read_pairs(suffix):
         pairs += parse_qsl(_unpack(value)) if key == "run" else [(key, value)]
         if len(pairs) > 2 * MAX_COMMANDS:
             raise BadInput("it is too long")
@@ -93,6 +122,14 @@ def _parse_pairs(suffix: str) -> list[tuple[str, str]]:
 
 
 def _unpack(packed: str) -> str:
+    """Decompress a run.  Mail programs leave a final - or _ out of a link; the checksum tells."""
+    for end in "-_":
+        with suppress(BadInput):
+            return _decompress(packed + end)
+    return _decompress(packed)
+
+
+def _decompress(packed: str) -> str:
     inflater = zlib.decompressobj()
     try:
         text = inflater.decompress(urlsafe_b64decode(f"{packed}=="), MAX_LENGTH).decode()

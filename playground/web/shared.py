@@ -38,8 +38,12 @@ class SharedFiles:
             (folder / name).write_bytes(source.read_bytes())
 
 
-def collect(names: Sequence[str]) -> SharedFiles:
-    """Check the named files, and add those that they name or import.  Raises BadInput."""
+def collect(names: Sequence[str], root: Path | None = None) -> SharedFiles:
+    """Check the named files, and add those that they name or import.  Raises BadInput.
+
+    They are named by their paths below `root` if it holds them all, or else below their common
+    folder.  Only the former stay the same when more files are shared later.
+    """
     given = list(dict.fromkeys(map(_resolve_file, names)))
     # `*.py` also matches known bugs, traitors and helper modules, which are no protocols.
     modules = [path for path in given if path.suffix.lower() == ".py"]
@@ -55,9 +59,11 @@ def collect(names: Sequence[str]) -> SharedFiles:
     if not found:
         return SharedFiles()
     try:
-        root = os.path.commonpath([path.parent for path in found])
+        common = Path(os.path.commonpath([path.parent for path in found]))
     except ValueError:
         raise BadInput("the files are on different drives; put them into one folder") from None
+    if root is None or not common.is_relative_to(root):
+        root = common
     inside = {path: path.relative_to(root).as_posix() for path in found}
     return SharedFiles(tuple(inside[path] for path in listed), {n: p for p, n in inside.items()})
 

@@ -20,6 +20,11 @@ PATIENCE = 150_000
 SCREEN = """[...document.querySelectorAll(".xterm-rows > div")]
     .map((row) => row.textContent.replaceAll("\\u00a0", " ")).join("\\n")"""
 
+LAST_COMMAND = """(Object.entries(localStorage)
+    .find(([name]) => history.state?.journal && name.endsWith(history.state.journal))?.[1] ?? "")
+    .split("\\n").filter((line) => line && line[0] != "#").at(-1) ?? ''"""
+"""The last command in the tab's journal, which does not depend on how the screen shows it."""
+
 
 @cache
 def executable() -> str | None:
@@ -85,13 +90,40 @@ class Tab:
             raise AssertionError(f"waiting for {words!r}:\n{self.text()}") from error
         assert not self.page.evaluate(f"!!{ended}"), self.page.inner_text("#cover")
 
-    def open(self, address: str, words: str) -> None:
+    def has_done(self, command: str) -> None:
+        """Wait until the last command of the run begins with these words."""
+        wanted = f"(command) => ({LAST_COMMAND}).startsWith(command)"
+        self.page.wait_for_function(wanted, arg=command, polling=100)
+
+    def open(self, address: str, words: str = "") -> None:
         self.page.goto(address)
+        self.page.wait_for_selector("#cover", state="hidden")
         self.sees(words)
 
-    def reload(self, words: str) -> None:
+    def reload(self, words: str = "") -> None:
         self.page.reload()
+        self.page.wait_for_selector("#cover", state="hidden")
         self.sees(words)
+
+    def read_clipboard(self) -> str:
+        """Paste into another page, as a user would."""
+        other = self.page.context.new_page()
+        other.set_content("<textarea></textarea>")
+        other.press("textarea", "Control+v")
+        pasted = other.input_value("textarea")
+        other.close()
+        return str(pasted)
+
+    def select_all(self) -> None:
+        """Drag the mouse over the terminal with shift held down, and then move it on."""
+        box, mouse = self.page.locator(".xterm-screen").bounding_box(), self.page.mouse
+        self.page.keyboard.down("Shift")
+        mouse.move(box["x"] + 1, box["y"] + 1)
+        mouse.down()
+        mouse.move(box["x"] + box["width"] - 2, box["y"] + box["height"] - 2, steps=3)
+        mouse.up()
+        self.page.keyboard.up("Shift")
+        mouse.move(box["x"] + 99, box["y"] + 99, steps=3)
 
     def press(self, *keys: str) -> None:
         for key in keys:

@@ -8,6 +8,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from typing import Any
+from urllib.parse import parse_qs
 
 import pytest
 
@@ -71,3 +72,34 @@ def test_below_a_path_a_visitor_reloads_and_downloads_and_another_is_refused(
     late.page.get_by_text("This server is full").wait_for()
     context.close()
     assert not tab.errors and all(url.startswith(f"{address}/") for url in requests)
+
+
+@pytest.mark.slow
+def test_a_link_and_selected_text_are_copied_without_the_clipboard_api(
+    chromium: Any, address: str
+) -> None:
+    with chromium.new_context() as context:
+        tab = Tab(context)
+        tab.page.add_init_script("Object.defineProperty(navigator, 'clipboard', {})")
+        tab.open(f"{address}/?delay=1&ping=1&token=abc")
+        tab.button("Copy link")
+        tab.page.wait_for_selector("dialog textarea")
+        tab.press("Control+c", "Escape")
+        tab.page.wait_for_selector("dialog", state="detached")
+        assert "open=consensus/px_duel" in tab.read_clipboard()
+        tab.select_all()
+        tab.press("Control+c")
+        assert "p1" in tab.read_clipboard() and not tab.errors
+
+
+@pytest.mark.slow
+def test_the_browsers_zoom_enlarges_the_letters(chromium: Any, address: str) -> None:
+    def count_columns(zoom: float) -> int:
+        size = {"width": round(1366 / zoom), "height": round(657 / zoom)}
+        with chromium.new_context(viewport=size, device_scale_factor=zoom) as context:
+            page = context.new_page()
+            with page.expect_websocket() as opened:
+                page.goto(f"{address}/")
+            return int(parse_qs(opened.value.url.partition("?")[2])["width"][0])
+
+    assert count_columns(1.5) < 0.75 * count_columns(1)

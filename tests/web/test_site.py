@@ -58,59 +58,60 @@ def test_a_student_meddles_searches_reloads_and_shares_the_run(site: Site, new_t
     tab = new_tab()
     tab.open(site.address, "Week one")
     tab.page.keyboard.type("px_duel\n")
-    tab.sees("narration · 1 of 11")
-    tab.sees("╮╭ p2 proposer")  # the style sheet of a second screen applies
-    tab.press("x")
-    tab.sees("last: drop m7")
-    tab.press("d")
-    tab.sees("last: duplicate m8")
-    tab.press("f")
-    tab.sees("forge ")
-    tab.press("Escape")
+    tab.page.wait_for_url("**/px_duel")
+    tab.command("drop m7")
+    tab.has_done("drop m7")
     tab.command("forge Accept p1>a2 n=(9, p1) value=X")
-    tab.sees("last: forge Accept")
+    tab.has_done("forge Accept")
     tab.press("u")
-    tab.sees("last: duplicate m8")
+    tab.has_done("undo")
 
     tab.command("search agreement time=600")
-    tab.sees(" states")
-    tab.press("s")  # the screen answers during the search
-    tab.sees("last: deliver")
+    tab.command("duplicate m8")  # the screen answers during the search
+    tab.has_done("duplicate m8")
     tab.press("S")
-    tab.sees("esc stops", present=False)
-    tab.press("u")
+    tab.sees("Search stopped")
     tab.command("reach chosen")
-    tab.sees("deliver Accept")
+    tab.sees("start of the trace")
     tab.press("Escape")
-    tab.sees("deliver Accept", present=False)  # the result also names messages
-    tab.sees("last: duplicate m8")
+    tab.sees("start of the trace", present=False)
 
-    tab.click("m9 ", times=2)
-    tab.sees("last: deliver m9")
     tab.page.set_viewport_size({"width": 500, "height": 300})
     tab.sees("too small")
     tab.page.set_viewport_size({"width": 1000, "height": 700})
-    tab.sees("last: deliver m9")
+    tab.sees("too small", present=False)
     assert tab.page.url == f"{site.address}?open=consensus/px_duel"
     link = tab.link()
-    tab.reload("last: deliver m9")
+    assert "do=duplicate" in link
+    tab.reload()
+    assert tab.link() == link
     tab.press("u")
-    tab.sees("last: duplicate m8")
+    tab.has_done("undo")
+    assert "do=duplicate" not in tab.link()
     tab.page.close()
 
     friend = new_tab()
-    friend.open(link, "last: deliver m9")
-    assert "m8'" in friend.text()
+    friend.open(link)
+    assert friend.link() == link
+    friend.button("Menu")
+    friend.click("Week one", times=2)
+    friend.sees("Welcome")
+    friend.select_all()
+    friend.press("Control+c")
+    assert "Welcome" in friend.read_clipboard()
 
 
 def test_a_solved_challenge_is_downloaded_graded_and_uploaded(
     site: Site, new_tab: NewTab, tmp_path: Path
 ) -> None:
     tab = new_tab()
-    tab.open(f"{site.address}?open=task&until=1", "Make b hear something else.")
+    tab.open(f"{site.address}?open=task&until=1")
+    tab.command("search honest forgeries=1")
+    tab.sees("attacks are off")
+    tab.press("Escape")
     tab.command("forge Note a>b text=bye")
     tab.command("deliver m2")
-    tab.sees("challenge solved")
+    tab.has_done("deliver m2")
     tab.button("Download")
     tab.sees("_solution.toml")
     with tab.page.expect_download() as started:
@@ -132,15 +133,34 @@ def test_a_solved_challenge_is_downloaded_graded_and_uploaded(
 
 def test_two_tabs_that_continue_one_run_keep_their_own(site: Site, new_tab: NewTab) -> None:
     first = new_tab()
-    first.open(f"{site.address}?open=relay", "in flight")
-    first.press("d")
-    first.sees("last: duplicate m1")
+    first.open(f"{site.address}?open=relay")
+    first.command("duplicate m1")
+    first.has_done("duplicate m1")
     second = new_tab(beside=first)
     second.open(site.address, "Continue: Relay")
     second.press("Enter")
-    second.sees("last: duplicate m1")
+    second.has_done("duplicate m1")
     for tab, node in ((first, "a"), (second, "b")):
         tab.command(f"crash {node}")
-        tab.sees(f"last: crash {node}")
-    first.reload("last: crash a")
-    second.reload("last: crash b")
+        tab.has_done(f"crash {node}")
+    for tab, node in ((first, "a"), (second, "b")):
+        tab.reload()
+        assert tab.link().endswith(f"do=crash+{node}")
+
+
+def test_a_run_in_the_browsers_storage_survives_a_second_folder_and_a_correction(
+    chromium: Any, home: Path
+) -> None:
+    if not shutil.which("npm"):
+        pytest.skip("building a site needs npm")
+    first, second = (write_class(home / week) / "labs/task.toml" for week in ("week1", "week2"))
+    assert run(["site", "public", str(first)]) == 0
+    with hosting(home / "public") as address, chromium.new_context() as context:
+        tab = Tab(context)
+        tab.open(f"{address}?open=task&until=1")
+        tab.command("crash a")
+        tab.has_done("crash a")
+        first.write_text(first.read_text().replace("Make b", "Let b"))
+        assert run(["site", "public", "week1/labs/task.toml", str(second.relative_to(home))]) == 0
+        tab.reload("has been changed")
+        assert tab.link() == f"{address}?open=week1/labs/task.toml&until=1&do=crash+a"

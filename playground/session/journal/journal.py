@@ -33,6 +33,7 @@ from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.text.errors import BadInput, Place
 from playground.text.grammar import parse
+from playground.text.writing import write_text
 
 MAX_JOURNALS = 20
 """The number of journals to keep. Starting a new one deletes older ones that are not in use."""
@@ -104,9 +105,13 @@ class Journal:
 
     def renew(self) -> None:
         """Make this the newest journal, which `--resume` continues."""
-        if self.writing and any(other > self.path for other in self.path.parent.glob("*.journal")):
+        others = self.path.parent.glob("*.journal")
+        if self._file is not None and any(other > self.path for other in others):
+            os.close(self._file)  # Windows does not rename an open file
+            self._file = None
             with suppress(OSError):
                 self.path = self.path.rename(self.path.with_name(_new_name()))
+            self._open()
 
     def discard(self) -> None:
         """Close and delete a journal that another one replaces."""
@@ -170,6 +175,19 @@ class Journal:
 
 def _new_name() -> str:
     return f"{datetime.now():%Y%m%d-%H%M%S-%f}.journal"
+
+
+def rewrite(path: Path, header: dict[str, Any], lines: Sequence[str]) -> Path:
+    """Replace a journal, or write a new one if a session is using it, and return the result's path.
+
+    Raises BadInput.
+    """
+    if is_alive(path):
+        path = path.with_name(_new_name())
+        with suppress(OSError):  # writing reports it
+            path.touch(0o600)
+    write_text("".join(f"{line}\n" for line in (json.dumps(header), *lines)), path)
+    return path
 
 
 class ResumedSession(NamedTuple):

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
 
-from playground.catalog import scenario, scenarios
+from playground.catalog import protocol_index, scenario, scenarios
 from playground.catalog.scenario import Scenario, ScenarioFile
 from playground.session.branch import Branch
 from playground.session.session import Session
@@ -22,8 +24,9 @@ MAX_SAVED_STEPS = 5_000
 class Attempt:
     """A session of a challenge, or of a saved run that names one in `solves`."""
 
-    def __init__(self, file: ScenarioFile, session: Session) -> None:
-        self._file, self._session = file, session
+    def __init__(self, file: ScenarioFile, session: Session, others: Iterable[Path] = ()) -> None:
+        """A saved run's challenge is installed, lies beside it, or is one of the `others`."""
+        self._file, self._session, self._others = file, session, tuple(others)
         self._solved = False
         self._graded: set[tuple[Branch, int]] = set()
 
@@ -32,19 +35,28 @@ class Attempt:
         """The challenge, or None if a saved run names one that is not at hand."""
         if self._file.scenario.challenge is not None:
             return Task(self._file)
-        name = self._file.solves
-        path = scenarios.installed_files().get(name) or self._file.path.parent / Path(name).name
-        try:
-            found = scenario.load(path)
-            # The file beside a saved run must not bring in code that the run does not use itself.
-            same = (found.scenario.protocol, found.scenario.setup) == self._code
-            return Task(found) if same or name in scenarios.installed_files() else None
-        except BadInput:
-            return None
+        installed, name = scenarios.installed_files().get(self._file.solves), self._file.solves
+        nearby = self._file.path.parent / Path(name).name, *self._others
+        for path in [installed] if installed else (p for p in nearby if p.name == Path(name).name):
+            with suppress(BadInput):
+                found = scenario.load(path)
+                if installed or self._runs_same_code(found):
+                    return Task(found)
+        return None
 
-    @property
-    def _code(self) -> tuple[str, object]:
-        return self._file.scenario.protocol, self._file.scenario.setup
+    def _runs_same_code(self, challenge: ScenarioFile) -> bool:
+        """Check that opening a challenge runs no Python file that this session does not run."""
+        name, session = challenge.scenario.protocol, self._session
+        own = str((challenge.path.parent / name).resolve()) == session.protocol.place
+        return (own or protocol_index.is_known(name)) and challenge.scenario.setup == session.setup
+
+    def find_correction(self) -> ScenarioFile | None:
+        """Return the challenge's file if it has changed since this session read it."""
+        with suppress(BadInput):
+            now = scenario.load(self._file.path)
+            if now.scenario.challenge is not None and now.scenario != self._file.scenario:
+                return now
+        return None
 
     @property
     def solvers_allowed(self) -> bool:
@@ -74,10 +86,14 @@ class Attempt:
 
     def find_fault(self, saved: Scenario) -> str:
         """Return why grading would reject a saved run, or "" if it would not or nobody can tell."""
-        if self._task is None:
+        task = self._task
+        if corrected := self.find_correction():
+            with suppress(BadInput):
+                task = Task(corrected)
+        if task is None:
             return ""
         lines = [line for step in saved.step for line in step.do]
         try:
-            return self._task.grade(lines, MAX_SAVED_STEPS).wrong
+            return task.grade(lines, MAX_SAVED_STEPS).wrong
         except BadInput:
             return f"the goal is not reached within {MAX_SAVED_STEPS:,} steps"

@@ -16,6 +16,8 @@ from playground.session.playback.playback import ExecutedCommands, Playback, Pla
 from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput
+from playground.tui import host
+from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.views.hues import Hues
 
@@ -147,8 +149,18 @@ class OpenSession:
         log = Journal.resume(resumed)
         log.renew()
         opened = cls(resumed.session, resumed.playback, log)
-        opened.journal.problem = opened.journal.problem or resumed.problem
+        opened.journal.problem = (
+            opened.journal.problem or resumed.problem or opened._warn_if_outdated()
+        )
         return opened
+
+    def _warn_if_outdated(self) -> str | None:
+        """Return a warning if this is a run of a challenge whose file has changed since."""
+        if self.attempt is None or self.attempt.find_correction() is None:
+            return None
+        in_browser = "reload" in host.current.hidden
+        how = "reload the page" if in_browser else f"press {key_of('reload')}"
+        return f"this run is of an old version of the challenge; {how} for the new one"
 
     @classmethod
     def from_lane(cls, title: str, session: Session, past: Sequence[str]) -> OpenSession:
@@ -182,7 +194,9 @@ class OpenSession:
         """The attempt at a challenge, if this session plays one or continues a saved attempt."""
         if self.playback is None or not self.playback.file.solves:
             return None
-        return attempts.Attempt(self.playback.file, self.session)
+        return attempts.Attempt(
+            self.playback.file, self.session, map(Path, host.current.files() or ())
+        )
 
     @property
     def solvers_allowed(self) -> bool:

@@ -13,7 +13,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from playground.folders import DATA_VARIABLE, data_folder
-from playground.web.links import Link
+from playground.web.links import Link, names_target
 from playground.web.server.child import Child, ChildFailed, run_child
 from playground.web.server.viewer import Viewer, run_until_first
 from playground.web.shared import SharedFiles
@@ -39,7 +39,7 @@ class Visitors:
     async def serve(self, viewer: Viewer) -> None:
         """Return when the viewer has left.  Raises ChildFailed."""
         link = viewer.query.get("link", "")
-        if "open=" not in link and "resumed" not in viewer.query:  # else it may be the menu
+        if not names_target(link) and "resumed" not in viewer.query:  # else it may be the menu
             link = f"{self._first}&{link.removeprefix('?')}"
         arrival = {
             "width": viewer.width,

@@ -67,6 +67,10 @@ const handlers = {
   ended: shell.showEnd,
 };
 
+// Textual's script would obey these two parameters, which can only be another site's.
+const query = location.search.replace(/([?&])(delay|ping)=/g, "$1_$2=");
+if (query !== location.search) history.replaceState(history.state, "", query + location.hash);
+
 shell.keepBrowserKeys();
 const parameters = sizes ? setUpFollower() : setUpVisitor();
 terminal.dataset.sessionWebsocketUrl = new URL("ws", location).href.replace(/^http/, "ws");

@@ -1,6 +1,9 @@
 // The page around the terminal, on the static site and on the server: the toolbar, the clipboard,
 // downloads, and the place that a reload resumes.
 
+const FONT_SIZE = 15;
+const MIN_SIZE = { width: 40, height: 19.5 }; // in font sizes: the app's 60 columns and 16 rows
+
 const $ = (id) => document.getElementById(id);
 
 function element(tag, properties, ...children) {
@@ -34,13 +37,22 @@ export function warn(sentence) {
   Object.assign($("warning"), { textContent: sentence, title: sentence });
 }
 
-/** Leaves the browser its keys for reloading, zooming, pasting, full screen and its tools. */
+/** The server's page has no handle on its terminal, but that cancels a copy event if it has text. */
+function hasSelection() {
+  const probe = new ClipboardEvent("copy", { cancelable: true });
+  return document.querySelector(".xterm")?.dispatchEvent(probe) === false;
+}
+
+/** Leaves the browser its keys for reloading, zooming, the clipboard, full screen and its tools. */
 export function keepBrowserKeys() {
-  const keep = (event) => {
-    const chord = (event.ctrlKey || event.metaKey) && /^[-+=0lv]$/i.test(event.key);
-    if (chord || /^F(5|11|12)$/.test(event.key)) event.stopPropagation();
-  };
-  addEventListener("keydown", keep, true);
+  const keepIf = (kind, test) => addEventListener(kind, (event) => test(event) && event.stopPropagation(), true);
+  keepIf("keydown", ({ key, ctrlKey, metaKey }) => {
+    if (!ctrlKey && !metaKey) return /^F(5|11|12)$/.test(key);
+    return /^([-+=0lv]|F5)$/i.test(key) || (/^(c|Insert)$/i.test(key) && hasSelection());
+  });
+  keepIf("wheel", (event) => event.ctrlKey);
+  // The terminal would report the movement to the app, and any input clears its selection.
+  keepIf("mousemove", (event) => !event.buttons && hasSelection());
   $("terminal").addEventListener("contextmenu", (event) => event.shiftKey || event.preventDefault());
   addEventListener("mouseup", (event) => event.target.closest?.("dialog, #cover") || focusTerminal());
 }
@@ -67,16 +79,23 @@ export function rememberPlace(place) {
 
 function pageAddress(suffix) {
   const address = new URL(location.pathname + suffix, location.href);
-  const fontSize = new URLSearchParams(location.search).get("fontsize");
-  if (fontSize) address.searchParams.set("fontsize", fontSize);
+  if (wantedFontSize()) address.searchParams.set("fontsize", wantedFontSize());
   return address;
 }
 
-/** Returns the font size that the address asks for, or one at which the app fits the window. */
+function wantedFontSize() {
+  const wanted = Number(/[?&;]fontsize=([\d.]*\d)/.exec(location.search)?.[1]);
+  return wanted >= 6 && wanted <= 72 ? wanted : 0;
+}
+
+/**
+ * Returns the font size that the address asks for, or else the usual one.
+ * A size that follows the window would cancel the browser's zoom, so it shrinks only if it must.
+ */
 export function fontSize() {
-  const wanted = Number(new URLSearchParams(location.search).get("fontsize"));
-  if (wanted >= 6 && wanted <= 72) return wanted;
-  return Math.max(9, Math.min(16, Math.floor(Math.min(innerWidth / 76, innerHeight / 42))));
+  const { clientWidth, clientHeight } = $("terminal");
+  const largest = Math.floor(Math.min(clientWidth / MIN_SIZE.width, clientHeight / MIN_SIZE.height));
+  return wantedFontSize() || Math.max(9, Math.min(FONT_SIZE, largest));
 }
 
 // ---- what the app hands over
@@ -101,7 +120,11 @@ function showText(heading, value) {
   const close = element("button", { onclick: () => dialog.close() }, "Close");
   const dialog = element("dialog", { onclose: () => (dialog.remove(), focusTerminal()) });
   dialog.append(element("p", {}, heading), field, close);
-  field.onkeydown = (event) => event.key === "Enter" && (event.preventDefault(), dialog.close());
+  field.onkeydown = (event) => {
+    if (event.key !== "Enter") return; // a handler that returns false cancels its key
+    event.preventDefault();
+    dialog.close();
+  };
   document.body.append(dialog);
   dialog.showModal();
   field.select();

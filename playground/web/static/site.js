@@ -43,6 +43,7 @@ async function openTerminal() {
   const terminal = new Terminal({
     fontFamily: "'DejaVu Sans Mono', Menlo, 'Cascadia Mono', Consolas, monospace",
     fontSize: shell.fontSize(),
+    macOptionClickForcesSelection: true,
     scrollback: 0,
     theme: { background: "#14171c" },
   });

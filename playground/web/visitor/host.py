@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from itertools import chain, count
 from pathlib import Path
 
@@ -12,6 +13,7 @@ from playground.text.encodings import read_text
 from playground.text.errors import BadInput
 from playground.tui.host import Host
 from playground.web.visitor.page import Page
+from playground.web.visitor.stored_work import relocate_source
 
 SHARED_FAMILY, OWN_FAMILY = "this class", "yours"
 """The menu families of the lecturer's files and of the visitor's."""
@@ -28,7 +30,7 @@ class VisitorHost(Host):
         """`shared` are the lecturer's files, of which the menu shows those that are `listed`."""
         self._page = page
         self.listed = tuple(listed)
-        self.shared = frozenset(shared)
+        self.shared = (*listed, *sorted({*shared} - {*listed}))
 
     def own_files(self) -> list[str]:
         names = (path.name for path in Path().iterdir() if path.suffix.lower() == ".toml")
@@ -58,6 +60,8 @@ class VisitorHost(Host):
             raise BadInput(f"{given} is not a scenario; only .toml files can be opened here")
         if len(content) > MAX_UPLOAD_BYTES:
             raise BadInput(f"{given} is larger than {MAX_UPLOAD_BYTES // 10**6} MB")
+        with suppress(UnicodeError):  # it may have been saved before the class's files moved
+            content = relocate_source(content.decode(), self.shared).encode()
         paths = chain([given], (given.with_stem(f"{given.stem}_{n}") for n in count(2)))
         path = next(p for p in paths if not p.exists() or p.read_bytes() == content)
         if not path.exists():

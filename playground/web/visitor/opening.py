@@ -6,7 +6,7 @@ import json
 import re
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from time import monotonic
@@ -30,6 +30,7 @@ from playground.tui.app import open_comparison
 from playground.tui.session.open_session import OpenSession
 from playground.web.links import Link
 from playground.web.visitor.host import VisitorHost
+from playground.web.visitor.stored_work import adopt_correction, find_moved, relocate_all
 
 MAX_STEPS = 5000
 MAX_SECONDS = 10.0
@@ -50,12 +51,18 @@ class FirstScreen:
 
 def open_link(link: Link, host: VisitorHost, journal: str = "") -> FirstScreen:
     """Open a link, or resume the journal that was begun from it.  Raises BadInput."""
-    if opened := _resume(journal):
+    relocate_all(host.own_files(), host.shared)
+    opened, news = _resume(journal, host)
+    if opened is not None:
         with suppress(BadInput):  # its course may be gone
             opened.place = _find_part(_resolve_name(link.open, host), link.part)
-        return FirstScreen(opened)
-    if not link.open:
-        return FirstScreen()
+        return FirstScreen(opened, problem=news)
+    first = _open_named(link, host) if link.open else FirstScreen()
+    remarks = news, _warn_if_ambiguous(link.open, host), first.problem
+    return replace(first, problem=" ".join(filter(None, remarks)))
+
+
+def _open_named(link: Link, host: VisitorHost) -> FirstScreen:
     name = _resolve_name(link.open, host)
     part = _find_part(name, link.part)
     if courses.exists(name):
@@ -74,19 +81,23 @@ def open_link(link: Link, host: VisitorHost, journal: str = "") -> FirstScreen:
     )
 
 
-def _resume(journal: str) -> OpenSession | None:
+def _resume(journal: str, host: VisitorHost) -> tuple[OpenSession | None, str]:
+    """Return a journal's session if it can be continued, and what has changed since."""
     if not re.fullmatch(r"[0-9-]{1,40}\.journal", journal) or not (folder() / journal).exists():
-        return None
-    task = begin_resume(folder() / journal)
+        return None, ""
+    path, news = adopt_correction(folder() / journal, host.own_files())
+    if path is None:
+        return None, news
+    task = begin_resume(path)
     task.run_for(MAX_SECONDS)
     if not task.over:
         raise BadInput("your run is too long to resume at once; continue it from the menu")
-    return OpenSession.from_journal(task)
+    return OpenSession.from_journal(task), news
 
 
 def _resolve_name(name: str, host: VisitorHost) -> str:
     """Return the file or the included name that is meant.  No other path gets past this."""
-    files = [*host.listed, *sorted(host.shared), *host.own_files()]
+    files = [*host.shared, *host.own_files()]
     short = {Path(file).stem: file for file in reversed(host.listed)}
     if name in files or name in short:
         return short.get(name, name)
@@ -96,12 +107,30 @@ def _resolve_name(name: str, host: VisitorHost) -> str:
             return name
         if name in courses.files():
             return f"{courses.NAME_PREFIX}{name}"
+    if moved := find_moved(name, host.shared):
+        return moved[0]
     known = [*scenarios.names(), *scenarios.challenges(), *protocol_index.names()]
     known += [*courses.titles(), *comparisons.names()]
     known += [*short, *(each.rpartition("/")[2] for each in known)]
     near = nearest_name(name[:80], dict.fromkeys(known))
     hint = f"; did you mean {near}?" if near else ""
     raise BadInput(f"nothing is called {name[:80]!r} here{hint}")
+
+
+def _warn_if_ambiguous(name: str, host: VisitorHost) -> str:
+    """Return a warning if a name fits several files of the class, or only a shorter path."""
+    if name in (*host.shared, *host.own_files()):
+        return ""
+    alike = find_moved(name, host.shared)
+    alike += [file for file in host.listed if Path(file).stem == name]
+    alike = [file for file in alike if Path(file).suffix == Path(alike[0]).suffix]
+    if len(alike) > 1:
+        return f"{name} may mean {' or '.join(alike[:3])}; this is {alike[0]}."
+    return (
+        f"There is no {name} here; this is {alike[0]}."
+        if alike and name.endswith(f"/{alike[0]}")
+        else ""
+    )
 
 
 def _find_part(name: str, number: int | None) -> CoursePlace | None:

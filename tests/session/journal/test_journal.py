@@ -11,7 +11,7 @@ import pytest
 
 from playground.session.journal import journal
 from playground.session.journal.journal import Journal
-from playground.session.journal.last_session import find_latest
+from playground.session.journal.last_session import find_latest, is_alive
 from playground.text.errors import BadInput
 from tests.catalog.test_scenario import DUEL
 from tests.helpers import ROOT, playback, session
@@ -297,3 +297,22 @@ def test_a_damaged_byte_costs_no_more_than_what_follows_it(tmp_path: Path) -> No
     assert found is not None
     again = journal.resume(found.path)
     assert again.session.state.step == 2 and "damaged" in (again.problem or "")
+
+
+def test_a_journal_is_renewed_where_open_files_can_not_be_renamed(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def rename_as_windows_does(path: Path, target: Path) -> Path:
+        if is_alive(path):
+            raise PermissionError(13, "the file is being used by another process")
+        return path.replace(target)
+
+    monkeypatch.setattr(Path, "rename", rename_as_windows_does)
+    runs = [session(), session()]
+    books = [Journal.begin(run, None, tmp_path, LINES[:1]) for run in runs]
+    books[1].close()
+    books[0].renew()
+    assert is_alive(books[0].path)
+    runs[0].say("crash a1")
+    books[0].close()
+    assert find_latest(tmp_path).path.read_text().endswith("crash a1\n")

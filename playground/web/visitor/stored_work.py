@@ -1,0 +1,115 @@
+"""Keeps a visitor's links, files and journals working after the lecturer has published again.
+
+A shared file is named by its path below a root folder, which may differ from one build to the next:
+`task.toml` of the first week may be `week1/task.toml` in the second.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path, PurePosixPath
+from typing import Any
+
+from playground.catalog import scenario
+from playground.catalog.scenario import Scenario
+from playground.session.journal.journal import rewrite
+from playground.session.journal.last_session import SCRIPT_PREFIX, folder, is_alive, read
+from playground.text.encodings import try_read_text
+from playground.text.errors import BadInput
+from playground.text.writing import write_text
+
+FILE_VALUE = re.compile(r"""(?<!solves)(?<! )( *= *["'])([^"'\n]+\.(?:py|toml))(?=["'])""")
+"""A TOML value that names a file to load."""
+
+
+def find_moved(name: str, shared: Sequence[str]) -> list[str]:
+    """Return the shared files that had this name under another root, the likeliest first."""
+    old = PurePosixPath(name).parts
+    if ".." in old or name.startswith("/") or not old:
+        return []
+    paths = {each: PurePosixPath(each).parts for each in shared}
+    found = [each for each, new in paths.items() if new[-len(old) :] == old[-len(new) :]]
+    return sorted(found, key=lambda each: abs(len(paths[each]) - len(old)))
+
+
+def relocate(name: str, shared: Sequence[str]) -> str:
+    """Return the present path of a file, given its relative or absolute path of an earlier week."""
+    path, here = Path(name), Path.cwd()
+    with suppress(OSError, ValueError):  # too long for a path, or outside the visitor's folder
+        inside = path.relative_to(here) if path.is_absolute() else path
+        if not path.exists() and (found := find_moved(inside.as_posix(), shared)):
+            return str(here / found[0]) if path.is_absolute() else found[0]
+    return name
+
+
+def relocate_source(source: str, shared: Sequence[str]) -> str:
+    """Return a visitor's TOML file with the present paths of the shared files that it names."""
+    return FILE_VALUE.sub(lambda match: match[1] + relocate(match[2], shared), source)
+
+
+def relocate_all(own: Sequence[str], shared: Sequence[str]) -> None:
+    """Point a visitor's own files and journals to where the shared files are now."""
+    for path in map(Path, own):
+        if (new := relocate_source(old := try_read_text(path), shared)) != old:
+            with suppress(BadInput):
+                write_text(new, path)
+    for path in folder().glob("*.journal"):
+        with suppress(OSError, ValueError, KeyError, TypeError, AttributeError, BadInput):
+            header, lines = read(path)  # opening a damaged one reports it
+            if (moved := _relocate_header(header, own, shared)) != header and not is_alive(path):
+                rewrite(path, moved, lines)
+
+
+def _relocate_header(
+    header: dict[str, Any], own: Sequence[str], shared: Sequence[str]
+) -> dict[str, Any]:
+    if (script := header["scenario"]) is None:
+        setup = {
+            name: relocate(value, shared) if str(value).endswith(".py") else value
+            for name, value in header["setup"].items()
+        }
+        protocol = header["protocol"]
+        moved = relocate(protocol, shared) if protocol.lower().endswith(".py") else protocol
+        return header | {"protocol": moved, "setup": setup}
+    if any(Path(script) == Path.cwd() / name for name in own):
+        return header | {"source": relocate_source(header["source"], shared)}
+    if Path(script).exists():
+        return header
+    # Two weeks may each have a task.toml; the journal's copy tells which one it played.
+    same = [name for name in shared if try_read_text(Path(name)) == header["source"]]
+    return header | {"scenario": relocate(relocate(script, same), shared)}
+
+
+def adopt_correction(journal: Path, own: Sequence[str]) -> tuple[Path | None, str]:
+    """Bring a journal up to date with its scenario, which the lecturer may have corrected.
+
+    Return the journal to resume, or None if the run must start again, and what to tell the visitor.
+    """
+    try:
+        header, lines = read(journal)
+        path = Path(header["scenario"])
+        old, now = scenario.parse(header["source"], path).scenario, scenario.load(path)
+    except (OSError, ValueError, KeyError, TypeError, BadInput):  # free play, or nothing to adopt
+        return journal, ""
+    if now.scenario == old or any(path == Path.cwd() / name for name in own):
+        return journal, ""
+    changed = f"This {'challenge' if now.scenario.challenge else 'scenario'} has been changed"
+    if _describe_run(now.scenario) != _describe_run(old):
+        return None, f"{changed}, so it starts again. The menu has your run of the old version."
+    header |= {"source": now.source, "title": now.scenario.title}
+    lines = [_limit_script(line, len(now.scenario.step)) for line in lines]
+    return rewrite(journal, header, lines), f"{changed}; read it again. Your steps are kept."
+
+
+def _describe_run(script: Scenario) -> object:
+    """Return the parts of a scenario on which the meaning of a journal's lines depends."""
+    commands = {number: step.do for number, step in enumerate(script.step) if step.do}
+    return script.protocol, script.setup, script.model, commands
+
+
+def _limit_script(line: str, total: int) -> str:
+    """Keep a journal's position in the script within it, after final hints were removed."""
+    place = re.fullmatch(f"{SCRIPT_PREFIX}([0-9]{{1,9}}) (.*)", line)
+    return f"{SCRIPT_PREFIX}{min(int(place[1]), total)} {place[2]}" if place else line
