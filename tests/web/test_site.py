@@ -10,12 +10,16 @@ from typing import Any, NamedTuple
 import pytest
 
 from playground.cli.run import run
+from playground.web.site import runtime
 from tests.web.browser import Tab, hosting
 from tests.web.conftest import write_class
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
 
 NewTab = Callable[..., Tab]
+
+CACHE = runtime.cache_folder()
+"""The user's own, since a test's temporary home would fetch Pyodide again."""
 
 
 class Site(NamedTuple):
@@ -149,11 +153,13 @@ def test_two_tabs_that_continue_one_run_keep_their_own(site: Site, new_tab: NewT
 
 
 def test_a_run_in_the_browsers_storage_survives_a_second_folder_and_a_correction(
-    chromium: Any, home: Path
+    chromium: Any, home: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     if not shutil.which("npm"):
         pytest.skip("building a site needs npm")
     first, second = (write_class(home / week) / "labs/task.toml" for week in ("week1", "week2"))
+    second.write_text(second.read_text().replace("Make b", "Again, make b"))
+    monkeypatch.setattr(runtime, "cache_folder", lambda: CACHE)
     assert run(["site", "public", str(first)]) == 0
     with hosting(home / "public") as address, chromium.new_context() as context:
         tab = Tab(context)
