@@ -24,10 +24,11 @@ LETTERS = HOME_ROW + "".join(c for c in ascii_lowercase if c not in HOME_ROW) + 
 
 
 class JumpTarget(NamedTuple):
-    """A region of the screen and the action that focuses it."""
+    """A region of the screen, the action that focuses it, and a free spot for its letter."""
 
     region: Region
     action: str
+    spot: Region
 
 
 class Jump(Modal[str]):
@@ -41,10 +42,9 @@ class Jump(Modal[str]):
 
     def compose(self) -> ComposeResult:
         for letter, goal in self._goals.items():
-            label = Static(f" {letter} ", id=f"jump-{letter}", classes="jump", markup=False)
-            place = goal.region
-            framed = place.height > 2  # on the frame, the label covers no text
-            label.styles.offset = (place.right - 4 if framed else place.x, place.y)
+            text = letter.center(goal.spot.width)
+            label = Static(text, id=f"jump-{letter}", classes="jump", markup=False)
+            label.styles.offset = goal.spot.offset
             yield label
         yield Static("press a letter to jump   esc cancels", id="jump-keys", markup=False)
 
@@ -80,13 +80,15 @@ def jump_targets(screen: Screen[None]) -> list[JumpTarget]:
     for columns, rows, pid in stage.drawing.spots if stage.drawing and height else ():
         if isinstance(pid, str):
             card = Region(x + columns.start, y + rows.start, len(columns), len(rows))
-            found.append(JumpTarget(card, f"node({pid!r})"))
-    panes = ("queue", "effect", "story", "diagram", "log", "picture")
-    found += [
-        JumpTarget(_visible_region(screen.query_one(f"#{name}")), f"panel('{name}')")
-        for name in panes
-    ]
-    found.append(JumpTarget(_visible_region(screen.query_one("#verdicts")), "properties"))
+            spot = Region(card.x, card.y - 1, 3, 1) if len(rows) > 1 else Region(x, card.y, 1, 1)
+            found.append(JumpTarget(card, f"node({pid!r})", spot))
+    panes = ("queue", "effect", "story", "diagram", "log", "picture", "verdicts")
+    for name in panes:
+        region = _visible_region(screen.query_one(f"#{name}"))
+        framed = name in ("queue", "effect", "diagram", "log")
+        spot = Region(region.right - 4, region.y, 3, 1) if framed else Region(*region.offset, 1, 1)
+        action = "properties" if name == "verdicts" else f"panel('{name}')"
+        found.append(JumpTarget(region, action, spot))
     return [goal for goal in found if goal.region]
 
 

@@ -107,8 +107,6 @@ class ScriptGestures(Part):
             self.gestures.steps.begin(first)
         else:
             self.play.sync(self.play.since)
-        if self.play.narrator.open:
-            self.play.show_selection()  # a maximised pane would hide the question
         if self.play.opened.left is not None:  # the expectations are about another run
             return
         for e in failed:

@@ -330,7 +330,7 @@ def prioritise_actions(timing: str, scripted: bool, byzantine: bool = False) -> 
         if action.id == time_action:
             action = replace(action, footer=82)
         elif action.id == "corrupt" and byzantine:
-            action = replace(action, footer=81 if scripted else 68, label="traitor")
+            action = replace(action, footer=86 if scripted else 68, label="traitor")
         elif action.id == "next" and not scripted:
             action = replace(action, label="step", footer=49)
         elif action.id == "run" and not scripted:

@@ -74,6 +74,7 @@ class Play(QuizScreen):
             opened, self.panes.effect, self.panes.queue, self.stage_panes.diagram
         )
         self._words: dict[str, Status] = {}
+        self._turn = self.narrator.place, self.narrator.open
         self._witness = DetectorChecker(opened.session.history)
         self._typing: AwaitMount | None = None
         self._reserve_rows = lru_cache(1)(lambda *size: reserve_story_rows(self.narrator, *size))
@@ -166,6 +167,10 @@ class Play(QuizScreen):
             else:
                 self.verdicts.schedule()
             self.gestures.valence.schedule()
+        turn = self.narrator.place, self.narrator.open
+        if turn != self._turn and (self.narrator.asking or not self.opened.scripted):
+            self.panes.alone = ""  # a question, its answer and the end must be seen
+        self._turn = turn
         self.redraw()
         if (proof := self.narrator.proof) is not None:
             self.stage_panes.diagram.mark_step(proof)
@@ -260,7 +265,7 @@ class Play(QuizScreen):
         if self.gestures.gone:
             return
         if "effect" in self.panes.plan and self.selection.state is self.opened.session.state:
-            self._trace.show(self.panes.plan["effect"].width)
+            self._trace.show(self.panes.plan)
         selected = (self.focused.id or "") if self.focused else ""
         if selected == "stage" and self.selection.node:
             selected = "timer" if self.selection.timer else "node"

@@ -152,6 +152,13 @@ class ViewActions:
             self.play.notice(
                 "each row is already one step" if by < 0 else "the whole run is visible"
             )
+        self._show_diagram()
+
+    def _show_diagram(self) -> None:
+        """Lay out the panes for a changed diagram, and bring it into view."""
+        self.play.redraw()
+        if "diagram" not in self.play.panes.plan and self._diagram.annotated:
+            self.action_panel("diagram")
 
     def action_landmark(self, by: int) -> None:
         """Select the next or previous crash, partition, forgery, violation or bookmark."""
@@ -185,6 +192,7 @@ class ViewActions:
         diagram = self._diagram
         diagram.clocks = not diagram.clocks
         diagram.sync()
+        self._show_diagram()
         if diagram.clocks and diagram.size_of_row > 1:
             self.play.notice("vector clocks need one step per row; ) zooms in", wrong=False)
         elif diagram.clocks and diagram.step > MAX_CLOCKED_STEPS:

@@ -37,8 +37,10 @@ def split_story(
         text = [elide_line(last_step, columns - FRAME_COLUMNS)]
         if count_rows([*text, *prompt]) <= rows:
             text, prompt = [*text, *prompt], []
-    if count_rows([*recap, *text]) <= rows:  # else it is left to the maximised narration
+    if count_rows([*recap, *text]) <= rows:
         text = [*map(dim, recap), *text]
+    else:
+        prompt = [*map(dim, recap), *prompt]
     fit = max(n for n in range(len(text) + 1) if count_rows(text[:n]) <= rows)
     hint = [line((make_visible(narrator.hint), "dim"))] if narrator.hint else []
     above = text[:fit] or [elide_line(last_step, columns - FRAME_COLUMNS)]

@@ -10,6 +10,7 @@ from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
+from playground.tui.widgets.stage_panes import Plan
 from playground.views.preview import preview, preview_lines
 from playground.views.view import describe_origin
 
@@ -19,21 +20,16 @@ class TracePane:
         self._opened, self._pane, self._queue, self._diagram = opened, pane, queue, diagram
         self._shown: object = None
 
-    def show(self, pane_columns: int) -> None:
+    def show(self, plan: Plan) -> None:
         """Preview the current message or, while the diagram has focus, describe its step."""
         selection, diagram = self._queue.selection, self._diagram
         step, flight = diagram.step if diagram.has_focus else 0, selection.flight
-        shown = (
-            selection.state,
-            flight,
-            step,
-            diagram.size_of_row,
-            pane_columns,
-            self._queue.columns,
-        )
+        columns = plan["effect"].width - FRAME_COLUMNS
+        row_columns = plan["queue"].width - FRAME_COLUMNS if "queue" in plan else 0
+        shown = selection.state, flight, step, diagram.size_of_row, columns, row_columns
         if shown == self._shown:
             return
-        self._shown, columns = shown, pane_columns - FRAME_COLUMNS
+        self._shown = shown
         if step:
             self._put(*diagram.describe(columns), f"{key_of('code')} shows all")
         elif flight is None:
@@ -44,7 +40,7 @@ class TracePane:
             self._put("preview", [nothing, *list_next_options(self._opened)])
         else:
             found = preview(self._opened.session, flight)
-            lines = preview_lines(found, columns, self._queue.truncated_text())
+            lines = preview_lines(found, columns, self._queue.truncated_text(row_columns))
             self._put(
                 f"what {flight.name} would do · {found.title}", lines, describe_origin(flight)
             )

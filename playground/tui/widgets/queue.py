@@ -47,10 +47,10 @@ class Queue(CursorLines):
         self.selection.move(new - self.selection.index)
         super().watch_cursor(old, new)
 
-    def truncated_text(self) -> str:
-        """Return the current message in full if its row truncates it, or else ""."""
+    def truncated_text(self, columns: int) -> str:
+        """Return the current message in full if a row of `columns` truncates it, or else ""."""
         flight = self.selection.flight
-        row = plain_text(self.line(self.selection.index)) if flight else ""
+        row = plain_text(self._draw_row(self.selection.index, columns)) if flight else ""
         if flight is None or event_text(flight.envelope.message) in row:
             return ""
         return make_visible(spell_envelope(flight.envelope))
@@ -59,13 +59,16 @@ class Queue(CursorLines):
         return len(self.selection.keys)
 
     def line(self, index: int) -> Line:
+        return self._draw_row(index, self.columns)
+
+    def _draw_row(self, index: int, columns: int) -> Line:
         selection, state = self.selection, self.selection.state
         flight = state.flights[selection.keys[index]]
         alike = selection.kind_counts[selection.kind_of(flight.key)] if selection.folded else 1
         mark = "▸" if self.is_highlighted(index) else " "
         mark += "*" if flight.key in selection.marks else " "
         row = queue_row(state, flight)
-        drawn = queue_line(row, self._widths(), self.columns - AGE_COLUMNS, mark, alike)
+        drawn = queue_line(row, self._widths(), columns - AGE_COLUMNS, mark, alike)
         return (*drawn, (f"{state.step - flight.step:>{AGE_COLUMNS}}", "dim"))
 
     def head(self) -> Line:

@@ -78,11 +78,16 @@ class SpaceTime(CursorLines):
         return self._session.state.step if self._until is None else self._until
 
     @property
+    def annotated(self) -> bool:
+        """Whether the notes beside the lanes matter: they hold vector clocks, or sum up steps."""
+        return self.clocks or self.size_of_row > 1
+
+    @property
     def lanes(self) -> Lanes:
-        columns, last = self.columns, len(self.step_log)
-        if self._fit[0] != (columns, len(str(last)), self.ids):
-            lanes = Lanes.fit(self._session.world.rules.pids, columns, last, self.ids)
-            self._fit = (columns, len(str(last)), self.ids), lanes
+        columns, last, ids = self.columns, len(self.step_log), self.ids or self.annotated
+        if self._fit[0] != (columns, len(str(last)), ids):
+            lanes = Lanes.fit(self._session.world.rules.pids, columns, last, ids)
+            self._fit = (columns, len(str(last)), ids), lanes
         return self._fit[1]
 
     @property

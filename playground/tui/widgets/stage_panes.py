@@ -94,7 +94,7 @@ class StagePanes:
             area,
             self.stage.measure_rows(area.width, limit),
             len(state.requests) * requests,
-            self.picture.measure_size(area.width),
+            (0, 0) if self.diagram.annotated else self.picture.measure_size(area.width),
             DIAGRAM_MARGINS + LANE_COLUMNS * len(state.world.rules.pids),
         )
 

@@ -85,8 +85,8 @@ def _fit_status(parts: list[str], columns: int, is_role: bool) -> tuple[str, int
 
 
 def count_rows(view: NodeView) -> int:
-    """Return the rows that a card needs for its header, fields, a timer and a result."""
-    return 2 + len(view.rows) + view.has_timers
+    """Return the rows that a card needs for its header, fields, a clock, a timer and a result."""
+    return 2 + len(view.rows) + view.has_timers + bool(view.clock)
 
 
 def draw_body(scene: Scene, view: NodeView, rest: str, columns: int, rows: int) -> list[Entry]:
@@ -94,6 +94,7 @@ def draw_body(scene: Scene, view: NodeView, rest: str, columns: int, rows: int) 
     # A term or a view tells leaders apart, and a traitor's header has no room for its role.
     telling = view.corrupt or view.status_changed or rest[-1:].isdigit()
     rest = rest if not rest or view.corrupt or rest[-1].isdigit() else f"({rest})"
+    rest = "" if elide(rest, columns) == "…" else rest
     status = line(
         (elide(rest, columns), "now" if view.status_changed else "strong" if telling else "")
     )
@@ -139,7 +140,11 @@ def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[Entry]:
         brief = text if len(text) <= columns else f"✂ after {view.crash_after}"
         yield Entry(line((brief, "warn")), URGENT)
     if view.clock:
-        yield Entry(line((elide(view.clock, columns), "dim")), OTHER)
+        drifts = "×" in view.clock
+        yield Entry(
+            line((elide(view.clock, columns), "warn" if drifts else "dim")),
+            RESULT if drifts else OTHER,
+        )
     for index, timer in enumerate(view.timers):
         text = clip(f"◷ {timer.brief}", columns)
         bar = f" {timer.bar}" if timer.bar and width(text) + 1 + len(timer.bar) <= columns else ""

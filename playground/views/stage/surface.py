@@ -171,7 +171,8 @@ class StageDrawing:
             near = [(abs(to - x), n) for n, (to, t) in enumerate(row) if to == x or _is_shared(t)]
             if near:
                 return row[min(near)[1]][1]
-        if right and isinstance(target, int):  # a message's neighbours are messages, if any are
+        in_row = 0 <= at + right < len(places) and places[at + right][0] == y
+        if right and not in_row and isinstance(target, int):  # on to the next row's messages
             ahead = (each for _, _, each in places[at::right][1:] if isinstance(each, int))
             if (found := next(ahead, None)) is not None:
                 return found
