@@ -1,4 +1,4 @@
-"""Node panes and the queue as text, for checking that a protocol is readable.
+"""The stage's cards and chips and the queue's rows as text, to check that a protocol is readable.
 
 `python -m tests.readability raft paxos` prints moments of a run, each kind of message, and every
 problem that the sweep in `test_readability.py` would report.
@@ -19,13 +19,18 @@ from playground.protocol.roles import stack, variables
 from playground.session.playback.playback import Playback
 from playground.session.schedule import RandomSchedule
 from playground.text.styled_text import plain_text
-from playground.tui.widgets.node_lines import pane_height, pane_lines
 from playground.tui.widgets.queue import AGE_COLUMNS, queue_line
 from playground.values import parts_of
+from playground.views.hues import Hues
+from playground.views.selection import Selection
+from playground.views.stage.cards import count_rows, draw_body, draw_header
+from playground.views.stage.chips import ChipMaker
+from playground.views.stage.layout import StageLayout
+from playground.views.stage.scene import Look, Scene
 from playground.views.view import node_view, queue_row
 from tests.helpers import allowed_faults, with_workload
 
-PANE, QUEUE = 24, 70  # the narrowest pane and the inside of the queue at 120x40
+CARD, CHIP, QUEUE = 21, 23, 68  # at 120x40 with five nodes; a chip has two lines if it needs them
 MAX_ROWS = 5
 STEPS = 120
 
@@ -63,11 +68,27 @@ def states(session):
     return [session.history.at(0), *(result.state for _, result in session.history.walk(1, last))]
 
 
-def pane(view, columns=PANE):
-    return [plain_text(cells) for cells in pane_lines(view, columns, pane_height(view))]
+def make_scene(state, before=None, **look):
+    views = [node_view(pid, before, state) for pid in state.world.rules.pids]
+    return Scene(Selection(state), views, Hues(), Look(**look))
 
 
-def message(state, flight, columns=QUEUE):
+def stage(scene, columns, rows):
+    """Return the lines of the whole stage."""
+    return StageLayout(scene, columns, rows, max(map(count_rows, scene.views))).draw(rows).lines()
+
+
+def card(scene, view, columns=CARD):
+    header = draw_header(scene, (view,), columns)
+    body = draw_body(scene, view, header.rest, columns, 99)
+    return [plain_text(entry.cells) for entry in (header, *body)]
+
+
+def chip(maker, flight, columns=CHIP):
+    return [*map(plain_text, maker.make([flight], columns, sender=False, tall=True).lines)]
+
+
+def queue_text(state, flight, columns=QUEUE):
     return plain_text(queue_line(queue_row(state, flight), (4, 9), columns - AGE_COLUMNS))
 
 
@@ -106,11 +127,13 @@ def problems(session):
         sent = [f for f in state.in_flight() if before is None or f.key >= before.keys]
         tampered |= any(flight.origin.startswith(("forged", "edited")) for flight in sent)
         excused = suppress(Exception) if tampered else nullcontext()
+        scene = Scene(Selection(state), (), Hues(), Look())
+        maker = ChipMaker(scene) if sent else None
         for flight in sent:
             with excused:
                 check_labels(flight.envelope.message)
-            unabridged = f"{message(state, flight, 1000)} full not first"
-            yield from text_problems([message(state, flight)], unabridged)
+            unabridged = f"{queue_text(state, flight, 1000)} full not first"
+            yield from text_problems([queue_text(state, flight), *chip(maker, flight)], unabridged)
         for pid, node in state.world.nodes.items():
             if before is not None and node is before.world.nodes[pid]:
                 continue
@@ -120,8 +143,7 @@ def problems(session):
             rows = [row.name for row in view.rows]
             if len(rows) > MAX_ROWS or (names.setdefault(pid, rows) != rows and not tampered):
                 yield f"too many rows, or not always the same: {pid} {rows}"
-            was = " ".join(row.was or "" for row in view.rows)
-            yield from text_problems(pane(view), " ".join([*pane(view, 1000), was]))
+            yield from text_problems(card(scene, view), " ".join(card(scene, view, 1000)))
 
 
 def show(name):
@@ -129,13 +151,11 @@ def show(name):
     print(f"== {name}")
     run = states(sessions[0])
     for at in (len(run) // 2, len(run) - 1):
-        views = [node_view(pid, run[at - 1], run[at]) for pid in run[at].world.rules.pids][:6]
-        height = max(map(pane_height, views))
-        for row in zip(*(pane_lines(view, PANE, height) for view in views), strict=True):
-            print("".join(map(plain_text, row)))
+        for cells in stage(make_scene(run[at], run[at - 1], plain=True), 120, 20):
+            print(plain_text(cells).rstrip())
     flights = ((s, f) for each in sessions[::-1] for s in states(each) for f in s.in_flight())
     for state, flight in {type(f.envelope.message): (s, f) for s, f in flights}.values():
-        print(message(state, flight).rstrip())
+        print(queue_text(state, flight), *chip(ChipMaker(make_scene(state)), flight))
     for problem in list(dict.fromkeys(p for each in sessions for p in problems(each)))[:8]:
         print("!", problem)
 

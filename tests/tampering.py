@@ -18,12 +18,12 @@ from playground.session.events import spell_event
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from playground.values import parts_of, replace, text
-from playground.views.cluster import draw_cluster
 from playground.views.picture_export import as_json
 from playground.views.pictures import drawings, stack_pictures
-from playground.views.view import node_view, summarize_step
+from playground.views.stage.captions import describe_selection, describe_step
+from playground.views.view import summarize_step
 from tests.helpers import with_workload
-from tests.readability import message, pane, random_run, scripted_runs, states
+from tests.readability import card, make_scene, queue_text, random_run, scripted_runs, stage, states
 
 STEPS = 25
 
@@ -88,12 +88,16 @@ def attacks(state, flight):
 
 def draw(session, before):
     state = session.state
-    views = [node_view(pid, before, state) for pid in state.world.rules.pids]
-    for view in views:
-        pane(view)
+    scene = make_scene(state, before)
+    scene.selection.move(len(state.flights))  # the newest message is the tampered one
+    for view in scene.views:
+        card(scene, view)
     for flight in state.in_flight()[-3:]:
-        message(state, flight)
-    draw_cluster(state, views, 100, 24, None)
+        queue_text(state, flight)
+    stage(scene, 120, 24)
+    stage(scene, 58, 12)
+    describe_selection(session, scene.selection, 118)
+    describe_step(session.last())
     stack_pictures(drawings(session, before, state), 80)
     json.dumps(as_json(session))
     summarize_step(session.last())

@@ -1,4 +1,4 @@
-"""Every protocol is readable in the node panes and the queue, on and off the script."""
+"""Every protocol is readable on the stage and in the queue, on and off the script."""
 
 import pytest
 
