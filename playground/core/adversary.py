@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from playground.core.errors import NotEnabled
 from playground.core.network import Envelope
 from playground.core.world import World
 from playground.protocol import Pid, Role
 from playground.protocol.crypto import Tagged, needed, seal
-from playground.protocol.roles import outspoken, taker, turned
+from playground.protocol.roles import kinds, outspoken, taker, turned
 from playground.values import replace, text
 
 
@@ -33,6 +35,19 @@ def as_forged(world: World, envelope: Envelope) -> Envelope:
     tagged = auth in ("mac", "sig") and envelope.src not in world.corrupt and not passed_on
     path = envelope.path or taker(world.nodes[envelope.dst], type(envelope.message)) or ()
     return replace(envelope, genuine=not tagged, path=path)
+
+
+def forge_envelope(world: World, wanted: Envelope) -> tuple[World, Envelope]:
+    """Return the world and the forgery. The world is marked as tampered, unless the forgery fails
+    authentication.
+    """
+    forgery = as_forged(world, wanted)
+    return replace(world, tampered=world.tampered or forgery.genuine), forgery
+
+
+def find_traitors(nodes: Iterable[Role]) -> frozenset[Pid]:
+    """Return the nodes with a role or layer that is declared with `@breaks(byzantine=True)`."""
+    return frozenset(n.pid for n in nodes if any(hasattr(k, "__byzantine__") for k in kinds(n)))
 
 
 def corrupt_node(world: World, pid: Pid, strategy: type[Role] | None) -> World:

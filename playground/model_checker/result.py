@@ -23,7 +23,7 @@ from playground.core import (
     World,
     perform,
 )
-from playground.core.assumptions import find_breaches
+from playground.core.assumptions import describe_breaches, find_breaches, find_excess_faults
 from playground.model_checker.errors import CoreMismatch, SearchError
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.traces.causality import reorder
@@ -104,10 +104,10 @@ class Violation:
     def _replay(
         cls, start: World, broken: Property, trace: tuple[Action, ...], minimal: Minimality
     ) -> Violation:
-        worlds, left = [start], dict[str, None]()
+        worlds, breaches = [start], [*filter(None, [find_excess_faults(start)])]
         for action in trace:
             done = perform(worlds[-1], action)
-            left |= {breach.what: None for breach in find_breaches(worlds[-1], action, done)}
+            breaches += find_breaches(worlds[-1], action, done)
             worlds.append(done.world)
         systems = worlds[-2:] if broken.kind == "between" else worlds[-1:]
         verdicts = [broken(*systems) for _ in range(DETERMINISM_CHECKS)]
@@ -118,7 +118,7 @@ class Violation:
         if verdict:
             message = f"the search found {broken.name} violated, but core.step does not confirm it"
             raise CoreMismatch(message)
-        return cls(broken, verdict, trace, worlds[-1], minimal, tuple(left))
+        return cls(broken, verdict, trace, worlds[-1], minimal, tuple(describe_breaches(breaches)))
 
     def phrase(self) -> str:
         """Return "agreement is violated", or "decided may never be reached"."""
@@ -232,6 +232,16 @@ class Result:
         steps = "\n".join(f"  {i}. {format_action(a)}" for i, a in enumerate(broken.trace, 1))
         left = f"\nit violates assumptions: {', '.join(broken.outside)}" if broken.outside else ""
         return f"{head}{left}\n{broken.heading()}:\n{steps}"
+
+
+def mark_interrupted(result: Result | None) -> Result:
+    """Return the result so far of a search that Ctrl-C ended between two of its parts.
+
+    Raises KeyboardInterrupt if there is none yet.
+    """
+    if result is None:
+        raise KeyboardInterrupt
+    return result if result.violation else replace(result, outcome="bounded", stopped="interrupt")
 
 
 def merge_results(before: Result | None, result: Result) -> Result:

@@ -83,21 +83,23 @@ def describe_trial(session: Session, trial: Trial, columns: int) -> Line:
     """Return the most detailed sentence that fits. A violation is the last thing to be cut."""
     if trial.step is None:
         return elide_line(line((make_visible(trial.obstacle), "warn")), columns)
-    alarm = _describe_alarm(session, trial.step, trial.caveat)
+    alarm = _describe_alarm(trial.step, trial.caveat)
     room = columns - line_width(alarm)
+    subject = line((trial.pid, "name"), " would ")
     for fields, spelt in DETAIL_LEVELS:
-        clauses = _join_clauses([*_list_clauses(trial, trial.step, fields, spelt)])
-        sentence = line((trial.pid, "name"), " would ", *clauses, ".")
+        clauses = [*_list_clauses(trial, trial.step, fields, spelt)]
+        if line_width(sentence := line(*subject, *_join_clauses(clauses), ".")) <= room:
+            return sentence + alarm
+    for count in range(len(clauses) - 1, 0, -1):  # half a clause could say something false
+        sentence = line(*subject, *_join_clauses(clauses[:count]), (" …", "dim"))
         if line_width(sentence) <= room:
-            break
-    return elide_line(line(*elide_line(sentence, room), *alarm), columns)
+            return sentence + alarm
+    return elide_line(line((alarm[0][0].lstrip(), alarm[0][1])) if alarm else sentence, columns)
 
 
-def _describe_alarm(session: Session, step: StepRecord, caveat: str) -> Line:
+def _describe_alarm(step: StepRecord, caveat: str) -> Line:
     if step.broken:
-        name = step.broken[0][0]
-        label = next((p.label for p in session.properties if p.name == name), "")
-        return line((f" ✗ Violates {make_visible(label or name.replace('_', ' '))}.", "bad"))
+        return line((f" ✗ Violates {make_visible(step.captions[0])}.", "bad"))
     if caveat:
         return line((" It would overtake an earlier message.", "warn"))
     return line((" This breaks an assumption.", "warn")) if step.outside else ()

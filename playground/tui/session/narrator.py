@@ -286,7 +286,7 @@ class ScriptNarrator(Questions):
             return Page([], [], [reason, *map(failure_line, failed)])
         if not playback.done:
             start = line((f"{key_of('next')} ", "key"), "starts the script.")
-            return Page([], self.current_text(), [start] * bool(playback.total))
+            return Page([], [*self.current_text(), *[start] * bool(playback.total)], [])
         over = playback.done == playback.total and not self.open
         return Page(
             recap(playback.scenario, playback.done) if self._preloaded else [],
@@ -355,12 +355,12 @@ def _choice_line(narrator: Questions, question: Question, number: int) -> Line:
 
 
 def _feedback_line(narrator: Questions, question: Question) -> Line:
-    """Return a line that says whether the user's answer is correct, or () without an answer."""
+    """Return a line that says whether the user's answer is correct and, if not, why."""
     if narrator.picked is None:
         return ()
     if question.choices[narrator.picked - 1] == question.answer:
         return line(("Correct.", "good"))
-    return line(("Incorrect: ✓ marks the answer.", "bad"))
+    return line(("Incorrect. ", "bad"), *style_prose(question.why or "✓ marks the answer."))
 
 
 def answer_hint(narrator: Questions, reveal_key: str) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import lru_cache
 from typing import NamedTuple
 
 from playground.core import Fire
@@ -21,8 +22,8 @@ URGENT, CHANGED, RESULT, MAIN, TIMER, OTHER = range(6)
 MAIN_FIELDS = 3
 """The number of fields that come before a timer."""
 
-MIN_VALUE_COLUMNS = 6
-"""The width for which a value may shorten its field's name."""
+MIN_VALUE_COLUMNS, SHORT_VALUE_COLUMNS = 6, 8
+"""The width for which a long value may shorten its field's name, and that of a short value."""
 
 
 class Entry(NamedTuple):
@@ -55,7 +56,12 @@ def draw_header(scene: Scene, deck: Deck, columns: int) -> Header:
     elif view.corrupt:
         # A traitor's role is its strategy.
         strategy = [role] * (role not in map(str.lower, parts))
-        sign, parts, fill, tag = "☠ ", ["TRAITOR", *parts, *strategy], "traitor", ""
+        sign, parts, fill, tag = (
+            "☠ ",
+            ["TRAITOR" + " ★" * view.leads, *parts, *strategy],
+            "traitor",
+            "",
+        )
     elif view.leads:
         sign, fill, tag = "★ ", "leader", ""
     parts += [bug] * bool(bug and view.up)
@@ -87,36 +93,43 @@ def draw_body(scene: Scene, view: NodeView, rest: str, columns: int, rows: int) 
     """Return the most important entries that fit into `rows`, in their usual order."""
     # A term or a view tells leaders apart, and a traitor's header has no room for its role.
     telling = view.corrupt or view.status_changed or rest[-1:].isdigit()
-    status = line((elide(rest, columns), "now" if view.status_changed else "strong"))
+    rest = rest if not rest or view.corrupt or rest[-1].isdigit() else f"({rest})"
+    status = line(
+        (elide(rest, columns), "now" if view.status_changed else "strong" if telling else "")
+    )
     entries = [Entry(status, RESULT if telling else OTHER)] if rest else []
     names = max((width(row.name) for row in view.rows), default=0)
     for index, row in enumerate(view.rows):
         rank = CHANGED if row.was is not None else MAIN if index < MAIN_FIELDS else OTHER
-        entries.append(Entry(_draw_field(scene, view, row, names, columns), rank))
+        cells = _draw_field(row, view.up, scene.look.detailed, names, columns)
+        entries.append(Entry(scene.hues.paint(cells), rank))
     entries += list_extras(scene, view, columns)
     ranked = sorted(range(len(entries)), key=lambda index: entries[index].rank)
     return [entries[index] for index in sorted(ranked[: max(rows, 0)])]
 
 
-def _draw_field(scene: Scene, view: NodeView, row: VariableRow, names: int, columns: int) -> Line:
+@lru_cache(maxsize=512)
+def _draw_field(row: VariableRow, up: bool, detailed: bool, names: int, columns: int) -> Line:
     """Draw "promised ▸(1,p2)". Values line up, unless one needs more space."""
-    changed = row.was is not None and view.up
-    disk = line(("■" if row.stable else " ", "dim")) if scene.look.detailed else ()
+    changed = row.was is not None and up
+    disk = line(("■" if row.stable else " ", "dim")) if detailed else ()
     columns -= len(disk)
     name = row.name.replace("_", " ")
-    name = clip(name, max(columns - 1 - min(width(row.now), MIN_VALUE_COLUMNS), columns // 3))
-    value = draw_value(scene, view, row, columns - width(name) - 1)
+    # A short value, such as a ballot, says nothing unless it is whole.
+    needed = width(row.now) if width(row.now) <= SHORT_VALUE_COLUMNS else MIN_VALUE_COLUMNS
+    name = clip(name, max(columns - 1 - needed, columns // 3))
+    value = draw_value(row, up, columns - width(name) - 1)
     name = pad(name, max(min(names + 1, columns - line_width(value) - 1), width(name)))
     cells = line(*disk, (f"{name}{'▸' if changed else ' '}", "now" if changed else "dim"), *value)
-    was = line(*cells, (f" ← {row.was}", "old")) if changed and scene.look.detailed else cells
+    was = line(*cells, (f" ← {row.was}", "old")) if changed and detailed else cells
     return was if line_width(was) <= columns + len(disk) else cells
 
 
-def draw_value(scene: Scene, view: NodeView, row: VariableRow, columns: int) -> Line:
+def draw_value(row: VariableRow, up: bool, columns: int) -> Line:
     text = fit_value(row, columns)
     text = clip(row.now, columns) if text == "…" else text
-    tag = "dim" if not view.up else "now" if row.was is not None else "dim" if text == "-" else ""
-    return scene.hues.paint(line((text, tag)))
+    tag = "dim" if not up else "now" if row.was is not None else "dim" if text == "-" else ""
+    return line((text, tag))
 
 
 def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[Entry]:
@@ -151,9 +164,10 @@ def _draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
         return line((both if width(both) <= columns else elide(view.since, columns), "dim"))
     if view.decision:
         return line((_shorten("✓", view.decision, columns), "good" if view.up else "dim"))
-    if request is not None and request.reply is not None:
-        sign, text, tag = request_outcome(request, scene.state)
-        return line((_shorten(sign, text, columns), tag if view.up else "dim"))
+    if request is not None and view.pid in request.replies:  # not what only other nodes know
+        sign, _, tag = request_outcome(request, scene.state)
+        reply = event_text(request.replies[view.pid])
+        return line((_shorten(sign, reply, columns), tag if view.up else "dim"))
     return ()
 
 
