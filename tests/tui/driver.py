@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import functools
+import re
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 from pathlib import Path
 from time import monotonic
-from typing import ParamSpec
+from typing import Any, ParamSpec
 
 from textual._context import visible_screen_stack
 from textual.pilot import Pilot
@@ -74,9 +75,32 @@ class Driver:
         flight = self.play.selection.flight
         return flight.name if flight else ""
 
+    @property
+    def listed(self) -> list[str]:
+        """The ids of the messages that the filter lets through, in the queue's order."""
+        selection = self.play.selection
+        return [selection.state.flights[key].name for key in selection.keys]
+
+    @property
+    def focus(self) -> str:
+        """The id of the focused widget."""
+        return (self.app.focused and self.app.focused.id) or ""
+
     async def press(self, *keys: str) -> None:
         await self.pilot.press(*keys)
         await self.pilot.pause()
+
+    async def click(self, words: str, nth: int = 0, **how: Any) -> None:
+        """Click on text, with the button, `times` or modifiers of `Pilot.click`."""
+        await self.pilot.click(offset=self.find(words, nth), **how)
+        await self.pilot.pause()
+
+    def find(self, words: str, nth: int = 0) -> tuple[int, int]:
+        """Return the screen position of the `nth` occurrence of some text, in reading order."""
+        rows = enumerate(self.text().splitlines())
+        found = [(at.start(), y) for y, row in rows for at in re.finditer(re.escape(words), row)]
+        assert len(found) > nth, f"{words!r} is not on the screen:\n{self.text()}"
+        return found[nth]
 
     async def begin(self, key: str) -> None:
         """Press a key that starts a long task, and wait only until its progress dialog appears."""

@@ -49,11 +49,11 @@ async def test_a_challenge_says_when_it_is_solved_and_the_solution_can_be_graded
         await d.press("space")
         assert "goal mutual_exclusion is violated" in d.text() and "solved" not in d.text()
         for line in ("deliver Request p1>p2", "deliver Reply p2>p1", "forge Reply p1>p2 time=1"):
-            d.play.commands.act(line)
-        d.play.commands.act("deliver Reply p1>p2")
+            d.play.gestures.commands.act(line)
+        d.play.gestures.commands.act("deliver Reply p1>p2")
         await d.pilot.pause()
         assert "Solved in 3 moves. You made par." in d.text()
-        d.play.commands.act("save mine")
+        d.play.gestures.commands.act("save mine")
         await d.until(Path("mine.toml").exists)
     assert run(["grade", "mine.toml"]) == 0
 

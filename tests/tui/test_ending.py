@@ -99,7 +99,7 @@ def ended(child: pexpect.spawn[str]) -> tuple[str, int | None]:
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
 def test_a_signal_restores_the_terminal(number: signal.Signals) -> None:
     child = start(before=PATIENT)
-    child.expect_exact("narration")
+    child.expect_exact(" help")
     child.kill(number)
     printed, status = ended(child)
     assert OFF in printed and MOUSE_OFF in printed
@@ -130,7 +130,7 @@ def test_frames_are_drawn_and_texts_copied_in_tmux_after_a_login_without_utf_8(
     monkeypatch.setenv("PYTHONIOENCODING", "latin-1")
     child = start()
     child.expect_exact("╭─")
-    child.expect_exact("narration")
+    child.expect_exact(" help")
     child.send(" Y")
     child.expect_exact("copied")
     child.send("q")
@@ -140,7 +140,7 @@ def test_frames_are_drawn_and_texts_copied_in_tmux_after_a_login_without_utf_8(
 
 def test_an_internal_error_writes_a_crash_report_and_prints_one_line(home: Path) -> None:
     child = start(before=BROKEN)
-    child.expect_exact("narration")
+    child.expect_exact(" help")
     child.send(" ")
     printed, status = ended(child)
     after = printed.rpartition(OFF)[2]
@@ -153,18 +153,18 @@ def test_an_internal_error_writes_a_crash_report_and_prints_one_line(home: Path)
 
 def test_a_run_is_resumed_after_kill_9_and_q_then_exits_with_status_0() -> None:
     child = start()
-    child.expect_exact("narration")
+    child.expect_exact(" help")
     child.send(" ")
     child.expect_exact("1 of 11")
     child.send("x")
-    child.expect_exact("drop m7")
+    child.expect_exact("was lost")
     child.kill(signal.SIGKILL)
     child.wait()
     child.close()
     found = find_latest()
     assert found is not None and found.title == "Dueling leaders"
     again = start(None, resume=True)
-    again.expect_exact("drop m7")
+    again.expect_exact("was lost")
     again.send("q")
     printed, status = ended(again)
     assert OFF in printed and status == 0

@@ -5,7 +5,6 @@ from __future__ import annotations
 from pathlib import Path
 
 from playground.tui.dialogs.jump import Jump
-from playground.tui.widgets.nodes import Nodes
 from tests.tui.driver import Driver, on_screen, playing
 
 
@@ -20,34 +19,33 @@ def letter(d: Driver, action: str) -> str:
     return letters(d)[action]
 
 
-def focused(d: Driver) -> str:
-    return (d.app.focused and d.app.focused.id) or ""
-
-
 @on_screen
 async def test_a_letter_leads_to_every_pane() -> None:
-    async with playing(size=(200, 60)) as d:
-        for name in ("story", "diagram", "effect", "log", "queue"):
+    async with playing(size=(200, 60), details=True) as d:
+        for name in ("diagram", "effect", "queue", "story"):
             await d.press("ctrl+o")
             await d.press(letter(d, f"panel('{name}')"))
-            assert focused(d) == name
+            assert d.focus == name
+        await d.press("escape", "l", "2", "ctrl+o")
+        await d.press(letter(d, "panel('log')"))
+        assert d.focus == "log"
         await d.press("ctrl+o")
-        await d.press(letter(d, "node(3)"))
-        assert focused(d) == "nodes" and d.play.query_one(Nodes).pid == "a2"
+        await d.press(letter(d, "node('a2')"))
+        assert d.focus == "stage" and d.play.selection.node == "a2"
         await d.press("ctrl+o")
         await d.press(letter(d, "properties"))
         assert d.where == "PickScreen"
 
 
 @on_screen
-async def test_jump_letters_are_on_frames_and_cover_no_text() -> None:
-    async with playing() as d:
-        before = d.text()
+async def test_jump_letters_cover_no_text() -> None:
+    async with playing(until=1) as d:
+        before = d.text().splitlines()[:-1]
         await d.press("ctrl+o")
-        after = d.text()
-        assert f" {letter(d, 'node(0)')} ╮╭ p2 proposer" in after
-        framed = [i for i, told in enumerate(after.splitlines()[:-3]) if i > 2 and "╭" not in told]
-        assert all(after.splitlines()[i] == before.splitlines()[i] for i in framed)
+        after = d.text().splitlines()[:-1]
+        assert letter(d, "node('p1')") in after[d.find("p1 proposer")[1]].split()
+        pairs = zip("".join(before), "".join(after), strict=True)
+        assert {old for old, new in pairs if old != new} <= set(" ─╮")
 
 
 @on_screen
@@ -56,18 +54,15 @@ async def test_esc_leaves_and_other_keys_do_nothing() -> None:
         await d.press("ctrl+o", "space", "tab", "5")
         assert d.where == "Jump" and d.step == 0
         await d.press("escape")
-        assert d.where == "Play" and focused(d) == "queue"
+        assert d.where == "Play" and d.focus == "stage"
 
 
 @on_screen
-async def test_on_a_small_screen_letters_lead_to_the_tabs() -> None:
+async def test_on_a_small_screen_letters_lead_to_the_cards() -> None:
     async with playing(size=(80, 24)) as d:
         await d.press("ctrl+o")
-        await d.press(letter(d, "panel('nodes')"))
-        assert "p1 proposer" in d.text()
-        await d.press("ctrl+o")
-        await d.press(letter(d, "node(4)"))
-        assert d.play.query_one(Nodes).pid == "a3"
+        await d.press(letter(d, "node('a3')"))
+        assert d.play.selection.node == "a3"
 
 
 @on_screen
@@ -76,7 +71,7 @@ async def test_a_click_leads_to_what_is_under_it_and_another_size_ends_it() -> N
         await d.press("ctrl+o")
         await d.pilot.click(offset=(60, 35))
         await d.pilot.pause()
-        assert focused(d) == "diagram"
+        assert d.focus == "diagram"
         await d.press("ctrl+o")
         await d.pilot.resize_terminal(100, 32)
         await d.pilot.pause()
@@ -94,10 +89,10 @@ def test_every_part_has_a_letter_also_with_forty_nodes(tmp_path: Path) -> None:
     async def jump() -> None:
         async with playing(str(scenario), (160, 60)) as d:
             await d.press("ctrl+o")
-            await d.press(letter(d, "node(39)"))
-            assert d.play.query_one(Nodes).pid == "p40"
+            await d.press(letter(d, "node('p40')"))
+            assert d.play.selection.node == "p40"
             await d.press("ctrl+o")
             await d.press(letter(d, "panel('diagram')"))
-            assert focused(d) == "diagram"
+            assert d.focus == "diagram"
 
     jump()

@@ -10,7 +10,6 @@ from playground.tui.gestures.command_line import CommandLine
 from playground.tui.screens.lecture import Lecture
 from playground.tui.widgets.bars import Buttons
 from playground.tui.widgets.narration import Heading, Narration
-from playground.tui.widgets.nodes import Nodes
 from playground.tui.widgets.queue import Queue
 from tests.tui.driver import Driver, on_screen, playing
 
@@ -96,17 +95,17 @@ async def test_a_double_click_on_the_narration_continues_the_script() -> None:
     async with playing() as d:
         await d.pilot.double_click("#story", offset=(4, 2))
         await d.pilot.pause()
-        assert "narration · 1 of 11" in d.text()
+        assert " · 1 of 11" in d.text()
 
 
 @on_screen
 async def test_a_node_is_selected_wherever_it_is_clicked_and_crashed_by_the_right_button() -> None:
     async with playing() as d:
-        pane = d.app.screen.query_one("#node-a3")
-        await d.pilot.click(pane, offset=(5, 7))  # an empty spot
+        x, y = d.find("a3 acceptor")
+        await d.pilot.click(offset=(x + 5, y + 6))  # an empty spot
         await d.pilot.pause()
-        assert d.play.query_one(Nodes).pid == "a3"
-        await d.pilot.click(pane, offset=(5, 7), button=3)
+        assert d.play.selection.node == "a3"
+        await d.pilot.click(offset=(x + 5, y + 6), button=3)
         await d.pilot.pause()
         await click_word(d, "Crash a node, now or in the middle", d.app.screen)
         assert ":crash a3" in d.text()
@@ -114,7 +113,7 @@ async def test_a_node_is_selected_wherever_it_is_clicked_and_crashed_by_the_righ
 
 @on_screen
 async def test_the_keys_listed_in_a_context_menu_choose_from_it() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await d.press("space")
         for key, seen in [("x", "last: drop m7"), ("y", "replay")]:
             await d.pilot.click("#queue", offset=(5, 2), button=3)
@@ -165,7 +164,7 @@ async def test_the_footer_shows_what_enter_does_in_each_pane() -> None:
         await click_word(d, "enter go there", keys)
         assert d.step == 5 and d.log()[-1] == "goto 5"
         await d.press("1")
-        await click_word(d, "enter details", keys)
+        await click_word(d, "enter inspect", keys)
         assert d.where == "PickScreen"
         await d.press("escape", "2")
         await d.press("slash")
@@ -193,12 +192,12 @@ async def test_a_dismissed_notification_can_appear_again() -> None:
 
 @on_screen
 async def test_messages_are_marked_by_ctrl_and_a_click() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await d.press("space", "space", "space")
         queue = d.play.query_one(Queue)
         _, above = queue.corner
         for row in (1, 3, 1, 4):
             await d.pilot.click(queue, offset=(6, above + row), control=True)
         await d.pilot.pause()
-        assert [flight.name for flight in queue.marked()] == ["m10", "m11"]
+        assert [flight.name for flight in d.play.selection.marked()] == ["m10", "m11"]
         assert "2 marked" in d.text() and d.highlighted == "m11" and d.step == 8

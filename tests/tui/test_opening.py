@@ -79,8 +79,8 @@ def test_what_the_first_screen_does_not_need_is_loaded_after_it(
 @on_screen
 async def test_a_scenario_opens_at_its_start_step_and_earlier_steps_can_be_undone() -> None:
     async with playing(until=None) as d:
-        assert "narration · 4 of 11" in d.text() and "→ refuses" in d.text()
+        assert " · 4 of 11" in d.text() and "a1 would refuse" in d.text()
         await d.press("U", "U")
-        assert "narration · 1 of 11" in d.text()
+        assert " · 1 of 11" in d.text()
     async with playing(until=1) as d:
-        assert "narration · 1 of 11" in d.text()
+        assert " · 1 of 11" in d.text()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -35,9 +36,9 @@ async def test_a_duel_is_played_undone_broken_by_a_forgery_and_saved(home: Path)
             "forge Accept p2>a1,a2 n=(91,p2) value=B",
             "deliver Accept p2>a1,a2 n=(91,p2)",
         ):
-            assert d.play.commands.execute(line) is None
+            assert d.play.gestures.commands.execute(line) is None
         await d.pilot.pause()
-        assert "AGREEMENT is violated" in d.text()
+        assert "Agreement is violated" in d.text()
         assert "Not a bug: the model excludes forged Accept" in d.text()
         await d.command("save broken")
         final = d.session.state
@@ -55,10 +56,10 @@ async def test_enter_delivers_the_highlighted_message_and_the_next_is_highlighte
     async with playing() as d:
         await d.press("space")  # p1's commands are on their way
         assert d.highlighted == "m7"
-        await d.press("down", "enter")
+        await d.press("right", "enter")
         assert d.log()[-1] == "deliver m8"
         assert d.highlighted == "m9"
-        assert "accepted (1,p1) A" in d.text()
+        assert "accepted ▸(1,p1) A" in d.text()
 
 
 @on_screen
@@ -66,7 +67,9 @@ async def test_messages_are_dropped_duplicated_and_held_by_key() -> None:
     async with playing() as d:
         await d.press("space", "x", "d", "h")
         assert d.log()[-3:] == ["drop m7", "duplicate m8", "hold m8"]
-        assert "‖ held" in d.text() and " ‶ m8 " in d.text()
+        assert "‖ Accept" in d.text() and "‶ Accept" in d.text() and "(held)" in d.text()
+        await d.press("tab")
+        assert "‖ held" in d.text() and " ‶ copy of m8 " in d.text()
         await d.press("enter")
         assert "m8 is held" in d.text() or "it is held" in d.text()
         await d.press("h")
@@ -75,18 +78,17 @@ async def test_messages_are_dropped_duplicated_and_held_by_key() -> None:
 
 @on_screen
 async def test_a_delivery_is_previewed() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await d.press("space")
         text = d.text()
         assert "what m7 would do · a1 · Acceptor.accept" in text
         assert "→ sends Accepted (1,p1) A to p1" in text
-        await d.press("tab", "tab", "M")
         assert "▸     self.accepted = (n, value)" in d.text()
 
 
 @on_screen
 async def test_the_preview_shows_where_its_message_comes_from() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await d.press("space", "space", "d", "end")
         assert "copy of m7 · sent at step 9" in d.text()
         await d.press("home")
@@ -95,13 +97,15 @@ async def test_the_preview_shows_where_its_message_comes_from() -> None:
 
 @on_screen
 async def test_an_undeliverable_message_stays_with_its_reason() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await d.press("space")
         await d.command("crash a1")
         text = d.text()
-        assert "Accept (1,p1) A   ✖ a1 down" in text
+        assert re.search(r"Accept \(1,p1\) A +✖ a1 is down", text)
         assert "cannot be delivered: a1 is down since step 8" in text
-        assert "✖ DOWN" in text
+        assert "a1 ✖ crashed" in text
+        await d.press("tab")
+        assert "⊘ Accept (1,p1) A" in d.text() and "It cannot arrive: a1 is down." in d.text()
         await d.press("enter")
         assert "a1 is down" in d.notices()
 
@@ -123,13 +127,13 @@ async def test_every_gesture_echoes_its_command_and_can_be_undone() -> None:
         d.play.action_next()
         start = d.session.state
         for line in GESTURES:
-            assert d.play.commands.execute(line) is None, line
+            assert d.play.gestures.commands.execute(line) is None, line
             assert d.log()[-1].replace(" ", "") == line.replace(" ", "")
             assert d.step > start.step
             d.play.action_undo_all()
             assert d.session.state == start, line
-            d.play.commands.act(f"redo {d.session.history.branch.tip - start.step}")
-            d.play.commands.act(f"undo {d.step - start.step}")
+            d.play.gestures.commands.act(f"redo {d.session.history.branch.tip - start.step}")
+            d.play.gestures.commands.act(f"undo {d.step - start.step}")
             await d.pilot.pause()
 
 
@@ -144,7 +148,7 @@ async def test_undo_goes_back_one_step_and_backspace_one_command() -> None:
         assert d.step == 6
         await d.press("backspace")
         assert d.step == 0
-        assert "narration · 0 of 11" in d.text()
+        assert " · 0 of 11" in d.text()
 
 
 # ---- forms
@@ -211,10 +215,10 @@ async def test_a_script_step_that_fails_names_its_location() -> None:
 async def test_one_key_returns_to_the_script_after_an_undo_or_a_detour() -> None:
     async with playing() as d:
         await d.press("space", "u", "space")
-        assert d.step == 7 and "narration · 1 of 11" in d.text()
+        assert d.step == 7 and " · 1 of 11" in d.text()
         assert "(7 steps)" in d.text()  # as if none had been undone
         await d.press("x", "s")
-        assert "narration · 1 of 11 · off script, B returns" in d.text()
+        assert "1 of 11 · off script" in d.text() and "B returns" in d.text()
         await d.press("B")
         assert d.step == 7 and "B goes back" not in d.text()
 
@@ -252,7 +256,7 @@ async def test_an_idle_run_continues_after_the_next_request() -> None:
         await d.press("plus", "plus", "plus", "r")
         await d.until(lambda: "▶ idle" in d.text())
         step = d.step
-        d.play.commands.act("ask p1 Broadcast m=z")
+        d.play.gestures.commands.act("ask p1 Broadcast m=z")
         await d.until(lambda: d.step == step + 3)
         assert not d.play.opened.session.state.flights
 
@@ -266,7 +270,7 @@ async def test_a_bug_is_called_a_bug() -> None:
         while d.play.opened.scripted:
             d.play.action_next()
         await d.pilot.pause()
-        assert "AGREEMENT is violated since step" in d.text()
+        assert "Agreement is violated since step" in d.text()
         assert "BUG: the property's assumptions held" in d.text()
         agreement = next(b.step for b in d.session.state.broken if b.property == "agreement")
         await d.press("o", "enter")  # go to the first violation
@@ -275,7 +279,7 @@ async def test_a_bug_is_called_a_bug() -> None:
 
 @on_screen
 async def test_a_click_on_the_verdicts_opens_their_page_with_violations_first() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await d.pilot.click("#verdicts", offset=(115, 0))
         assert d.where == "PickScreen" and "✓ holds    agreement" in d.text()
         await d.press("escape", "space", "space")
@@ -311,7 +315,7 @@ async def test_everything_about_a_node_is_a_key_away() -> None:
 
 @on_screen
 async def test_a_click_highlights_and_two_deliver() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await d.press("space")
         queue = d.play.query_one(Queue)
         await d.pilot.click(queue, offset=(6, 3))
@@ -331,7 +335,7 @@ async def test_the_keys_below_can_be_clicked() -> None:
 
 @on_screen
 async def test_a_right_click_offers_what_can_be_done_to_a_message() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await d.press("space")
         await d.pilot.click(Queue, offset=(6, 2), button=3)
         await d.pilot.pause()
@@ -365,9 +369,8 @@ def test_every_action_is_in_the_registry_once() -> None:
 @on_screen
 async def test_a_click_selects_a_node_and_faults_mean_it() -> None:
     async with playing() as d:
-        await d.pilot.click("#node-a2", offset=(3, 3))
-        await d.pilot.pause()
-        assert "╭▶a2 acceptor" in d.text()
+        await d.click("a2 acceptor")
+        assert "No message is on the way to it." in d.text()
         await d.press("c", "enter")
         assert d.log()[-1] == "crash a2"
 
@@ -385,7 +388,7 @@ async def test_the_log_opens_at_its_end() -> None:
 
 @on_screen
 async def test_an_empty_queue_lists_the_timers_as_the_panes_do() -> None:
-    async with playing("detectors/fd_partition") as d:
+    async with playing("detectors/fd_partition", details=True) as d:
         await d.press("space")
         assert "fires a timer: p1 Beat at 10, p1 Check p2 at 12," in d.text()
 
@@ -406,7 +409,7 @@ async def test_an_invalid_file_name_is_reported(home: Path) -> None:
             "x" * 300: "xxx.toml can't be written: File name too long",
         }
         for name, told in names.items():
-            assert (d.play.commands.execute(f"save {name}") or "").endswith(told)
+            assert (d.play.gestures.commands.execute(f"save {name}") or "").endswith(told)
             await d.press("w")
             await d.type(name)
             await d.press("enter", "escape")
@@ -422,6 +425,6 @@ async def test_the_steps_of_one_key_are_shown_one_by_one_until_another_key() -> 
         d.app.animation_level = "full"
         d.play.action_next()
         assert d.step == 7
-        await d.until(lambda: "last: deliver m1 (" in d.text())
+        await d.until(lambda: "a1 received Prepare (1,p1) from p1" in d.text())
         await d.press("enter")
-        assert d.log()[-1] == "deliver m7" and "last: deliver m7" in d.text()
+        assert d.log()[-1] == "deliver m7" and "a1 received Accept (1,p1) A from p1" in d.text()

@@ -8,11 +8,6 @@ from playground.views.view import QueueRow
 from tests.tui.driver import Driver, on_screen, playing
 
 
-def shown(d: Driver) -> list[str]:
-    queue = d.play.query_one(Queue)
-    return [queue.state.flights[key].name for key in queue.keys]
-
-
 def ages(d: Driver) -> list[str]:
     queue = d.play.query_one(Queue)
     return [plain_text(queue.line(index)).split()[-1] for index in range(queue.count())]
@@ -21,7 +16,7 @@ def ages(d: Driver) -> list[str]:
 async def both(d: Driver) -> None:
     """Put three Accept messages from p1 and three Prepare messages from p2 in flight."""
     await d.press("space", "space", "space")
-    assert shown(d) == ["m7", "m8", "m9", "m10", "m11", "m12"]
+    assert d.listed == ["m7", "m8", "m9", "m10", "m11", "m12"]
 
 
 @on_screen
@@ -33,13 +28,13 @@ async def test_the_queue_is_filtered_as_one_types_and_esc_shows_all() -> None:
             "enter keep the filter  esc clear the filter" in d.text() and "x drop" not in d.text()
         )
         await d.type("prepare >a2")
-        assert shown(d) == ["m11"]
+        assert d.listed == ["m11"]
         assert "/prepare >a2 · 1 of 1 shown of 6" in d.text()
         await d.press("enter", "enter")  # keeps the filter; delivers
-        assert d.log()[-1] == "deliver m11" and shown(d) == []
+        assert d.log()[-1] == "deliver m11" and d.listed == []
         assert "No message matches the filter" in d.text()
         await d.press("escape")
-        assert shown(d) == ["m7", "m8", "m9", "m10", "m12", "m13"]
+        assert d.listed == ["m7", "m8", "m9", "m10", "m12", "m13"]
 
 
 @on_screen
@@ -50,15 +45,15 @@ async def test_a_filter_matches_the_current_reason_why_a_message_is_blocked() ->
         await d.command("cut p1>a2")
         await d.press("slash")
         await d.type("a1 is down")
-        assert shown(d) == ["m7", "m10"]
+        assert d.listed == ["m7", "m10"]
         await d.type("cut")
-        assert shown(d) == ["m8"]
+        assert d.listed == ["m8"]
         await d.type("down")
         await d.press("enter")
         await d.command("recover a1")
-        assert shown(d) == []
+        assert d.listed == []
         await d.press("u")
-        assert shown(d) == ["m7", "m10"]
+        assert d.listed == ["m7", "m10"]
 
 
 @on_screen
@@ -68,7 +63,7 @@ async def test_a_cancelled_filter_leaves_no_trace() -> None:
         await d.press("slash")
         await d.type("prepare")
         await d.press("escape")
-        assert len(shown(d)) == 6 and d.app.focused is d.play.query_one(Queue)
+        assert len(d.listed) == 6 and d.app.focused is d.play.query_one(Queue)
 
 
 @on_screen
@@ -76,11 +71,11 @@ async def test_of_each_kind_only_the_oldest_is_shown_with_a_count() -> None:
     async with playing() as d:
         await both(d)
         await d.press("G")
-        assert shown(d) == ["m7", "m10"] and "×3" in d.text()
+        assert d.listed == ["m7", "m10"] and "×3" in d.text()
         await d.press("x")
-        assert d.log()[-1] == "drop m7" and shown(d) == ["m8", "m10"] and "×2" in d.text()
+        assert d.log()[-1] == "drop m7" and d.listed == ["m8", "m10"] and "×2" in d.text()
         await d.press("G")
-        assert len(shown(d)) == 5
+        assert len(d.listed) == 5
 
 
 @on_screen
@@ -95,12 +90,12 @@ async def test_a_row_of_many_is_marked_with_all_that_are_folded_into_it() -> Non
         assert "3 marked" in d.text()
         await d.press("home", "asterisk", "home", "asterisk", "x")  # out and in again
         assert d.log()[-3:] == ["drop m7", "drop m8", "drop m9"]
-        assert shown(d) == ["m10"] and "×3" in d.text()
+        assert d.listed == ["m10"] and "×3" in d.text()
 
 
 @on_screen
 async def test_an_age_counts_the_steps_since_a_message_was_sent() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await both(d)
         assert ages(d) == ["2", "2", "2", "0", "0", "0"] and " age │" in d.text()
         await d.press("end", "enter")  # m12
@@ -116,7 +111,7 @@ def test_a_narrow_row_abbreviates_its_flags_and_keeps_its_count() -> None:
 
 @on_screen
 async def test_a_truncated_message_is_shown_in_full_in_the_preview() -> None:
-    async with playing("consensus/paxos") as d:
+    async with playing("consensus/paxos", details=True) as d:
         await d.command("forge Accept p1>a2 n=(9,p1) value=something_longer")
         assert "= Prepare" not in d.text()
         await d.press("end")
@@ -132,7 +127,7 @@ async def test_marked_messages_are_dropped_and_restored_together() -> None:
         there = d.step
         await d.press("x")
         assert d.log()[-2:] == ["drop m7", "drop m9"]
-        assert shown(d) == ["m8", "m10", "m11", "m12"] and "marked" not in d.text()
+        assert d.listed == ["m8", "m10", "m11", "m12"] and "marked" not in d.text()
         await d.press("U")
         assert d.step == there
 

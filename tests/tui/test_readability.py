@@ -41,7 +41,7 @@ async def test_messages_that_can_not_arrive_come_last() -> None:
     async with playing("consensus/paxos") as d:
         queue = d.play.query_one(Queue)
         for command, order in ("crash a1", "m2 m3 m1"), ("recover a1", "m1 m2 m3"):
-            d.play.commands.act(command)
+            d.play.gestures.commands.act(command)
             assert [queue.state.flights[key].name for key in queue.keys] == order.split()
             assert d.highlighted == "m1"
 

@@ -92,7 +92,7 @@ async def test_a_trace_is_a_branch_from_where_the_search_began() -> None:
     async with playing() as d:
         await d.press("space")
         began = d.step
-        d.play.commands.act("way a3.accepted != - and a2.accepted != -")
+        d.play.gestures.commands.act("way a3.accepted != - and a2.accepted != -")
         await d.play.action_command()  # typing is not interrupted
         await d.until(lambda: "S shows" in d.text())
         assert d.where == "Play"
@@ -117,7 +117,7 @@ async def test_keys_work_during_a_search_and_esc_stops_it_at_once() -> None:
         await d.press("space")
         await d.command(LONG)
         await d.until(lambda: " queued" in d.text())
-        child = d.play.searching._worker.pid
+        child = d.play.gestures.searching._worker.pid
         assert child is not None
         before = d.step
         await d.press("enter", "x")
@@ -147,8 +147,8 @@ async def test_a_killed_search_process_is_reported() -> None:
         await d.press("space")
         await d.command(LONG)
         await d.until(lambda: " queued" in d.text())
-        assert d.play.searching._worker.pid is not None
-        os.kill(d.play.searching._worker.pid, signal.SIGKILL)
+        assert d.play.gestures.searching._worker.pid is not None
+        os.kill(d.play.gestures.searching._worker.pid, signal.SIGKILL)
         await d.until(lambda: "lost" in d.notices())
         assert "the search is lost, since its process has ended by signal 9" in d.notices()
         assert "the search is lost" in log(d)
@@ -172,7 +172,7 @@ async def test_a_search_without_a_result_reports_its_bounds() -> None:
 async def test_a_blocked_goal_is_reported() -> None:
     async with playing("commit/two_phase_commit") as d:
         for line in ("deliver Prepare *", "crash c"):
-            assert d.play.commands.execute(line) is None
+            assert d.play.gestures.commands.execute(line) is None
         await d.command("reach decided recoveries=0 crashes=0 timers=1")
         await answered(d)
         assert "Unreachable from here within these bounds: decided." in d.text()
@@ -194,8 +194,8 @@ def test_an_invalid_search_is_refused_with_a_reason(line: str, why: str) -> None
     @on_screen
     async def refused() -> None:
         async with playing() as d:
-            assert why in (d.play.commands.execute(line) or "")
-            assert d.play.searching._worker.pid is None
+            assert why in (d.play.gestures.commands.execute(line) or "")
+            assert d.play.gestures.searching._worker.pid is None
 
     refused()
 
@@ -291,15 +291,15 @@ async def test_the_valence_does_not_answer_a_question_of_the_script() -> None:
 @on_screen
 async def test_no_valence_is_computed_during_a_long_run() -> None:
     async with playing("consensus/paxos") as d:
-        await d.until(lambda: d.play.valence._known)
+        await d.until(lambda: d.play.gestures.valence._known)
         began = d.step + 1
-        d.play.commands.act("crash a3")
-        d.play.commands.act("seed 7 random 1000000")
+        d.play.gestures.commands.act("crash a3")
+        d.play.gestures.commands.act("seed 7 random 1000000")
         await d.until(lambda: d.where == "LongRunScreen")
         await asyncio.sleep(3 * IDLE_SECONDS)
         await d.press("escape")
-        await d.until(lambda: d.where == "Play" and d.play.valence._here in d.play.valence._known)
-        assert {step for _, step in d.play.valence._known} <= {began - 1, began, d.step}
+        await d.until(lambda: d.where == "Play" and d.play.gestures.valence._here in d.play.gestures.valence._known)
+        assert {step for _, step in d.play.gestures.valence._known} <= {began - 1, began, d.step}
 
 
 @with_valence
@@ -308,7 +308,7 @@ async def test_only_agreement_protocols_have_a_valence() -> None:
     async with playing(echo.__file__) as d:
         await asyncio.sleep(3 * IDLE_SECONDS)
         assert "valence" not in str(d.play.query_one(PropertyBar)._valence)
-        assert d.play.valence._worker.pid is None
+        assert d.play.gestures.valence._worker.pid is None
 
 
 @with_valence
@@ -317,8 +317,8 @@ async def test_no_process_outlives_the_session() -> None:
     async with playing() as d:
         await d.press("space")
         await d.command(LONG)
-        await d.until(lambda: " queued" in d.text() and d.play.valence._worker.pid)
-        children = [d.play.searching._worker.pid, d.play.valence._worker.pid]
+        await d.until(lambda: " queued" in d.text() and d.play.gestures.valence._worker.pid)
+        children = [d.play.gestures.searching._worker.pid, d.play.gestures.valence._worker.pid]
         await d.press("m")
         assert d.where == "Menu"
         await d.until(lambda: not any(map(alive, children)))
@@ -337,7 +337,7 @@ def alive(pid: int | None) -> bool:
 async def test_searches_cancelled_before_they_start_raise_no_warning() -> None:
     async with playing() as d:
         await d.press("space")
-        d.play.valence._schedule_computation()
-        assert d.play.searching.search(LONG) is None
+        d.play.gestures.valence._schedule_computation()
+        assert d.play.gestures.searching.search(LONG) is None
         d.app.workers.cancel_all()  # as on exit
     gc.collect()

@@ -64,7 +64,7 @@ async def test_the_session_below_an_example_waits_and_is_the_one_to_be_resumed()
     async with playing(until=1) as d:
         await d.press("r", "question_mark", *"ballot", "enter")
         await d.until(lambda: "Paxos: the normal case" in d.text().splitlines()[0])
-        assert not d.play.auto.running
+        assert not d.play.gestures.auto.running
         await d.press("space", "N")
         assert "there is no next lesson" in d.notices()
     found = find_latest()

@@ -11,7 +11,6 @@ from textual.widgets import Input, Static
 from playground.session.journal import journal
 from playground.session.journal.last_session import find_latest
 from playground.tui.app import Playground
-from playground.tui.widgets.queue import Queue
 from tests.tui.driver import Driver, on_screen, playing, starting
 from tests.tui.test_ending import ended, start
 
@@ -89,7 +88,7 @@ async def test_a_stuck_key_handler_delays_the_next_key_only_briefly() -> None:
         d.app.post_message(events.Key("x", "x"))
         while not d.app._busy:
             await asyncio.sleep(0)
-        d.play.set_focus(d.play.query_one(Queue))
+        d.play.set_focus(d.play.query_one("#stage"))
         d.app.post_message(events.Key("s", "s"))
         while d.step == begun:  # no pilot waits here, as it would for all panes
             await asyncio.sleep(0.02)

@@ -8,10 +8,9 @@ from playground.protocol.replies import answers
 from playground.session.requests import MAX_REQUESTS, ClientRequest, record_input, record_output
 from playground.session.session import Session
 from playground.text.styled_text import line_width, plain_text
-from playground.views.cluster import draw_cluster
 from playground.views.partitions import fault_summaries, partition_of
-from playground.views.requests import request_outcome
-from playground.views.view import node_view
+from playground.views.requests import request_lines, request_outcome
+from tests.readability import make_scene, stage
 
 RUN = "run live 150"
 SUBMIT, WRITE = "ask p1 Submit command=X", "ask c1 Call f=write value=X"
@@ -27,11 +26,6 @@ def played(name, *commands, **setup):
 
 def outcomes(session):
     return [request_outcome(request, session.state).text for request in session.state.requests]
-
-
-def drawn(session, columns, rows):
-    views = [node_view(pid, None, session.state) for pid in session.world.rules.pids]
-    return [row.cells for row in draw_cluster(session.state, views, columns, rows).rows]
 
 
 @pytest.mark.parametrize(
@@ -127,8 +121,10 @@ def test_the_leader_the_partition_and_the_request_fit_in_any_room(n):
     others = ",".join(f"p{i}" for i in range(2, n + 1))
     request = 'ask p1 Submit command="日本語"'
     session = played("raft", RUN, f"cut {{p1}} | {{{others}}}", "crash p2", request, n=n)
-    for columns, rows in ((46, 5), (70, 10), (116, 30)):
-        lines = drawn(session, columns, rows)
+    for columns, rows in ((60, 10), (80, 16), (120, 30)):
+        lines = stage(make_scene(session.state), columns, rows)
         assert len(lines) <= rows and max(map(line_width, lines)) <= columns
         text = "\n".join(map(plain_text, lines))
-        assert all(part in text for part in ("★ p1", "✖ p2", "cut off", "pending"))
+        assert all(part in text for part in ("p1 ★", "p2 ✖", "cut off"))
+        [(_, request)] = request_lines(session.state, columns, 2, "J")
+        assert "pending" in plain_text(request) and line_width(request) <= columns

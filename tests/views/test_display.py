@@ -1,5 +1,6 @@
 """The display vocabulary: declared panes and labels, their defaults, and how they are shortened."""
 
+from itertools import cycle
 from typing import Any
 
 import pytest
@@ -11,13 +12,12 @@ from playground.protocol.roles import with_fields
 from playground.session.session import Session
 from playground.text.elision import elide, fit_listing
 from playground.text.styled_text import line, width
-from playground.tui.widgets.node_lines import pane_lines
 from playground.values import replace, text
 from playground.views.hues import Hues
 from playground.views.marks import text_of
 from playground.views.node_rows import headline_rows, pane_error
 from playground.views.view import node_view
-from tests.readability import pane, problems, random_run
+from tests.readability import card, make_scene, problems, random_run, stage
 
 
 class Block(Record):
@@ -134,20 +134,19 @@ def test_a_leader_is_marked_until_it_crashes():
     run = session("raft", "fire p1 ElectionTimeout", "ask p1 Submit command=A", "run live 30")
     view = node_view("p1", None, run.state)
     assert (view.status, view.leads) == ("LEADER · term 1", True)
-    assert "A₁" in pane(view)[1] and "match_index" in [row.name for row in view.fields]
+    assert "A₁" in card(make_scene(run.state), view)[1] and "match_index" in [row.name for row in view.fields]
     run.say("crash p1")
     view = node_view("p1", None, run.state)
-    assert (view.status, view.leads) == ("", False) and "A₁" in pane(view)[1]
+    assert (view.status, view.leads) == ("", False) and "A₁" in card(make_scene(run.state), view)[1]
 
 
-def test_a_pane_fills_its_size_exactly_whatever_the_values():
+def test_the_stage_fills_its_size_exactly_whatever_the_values():
     run = session("raft", 'ask p1 Submit command="日本語 \\u001b[31m long value"', "run live 40")
-    view = node_view("p1", run.history.at(0), run.state, moved=True)
-    for columns in range(10, 50):
-        for height, whole in [(1, False), (3, False), (9, False), (9, True)]:
-            drawn = pane_lines(view, columns, height, whole=whole)
+    for columns, rows in zip(range(40, 100), cycle((2, 5, 14))):
+        for look in ({}, {"plain": True, "detailed": True}):
+            drawn = stage(make_scene(run.state, run.history.at(0), **look), columns, rows)
             lines = ["".join(part for part, _ in cells) for cells in drawn]
-            assert [width(each) for each in lines] == [columns] * height
+            assert [width(each) for each in lines] == [columns] * rows
             assert all(each.isprintable() for each in lines)
 
 

@@ -7,7 +7,7 @@ import pytest
 from playground.catalog.catalog import load
 from playground.protocol import Model
 from playground.session.session import Session
-from playground.tui.widgets.message_filter import MessageFilter
+from playground.views.message_filter import MessageFilter
 
 
 @pytest.fixture
