@@ -92,7 +92,12 @@ class Driver:
 
     async def click(self, words: str, nth: int = 0, **how: Any) -> None:
         """Click on text, with the button, `times` or modifiers of `Pilot.click`."""
-        await self.pilot.click(offset=self.find(words, nth), **how)
+        await self.click_at(*self.find(words, nth), **how)
+
+    async def click_at(self, x: int, y: int, **how: Any) -> None:
+        """Click the widget at a screen position."""
+        widget, region = self.app.screen.get_widget_at(x, y)
+        await self.pilot.click(widget, offset=(x - region.x, y - region.y), **how)
         await self.pilot.pause()
 
     def find(self, words: str, nth: int = 0) -> tuple[int, int]:
@@ -140,6 +145,10 @@ class Driver:
         x, y, columns, rows = self.app.screen.query_one(f"#{name}").region
         strips = self.app.screen._compositor.render_strips()[y : y + rows]
         return "\n".join(strip.crop(x, x + columns).text for strip in strips)
+
+    def prose(self, name: str) -> str:
+        """Return the words in a pane as one line, without its frame."""
+        return " ".join(re.sub("[│▎]", " ", self.pane(name)).split())
 
     def notices(self) -> str:
         """Return the text of all visible notifications."""

@@ -78,7 +78,7 @@ async def test_the_name_of_an_action_can_be_typed() -> None:
         await d.command("next")
         assert d.step == 7
         await d.command("help")
-        assert "The highlighted message" in d.text()
+        assert "The selected message" in d.text()
 
 
 @on_screen

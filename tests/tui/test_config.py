@@ -59,7 +59,7 @@ async def test_hints_name_the_remapped_keys() -> None:
             "N starts the script.",
             "N continues the script",
             "J submits",
-            "E undo, : comm",
+            "E undo",
         ):
             assert words in d.text()
         await d.press("N", "N", "N")
@@ -80,6 +80,32 @@ async def test_keys_work_in_other_layouts_and_terminal_encodings() -> None:
         assert d.log()[-1] != "drop m7"
         await d.press("Ж", "ы")
         assert ":ы" in d.text()  # typed text is not translated
+    REMAPPED_KEYS.clear()
+
+
+@on_screen
+async def test_the_actions_of_the_panes_that_the_stage_replaced_act_on_it() -> None:
+    config = wish('[keys]\nview.cluster = "f6"\nview.nodes = "f7"\nview.queue = "f8"\n')
+    async with starting(Playground(opened=OpenSession.open(DUEL, 1), config=config)) as d:
+        await d.press("f8")
+        assert d.focus == "queue" and "▸ m7" in d.text()
+        await d.press("f6")
+        assert d.focus == "stage" and "▸ m7" not in d.text() and "1 of 3 in flight" in d.text()
+        await d.press("f7", "enter")
+        assert "a1 at step 7" in d.text()
+    REMAPPED_KEYS.clear()
+
+
+@on_screen
+async def test_a_config_that_uses_tab_keeps_it_and_the_details_stay_reachable() -> None:
+    config = wish('[keys]\nrun.step = "tab"\n')
+    async with starting(Playground(opened=OpenSession.open(DUEL, 1), config=config)) as d:
+        await d.press("tab")
+        assert d.log()[-1] == "step" and not d.pane("queue") and "details" not in d.pane("keys")
+        await d.press("2")
+        assert "▸ m8" in d.pane("queue") and "what m8 would do" in d.text()
+        await d.press("6")
+        assert not d.pane("queue")
     REMAPPED_KEYS.clear()
 
 

@@ -19,11 +19,11 @@ def sign(d: Driver, step: int) -> str:
 async def test_the_causes_and_effects_of_the_selected_step_are_marked() -> None:
     async with playing(size=(120, 44)) as d:
         await d.press("space", "space", "space", "space")
-        assert not set("◆↑") & set(d.text())  # while the queue has focus
+        assert not set("◆↑") & set(d.pane("diagram"))  # while the stage has focus
         await d.press("3")
         assert "   8◆" in d.text()  # at once
-        await d.press("2")
-        assert not set("◆↑") & set(d.text())
+        await d.press("6")
+        assert not set("◆↑") & set(d.pane("diagram"))
         await d.press("3", "up", "up", "up")  # step 5: the first promise arrives
         signs = {n: sign(d, n) for n in range(2, 9)}
         assert signs == {2: "↑", 3: "·", 4: "·", 5: "◆", 6: "↓", 7: "↓", 8: "·"}
@@ -92,7 +92,7 @@ async def test_a_click_on_the_bar_below_the_diagram_travels() -> None:
         diagram = d.play.query_one(SpaceTime)
         await d.pilot.click(diagram, offset=(2, diagram.outer_size.height - 1))
         assert d.step == 0
-        assert "╰─●" in d.text().splitlines()[-4]
+        assert "╰─●" in d.pane("diagram").splitlines()[-1]
 
 
 @on_screen

@@ -36,7 +36,7 @@ async def test_the_first_entry_of_the_menu_teaches_each_action(size):
     ]
     async with starting(Playground(), size) as d:
         await d.press("enter")
-        narrator, taught = d.play.narrator, set()
+        narrator, taught = d.play.narrator, {"m"}
         for number, keys in enumerate(map(str.split, exercises), start=1):
             assert narrator.heading == f"tutorial · {number} of {len(exercises)}"
             assert f"Press {keys[0]} to" in d.text() and not read_completed()

@@ -113,7 +113,7 @@ def test_a_stopped_step_of_the_script_is_incomplete(tmp_path: Path) -> None:
 async def test_a_screen_below_a_long_run_may_be_resized() -> None:
     async with playing("detectors/heartbeat") as d:
         await d.press("space")
-        shown = d.play.query_one(Queue).flight
+        shown = d.play.selection.flight
         assert shown is not None
         await d.press("colon")
         await d.type("seed 7 random 1000000")
@@ -246,10 +246,10 @@ async def test_ten_thousand_messages_are_dropped_in_parts() -> None:
 
 @on_screen
 async def test_the_preview_is_not_refreshed_during_a_long_run() -> None:
-    async with playing("consensus/paxos") as d:
+    async with playing("consensus/paxos", details=True) as d:
         assert d.highlighted == "m1"
         d.session.say("deliver m1")  # as a part of a run does
         await d.press("1")
-        assert d.app.focused is not None and d.app.focused.id == "nodes"
+        assert d.play.selection.node == "a1"
         d.play.sync()
         assert d.highlighted == "m2"

@@ -27,7 +27,7 @@ async def test_typing_filters_and_enter_opens() -> None:
         await d.press("enter")
         await d.pilot.pause()
         assert d.where == "Play"
-        assert "narration · 1 of 11" in d.text()
+        assert " · 1 of 11" in d.text()
 
 
 @on_screen
@@ -78,9 +78,9 @@ async def test_a_session_is_left_for_the_menu_and_continued() -> None:
         await d.press("escape")
         await d.pilot.pause()
         assert d.where == "Play"
-        assert d.step == 8 and "narration · 2 of 11" in d.text()
+        assert d.step == 8 and " · 2 of 11" in d.text()
         await d.press("space")
-        assert "narration · 3 of 11" in d.text()
+        assert " · 3 of 11" in d.text()
 
 
 @on_screen

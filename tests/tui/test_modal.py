@@ -23,7 +23,7 @@ async def test_a_dialog_dismissed_twice_closes_once() -> None:
 
 @on_screen
 async def test_the_second_click_on_a_list_that_is_gone_delivers_nothing_below_it() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await d.press("space", "space")
         there, queue = d.step, d.play.query_one(Queue)
         x, y = queue.region.offset
@@ -33,3 +33,14 @@ async def test_the_second_click_on_a_list_that_is_gone_delivers_nothing_below_it
         assert d.step == there and d.highlighted == "m10"
         await d.pilot.double_click("#queue", offset=(10, 5))
         assert d.step == there + 1 and d.log()[-1] == "deliver m10"
+
+
+@on_screen
+async def test_the_second_click_on_a_list_that_is_gone_delivers_no_chip_below_it() -> None:
+    async with playing(until=2) as d:
+        there, stage = d.step, d.play.query_one("#stage")
+        x, y = d.find("Prepare (1,p2)")
+        place = x, y - stage.region.y, 0, 0, 1, False, False, False, x, y
+        stage.post_message(Click(stage, *place, chain=2))
+        await d.pilot.pause()
+        assert d.step == there and d.highlighted == "m10"

@@ -14,19 +14,12 @@ from playground.tui.widgets.queue import Queue
 from tests.tui.driver import Driver, on_screen, playing
 
 
-async def click_at(d: Driver, x: int, y: int) -> None:
-    """Click the widget at a screen position."""
-    widget, region = d.app.screen.get_widget_at(x, y)
-    await d.pilot.click(widget, offset=(x - region.x, y - region.y))
-    await d.pilot.pause()
-
-
 async def click_word(d: Driver, word: str, inside: Widget) -> None:
     """Click the first occurrence of a word within a widget."""
     region = inside.region
     for y, row in enumerate(d.text().splitlines()[region.y : region.bottom], start=region.y):
         if (x := row.find(word, region.x, region.right)) >= 0:
-            await click_at(d, x, y)
+            await d.click_at(x, y)
             return
     raise AssertionError(f"{word!r} is not on the screen:\n{d.text()}")
 
@@ -93,8 +86,7 @@ async def test_completions_are_taken_by_a_click() -> None:
 @on_screen
 async def test_a_double_click_on_the_narration_continues_the_script() -> None:
     async with playing() as d:
-        await d.pilot.double_click("#story", offset=(4, 2))
-        await d.pilot.pause()
+        await d.click("preempt each other", times=2)
         assert " · 1 of 11" in d.text()
 
 
@@ -136,11 +128,11 @@ async def test_clicks_on_the_choices_count_as_votes() -> None:
             places = {n: (left + x[len(x) // 2], top + y[0]) for y, x, n in narration.places() if y}
             assert set(places) == {1, 2, 3}, size
             for number in (2, 3, 3):
-                await click_at(d, *places[number])
+                await d.click_at(*places[number])
             assert lecture.narrator.votes == {2: 1, 3: 2}, size
             await d.press("space")  # once answered, a click advances
             step = d.step
-            await click_at(d, *places[2])
+            await d.click_at(*places[2])
             assert d.step > step
 
 

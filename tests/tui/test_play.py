@@ -102,7 +102,7 @@ async def test_an_undeliverable_message_stays_with_its_reason() -> None:
         await d.command("crash a1")
         text = d.text()
         assert re.search(r"Accept \(1,p1\) A +✖ a1 is down", text)
-        assert "cannot be delivered: a1 is down since step 8" in text
+        assert "cannot be delivered: a1 is down since step 8" in d.prose("effect")
         assert "a1 ✖ crashed" in text
         await d.press("tab")
         assert "⊘ Accept (1,p1) A" in d.text() and "It cannot arrive: a1 is down." in d.text()
@@ -216,7 +216,7 @@ async def test_one_key_returns_to_the_script_after_an_undo_or_a_detour() -> None
     async with playing() as d:
         await d.press("space", "u", "space")
         assert d.step == 7 and " · 1 of 11" in d.text()
-        assert "(7 steps)" in d.text()  # as if none had been undone
+        assert "ballot   ▸(1,p1)" in d.text()  # as if none of its steps had been undone
         await d.press("x", "s")
         assert "1 of 11 · off script" in d.text() and "B returns" in d.text()
         await d.press("B")
@@ -387,10 +387,10 @@ async def test_the_log_opens_at_its_end() -> None:
 
 
 @on_screen
-async def test_an_empty_queue_lists_the_timers_as_the_panes_do() -> None:
+async def test_an_empty_queue_lists_the_timers_as_the_cards_do() -> None:
     async with playing("detectors/fd_partition", details=True) as d:
         await d.press("space")
-        assert "fires a timer: p1 Beat at 10, p1 Check p2 at 12," in d.text()
+        assert "fires a timer: p1 Beat at 10, p1 Check p2 at 12," in d.prose("effect")
 
 
 @on_screen
@@ -425,6 +425,7 @@ async def test_the_steps_of_one_key_are_shown_one_by_one_until_another_key() -> 
         d.app.animation_level = "full"
         d.play.action_next()
         assert d.step == 7
-        await d.until(lambda: "a1 received Prepare (1,p1) from p1" in d.text())
+        await d.until(lambda: d.text().count("promised ▸(1,p1)") == 1)
+        assert "Accept" not in d.text()
         await d.press("enter")
         assert d.log()[-1] == "deliver m7" and "a1 received Accept (1,p1) A from p1" in d.text()

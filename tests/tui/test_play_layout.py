@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
 
-from playground.tui.widgets.nodes import Nodes
-from playground.views.pictures import is_truncated
 from tests.tui.driver import DUEL, on_screen, playing
 
 HOSTILE = r"""
@@ -27,13 +26,9 @@ do = [
 
 
 @on_screen
-async def test_on_80x24_the_narration_comes_first_and_verdicts_are_always_visible() -> None:
+async def test_on_80x24_the_narration_comes_first_and_the_verdict_is_always_visible() -> None:
     async with playing(size=(80, 24), until=None) as d:
-        for sight in (
-            "p2's Prepares arrive first",
-            "a3 acceptor",
-            "▸ m7",
-        ):
+        for sight in ("p2's Prepares arrive first", "a3 acceptor", "1 of 6 in flight"):
             assert sight in d.text()
         for key, sight in (
             ("1", "p1 proposer"),
@@ -42,14 +37,7 @@ async def test_on_80x24_the_narration_comes_first_and_verdicts_are_always_visibl
             ("4", "p2's Prepares arrive first"),
         ):
             await d.press(key)
-            text = d.text()
-            assert sight in text
-            assert (
-                "✓ agreement" in text.lower() and "last: deliver m15" in text and "? help" in text
-            )
-        await d.pilot.click("#tabs", offset=(3, 0))
-        await d.pilot.pause()
-        assert "╭▶p1 proposer" in d.text()
+            assert all(part in d.text() for part in (sight, "✓ safe so far", "step 14", "? help"))
 
 
 @on_screen
@@ -58,22 +46,16 @@ async def test_on_120x40_everything_is_visible_at_once() -> None:
         await d.press("space")
         text = d.text()
         for sight in (
-            "╭ a3 acceptor",
+            "a3 acceptor",
             "in flight",
-            "would do",
-            "narration · 1 of 11",
+            "a1 would set",
+            " · 1 of 11",
+            "ballots",
             "space-time",
         ):
             assert sight in text
         for row in text.splitlines():
             assert len(row) == 120
-
-
-@on_screen
-async def test_on_200x60_the_log_stands_beside_the_diagram() -> None:
-    async with playing(size=(200, 60)) as d:
-        await d.press("space")
-        assert "> deliver Prepare p1>*" in d.text() and "space-time" in d.text()
 
 
 @on_screen
@@ -91,7 +73,7 @@ async def test_below_60x16_a_message_replaces_the_screen_until_it_is_enlarged() 
         assert "50x12 is too small; enlarge the terminal to 60x16." in d.text()
         await d.pilot.resize_terminal(120, 40)
         await d.pilot.pause()
-        assert "╭ p1 proposer" in d.text()
+        assert "p1 proposer" in d.text()
 
 
 @pytest.mark.parametrize("size", [(60, 16), (99, 29), (100, 30), (159, 45), (300, 100)])
@@ -101,7 +83,7 @@ async def test_the_screen_works_at_any_size(size: tuple[int, int]) -> None:
         for _ in range(3):
             d.play.action_next()
         await d.press("f", "escape", "o", "escape")
-        assert "narration" in d.text() or "[2 Queue]" in d.text()
+        assert "p1" in d.pane("stage") and "either" in d.pane("prompt")
 
 
 @on_screen
@@ -111,21 +93,18 @@ async def test_sixteen_nodes_fit(home: Path) -> None:
     async with playing("many.toml") as d:
         assert all(f" a{n} acceptor" in d.text() for n in range(1, 15))
         await d.command("ask p1 Propose value=A")
-        assert "▸ballot (1,p1)" in d.text()
-        nodes = d.play.query_one(Nodes)
-        assert nodes.scrollbar_size_vertical == 0
+        assert "ballot▸(1,p1)" in d.text()
+        assert "more nodes" not in d.text()
         await d.pilot.resize_terminal(60, 16)
         await d.press("1")
-        assert "a14" not in d.text() and nodes.scrollbar_size_vertical == 1  # there is more below
-        await d.press("L")
-        assert "ask p1 Propose" in d.text() and "✓ agreement" in d.text().lower()  # below the nodes
+        assert "a2-a14" in d.text()  # equal nodes share a card
 
 
 @on_screen
 async def test_fifty_nodes_leave_room_for_the_queue_and_on_request_the_diagram(home: Path) -> None:
     lines = ['title = "Many"', 'protocol = "consensus/paxos"', "[setup]", "acceptors = 48"]
     (home / "many.toml").write_text("\n".join(lines), encoding="utf-8")
-    async with playing("many.toml") as d:
+    async with playing("many.toml", details=True) as d:
         assert d.play.query_one("#queue").size.height >= 7
         await d.press("3")
         assert d.play.query_one("#diagram").size.height >= 7
@@ -149,15 +128,15 @@ async def test_markup_and_escape_codes_are_shown_literally(home: Path) -> None:
 
 @on_screen
 async def test_states_are_not_shown_by_colour_alone() -> None:
-    async with playing(DUEL) as d:
+    async with playing(DUEL, details=True) as d:
         await d.press("space")
-        assert "▸promises 2/2" in d.text()  # changed
+        assert "promises ▸2/2" in d.text()  # changed
         assert "▸ m7" in d.text()  # highlighted
         assert "■" in d.text()  # on disk
         await d.command("crash a1")
+        await d.press("tab")
         text = d.text()
-        assert "a1 acceptor ✖ DOWN" in text and "┊" in text  # down
-        assert "just now" in text
+        assert "a1 ✖ crashed" in text and "┊" in text  # down
 
 
 @on_screen
@@ -184,28 +163,28 @@ async def test_the_focus_survives_resizing() -> None:
         await d.press("space", "3")
         await d.pilot.resize_terminal(80, 24)
         await d.pilot.pause()
-        assert "[3 Diagram]" in d.text() and d.play.query_one("#diagram").has_focus
+        assert not d.pane("diagram") and d.focus == "stage"  # never a pane that is gone
         await d.press("2")
         for size in ((50, 12), (120, 40), (50, 12), (80, 24)):
             await d.pilot.resize_terminal(*size)
             await d.pilot.pause()
-        assert "[2 Queue]" in d.text() and d.play.query_one("#queue").has_focus
+        assert "▸ m7" in d.text() and d.play.query_one("#queue").has_focus
         await d.press("enter")
         assert d.log()[-1] == "deliver m7"
 
 
 @on_screen
 async def test_the_protocol_name_is_omitted_if_it_does_not_fit_in_the_title() -> None:
-    async with playing("synchronous/om1_n4_commander", (80, 24)) as d:
+    async with playing("synchronous/om1_n4_commander", (70, 24), details=True) as d:
         title = d.text().splitlines()[0]
-        assert title.startswith(" An equivocating commander  ") and "byzantine 0/1" in title
-    async with playing("synchronous/om1_n4_commander", (160, 40)) as d:
+        assert title.startswith(" An equivocating commander · 0 of 11  ")
+    async with playing("synchronous/om1_n4_commander", (160, 40), details=True) as d:
         assert " · synchronous/" in d.text().splitlines()[0]
 
 
 @on_screen
 async def test_a_question_is_read_with_all_its_choices_beside_the_preview() -> None:
-    async with playing("consensus/omega_heartbeats") as d:
+    async with playing("consensus/omega_heartbeats", details=True) as d:
         await d.press("space", "space")
         playback = d.play.opened.playback
         assert playback is not None
@@ -219,23 +198,21 @@ async def test_a_question_is_read_with_all_its_choices_beside_the_preview() -> N
 
 
 @on_screen
-async def test_the_diagram_is_beside_the_queue_if_its_lanes_fit() -> None:
+async def test_the_diagram_is_beside_the_picture_if_its_lanes_fit() -> None:
     async with playing(until=None) as d:
-        panes = [d.play.query_one(f"#{name}") for name in ("queue", "effect", "diagram")]
-        for size, beside in (((120, 40), True), ((200, 60), True), ((110, 50), False)):
+        picture, diagram = (d.play.query_one(f"#{name}") for name in ("picture", "diagram"))
+        for size, beside in (((120, 40), True), ((200, 60), True), ((90, 50), False)):
             await d.pilot.resize_terminal(*size)
             await d.pilot.pause()
-            assert (panes[0].region.y == panes[2].region.y) == beside
-            assert all(pane.parent.region.contains_region(pane.region) for pane in panes)
-    async with playing("raft") as d:
-        assert d.play.query_one("#diagram").region.width == 120
+            assert (picture.region.y == diagram.region.y) == beside
+            assert "a3" in d.pane("diagram") and "quorum" in d.pane("picture")
 
 
 @on_screen
-async def test_the_end_of_a_round_marks_no_node_and_a_forged_value_has_a_colour() -> None:
+async def test_the_end_of_a_round_marks_its_changes_and_a_forged_value_has_a_colour() -> None:
     async with playing("om1_n4_commander", until=None) as d:
         await d.command("tick")
-        assert "just now" not in d.text() and "▸r" in d.text()
+        assert re.search(r"round +▸", d.text())
     async with playing("om1_n3", until=5) as d:
         assert d.play.hues.paint((("RETREAT", ""),)) == (("RETREAT", "hue2"),)
         assert "excludes 1 traitor (it allows none here)" in d.text()
@@ -244,10 +221,12 @@ async def test_the_end_of_a_round_marks_no_node_and_a_forged_value_has_a_colour(
 @on_screen
 async def test_a_truncated_picture_is_shown_in_full_by_its_key() -> None:
     async with playing("px_colo_happy", until=2) as d:
+        await d.pilot.resize_terminal(80, 24)
+        assert "quorum" not in d.text() or "5 shows all" in d.text()
         await d.press("5")
-        assert not is_truncated(d.play.query_one("#picture").whole) and "narration" in d.text()
+        assert "quorum" in d.text() and "5 shows all" not in d.text()
         await d.press("escape")
-        assert d.play.query_one(Nodes).display
+        assert d.pane("stage")
 
 
 @on_screen

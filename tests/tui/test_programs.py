@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterator
 
 import pytest
@@ -28,14 +29,27 @@ def allowed() -> Iterator[None]:
 async def test_a_node_shows_its_log_and_looking_around_starts_no_process() -> None:
     async with playing(BUGGY) as d:
         await d.press("enter")
-        assert "has [1]" in d.text() and "gossip message 1" in d.text()
+        assert re.search(r"log +▸has \[1\]", d.text()) and "gossip message 1" in d.text()
         before = counts(d.session)
         await d.press("down", "down", "f", "escape", "u")
-        assert "has [1]" not in d.text()
+        assert not re.search(r"log +▸?has", d.text())
         assert counts(d.session) == before
         for line in ("redo", "drop gossip n0>n1", "finish"):
             await d.command(line)
         assert [broken.property for broken in d.session.state.broken] == ["converged"]
+
+
+@on_screen
+async def test_a_program_plays_on_the_stage_and_in_the_details() -> None:
+    async with playing(BUGGY) as d:
+        assert "c0 → n0" in d.pane("stage") and "n0 runs a program" in d.pane("stage")
+        await d.press("enter")
+        await d.press("right", "enter")
+        assert d.session.last().dst == "n2"
+        await d.click("n2", nth=1, times=2)
+        assert "n2 at step 3" in d.text() and "log, newest first" in d.text()
+        await d.press("escape", "tab")
+        assert "n0 > n1" in d.pane("queue")
 
 
 @pytest.mark.slow

@@ -112,15 +112,15 @@ def test_a_narrow_row_abbreviates_its_flags_and_keeps_its_count() -> None:
 @on_screen
 async def test_a_truncated_message_is_shown_in_full_in_the_preview() -> None:
     async with playing("consensus/paxos", details=True) as d:
-        await d.command("forge Accept p1>a2 n=(9,p1) value=something_longer")
+        await d.command("forge Accept p1>a2 n=(9,p1) value=something_longer_than_a_row")
         assert "= Prepare" not in d.text()
         await d.press("end")
-        assert "= Accept p1>a2 n=(9,p1) value=something_longer" in d.text()
+        assert "= Accept p1>a2 n=(9,p1) value=something_longer_than_a_row" in d.prose("effect")
 
 
 @on_screen
 async def test_marked_messages_are_dropped_and_restored_together() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await both(d)
         await d.press("asterisk", "down", "asterisk")  # m7 and m9
         assert "2 marked" in d.text()
@@ -146,7 +146,7 @@ async def test_all_that_fit_are_marked_and_held_by_two_keys() -> None:
 
 @on_screen
 async def test_messages_steps_and_nodes_are_copied_as_they_can_be_typed() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await both(d)
         await d.press("Y")
         assert d.app.clipboard == "Accept p1>a1 n=(1,p1) value=A"
@@ -154,7 +154,7 @@ async def test_messages_steps_and_nodes_are_copied_as_they_can_be_typed() -> Non
         assert d.app.clipboard == "\n".join(f"Accept p1>a{n} n=(1,p1) value=A" for n in (2, 3))
         await d.press("3", "3", "Y")  # the first 3 answers the open question
         assert d.app.clipboard == "ask p2 Propose value=B"
-        await d.press("1", "Y")
+        await d.press("1", "home", "1", "left", "left", "Y")
         assert "p1.phase = accept" in d.app.clipboard.splitlines()
 
 

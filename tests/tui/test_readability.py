@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from playground.catalog import scenarios
@@ -13,8 +15,6 @@ from playground.tui.dialogs.pages import node_page
 from playground.tui.gestures import step_show
 from playground.tui.session.narrator import format_sources
 from playground.tui.widgets.large_pictures import draw_large_pictures
-from playground.tui.widgets.nodes import Nodes
-from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.hues import Hues
 from tests.helpers import played
@@ -25,43 +25,36 @@ PBFT = "byzantine/pbft_prepared_survives"
 
 
 @on_screen
-async def test_clients_are_smaller_than_servers_and_the_title_keeps_its_room() -> None:
-    async with playing(PBFT, (100, 40), until=3) as d:
-        at = {pane.view.pid: pane.region for pane in d.play.query_one(Nodes).panes}
-        assert at["c1"].y == at["c2"].y < at["r0"].y == at["r3"].y
-        assert at["c1"].height < at["r0"].height
+async def test_all_clients_and_servers_are_shown_and_the_title_keeps_its_room() -> None:
+    async with playing(PBFT, (100, 40), until=3, details=True) as d:
+        assert {*d.session.world.nodes} <= {*d.pane("stage").split()}
         assert d.text().startswith(f" {d.play.opened.title}")
         await d.pilot.resize_terminal(200, 60)
-        c1, *_, r3 = d.play.query_one(Nodes).panes
-        assert c1.region.width < r3.region.width and "faulty 1/1" in d.text()
+        assert "faulty 1/1" in d.text()
 
 
 @on_screen
 async def test_messages_that_can_not_arrive_come_last() -> None:
     async with playing("consensus/paxos") as d:
-        queue = d.play.query_one(Queue)
         for command, order in ("crash a1", "m2 m3 m1"), ("recover a1", "m1 m2 m3"):
             d.play.gestures.commands.act(command)
-            assert [queue.state.flights[key].name for key in queue.keys] == order.split()
+            assert d.listed == order.split()
             assert d.highlighted == "m1"
 
 
 @on_screen
 async def test_a_full_link_leaves_room_for_the_message_and_a_long_reason_is_whole() -> None:
-    async with playing("substrate/ring_deadlock", PROJECTOR, until=3) as d:
+    async with playing("substrate/ring_deadlock", PROJECTOR, until=3, details=True) as d:
         assert "p1 > p2" in d.text() and "p2>p3 full" in d.text()
         assert d.session.state.broken[0].why in " ".join(d.text().split())
         await d.press("L")
-        assert "[a to p3]" in d.text() and "p1 router" not in d.text()  # no empty panes
+        assert "[a to p3]" in d.text()
 
 
 @on_screen
-async def test_a_pane_counts_signatures_towards_a_quorum() -> None:
+async def test_a_card_counts_signatures_towards_a_quorum() -> None:
     async with playing("byzantine/pbft_equivocate", (200, 60), until=2) as d:
-        panes = d.play.query_one(Nodes).panes
-        assert "prepares 1/2" in "".join(
-            plain_text(panes[-1].line(y)) for y in range(panes[-1].count())
-        )
+        assert re.search("prepares +▸?1/2", d.pane("stage"))
 
 
 @on_screen
@@ -73,11 +66,10 @@ async def test_a_long_log_shows_its_end_and_says_that_there_is_more() -> None:
 
 
 @on_screen
-async def test_a_lecture_has_the_picture_in_the_place_of_crowded_panes() -> None:
+async def test_a_lecture_has_the_picture_below_a_crowded_stage() -> None:
     async with playing(PBFT, PROJECTOR, until=3) as d:
         await d.press("L")
-        assert "write B by c1 ✓" in d.text() and "r0 ✖ down" in d.text()
-        assert "r1 replica" not in d.text()
+        assert "write B by c1 ✓" in d.text() and "r0 ✖ crashed" in d.text()
 
 
 @on_screen
@@ -134,6 +126,6 @@ def test_only_sources_that_readers_can_find_are_shown() -> None:
 
 
 @on_screen
-async def test_a_violated_property_is_shown_by_label_and_name() -> None:
+async def test_a_violated_property_is_shown_by_its_label() -> None:
     async with playing("ring_deadlock", until=3) as d:
-        assert "DEADLOCK FREEDOM (no_deadlock) is violated" in d.text()
+        assert "Deadlock freedom is violated" in d.text()

@@ -254,7 +254,7 @@ async def test_a_showpiece_outside_the_model_says_so_and_can_be_undone() -> None
         await d.press("enter")
         for _ in range(14):
             await d.press("space")
-        assert "VALIDITY is violated" in d.text()
+        assert "Validity is violated" in d.text()
         assert {"corrupt l2 turncoat", "corrupt l3 turncoat"} <= {*d.log()}
         for _ in range(14):
             await d.press("u")
@@ -267,7 +267,7 @@ async def test_a_showpiece_outside_the_model_says_so_and_can_be_undone() -> None
 @with_valence
 @on_screen
 async def test_the_valence_is_computed_in_idle_time() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await d.until(lambda: "bivalent A|B" in d.text())
         while "p1 learned" not in d.text() and d.play.opened.scripted:
             await d.press("space")
@@ -278,7 +278,7 @@ async def test_the_valence_is_computed_in_idle_time() -> None:
 @with_valence
 @on_screen
 async def test_the_valence_does_not_answer_a_question_of_the_script() -> None:
-    async with playing() as d:
+    async with playing(details=True) as d:
         await d.press("space", "space")
         await d.until(lambda: "bivalent A|B" in d.text())
         await d.press("space")
@@ -305,7 +305,7 @@ async def test_no_valence_is_computed_during_a_long_run() -> None:
 @with_valence
 @on_screen
 async def test_only_agreement_protocols_have_a_valence() -> None:
-    async with playing(echo.__file__) as d:
+    async with playing(echo.__file__, details=True) as d:
         await asyncio.sleep(3 * IDLE_SECONDS)
         assert "valence" not in str(d.play.query_one(PropertyBar)._valence)
         assert d.play.gestures.valence._worker.pid is None

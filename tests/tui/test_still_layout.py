@@ -1,18 +1,18 @@
-"""The queue never moves during a session, and what must be read is in view."""
+"""The cards never move during a script, and what must be read is in view."""
 
 from itertools import combinations, product
 from zlib import crc32
 
 import pytest
-from textual.geometry import Region
 
 from playground.catalog import comparisons, scenarios
+from playground.text.styled_text import plain_text
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground
-from playground.tui.screens.play_plan import LayoutChoices, SpaceNeeds, compact_plan, full_plan
 from tests.tui.driver import on_screen, playing, starting
 
 SIZES = [(120, 40), (80, 24)]
+PANES = "queue", "diagram", "story", "picture", "stage", "stage"
 SAMPLE = [
     case for case in product(scenarios.names(), SIZES) if crc32(repr(case).encode()) % 12 == 0
 ]
@@ -21,73 +21,62 @@ SAMPLE = [
 
 async def check_script(name, size):
     async with playing(name, size) as d:
-        queue, narration = d.play.query_one("#queue"), d.play.query_one("#story")
-        place = queue.region.offset, queue.region.width
-        while d.play.opened.scripted or d.play.narrator.open:
+        stage, narrator = d.play.query_one("#stage"), d.play.narrator
+        place = stage.region.offset, stage.region.width
+        while d.play.opened.scripted or narrator.open:
             await d.press("space")
             await d.until(lambda: d.where == "Play")
-            assert (queue.region.offset, queue.region.width) == place and queue.rows > 0
-            whole = (
-                narration.count_lines(d.play.narrator.required_lines(), narration.columns)
-                <= narration.rows
-            )
-            assert narration.display and (whole or (size[1] < 30 and "↓ more" in d.text()))
-            if d.play.narrator.question and d.play.narrator.answered:
-                assert "✓ " in "".join(d.text().splitlines()[2 : narration.region.bottom])
+            assert (stage.region.offset, stage.region.width) == place and stage.rows > 0
+            shown = "".join(f"{d.prose('story')}{d.prose('prompt')}".split())
+            _, text, prompt = narrator.page()
+            whole = all("".join(plain_text(each).split()) in shown for each in (*text, *prompt))
+            assert whole or (size[1] < 30 and "↓ more" in d.text())
+            if narrator.question and narrator.answered:
+                assert "✓ " in d.pane("prompt")
 
 
 @pytest.mark.parametrize("size", SIZES)
 @pytest.mark.parametrize("name", ["om1_n4_commander", "pbft_equivocate"])
 @on_screen
-async def test_space_never_moves_the_queue(name, size):
+async def test_space_never_moves_the_stage(name, size):
     await check_script(name, size)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "size"), SAMPLE)
 @on_screen
-async def test_space_never_moves_the_queue_across_the_catalog(name, size):
+async def test_space_never_moves_the_stage_across_the_catalog(name, size):
     await check_script(name, size)
 
 
-@pytest.mark.parametrize(("columns", "rows"), [(60, 11), (80, 19), (100, 25), (120, 35), (200, 55)])
-def test_panes_tile_the_screen_and_no_tab_or_narration_moves_the_queue(columns, rows):
-    area, planner = Region(0, 0, columns, rows), compact_plan if columns < 100 else full_plan
-    tabs = ("nodes", "queue", "diagram", "story", "picture", "cluster")
-    for nodes, longest in product((1, 5, 50), (None, lambda _: 9)):
-        needs = SpaceNeeds(nodes, longest, lambda _, most, n=nodes: min(n + 3, most), 8, 55)
-        queues = set()
-        for tab, narration in product(tabs, (None, lambda _: 4, lambda _: 90)):
-            companion = "cluster" if tab == "cluster" else "picture"
-            plan = planner(area, needs, LayoutChoices(tab, narration, companion))
-            assert tab in plan and all(r.area and area.contains_region(r) for r in plan.values())
-            assert not any(a.intersection(b).area for a, b in combinations(plan.values(), 2))
-            assert sum(region.area for region in plan.values()) == area.area
-            queues.add(plan["queue"])
-        assert len(queues) == 1
-
-
-def test_nodes_that_scroll_anyway_leave_room_for_the_diagram():
-    needs = SpaceNeeds(50, None, lambda _, most: min(25, most), 0, 55)
-    plan = full_plan(Region(0, 0, 120, 35), needs, LayoutChoices("cluster", None, "cluster"))
-    assert plan["diagram"].height >= 8 and plan["nodes"].height >= 4
+@on_screen
+async def test_panes_never_overlap_or_leave_the_screen_and_each_key_shows_its_pane():
+    async with playing(until=3) as d:
+        await d.press("space")  # a question or a narration below the stage
+        for size in (60, 16), (80, 24), (100, 30), (200, 60):
+            await d.pilot.resize_terminal(*size)
+            for key, name in zip("234561", PANES, strict=True):
+                await d.press("escape", key)
+                plan, area = d.play.panes.plan, d.play.query_one("Tiles").region.reset_offset
+                assert d.focus == name and all(map(area.contains_region, plan.values()))
+                assert not any(a.intersection(b).area for a, b in combinations(plan.values(), 2))
 
 
 @on_screen
-async def test_a_key_for_messages_reveals_the_queue():
+async def test_a_key_for_messages_reveals_them():
     async with playing("raft", (80, 24)) as d:
         assert "d duplicate" in d.text().splitlines()[-1]
-        await d.press("space", "6", "M")
-        assert "src > dst" not in d.text()
+        await d.press("space", "5")
+        assert "RequestVote" not in d.text()
         await d.press("d")
-        assert "m1'" in d.text() and "src > dst" in d.text()
+        assert "‶ Request" in d.pane("stage")
 
 
 @on_screen
 async def test_the_code_trace_of_a_past_step_is_reachable_on_80x24():
     async with playing(size=(80, 24), until=1) as d:
-        await d.press("3", "M", "tab", "end")
-        assert d.app.focused.id == "moment" and "self." in d.text()
+        await d.press("3", "shift+tab", "end")
+        assert d.focus == "effect" and "self." in d.text()
 
 
 @on_screen

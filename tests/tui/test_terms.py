@@ -42,12 +42,13 @@ async def test_a_click_explains_a_term_and_its_example_leaves_the_session_as_it_
 @on_screen
 async def test_the_bars_explain_their_terms() -> None:
     async with playing(until=11) as d:
-        await click_word(d, "assumptions", d.play.query_one("#title"))
-        assert "The run contains an action that the model" in d.text()
-        await d.press("escape")
-        await d.until(lambda: "livelock" in d.text())
+        await d.until(lambda: "livelock" in d.pane("verdicts"))
         await click_word(d, "livelock", d.play.query_one("#verdicts"))
         assert "Nodes keep exchanging messages" in d.text()
+        await d.press("escape")
+        await d.command("forge Decide p1>a1 value=A")
+        await click_word(d, "assumption", d.play.query_one("#title"))
+        assert "The run contains an action that the model" in d.text()
 
 
 @on_screen

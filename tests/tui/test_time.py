@@ -67,11 +67,11 @@ async def test_the_history_shows_each_branchs_first_command_and_the_current_step
 async def test_a_command_that_takes_no_step_leaves_the_marks_of_the_last_one() -> None:
     async with playing() as d:
         await d.press("space", "space", "space")  # of which the last only asks
-        assert "▸value    B" in d.text() and "just now" in d.text()
+        assert "value    ▸B" in d.text()
         await d.press("space")  # the answer
-        assert "▸value    B" in d.text() and "just now" in d.text()
+        assert "value    ▸B" in d.text()
         await d.command("bookmark here")
-        assert "▸value    B" in d.text()
+        assert "value    ▸B" in d.text()
 
 
 @pytest.mark.usefixtures("short_parts")

@@ -19,7 +19,7 @@ GOAL = PropertyRow("done", (), True, "open", "", label="Obstruction-free Termina
 
 def bar(columns: int, *rows: PropertyRow) -> str:
     widget = PropertyBar()
-    widget._rows = rows
+    widget._rows, widget._complete = rows, True
     return " ".join(" ".join(map(plain_text, widget.draw(columns))).split())
 
 
@@ -35,19 +35,19 @@ def test_a_label_is_shown_unless_it_repeats_the_name(name: str, label: str, titl
     assert full_title(name, label) == title
 
 
-def test_the_verdict_bar_shows_labels_if_they_fit_and_names_otherwise() -> None:
+def test_the_verdict_bar_gives_a_property_one_name_at_every_size() -> None:
     assert bar(80, COMPLETE, GOAL) == "✓ Leader Completeness … Obstruction-free Termination: open"
-    assert bar(50, COMPLETE, GOAL) == "✓ has_all … done open"
+    assert bar(56, COMPLETE, GOAL) == "✓ Leader Completeness … Obstruction-free Termination"
 
 
-def test_a_violation_gives_the_label_and_the_name() -> None:
+def test_a_violation_gives_the_label() -> None:
     violated = replace(COMPLETE, word="violated", step=3, why="p1 lacks slot 1")
-    assert "LEADER COMPLETENESS (has_all) is violated since step 3" in bar(80, violated)
+    assert "Leader Completeness is violated since step 3" in bar(80, violated)
 
 
 def test_a_negative_title_is_quoted_in_a_violation() -> None:
     violated = PropertyRow("no_gaps", (), False, "violated", "", step=3, why="slot 1 is empty")
-    assert '"NO GAPS" is violated' in bar(80, violated)
+    assert '"no_gaps" is violated' in bar(80, violated)
 
 
 def test_the_verdict_page_and_the_search_form_give_the_label_and_the_name() -> None:

@@ -250,8 +250,8 @@ def test_the_diagram_draws_arrivals_losses_crashes_and_cuts() -> None:
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     drawn = [plain_text(diagram_line(lanes, step_log[n], 5)) for n in range(1, 6)]
     assert drawn[0].split() == ["1", "●", "Propose", "A", *"││││", "sends", "m1", "m2", "m3"]
-    assert "├─────────────┼────────m1──▶●" in drawn[1] and drawn[1].endswith("sends m4")
-    assert "m2──× │" in drawn[2]
+    assert "├─────────────┼───Prepare──▶●" in drawn[1] and drawn[1].endswith("sends m4")
+    assert "Prepare──× │" in drawn[2]
     assert "✖ crash" in drawn[3]
     assert "═╪═" in drawn[4] and "◀ now" in drawn[4]
 
@@ -275,8 +275,8 @@ def test_message_actions_keep_the_lane_of_a_crashed_node_dashed() -> None:
     session = paxos("ask p1 Propose value=A", "crash p1", "crash a1", "hold m1", "drop m1")
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     hold, drop = (plain_text(diagram_line(lanes, step_log[n], 0)) for n in (4, 5))
-    assert hold.split()[1:4] == ["┊", "hold", "m1"]
-    assert drop.split()[1].startswith("├") and "m1──× ┊" in drop
+    assert hold.split()[1:4] == ["┊", "hold", "│"] and "m1" in hold
+    assert drop.split()[1].startswith("├") and "Prepare──× ┊" in drop
 
 
 def test_a_crash_during_a_step_is_drawn_where_it_happens() -> None:
@@ -285,7 +285,7 @@ def test_a_crash_during_a_step_is_drawn_where_it_happens() -> None:
     planned, _, crashed = (plain_text(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3))
     assert "✂ crash" in planned and "✖" not in planned
     assert summarize_step(step_log[1].event) == "a1 will crash during its next step"
-    assert "m1──▶✖" in crashed and "a1 crashed in the middle of this step" in crashed
+    assert "Prepare──▶✖" in crashed and "a1 crashed in the middle of this step" in crashed
 
 
 def test_a_step_that_is_cut_short_afterwards_is_not_reported_twice() -> None:
@@ -300,10 +300,10 @@ def test_in_a_narrow_diagram_a_note_follows_the_last_symbol() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m3", "crash a3")
     step_log, pids = StepLog(session), session.world.rules.pids
     wide, narrow = (Lanes.fit(pids, columns) for columns in (120, 80))
-    for n, ends in ((1, "│  ask p1 "), (2, "▶●  Prepare "), (3, "✖ crash  crash a3")):
+    for n, ends in ((1, "│  ask p1 "), (2, "▶●  m3 Prepare "), (3, "✖ crash  crash a3")):
         assert ends in plain_text(diagram_line(narrow, step_log[n], 0))
     rows = [plain_text(diagram_line(wide, step_log[n], 0)) for n in (1, 2, 3)]
-    notes = zip(rows, ("sends m1", "Prepare", "crash a3"), strict=True)
+    notes = zip(rows, ("sends m1", "m3 Prepare", "crash a3"), strict=True)
     assert len({row.index(note) for row, note in notes}) == 1  # all in one column
 
 

@@ -16,4 +16,5 @@ async def test_faults_show_in_the_title_and_on_the_stage_until_undone(size):
             assert all(part in d.pane("stage") for part in ("cut off", "║", "p3 ✖ crashed"))
             await d.press("tab")
         await d.press("u", "u")
-        assert not any(part in d.text() for part in ("cut off", "║", "p3 ✖", "p3 down"))
+        assert not any(part in d.text() for part in ("cut off", "p3 ✖", "p3 down"))
+        assert "║" not in d.pane("stage")
