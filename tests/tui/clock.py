@@ -79,12 +79,12 @@ async def idle(*_: float) -> None:
     Replaces Textual's function, which measures CPU use: on a busy machine it mistakes a descheduled
     process for an idle one, and on an idle machine it sleeps needlessly.
     """
-    await _run_ready_tasks()
+    await run_ready_tasks()
     for _timer in range(MOST):
         if (pause := _next_timer(asyncio.get_running_loop())) > SOON:
             break
         clock.now += pause
-        await _run_ready_tasks()
+        await run_ready_tasks()
 
 
 _advance = LongTask._advance
@@ -102,7 +102,7 @@ def _select_on_the_clock(selector: DefaultSelector, timeout: float | None = None
 
 async def _wait_for_busy_widgets(pilot: Pilot[Any], timeout: float = 150) -> bool:
     """Skip Textual's costly round of messages to all widgets if each is waiting for a message."""
-    await _run_ready_tasks()
+    await run_ready_tasks()
     app = pilot.app
     widgets = app.screen.walk_children(with_self=True) if app.screen_stack else []
     if all(each._message_queue.ready_event._waiters for each in (app, *widgets)):
@@ -110,7 +110,8 @@ async def _wait_for_busy_widgets(pilot: Pilot[Any], timeout: float = 150) -> boo
     return await _wait_for_screen(pilot, timeout)
 
 
-async def _run_ready_tasks() -> None:
+async def run_ready_tasks() -> None:
+    """Run the event loop without letting time pass."""
     ready = vars(asyncio.get_running_loop())["_ready"]
     await asyncio.sleep(0)
     while ready:

@@ -24,7 +24,10 @@ async def test_an_invalid_command_stays_open_for_correction() -> None:
 async def test_an_incomplete_command_gets_a_suggestion_for_this_protocol() -> None:
     async with playing("commit/two_phase_commit") as d:
         for said, more in (("fire c", "VoteTimeout"), ("deliver Prepare", "c>p1")):
-            assert d.play.gestures.commands.execute(said) == f"{said!r} is incomplete; try '{said} {more}'"
+            assert (
+                d.play.gestures.commands.execute(said)
+                == f"{said!r} is incomplete; try '{said} {more}'"
+            )
 
 
 @on_screen

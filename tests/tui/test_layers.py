@@ -8,7 +8,9 @@ from tests.tui.driver import on_screen, playing
 
 @on_screen
 async def test_the_queue_shows_which_layer_a_message_is_for() -> None:
-    async with playing(str(ROOT / "tests/protocol/examples/slots.py"), (120, 50), details=True) as d:
+    async with playing(
+        str(ROOT / "tests/protocol/examples/slots.py"), (120, 50), details=True
+    ) as d:
         d.session.say("ask p1 Append slot=3 value=a")
         d.session.say("ask p1 Append slot=4 value=a")
         d.play.sync()

@@ -1,10 +1,10 @@
 """Large letters never push the protocol off a lecture's screen."""
 
 import pytest
+from playground.tui.screens.lecture_layout import EVENT_ROWS
 
 from playground.catalog import comparisons, scenarios
 from playground.tui.app import Playground, open_comparison
-from playground.tui.screens.lecture_layout import EVENT_ROWS
 from tests.tui.driver import on_screen, playing, starting
 
 SIZES = [(100, 30), (120, 40)]

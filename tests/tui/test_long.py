@@ -24,7 +24,6 @@ from playground.tui.dialogs.long_run_screen import LongRunScreen
 from playground.tui.dialogs.pick_screen import Item, PickScreen
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.prose import Log
-from playground.tui.widgets.queue import Queue
 from tests.helpers import ROOT
 from tests.tui.driver import on_screen, playing, starting
 

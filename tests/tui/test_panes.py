@@ -184,5 +184,3 @@ async def test_a_page_is_copied_whole() -> None:
         assert "phase" in copied and "accept" in copied and "copied: " in d.notices()
         await d.press("escape", "o", "y")
         assert "At most one value is ever chosen" in d.app.clipboard
-
-

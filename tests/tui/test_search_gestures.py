@@ -298,7 +298,12 @@ async def test_no_valence_is_computed_during_a_long_run() -> None:
         await d.until(lambda: d.where == "LongRunScreen")
         await asyncio.sleep(3 * IDLE_SECONDS)
         await d.press("escape")
-        await d.until(lambda: d.where == "Play" and d.play.gestures.valence._here in d.play.gestures.valence._known)
+        await d.until(
+            lambda: (
+                d.where == "Play"
+                and d.play.gestures.valence._here in d.play.gestures.valence._known
+            )
+        )
         assert {step for _, step in d.play.gestures.valence._known} <= {began - 1, began, d.step}
 
 

@@ -74,7 +74,9 @@ async def test_no_key_or_command_searches_in_an_unsolved_challenge():
             await d.press(ask)
             assert SOLVERS_OFF in d.notices() and d.where == "Play"
         d.play.gestures.commands.execute("run bivalent 1\nrun bivalent 1")
-        assert d.step == step and not d.play.gestures.searching.under_way and "valence" not in d.text()
+        assert (
+            d.step == step and not d.play.gestures.searching.under_way and "valence" not in d.text()
+        )
 
 
 @on_screen

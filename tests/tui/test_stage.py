@@ -13,7 +13,7 @@ from textual import events
 from playground.config import Config
 from playground.tui.app import Playground
 from playground.tui.session.open_session import OpenSession
-from tests.tui.clock import clock, idle
+from tests.tui.clock import clock, run_ready_tasks
 from tests.tui.driver import DUEL, Driver, on_screen, playing, starting
 
 SMALL, LARGE = (80, 24), (120, 40)
@@ -42,6 +42,14 @@ async def ten_nodes() -> AsyncIterator[Driver]:
 def caption(d: Driver) -> str:
     """Return the two lines that name the selection and say what enter would do."""
     return " ".join(" ".join(d.pane("stage").splitlines()[-2:]).split())
+
+
+async def click_chip(d: Driver, name: str, acceptor: str, **how: Any) -> None:
+    """Click the chip with this name below an acceptor's card."""
+    x, top = d.find(f"{acceptor} acceptor")
+    rows = enumerate(d.text().splitlines())
+    y, row = next((y, row) for y, row in rows if y > top and name in row[x : x + 15])
+    await d.click_at(row.index(name, x), y, **how)
 
 
 # ---- selecting
@@ -104,9 +112,9 @@ async def test_node_keys_act_on_the_selected_node_or_else_on_the_receiver():
 @on_screen
 async def test_a_click_selects_and_a_double_click_delivers_inspects_or_fires(size):
     async with playing(size=size, until=2) as d:
-        await d.click_at(d.find("a2 acceptor")[0] + 7, d.find("Prepare ", nth=-1)[1])
+        await click_chip(d, "Prepare", "a2")
         assert d.highlighted == "m11" and d.step == 8
-        await d.click("Prepare ", nth=-1, times=2)
+        await click_chip(d, "Prepare", "a3", times=2)
         assert d.log()[-1] == "deliver m12"
         await d.click("a3 acceptor", times=2)
         assert "a3 at step 9" in d.text()
@@ -120,12 +128,12 @@ async def test_a_click_selects_and_a_double_click_delivers_inspects_or_fires(siz
 @on_screen
 async def test_chips_are_marked_by_ctrl_and_a_click_and_have_a_context_menu():
     async with playing(until=2) as d:
-        for nth in (0, 2):
-            await d.click(" Prepare (1,p2) ", nth, control=True)
+        for pid in ("a1", "a3"):
+            await click_chip(d, "Prepare", pid, control=True)
         assert d.pane("stage").count("* Prepare") == 2 and "2 marked" in caption(d)
         await d.press("x")
         assert d.log()[-2:] == ["drop m10", "drop m12"]
-        await d.click(" Prepare (1,p2) ", button=3)
+        await click_chip(d, "Prepare", "a2", button=3)
         await d.click("Put a second copy")
         assert d.log()[-1] == "duplicate m11"
 
@@ -135,7 +143,7 @@ async def test_the_arrows_select_in_the_layout_with_a_line_for_each_node():
     async with ten_nodes() as d:
         await d.press("down", "down")
         assert caption(d).startswith("p1 → p4 RequestVote")
-        await d.press("left")
+        await d.press("1", "right")
         assert caption(d).startswith("p4 ◷ ElectionTimeout")
         assert "◷ Election" in d.text().splitlines()[d.find("p4 follower")[1]]
         await d.press("enter")
@@ -266,7 +274,7 @@ async def test_requests_stay_visible_in_a_live_run(size):
 async def send(d: Driver, key: str) -> None:
     """Press a key and handle it, without the pilot's wait for animations."""
     d.app.post_message(events.Key(key, None))
-    await idle()
+    await run_ready_tasks()
 
 
 async def watch(d: Driver) -> list[str]:
@@ -274,7 +282,7 @@ async def watch(d: Driver) -> list[str]:
     frames, end = [d.pane("stage")], clock.now + 1
     while clock.now < end:
         clock.now += 0.03
-        await idle()
+        await run_ready_tasks()
         frames.append(d.pane("stage"))
     return [*dict.fromkeys(frames)]
 
@@ -291,8 +299,7 @@ async def animated(**config: Any) -> AsyncIterator[Driver]:
 
 
 @on_screen
-async def test_a_reply_travels_from_its_sender_to_its_place(monkeypatch):
-    monkeypatch.setattr("tests.tui.clock.MOST", 1)
+async def test_a_reply_travels_from_its_sender_to_its_place():
     async with animated() as d:
         await send(d, "enter")
         assert d.step == 2
@@ -302,8 +309,7 @@ async def test_a_reply_travels_from_its_sender_to_its_place(monkeypatch):
 
 
 @on_screen
-async def test_a_key_ends_the_motion_and_acts_at_once(monkeypatch):
-    monkeypatch.setattr("tests.tui.clock.MOST", 1)
+async def test_a_key_ends_the_motion_and_acts_at_once():
     async with animated() as d:
         await send(d, "enter")
         assert d.pane("stage").count("Promise") == 1  # in the sentence, since its chip is to come
@@ -316,8 +322,7 @@ async def test_a_key_ends_the_motion_and_acts_at_once(monkeypatch):
 
 
 @on_screen
-async def test_the_config_switches_motion_off(monkeypatch):
-    monkeypatch.setattr("tests.tui.clock.MOST", 1)
+async def test_the_config_switches_motion_off():
     async with animated(motion=False) as d:
         await send(d, "enter")
         [still] = await watch(d)
@@ -371,7 +376,9 @@ async def test_a_change_of_theme_adds_and_removes_the_frames():
 @on_screen
 async def test_in_ascii_every_screen_is_ascii(name, size, until):
     async with configured(name, size, until, ascii=True) as d:
-        keys = "f escape c enter p enter v tab o escape question_mark escape colon escape L escape m"
+        keys = (
+            "f escape c enter p enter v tab o escape question_mark escape colon escape L escape m"
+        )
         for key in keys.split():
             await d.press(key)
             assert d.text().isascii(), (key, sorted(c for c in set(d.text()) if not c.isascii()))

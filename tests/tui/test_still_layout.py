@@ -6,8 +6,8 @@ from zlib import crc32
 import pytest
 
 from playground.catalog import comparisons, scenarios
-from playground.text.styled_text import plain_text
 from playground.teaching.compare.lanes import SideBySide
+from playground.text.styled_text import plain_text
 from playground.tui.app import Playground
 from tests.tui.driver import on_screen, playing, starting
 

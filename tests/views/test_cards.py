@@ -19,7 +19,7 @@ def body(*rows, columns=21, lines=8, detailed=False, up=True, **more):
 
 
 def timer(name, **more):
-    return TimerView(name, fire=Fire("p2", name), **more)
+    return TimerView(Fire("p2", name), name, **more)
 
 
 def test_an_old_value_is_shown_only_in_the_details_and_where_it_fits():
@@ -35,7 +35,7 @@ def test_only_the_details_mark_a_field_on_disk():
 
 def test_a_long_value_loses_whole_words():
     row = VariableRow("value", "a long value, such as a sentence", stable=False)
-    assert body(row) == ["value a long value …"]
+    assert body(row) == ["value  a long value …"]
 
 
 def test_a_name_is_whole_where_its_value_leaves_room_and_gives_way_to_it_otherwise():

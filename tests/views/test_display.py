@@ -134,7 +134,9 @@ def test_a_leader_is_marked_until_it_crashes():
     run = session("raft", "fire p1 ElectionTimeout", "ask p1 Submit command=A", "run live 30")
     view = node_view("p1", None, run.state)
     assert (view.status, view.leads) == ("LEADER · term 1", True)
-    assert "A₁" in card(make_scene(run.state), view)[1] and "match_index" in [row.name for row in view.fields]
+    assert "A₁" in card(make_scene(run.state), view)[1] and "match_index" in [
+        row.name for row in view.fields
+    ]
     run.say("crash p1")
     view = node_view("p1", None, run.state)
     assert (view.status, view.leads) == ("", False) and "A₁" in card(make_scene(run.state), view)[1]
