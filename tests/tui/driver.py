@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import functools
+import re
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 from pathlib import Path
 from time import monotonic
-from typing import ParamSpec
+from typing import Any, ParamSpec
 
 from textual._context import visible_screen_stack
 from textual.pilot import Pilot
@@ -20,7 +21,6 @@ from playground.tui.app import Playground
 from playground.tui.screens.course import Contents
 from playground.tui.screens.play import Play
 from playground.tui.session.open_session import OpenSession
-from playground.tui.widgets.queue import Queue
 
 P = ParamSpec("P")
 
@@ -71,12 +71,41 @@ class Driver:
 
     @property
     def highlighted(self) -> str:
-        flight = self.play.query_one(Queue).flight
+        """The id of the current message."""
+        flight = self.play.selection.flight
         return flight.name if flight else ""
+
+    @property
+    def listed(self) -> list[str]:
+        """The ids of the messages that the filter lets through, in the queue's order."""
+        selection = self.play.selection
+        return [selection.state.flights[key].name for key in selection.keys]
+
+    @property
+    def focus(self) -> str:
+        """The id of the focused widget."""
+        return (self.app.focused and self.app.focused.id) or ""
 
     async def press(self, *keys: str) -> None:
         await self.pilot.press(*keys)
         await self.pilot.pause()
+
+    async def click(self, words: str, nth: int = 0, **how: Any) -> None:
+        """Click on text, with the button, `times` or modifiers of `Pilot.click`."""
+        await self.click_at(*self.find(words, nth), **how)
+
+    async def click_at(self, x: int, y: int, **how: Any) -> None:
+        """Click the widget at a screen position."""
+        widget, region = self.app.screen.get_widget_at(x, y)
+        await self.pilot.click(widget, offset=(x - region.x, y - region.y), **how)
+        await self.pilot.pause()
+
+    def find(self, words: str, nth: int = 0) -> tuple[int, int]:
+        """Return the screen position of the `nth` occurrence of some text, in reading order."""
+        rows = enumerate(self.text().splitlines())
+        found = [(at.start(), y) for y, row in rows for at in re.finditer(re.escape(words), row)]
+        assert len(found) > nth, f"{words!r} is not on the screen:\n{self.text()}"
+        return found[nth]
 
     async def begin(self, key: str) -> None:
         """Press a key that starts a long task, and wait only until its progress dialog appears."""
@@ -111,6 +140,16 @@ class Driver:
         visible_screen_stack.set(self.app._background_screens)  # they show through a dialog
         return "\n".join(s.text for s in self.app.screen._compositor.render_strips())
 
+    def pane(self, name: str) -> str:
+        """Return the text of a pane by its id, or "" if the pane is not on the screen."""
+        x, y, columns, rows = self.app.screen.query_one(f"#{name}").region
+        strips = self.app.screen._compositor.render_strips()[y : y + rows]
+        return "\n".join(strip.crop(x, x + columns).text for strip in strips)
+
+    def prose(self, name: str) -> str:
+        """Return the words in a pane as one line, without its frame."""
+        return " ".join(re.sub("[│▎]", " ", self.pane(name)).split())
+
     def notices(self) -> str:
         """Return the text of all visible notifications."""
         return "\n".join(n.message for n in self.app._notifications)
@@ -126,10 +165,15 @@ class Driver:
 
 @asynccontextmanager
 async def playing(
-    name: str = DUEL, size: tuple[int, int] = (120, 40), until: int | None = 0
+    name: str = DUEL,
+    size: tuple[int, int] = (120, 40),
+    until: int | None = 0,
+    details: bool = False,
 ) -> AsyncIterator[Driver]:
-    """Open a scenario or protocol on the screen, by default at its start."""
+    """Open a scenario or protocol on the screen, by default at its start and on the stage."""
     async with starting(Playground(opened=OpenSession.open(name, until)), size) as driver:
+        if details and not driver.play.panes.details:
+            await driver.press("tab")
         yield driver
 
 
