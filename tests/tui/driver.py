@@ -20,7 +20,6 @@ from playground.tui.app import Playground
 from playground.tui.screens.course import Contents
 from playground.tui.screens.play import Play
 from playground.tui.session.open_session import OpenSession
-from playground.tui.widgets.queue import Queue
 
 P = ParamSpec("P")
 
@@ -71,7 +70,8 @@ class Driver:
 
     @property
     def highlighted(self) -> str:
-        flight = self.play.query_one(Queue).flight
+        """The id of the current message."""
+        flight = self.play.selection.flight
         return flight.name if flight else ""
 
     async def press(self, *keys: str) -> None:
@@ -111,6 +111,12 @@ class Driver:
         visible_screen_stack.set(self.app._background_screens)  # they show through a dialog
         return "\n".join(s.text for s in self.app.screen._compositor.render_strips())
 
+    def pane(self, name: str) -> str:
+        """Return the text of a pane by its id, or "" if the pane is not on the screen."""
+        x, y, columns, rows = self.app.screen.query_one(f"#{name}").region
+        strips = self.app.screen._compositor.render_strips()[y : y + rows]
+        return "\n".join(strip.crop(x, x + columns).text for strip in strips)
+
     def notices(self) -> str:
         """Return the text of all visible notifications."""
         return "\n".join(n.message for n in self.app._notifications)
@@ -126,10 +132,15 @@ class Driver:
 
 @asynccontextmanager
 async def playing(
-    name: str = DUEL, size: tuple[int, int] = (120, 40), until: int | None = 0
+    name: str = DUEL,
+    size: tuple[int, int] = (120, 40),
+    until: int | None = 0,
+    details: bool = False,
 ) -> AsyncIterator[Driver]:
-    """Open a scenario or protocol on the screen, by default at its start."""
+    """Open a scenario or protocol on the screen, by default at its start and on the stage."""
     async with starting(Playground(opened=OpenSession.open(name, until)), size) as driver:
+        if details and not driver.play.panes.details:
+            await driver.press("tab")
         yield driver
 
 
