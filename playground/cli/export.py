@@ -109,7 +109,7 @@ def _format_verdicts(lanes: SideBySide) -> str:
 
     table = verdict_table(lanes)
     rows = [[table.about, *lanes.sessions]]
-    rows += [[name, *map(plain_text, cells)] for name, cells, _ in table.rows]
+    rows += [[name, *map(plain_text, cells)] for name, cells in table.rows]
     rows = [[*map(make_visible, row)] for row in rows]
     widths = [max(map(width, column)) + 2 for column in zip(*rows, strict=True)]
     lines = ("".join(map(pad, row, widths)).rstrip() for row in rows)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from playground.teaching.compare.lane_view import VERDICT_TAGS
 from playground.teaching.compare.lanes import ComparisonRow, LaneSummary
+from playground.teaching.compare.verdict_table import VERDICT_TAGS
 from playground.text.styled_text import Cell, Line, line, make_visible
 from playground.views.view import group_by_fact
 
@@ -16,11 +16,11 @@ def describe_differences(row: ComparisonRow) -> list[Line]:
     facts = [(*_verdict_facts(lane, lanes),) for lane in lanes]
     if not row.differs:
         return [
-            _format_line("No difference", (*facts[0], *_output_facts(lanes[0])), "no output yet")
+            _format_line("No difference", (*facts[0], *output_facts(lanes[0])), "no output yet")
         ]
     nothing = f"nothing is {'violated' if any(lane.broken for lane in lanes) else 'blocked'}"
     if len({*facts}) == 1:
-        facts, nothing = [_output_facts(lane) for lane in lanes], "no output yet"
+        facts, nothing = [output_facts(lane) for lane in lanes], "no output yet"
     return [
         _format_line(name, cells, nothing) for name, cells in zip(row.views, facts, strict=True)
     ]
@@ -43,7 +43,7 @@ def _verdict_facts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[
         yield f"refused: {command}", "refusal"
 
 
-def _output_facts(lane: LaneSummary) -> tuple[Cell, ...]:
+def output_facts(lane: LaneSummary) -> tuple[Cell, ...]:
     return tuple((f"{who} {what}", "") for who, what in group_by_fact(lane.outputs))
 
 

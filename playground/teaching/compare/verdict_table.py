@@ -1,4 +1,4 @@
-"""The verdicts of all lanes of a comparison, as one table for an audience."""
+"""The verdicts of all lanes of a comparison, with a column for each lane."""
 
 from __future__ import annotations
 
@@ -7,78 +7,50 @@ from typing import NamedTuple
 
 from playground.session.session import Session
 from playground.session.verdicts import Status
-from playground.teaching.compare.lane_view import VERDICT_TAGS
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.partition_status import phases
 from playground.text.property_names import short_titles
-from playground.text.styled_text import Line, line, make_visible, pad, width
+from playground.text.styled_text import Line, line
 from playground.views.view import VERDICT_SYMBOLS
+
+VERDICT_TAGS = {"reached": "good", "holds": "good", "open": "warn"}
+
+Service = tuple[bool | None, bool | None]
+"""Whether a register is available, and whether it is consistent; None if nothing shows it."""
 
 
 class VerdictTable(NamedTuple):
     """A table of verdicts with a column per lane.
 
     about  the legend for the symbols in a cell; "" if they need none
-    rows   for each row its name, its cells in full, and its cells as symbols only
+    rows   for each row its name and its cells
     """
 
     about: str
-    rows: Sequence[tuple[str, Sequence[Line], Sequence[Line]]]
-
-    @property
-    def alike(self) -> bool:
-        """Whether every verdict is the same in all lanes."""
-        return all(len({*cells}) == 1 for _, cells, _ in self.rows)
+    rows: Sequence[tuple[str, Sequence[Line]]]
 
 
 def verdict_table(side_by_side: SideBySide) -> VerdictTable:
     """Tabulate a register's availability and consistency by phase, or else goals and violations."""
-    past = side_by_side.rows
-    by_lane = [
-        phases(row.views[lane].partition_status for row in past) for lane in side_by_side.sessions
-    ]
-    lanes = [
-        {name: (status.available, status.consistent) for name, status in lane} for lane in by_lane
-    ]
-    if past and all(lanes):
-        names = _ordered_keys(lanes)
-        rows = [(name, [_availability_cell(lane.get(name)) for lane in lanes]) for name in names]
-        return VerdictTable("avail. consistent", [(name, r, r) for name, r in rows])
+    if by_phase := tabulate_phases(side_by_side):
+        rows = [(name, [*map(_availability_cell, services)]) for name, services in by_phase]
+        return VerdictTable("avail. consistent", rows)
     verdicts = [_key_verdicts(session) for session in side_by_side.sessions.values()]
+    names = _ordered_keys(verdicts)
     return VerdictTable(
-        "",
-        [
-            (
-                name,
-                [_verdict_cell(words.get(name), brief=False) for words in verdicts],
-                [_verdict_cell(words.get(name), brief=True) for words in verdicts],
-            )
-            for name in _ordered_keys(verdicts)
-        ],
+        "", [(n, [_verdict_cell(words.get(n)) for words in verdicts]) for n in names]
     )
 
 
-def availability_lines(side_by_side: SideBySide, columns: int) -> list[Line]:
-    """Tabulate availability and consistency, a row for each store; [] for other protocols."""
-    table = verdict_table(side_by_side)
-    if not table.about:
-        return []
-    legend = "Available? Consistent?"
-    names = [
-        f"{number} {make_visible(name)}" for number, name in enumerate(side_by_side.sessions, 1)
-    ]
-    each = max(len("A✓ C✓"), *(width(phase) for phase, _, _ in table.rows)) + 2
-    recent = table.rows[-max((columns - len(legend)) // each, 1) :]
-    first = min(max(map(width, (legend, *names))), columns - each * len(recent))
-    head = pad(legend, first) + "".join(pad(f"  {phase}", each) for phase, _, _ in recent)
-    lines = [line((head, "dim"))]
-    for index, name in enumerate(names):
-        row = line((pad(name, first), "strong"))
-        for _, cells, _ in recent:
-            (available, a_tag), _, (consistent, c_tag) = cells[index]
-            row += line((f"  A{available}", a_tag), (pad(f" C{consistent}", each - 4), c_tag))
-        lines.append(row)
-    return lines
+def tabulate_phases(side_by_side: SideBySide) -> list[tuple[str, list[Service]]]:
+    """Return each phase of a partition with each lane's service; [] unless all are registers."""
+    by_lane = (
+        phases(row.views[lane].partition_status for row in side_by_side.rows)
+        for lane in side_by_side.sessions
+    )
+    lanes = [{name: (each.available, each.consistent) for name, each in lane} for lane in by_lane]
+    names = _ordered_keys(lanes) if all(lanes) else []
+    return [(name, [lane.get(name, (None, None)) for lane in lanes]) for name in names]
 
 
 def _ordered_keys(tables: Iterable[Mapping[str, object]]) -> list[str]:
@@ -94,14 +66,14 @@ def _key_verdicts(session: Session) -> dict[str, Status]:
     return {titles[n]: w for n, w in words if n == "agreement" or n in goals or w == "violated"}
 
 
-def _availability_cell(status: tuple[bool | None, bool | None] | None) -> Line:
+def _availability_cell(service: Service) -> Line:
     signs = {True: ("✓", "good"), False: ("✗", "bad"), None: ("–", "dim")}
-    available, consistent = status or (None, None)
+    available, consistent = service
     return line(signs[available], " ", signs[consistent])
 
 
-def _verdict_cell(word: Status | None, brief: bool) -> Line:
+def _verdict_cell(word: Status | None) -> Line:
     if word is None:
         return line(("–", "dim"))
     tag = VERDICT_TAGS.get(word, "bad")
-    return line((VERDICT_SYMBOLS[word], tag), *(() if brief else ((f" {word}", tag),)))
+    return line((VERDICT_SYMBOLS[word], tag), (f" {word}", tag))

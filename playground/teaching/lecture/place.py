@@ -26,17 +26,14 @@ class DisplaySettings(NamedTuple):
     """The lecturer's display settings, which followers mirror.  They never include the notes.
 
     alone     the pane that fills the screen, or ""
-    nodes     whether the nodes are shown; None leaves it to the layout
-    pictures  the same for the pictures of a comparison
-    selected  the key of the highlighted message, while the lecturer is choosing one
+    selected  the key of the highlighted message while the lecturer is choosing one; in a
+              comparison, the index of the selected lane
     running   the speed of the protocol, while it runs by itself
     """
 
     blank: bool = False
     large: bool = True
     alone: str = ""
-    nodes: bool | None = None
-    pictures: bool | None = None
     selected: int | None = None
     running: str = ""
 
@@ -109,6 +106,8 @@ def _read_position() -> tuple[LecturePlace, float] | None:
         fields = LecturePlace._field_defaults | json.loads(
             position_file().read_text(encoding="utf-8")
         )
+        look = fields["look"]
+        fields["look"] = [*look[:3], *look[-2:]]  # earlier versions had two more in the middle
         place = msgspec.convert([fields[name] for name in LecturePlace._fields], LecturePlace)
         return place, float(fields["began"])
     except (OSError, ValueError, KeyError, TypeError, msgspec.ValidationError):

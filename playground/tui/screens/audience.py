@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections import Counter
 from pathlib import Path
-from typing import cast
 
 from textual import events
 from textual.app import ComposeResult
@@ -24,7 +23,7 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import line, make_visible
 from playground.tui.screens.compare_lecture import ComparisonView
 from playground.tui.screens.course import Page
-from playground.tui.screens.lecture_view import LectureView, MaximisedPane
+from playground.tui.screens.lecture_view import LectureView
 from playground.tui.screens.presenter import Presenter
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.narrator import ScriptNarrator
@@ -102,7 +101,7 @@ class WatchedLecture(AudienceMixin, LectureView):
 
     def redraw(self) -> None:
         look = self.here.look
-        self.alone = cast(MaximisedPane, look.alone)
+        self.alone = look.alone
         self.selecting = look.selected is not None
         self.stage_panes.selection.select(look.selected)
         super().redraw()
@@ -118,7 +117,6 @@ class WatchedComparison(AudienceMixin, ComparisonView):
         super().__init__(lanes, ComparisonNarrator(lanes), None)
         self.here = here
         _adopt(self, here, DisplaySettings())
-        self._pictured = here.look.pictures
 
     def follow(self, here: LecturePlace) -> bool:
         now = self.here
@@ -126,9 +124,13 @@ class WatchedComparison(AudienceMixin, ComparisonView):
             return False
         _adopt(self, here, now.look)
         self.here = here
-        self._pictured = here.look.pictures
         self.redraw()
         return True
+
+    def redraw(self) -> None:
+        look = self.here.look
+        self.board.alone, self.board.chosen = look.alone, look.selected or 0
+        super().redraw()
 
 
 class WatchedPage(AudienceMixin, Page):

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from itertools import chain
 from pathlib import PurePath
 from typing import TYPE_CHECKING, ClassVar
 
 from textual import events, on
 from textual.app import ComposeResult
 from textual.binding import BindingType
-from textual.containers import Container, Horizontal
 from textual.message import Message
 
 from playground.search.request import VERBS
@@ -18,10 +18,9 @@ from playground.session.session import Session
 from playground.teaching.compare.differences import describe_differences
 from playground.teaching.compare.lane_command import Turn
 from playground.teaching.compare.lanes import HISTORY_COMMANDS, SideBySide
-from playground.teaching.compare.verdict_table import availability_lines
 from playground.text.errors import BadInput
 from playground.text.markdown import parse_paragraphs
-from playground.text.styled_text import Line, line, make_visible, plain_text
+from playground.text.styled_text import Line, dim, line, make_visible, plain_text
 from playground.tui.dialogs.pages import help_page
 from playground.tui.dialogs.pick_screen import HelpScreen
 from playground.tui.keys.actions import COMPARE_ACTIONS, key_of, make_bindings
@@ -30,8 +29,9 @@ from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.screens.quiz import QuizScreen
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.narrator import (
+    END_LINE,
+    Page,
     answer_hint,
-    brighten,
     failure_line,
     format_sources,
     next_part_hint,
@@ -39,12 +39,10 @@ from playground.tui.session.narrator import (
     recap,
 )
 from playground.tui.widgets.backdrop import set_height
-from playground.tui.widgets.bars import Buttons, KeyBar, SplitBar, Title
-from playground.tui.widgets.lane import LaneState, LaneView
+from playground.tui.widgets.bars import Buttons, KeyBar, Title, fit_terminal
+from playground.tui.widgets.board import Board
 from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.prose import NarrationPane, Prose
-from playground.tui.widgets.spacetime import SpaceTime
-from playground.views.canvas import Lanes
 
 if TYPE_CHECKING:
     from playground.catalog import course
@@ -60,27 +58,18 @@ else:
     course = lazy_import("playground.catalog.course")
     long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
 
-MIN_LANE_COLUMNS, MIN_SIDE_BY_SIDE_COLUMNS = 25, 68
-"""The minimum width of a lane, and of a screen that shows lanes side by side. A narrower screen
-shows only the selected lane.
-"""
-
 SINGLE_LANE_COMMANDS = frozenset({*HISTORY_COMMANDS, "until", "save", "changed", *VERBS})
 """Commands that work only in a single lane."""
 
-MIN_SIZE = (60, 16)
-BAR_ROWS, MIN_NARRATION_ROWS, MIN_LANE_ROWS = 2, 4, 6
-"""The rows of the title and footer, and the minimum heights of the narration and of a lane."""
+BAR_ROWS, PROMPT_ROWS = 2, 3
+"""The rows of the title and the keys, and those of a short question."""
 
-FRAME_ROWS = 2
-"""The rows that a frame takes."""
-
-TALL_ROWS, VERY_TALL_ROWS = 32, 50
-"""The heights at which diagrams appear, and at which they get as much space as the nodes."""
+ROOMY_ROWS = 32
+"""The screen height from which the lanes leave room for a question."""
 
 
 class Compare(QuizScreen, CommandScreen):
-    CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "compare.tcss"]
+    CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "lecture.tcss"]
     AUTO_FOCUS = ""
     BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(COMPARE_ACTIONS)]
     narrator: ComparisonNarrator
@@ -102,81 +91,31 @@ class Compare(QuizScreen, CommandScreen):
         self.side_by_side = side_by_side
         self.narrator = ComparisonNarrator(side_by_side)
         self.hues = self.narrator.hues
-        self.chosen = 0
-        self._lanes = [
-            LaneView(number, name, session)
-            for number, (name, session) in enumerate(side_by_side.sessions.items(), start=1)
-        ]
+        self.board = Board(side_by_side, self.hues)
+        self._story, self._prompt = NarrationPane("story"), NarrationPane("prompt")
+        self._story.can_focus = self._prompt.can_focus = False  # so that keys act on all lanes
+        self._reading = False  # whether the narration is maximised
 
     def compose(self) -> ComposeResult:
-        yield Title()
-        with Container(id="upper"):
-            yield NarrationPane("story")
-            yield Prose(id="differences", indent=2, title="differences")
-        with Horizontal(id="lanes"):
-            yield from self._lanes
+        yield from (Title(), self._story, self.board, self._prompt)
         yield from self.command_rows()
         yield KeyBar(COMPARE_ACTIONS)
         yield Prose(id="too-small")
 
-    def complete_command(self, start: str) -> Iterator[str]:
-        return suggest.lane_lines(self.side_by_side, start, self._lanes[self.chosen].title)
+    @property
+    def _chosen(self) -> str:
+        """The name of the selected lane."""
+        return self.side_by_side.lanes[self.board.chosen].name
 
-    def on_mount(self) -> None:
-        for pane in self.query("#diagram, #story, #differences"):
-            pane.can_focus = False  # so that keys act on all lanes
-        self.sync()
+    def complete_command(self, start: str) -> Iterator[str]:
+        return suggest.lane_lines(self.side_by_side, start, self._chosen)
 
     def on_resize(self, event: events.Resize) -> None:
-        columns, rows = event.size
-        small = columns < MIN_SIZE[0] or rows < MIN_SIZE[1]
-        self.set_class(small, "-small")
-        self.set_class(
-            columns < max(MIN_LANE_COLUMNS * len(self._lanes), MIN_SIDE_BY_SIDE_COLUMNS), "-alone"
-        )
-        self.set_class(rows >= TALL_ROWS and self._can_fit_diagrams(columns), "-tall")
-        self.set_class(rows >= VERY_TALL_ROWS, "-taller")
-        sentence = (
-            f"{columns}x{rows} is too small; enlarge the terminal to {MIN_SIZE[0]}x{MIN_SIZE[1]}."
-        )
-        self.query_one("#too-small", Prose).set_paragraphs([line(sentence)])
-        self.query_one("#differences", Prose).set_paragraphs(self._difference_lines())
-        self.call_after_refresh(self._arrange)  # once the lines are wrapped
+        fit_terminal(self, event.size)
+        self.sync()
 
-    def _can_fit_diagrams(self, columns: int) -> bool:
-        """Return whether the diagrams show all their nodes; otherwise arrows would lead nowhere."""
-        room = columns // len(self._lanes) - FRAME_COLUMNS
-        drawn = (Lanes.fit(lane.session.world.rules.pids, room) for lane in self._lanes)
-        return self.has_class("-alone") or all(each.left + each.columns <= room for each in drawn)
-
-    def _arrange(self) -> None:
-        """Size the narration first, leaving a minimum height for the lanes."""
-        pane, apart = self.query_one("#story", Prose), self.query_one("#differences", Prose)
-        if not pane.columns:
-            return  # there was no layout yet
-        rows, top = self.size.height - BAR_ROWS, self.query_one("#upper")
-        lanes = 0 if self.has_class("-narration-only") else max(rows // 3, MIN_LANE_ROWS)
-        narration_rows, differing = pane.count() + FRAME_ROWS, apart.count() + FRAME_ROWS
-        if self.has_class("-alone"):  # one above the other
-            verdicts = min(differing, len(self._lanes) + 1 + FRAME_ROWS, rows // 2)
-            narration_rows = max(min(narration_rows, rows - verdicts), MIN_NARRATION_ROWS)
-            if narration_rows + differing + lanes > rows:
-                differing = verdicts
-            if (
-                rows - narration_rows - differing < MIN_NARRATION_ROWS
-            ):  # too little is left for a lane
-                differing = rows - narration_rows
-            set_height(pane, narration_rows)
-            set_height(top, narration_rows + differing if lanes else None)
-        else:
-            pane.styles.height = "100%"
-            if not self.has_class("-tall"):  # the lanes repeat this, and need the space
-                differing = min(differing, rows // 3)
-            most = rows - max(rows * 2 // 5, MIN_LANE_ROWS)
-            set_height(
-                top,
-                max(rows // 4, min(max(narration_rows, differing), most)) if lanes else None,
-            )
+    def on_command_line_toggled(self) -> None:
+        self.sync()
 
     @property
     def following(self) -> CoursePlace | None:
@@ -186,71 +125,74 @@ class Compare(QuizScreen, CommandScreen):
     # ---- showing the current state
 
     def sync(self) -> None:
-        side_by_side = self.side_by_side
-        turns = side_by_side.turns
-        for index, lane in enumerate(self._lanes):
-            lane.since = turns[-1].before[lane.title] if turns else 0
-            lane.past = [
-                row.views[lane.title].partition_status for row in self.side_by_side.rows[:-1]
-            ]
-            lane.set_class(index == self.chosen, "-chosen")
-            lane.sync(index == self.chosen)
-        where = f"{side_by_side.done} of {side_by_side.total}"
-        title = make_visible(side_by_side.comparison.title)
-        self.query_one("#title", SplitBar).set_content(
-            line((f" {title}", "strong"), (" · side by side", "dim")),
-            line((f"step {where} ", "")),
+        lanes = self.side_by_side
+        self.query_one(Title).set_content(
+            line(
+                (f" {make_visible(lanes.comparison.title)}", "strong"), (" · side by side", "dim")
+            ),
+            line(f"step {lanes.done} of {lanes.total} "),
         )
-        pane = self.query_one("#story", Prose)
-        over = side_by_side.done == side_by_side.total
-        hint = next_part_hint(self.following) if over else ""
-        if self.narrator.open:
-            hint = answer_hint(self.narrator, key_of("next", COMPARE_ACTIONS))
-        pane.set_paragraphs(self._narration_lines(), about=hint)
-        pane.set_title(f"narration · {where}", pane.more)
-        self.query_one("#differences", Prose).set_paragraphs(self._difference_lines())
-        self._arrange()
-        if self.place is not None or self.narrator.lectured:
-            leading.publish_lanes(self.place, side_by_side, self.narrator)
+        columns, rows = self.app.size
+        rows -= BAR_ROWS
+        if self._reading:
+            above, below, story_rows = self._list_everything(), [], rows - self.typing
+        else:
+            story_rows = self._reserve_story_rows()
+            before, above, below = self._make_page()
+            if self._count_rows([*before, *above]) <= story_rows:
+                above = [*map(dim, before), *above]
+        self._story.set_paragraphs(above)
+        self._prompt.set_paragraphs(below)
+        rows -= story_rows
+        prompt_rows = max(min(self._count_rows(below), rows - self.board.table_rows), 0)
+        set_height(self._story, story_rows)
+        set_height(self._prompt, prompt_rows)
+        limit = rows - PROMPT_ROWS * (self.app.size.height >= ROOMY_ROWS)
+        self.board.redraw(columns, rows - prompt_rows - self.typing, limit)
+        if self.app.screen is self and (self.place is not None or self.narrator.lectured):
+            look = leading.DEFAULT_SETTINGS._replace(selected=self.board.chosen)
+            leading.publish_lanes(self.place, lanes, self.narrator, look)
 
     def show_answer(self) -> None:
         self.sync()
 
-    def _narration_lines(self) -> list[Line]:
-        comparison = self.side_by_side.comparison
-        if not self.side_by_side.rows:
-            about = [
-                line((make_visible(comparison.title), "strong")),
-                *parse_paragraphs(comparison.lesson),
-            ]
-            about.append(line((f"{key_of('next', COMPARE_ACTIONS)} ", "key"), "starts the script."))
-            return [*about, *format_sources(comparison.seeds)]
-        row = self.side_by_side.rows[-1]
-        if self.narrator.withheld:
-            return self.narrator.current_text()
-        lines = [
-            *recap(comparison, row.number),
-            *map(brighten, parse_paragraphs(row.say)),
-            *question_lines(self.narrator),
-        ]
-        if self.side_by_side.done == self.side_by_side.total:
-            lines += [line(("End of the script. ", "strong"), "Continue on your own.")]
-        done = [each for each in comparison.step[row.number - 1].do if "$" not in each]
-        return [*lines, line((make_visible(" · ".join(done)), "dim"))] if done else lines
+    def _count_rows(self, paragraphs: Sequence[Line]) -> int:
+        return self._story.count_lines(paragraphs, self.app.size.width - FRAME_COLUMNS)
 
-    def _difference_lines(self) -> list[Line]:
-        if not self.side_by_side.rows:
-            return [line(("Nothing has happened yet.", "dim"))]
-        row = self.side_by_side.rows[-1]
-        failed = [
-            (name, e) for name, e in row.expectations if not e.ok and self.narrator.left is None
-        ]
-        lines = [
-            line((f"{make_visible(name)}: ", "strong"), *failure_line(e)) for name, e in failed
-        ]
-        if self.has_class("-alone"):  # the other lanes are hidden, with their verdicts
-            lines += availability_lines(self.side_by_side, self.app.size.width - FRAME_COLUMNS)
-        return [*lines, *describe_differences(row)]
+    def _reserve_story_rows(self) -> int:
+        """Return the rows of the longest narration, so that the lanes stay in place."""
+        script = self.side_by_side.comparison
+        texts = (script.lesson, *(step.say for step in script.step))
+        longest = max(self._count_rows(parse_paragraphs(text)) for text in texts)
+        return min(max(longest, 2), self.app.size.height // 4)
+
+    def _make_page(self) -> Page:
+        lanes, narrator, key = self.side_by_side, self.narrator, key_of("next", COMPARE_ACTIONS)
+        text = narrator.current_text()
+        if not lanes.rows:
+            return Page([], text, [line((f"{key} ", "key"), "starts the script.")])
+        if narrator.withheld:
+            failed = lanes.rows[-1].expectations if narrator.left is None else []
+            return Page([], text, [
+                line((f"{make_visible(name)}: ", "strong"), *failure_line(each))
+                for name, each in failed if not each.ok
+            ])  # fmt: skip
+        prompt = question_lines(narrator)
+        if narrator.open:
+            prompt.append(line((answer_hint(narrator, key), "dim")))
+        elif lanes.done == lanes.total:
+            prompt.append(line(*END_LINE, (f"  {next_part_hint(self.following)}", "dim")))
+        return Page(recap(lanes.comparison, lanes.done), text, [*filter(None, prompt)])
+
+    def _list_everything(self) -> list[Line]:
+        """Return the whole narration, its commands, and how the lanes differ."""
+        lanes, lines = self.side_by_side, [*chain(*self._make_page())]
+        if not lanes.rows:
+            return [*lines, *format_sources(lanes.comparison.seeds)]
+        if not self.narrator.withheld:
+            done = [each for each in lanes.comparison.step[lanes.done - 1].do if "$" not in each]
+            lines += [line((make_visible(" · ".join(done)), "dim"))] * bool(done)
+        return [*lines, (), *describe_differences(lanes.rows[-1])]
 
     # ---- user actions
 
@@ -344,39 +286,37 @@ class Compare(QuizScreen, CommandScreen):
         self._act("finish")
 
     def action_choose(self, number: int) -> None:
-        if number <= len(self._lanes):
-            self.chosen = number - 1
+        if number <= len(self.board.lanes):
+            self.board.chosen = number - 1
             self.sync()
 
     def action_lane(self, by: int) -> None:
-        self.chosen = (self.chosen + by) % len(self._lanes)
+        self.board.choose(by)
         self.sync()
 
     def action_scroll(self, by: int) -> None:
-        """Scroll the selected lane, or the narration if it is maximised."""
-        if self.has_class("-narration-only"):
-            self.query_one("#story", Prose).action_move(by)
+        """Scroll the narration if it is maximised, or else move through the table's rows."""
+        if self._reading:
+            self._story.action_move(by)
         else:
-            self._lanes[self.chosen].query_one(LaneState).action_move(by)
+            self.action_lane(by)
 
     def action_narration(self) -> None:
-        """Toggle between all panes and only the narration and differences."""
-        self.toggle_class("-narration-only")
-        self._arrange()
+        """Toggle between the lanes and the whole narration with the differences."""
+        self._reading = not self._reading
+        self.sync()
 
     def action_sideways(self, by: int) -> None:
         """Scroll the selected lane's diagram by one node."""
-        self._lanes[self.chosen].query_one(SpaceTime).shift(by)
+        self.board.lanes[self.board.chosen].panes.diagram.shift(by)
 
     def action_copy(self) -> None:
-        """Copy the narration and the differences to the clipboard."""
-        lines = [plain_text(each) for each in (*self._narration_lines(), *self._difference_lines())]
-        self.app.copy_to_clipboard("\n".join(lines))
+        self.app.copy_to_clipboard("\n".join(map(plain_text, self._list_everything())))
         self._inform("copied the narration and the differences")
 
     def action_open(self) -> None:
         """Open the selected lane as a session of its own."""
-        name, lanes = self._lanes[self.chosen].title, self.side_by_side
+        name, lanes = self._chosen, self.side_by_side
         title = f"{lanes.comparison.title}: {name}"
         self.post_message(self.Opened(title, lanes.copy(name), lanes.lines(name)))
 
@@ -398,12 +338,12 @@ class Compare(QuizScreen, CommandScreen):
         if action:
             self.call_later(self.run_action, action)
 
-    @on(LaneView.Picked)
-    def _handle_click(self, event: LaneView.Picked) -> None:
-        self.chosen = event.lane.number - 1
-        self.sync()
-        if event.twice:
-            self.action_open()
+    def on_click(self, event: events.Click) -> None:
+        """Select the lane that was clicked. A double click opens it."""
+        if (index := self.board.find_lane(event.screen_offset)) is not None:
+            self.action_choose(index + 1)
+            if event.chain > 1:
+                self.action_open()
 
     @on(Buttons.Pressed)
     async def _handle_press(self, event: Buttons.Pressed) -> None:

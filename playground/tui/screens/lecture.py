@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from textual import events, on
+from textual import on
 from textual.app import ComposeResult
 
 from playground.text import commands as c
@@ -13,7 +13,7 @@ from playground.text.grammar import COMMAND_WORDS
 from playground.tui.gestures.command_line import make_completer
 from playground.tui.keys.actions import LECTURE_ACTIONS, find_action, key_of
 from playground.tui.keys.borrowed import LECTURE_EXTRAS, MESSAGE_ACTIONS, action_for
-from playground.tui.screens.lecture_view import LectureView, MaximisedPane
+from playground.tui.screens.lecture_view import LectureView
 from playground.tui.session.leading import publish_run
 from playground.tui.widgets.bars import KeyBar
 from playground.tui.widgets.spacetime import SpaceTime
@@ -22,8 +22,6 @@ from playground.values import replace
 
 if TYPE_CHECKING:
     from playground.tui.screens.play import Play
-
-ARROWS = {"up": -1, "down": 1}
 
 
 class Lecture(LectureView):
@@ -163,7 +161,7 @@ class Lecture(LectureView):
 
     async def borrow(self, action: str) -> None:
         if action in MESSAGE_ACTIONS and not (self.shows_selection and "stage" in self.plan):
-            self._select(0)  # no key acts on a message that the audience cannot see
+            self.move_selection(0)  # no key acts on a message that the audience cannot see
             if self.play.selection.flight is not None:
                 self.inform(f"↑ ↓ choose a message, then press {key_of(action)} again")
                 return
@@ -183,11 +181,7 @@ class Lecture(LectureView):
             return "deliver" if visible and self.play.selection.flight else ""
         return super().borrowed_action(key)
 
-    async def on_key(self, event: events.Key) -> None:
-        if event.key in ARROWS and not self.typing and not action_for(event.key, LECTURE_ACTIONS):
-            self._select(ARROWS[event.key])
-
-    def _select(self, by: int) -> None:
+    def move_selection(self, by: int) -> None:
         """Show the selection; if it is shown already, move it."""
         if self.shows_selection:
             self.play.selection.move(by)
@@ -204,7 +198,7 @@ class Lecture(LectureView):
         elif event.chain == 2:
             self.handle_pick("deliver")
         else:
-            self._select(0)
+            self.move_selection(0)
 
     @on(SpaceTime.Travel)
     def _go_to_step(self, event: SpaceTime.Travel) -> None:
@@ -212,21 +206,15 @@ class Lecture(LectureView):
 
     # ---- choosing what is shown
 
-    def action_picture(self) -> None:
-        if self.opened.session.protocol.pictures:
-            self._toggle("picture")
+    def maximise(self, pane: str) -> None:
+        if pane == "picture" and not self.opened.session.protocol.pictures:
+            super().maximise(pane)
         else:
-            super().action_picture()
-
-    def action_cluster(self) -> None:
-        self._toggle("cluster")
-
-    def _toggle(self, pane: MaximisedPane) -> None:
-        self.alone, self.selecting = "" if self.alone == pane else pane, False
-        self.redraw()
+            self.alone, self.selecting = "" if self.alone == pane else pane, False
+            self.redraw()
 
     def action_nodes(self) -> None:
-        self.action_picture()
+        self.maximise("diagram")
 
     def action_sideways(self, by: int) -> None:
         """Scroll the diagram by a node."""

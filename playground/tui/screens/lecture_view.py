@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Literal
-
 from textual.app import ComposeResult
 from textual.geometry import Region
 
@@ -15,7 +13,7 @@ from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import PropertyBar
-from playground.tui.widgets.large_pictures import draw_large_pictures
+from playground.tui.widgets.large_pictures import LargePicture
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.narration_layout import NarrationText
@@ -25,9 +23,6 @@ from playground.tui.widgets.tiles import Tiles
 from playground.views.selection import Selection
 from playground.views.stage.captions import describe_step
 from playground.views.view import property_rows
-
-MaximisedPane = Literal["", "picture", "cluster"]
-"""The pane that fills the screen above the narration. "cluster" is the stage."""
 
 
 class LectureView(Presenter):
@@ -47,7 +42,9 @@ class LectureView(Presenter):
         self.opened, self.hues, self.narrator, self.since = opened, opened.hues, narrator, since
         self.verdicts = IdleVerdicts(self, opened, self.show_verdicts)
         self.stage_panes = StagePanes(opened.session, opened.hues, selection)
-        self.alone: MaximisedPane = ""
+        self._picture = LargePicture(self.stage_panes.picture)
+        self.alone = ""
+        """The pane that fills the screen above the narration: "cluster", "picture" or "diagram"."""
         self.selecting = False
         """Whether the lecturer has asked to select a message."""
         self.plan: Plan = {}
@@ -56,7 +53,7 @@ class LectureView(Presenter):
         yield Heading()
         with Tiles():
             yield from self.stage_panes.compose()
-            yield Lines(id="large-picture")
+            yield self._picture
         yield Narration()
         yield Prose(id="notes-pane", title="notes")
         yield PropertyBar()
@@ -136,9 +133,9 @@ class LectureView(Presenter):
             plan = {"stage": area}
         elif self.alone == "picture" and not self.selecting:
             plan = {"large-picture": area}
-            lines = draw_large_pictures(panes.picture.drawings, *area.size, self.hues)
-            margin: list[Line] = [()] * ((area.height - len(lines)) // 2)
-            self.query_one("#large-picture", Lines).show([*margin, *lines])
+            self._picture.fit_to_size()
+        elif self.alone == "diagram" and not self.selecting:
+            plan = {"diagram": area}
         else:
             plan = panes.make_plan(area, limit, requests=self.unnarrated)
         if plan != self.plan:

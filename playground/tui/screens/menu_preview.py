@@ -8,7 +8,6 @@ from typing import Any
 from playground.catalog import catalog, scenario, scenarios
 from playground.session.playback.playback import Playback
 from playground.session.state import InFlightMessage
-from playground.teaching.compare.lane_view import nonempty_fields
 from playground.text.errors import BadInput
 from playground.text.styled_text import Cell, Line, line, make_visible, pad
 from playground.tui.dialogs.long_run_screen import run_briefly
@@ -17,6 +16,8 @@ from playground.views.view import NodeView, event_text, node_view
 
 MAX_NODES, MAX_MESSAGES = 9, 6
 """The most nodes and messages to list; the rest are counted."""
+
+EMPTY_VALUES = ("-", "{}", "()", "0", '""', "false", "idle")
 
 
 def setup_of(entry: MenuEntry) -> tuple[catalog.ProtocolFile, dict[str, Any]]:
@@ -53,7 +54,9 @@ def _node_line(view: NodeView) -> Line:
     mark: Cell = ("✖ ", "bad") if not view.up else ("☠ ", "bad") if view.corrupt else ("  ", "")
     decided: Cell = (f"{make_visible(view.outcome)} ", "good") if view.decision else ("", "")
     head = line(mark, (f"{view.pid} ", "name"), (f"{view.role} ", "dim"), decided)
-    return head + nonempty_fields(view, "")
+    rows = (row for row in view.rows if row.now not in EMPTY_VALUES)
+    fields = (line((f"{row.name} ", "dim"), f"{make_visible(row.now)} ") for row in rows)
+    return sum(fields, head)
 
 
 def _flight_line(flight: InFlightMessage) -> Line:

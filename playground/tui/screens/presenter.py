@@ -35,6 +35,8 @@ else:
 
 COMMAND_ROWS = 2
 
+ARROWS = {"up": -1, "down": 1}
+
 NOTES_ROWS, FRAME_COLUMNS = 8, 4
 """The maximum height of the notes, and the columns that their frame takes."""
 
@@ -130,6 +132,11 @@ class Presenter(PacedScreen, CommandScreen):
         if not self.typing and (action := self.borrowed_action(event.key)):
             event.stop()
             await self._run(action)
+        elif event.key in ARROWS and not self.typing and not action_for(event.key, LECTURE_ACTIONS):
+            self.move_selection(ARROWS[event.key])
+
+    def move_selection(self, by: int) -> None:
+        """Select another message or lane, if the screen has any."""
 
     async def _run(self, action: str) -> None:
         """Run an action of the lecture, or one of the play screen that is listed in BORROWED."""
@@ -153,10 +160,14 @@ class Presenter(PacedScreen, CommandScreen):
         self.redraw()
 
     def action_cluster(self) -> None:
-        self.inform("this key shows one run; open a lane to see it")
+        self.maximise("cluster")
 
     def action_picture(self) -> None:
-        self.inform("there is no picture to show")
+        self.maximise("picture")
+
+    def maximise(self, pane: str) -> None:
+        """Let a pane fill the screen above the narration, or restore all panes."""
+        self.inform(f"there is no {'stage' if pane == 'cluster' else pane} to show")
 
     def open_next_part(self) -> bool:
         """Open the next part of the course. Return False outside a course."""

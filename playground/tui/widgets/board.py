@@ -1,98 +1,189 @@
-"""A table that fills its area, in the largest letters that fit."""
+"""All lanes of a comparison: a table of their verdicts above their stages."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from itertools import zip_longest
+from collections.abc import Sequence
+from typing import NamedTuple
 
-from playground.teaching.compare.verdict_table import VerdictTable
+from textual.app import ComposeResult
+from textual.geometry import Offset, Region
+
+from playground.session.session import Session
+from playground.teaching.compare.lane_table import draw_lane_table, name_lane
+from playground.teaching.compare.lanes import LaneSummary, SideBySide
 from playground.text.elision import elide_line
-from playground.text.styled_text import Line, clip_line, line, line_width, make_visible, width, wrap
-from playground.tui.widgets.large import LARGE_FONT, draw_large
-from playground.tui.widgets.large_pictures import draw_large_pictures
+from playground.text.styled_text import Line, line, line_width, make_visible
+from playground.tui.widgets.large_pictures import LargePicture
 from playground.tui.widgets.lines import Lines
+from playground.tui.widgets.stage_panes import Plan, StagePanes
+from playground.tui.widgets.tiles import Tiles
 from playground.views.hues import Hues
-from playground.views.pictures import Drawings
+from playground.views.stage.scene import Look
+from playground.views.stage.wires import arrange_cards
+
+CARD_LANE_ROWS, ROOMY_LANE_ROWS = 7, 16
+"""The rows of a lane with cards: the fewest, and enough for wires and a picture."""
+
+LINE_LANE_MARGIN, LINE_LANE_COLUMNS = 3, 56
+"""A lane with a line for each node: its rows for the name and a wall, and its minimum width."""
+
+PICTURE_COLUMNS = 33
+"""The width at which most pictures are readable."""
+
+LANE_GAP = 1
 
 
-class Board(Lines, can_focus=False):
-    """Verdicts in a column for each lane."""
+class Grid(NamedTuple):
+    """The number of lanes in a row and in a column."""
 
-    def __init__(self, id: str = "board") -> None:
-        super().__init__(id=id)
-
-    def set_content(self, lanes: Sequence[str], table: VerdictTable, room: tuple[int, int]) -> None:
-        """Show a verdict table within `room` (columns, rows)."""
-        columns, rows = room
-        names = [make_visible(name) for name, _, _ in table.rows]
-        label = max(map(width, names), default=0) + 4
-        each = max((columns - label) // max(len(lanes), 1), 8)
-        titles = [wrap(line((make_visible(name), "strong")), each - 2) for name in lanes]
-        head = [_draw_row((), cells, label, each) for cells in zip_longest(*titles, fillvalue=())]
-        if table.about:
-            head.append(_draw_row((), [line((table.about, "dim"))] * len(lanes), label, each))
-        full = [(name, row[1]) for name, row in zip(names, table.rows, strict=True)]
-        signs = [(name, row[2]) for name, row in zip(names, table.rows, strict=True)]
-        for variant in (full, signs):
-            drawn = [_draw_large_row(name, cells, label, each) for name, cells in variant]
-            if len(variant) * LARGE_FONT.rows + len(head) <= rows and all(drawn):
-                self.show(_centre_vertically([head, *drawn], rows))
-                return
-        small = [[_draw_row(line((name, "strong")), cells, label, each)] for name, cells in full]
-        self.show(_centre_vertically([head, *small], rows))
-
-    def list_messages(self, lanes: Mapping[str, Sequence[Line]], columns: int) -> None:
-        """Show a column of lines below the name of each lane."""
-        each = (columns - 2) // len(lanes)
-        named = ([line((make_visible(name), "strong")), *lines] for name, lines in lanes.items())
-        rows = zip_longest(*named, fillvalue=())
-        self.show([_draw_row((), [elide_line(c, each - 1) for c in row], 2, each) for row in rows])
-
-    def draw(self, lanes: Mapping[str, Drawings], room: tuple[int, int], hues: Hues) -> None:
-        """Show the pictures of the lanes instead, each below its name."""
-        columns, rows = room
-        each = (columns - 2) // len(lanes)
-        names = [line((make_visible(name).center(each - 2), "strong")) for name in lanes]
-        enlarged = [
-            draw_large_pictures(pictures, each - 2, rows - 2, hues) for pictures in lanes.values()
-        ]
-        below = [_draw_row((), cells, 2, each) for cells in zip_longest(*enlarged, fillvalue=())]
-        self.show(_centre_vertically([[_draw_row((), names, 2, each)], below], rows))
+    across: int
+    down: int
 
 
-def _draw_row(name: Line, cells: Sequence[Line], label: int, each: int) -> Line:
-    return line(
-        "  ", *_pad_line(name, label - 2), *(c for cell in cells for c in _pad_line(cell, each))
-    )
+def choose_grid(nodes: Sequence[int], columns: int, rows: int) -> Grid:
+    """Arrange lanes with these numbers of nodes; Grid(1, 1) if they do not all fit.
+
+    Cards are preferred to lines, and then tall lanes to wide ones.
+    """
+    found = {Grid(1, 1): (-1, 0)}
+    for across in range(1, len(nodes) + 1):
+        grid, each = Grid(across, -(-len(nodes) // across)), _lane_columns(columns, across)
+        lined = [count for count in nodes if not _has_cards(count, each)]
+        needed = max(CARD_LANE_ROWS, max(lined, default=0) + LINE_LANE_MARGIN)
+        if needed * grid.down <= rows and (each >= LINE_LANE_COLUMNS or not lined):
+            found[grid] = len(nodes) - len(lined), -grid.down
+    return max(found, key=found.__getitem__)
 
 
-def _pad_line(cells: Line, columns: int) -> Line:
-    cut = clip_line(cells, columns - 1)
-    return line(*cut, " " * (columns - line_width(cut)))
+def _lane_columns(columns: int, across: int) -> int:
+    return (columns + LANE_GAP) // across - LANE_GAP
 
 
-def _draw_large_row(name: str, cells: Sequence[Line], label: int, each: int) -> list[Line]:
-    """Draw a row's cells in large letters; return no lines if any does not fit."""
-    drawn = [draw_large(cell, each - 2) for cell in cells]
-    if any(part is None or len(part) > LARGE_FONT.rows for part in drawn):
-        return []
-    rows = [
-        [part[y] if part and y < len(part) else () for part in drawn]
-        for y in range(LARGE_FONT.rows)
-    ]
-    middle = LARGE_FONT.rows // 2
-    return [
-        _draw_row(line((name if y == middle else "", "strong")), row, label, each)
-        for y, row in enumerate(rows)
-    ]
+def _has_cards(nodes: int, columns: int) -> bool:
+    return arrange_cards(nodes, columns, 1) is not None
 
 
-def _centre_vertically(parts: Sequence[list[Line]], rows: int) -> list[Line]:
-    """Centre the parts vertically, with up to two blank rows between them."""
-    used = sum(map(len, parts))
-    between = max(0, min(2, (rows - used) // (len(parts) + 1)))
-    above = max(0, (rows - used - between * (len(parts) - 1)) // 2)
-    lines: list[Line] = [()] * above
-    for part in parts:
-        lines += [*part, *[()] * between]
-    return lines
+class Lane(Tiles):
+    """A lane's name above its stage, or above its enlarged picture."""
+
+    def __init__(self, index: int, session: Session, hues: Hues) -> None:
+        super().__init__()
+        self.id, self.session = f"lane-{index + 1}", session
+        self.node_count = len(session.world.rules.pids)
+        self.panes = StagePanes(session, hues)
+        self.panes.stage.look = Look(selecting=False)
+        self._heading, self._picture = Lines(id="name"), LargePicture(self.panes.picture)
+        self._plan: Plan = {}
+
+    def compose(self) -> ComposeResult:
+        yield from (self._heading, *self.panes.compose(), self._picture)
+
+    def show_name(self, name: Line, summary: LaneSummary | None, columns: int) -> None:
+        """Draw a rule with the name, and with what the stage may be too small to show."""
+        waiting = summary.partition_status.waiting if summary else ()
+        outside = ", ".join(self.session.outside())
+        facts = (
+            (f"refused: {summary.refused[0]}" if summary and summary.refused else "", "bad"),
+            (f"… {', '.join(waiting)} wait{'s' * (len(waiting) == 1)}" if waiting else "", "warn"),
+            (f"! outside the model: {outside}" if outside else "", "warn"),
+        )
+        cells = line(*name, *((f"  {make_visible(text)}", tag) for text, tag in facts if text))
+        cells = elide_line(cells, columns - 1)
+        self._heading.show([line(*cells, (" " + "─" * (columns - line_width(cells) - 1), "frame"))])
+
+    def place_panes(self, columns: int, rows: int, limit: int, pictured: bool) -> None:
+        """Fill an area that has `limit` rows unless a question takes some."""
+        heading, area = Region(0, 0, columns, rows).split_horizontal(1)
+        if not _has_cards(self.node_count, columns):
+            limit = min(limit, rows)  # equal nodes share a line rather than being cut off
+        if pictured and self.session.protocol.pictures:
+            plan = {"name": heading, "large-picture": area}
+        else:
+            plan = {"name": heading} | self.panes.make_plan(area, limit - 1, requests=False)
+        if plan != self._plan:
+            self._plan = plan
+            self.place(plan)
+        self._picture.fit_to_size()
+
+
+class Board(Tiles):
+    """Shows every lane's stage if all fit, and otherwise that of the selected lane."""
+
+    def __init__(self, side_by_side: SideBySide, hues: Hues) -> None:
+        super().__init__()
+        self.id, self._side_by_side = "board", side_by_side
+        self.lanes = [Lane(n, run, hues) for n, run in enumerate(side_by_side.sessions.values())]
+        self.chosen = 0
+        self.alone = ""
+        """ "cluster" shows only the selected lane, and "picture" the pictures of all."""
+        self._table = Lines(id="table")
+        self.plan: Plan = {}
+
+    def compose(self) -> ComposeResult:
+        yield from (self._table, *self.lanes)
+
+    def on_mount(self) -> None:
+        self.call_after_refresh(self._refuse_focus)
+
+    def _refuse_focus(self) -> None:
+        for pane in self.query(Lines):
+            pane.can_focus = False  # so that the screen receives all keys
+
+    @property
+    def table_rows(self) -> int:
+        return len(self.lanes) + 1
+
+    def choose(self, by: int) -> None:
+        """Select a later or an earlier lane."""
+        self.chosen = (self.chosen + by) % len(self.lanes)
+
+    def find_lane(self, point: Offset) -> int | None:
+        """Return the index of the lane whose row or stage is at a position on the screen."""
+        if point in self._table.region and 0 < point.y - self._table.region.y <= len(self.lanes):
+            return point.y - self._table.region.y - 1
+        return next((n for n, lane in enumerate(self.lanes) if point in lane.region), None)
+
+    def count_spare_rows(self, columns: int, limit: int) -> int:
+        """Return how many of `limit` rows the lanes can do without, in the same arrangement."""
+        rows = limit - self.table_rows
+        grid = self._choose_grid(columns, rows)
+        each = _lane_columns(columns, grid.across)
+        lined = (lane.node_count for lane in self.lanes if not _has_cards(lane.node_count, each))
+        needed = max(ROOMY_LANE_ROWS, max(lined, default=0) + LINE_LANE_MARGIN)
+        return max(rows - needed * grid.down - 1, 0)
+
+    def _choose_grid(self, columns: int, rows: int) -> Grid:
+        if self.alone == "picture":
+            down = -(-len(self.lanes) // max(columns // PICTURE_COLUMNS, 1))
+            return Grid(-(-len(self.lanes) // down), down)
+        nodes = [lane.node_count for lane in self.lanes]
+        return Grid(1, 1) if self.alone else choose_grid(nodes, columns, rows)
+
+    def redraw(self, columns: int, rows: int, limit: int) -> None:
+        """Show the current state in `rows`.
+
+        The arrangement depends only on `limit`, the usual number of rows, so that a question moves
+        no card: the last row of lanes takes up the difference.
+        """
+        comparison = self._side_by_side
+        self._table.show(draw_lane_table(comparison, self.chosen, columns))
+        grid = self._choose_grid(columns, limit - self.table_rows)
+        pitch = max((limit - self.table_rows) // grid.down, 2)
+        top = self.table_rows + (limit - self.table_rows - pitch * grid.down > 0)
+        each = _lane_columns(columns, grid.across)
+        plan = {"table": Region(0, 0, columns, self.table_rows)}
+        for index, (name, lane) in enumerate(zip(comparison.sessions, self.lanes, strict=True)):
+            row, column = divmod(index, grid.across) if grid != (1, 1) else (0, 0)
+            y = top + row * pitch
+            height = rows - y if row == grid.down - 1 else min(pitch, rows - y)
+            if height > 1 and (grid != (1, 1) or index == self.chosen):
+                plan[f"lane-{index + 1}"] = Region(column * (each + LANE_GAP), y, each, height)
+                lane.panes.show_state(comparison.turns[-1].before[name] if comparison.turns else 0)
+                lane.panes.diagram.follow(lane.session.state.step)  # without undone steps
+                summary = comparison.rows[-1].views[name] if comparison.rows else None
+                lane.show_name(name_lane(index, name, index == self.chosen), summary, each)
+                lane.place_panes(each, height, pitch, self.alone == "picture")
+                lane.panes.redraw()
+        if plan != self.plan:
+            self.plan = plan
+            self.place(plan)

@@ -7,12 +7,26 @@ from collections.abc import Sequence
 from playground.protocol.pictures import Drawing, Network, Table
 from playground.text.styled_text import HUES, Cell, Line, line, line_width, pad, plain_text
 from playground.tui.widgets.large import LARGE_FONT, draw_large
-from playground.tui.widgets.lines import BACKGROUND_PREFIX
+from playground.tui.widgets.lines import BACKGROUND_PREFIX, Lines
+from playground.tui.widgets.picture import PicturePane
 from playground.views.hues import Hues
 from playground.views.pictures import NEW_MARKER, Drawings, draw_figure, fit_pictures, note_lines
 
 MAX_TILE_COLUMNS = 24
 """The width to which a tile with short text may grow."""
+
+
+class LargePicture(Lines, can_focus=False):
+    """The pictures of a picture pane, as large as they fit."""
+
+    def __init__(self, source: PicturePane) -> None:
+        super().__init__(id="large-picture")
+        self._source = source
+
+    def fit_to_size(self) -> None:
+        if not self.hidden and self.columns and (hues := self.hues):
+            lines = draw_large_pictures(self._source.drawings, self.columns, self.rows, hues)
+            self.show([*[line()] * ((self.rows - len(lines)) // 2), *lines])
 
 
 def draw_large_pictures(pictures: Drawings, columns: int, rows: int, hues: Hues) -> list[Line]:
