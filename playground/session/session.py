@@ -23,6 +23,7 @@ from playground.core import (
     Tick,
     World,
 )
+from playground.core.assumptions import describe_breaches
 from playground.core.monitor import Monitor
 from playground.core.perfect_detector import oracle_corrections
 from playground.core.step import start_nodes
@@ -196,7 +197,7 @@ class Session:
 
     def outside(self) -> list[str]:
         """Return the assumptions that the run has violated, each once, in order."""
-        return list(dict.fromkeys(o.breach.what for o in self.state.outside))
+        return describe_breaches(o.breach for o in self.state.outside)
 
     def last(self) -> StepRecord | None:
         """Return the record of the last step, or None at the start."""
@@ -262,9 +263,9 @@ class Session:
             case c.RecoverCommand(pid, amnesia):
                 return [Recover(self.resolver.node(pid), amnesia)]
             case c.CutCommand():
-                return [self.resolver.cut(command)]
+                return self.resolver.cut(command)
             case c.HealCommand():
-                return [self.resolver.heal(state, command)]
+                return self.resolver.heal(state, command)
             case c.CorruptCommand():
                 return [*self.resolver.corrupt(state, command)]
             case c.TickCommand():
@@ -277,9 +278,10 @@ class Session:
 
     def _apply_to_messages(self, verb: Verb, which: c.Selector) -> None:
         """Apply a verb to the selected messages. A wildcard skips those it does not apply to."""
-        if not which.wild and len(which.dsts) > 1:  # each receiver that is named must get one
-            for dst in which.dsts:
-                self._apply_to_messages(verb, replace(which, dsts=(dst,)))
+        links = [(src, dst) for src in which.srcs for dst in which.dsts]
+        if not which.wild and len(links) > 1:  # each link that is named must have one
+            for src, dst in links:
+                self._apply_to_messages(verb, replace(which, src=src, dsts=(dst,), more_srcs=()))
             return
         found = self.resolver.flights(self.state, which)
         why: str | None = None
