@@ -10,6 +10,7 @@ from playground.text.styled_text import Line, line, line_width, width
 from playground.views.selection import Target, is_blocked
 from playground.views.stage.cards import (
     MIN_VALUE_COLUMNS,
+    RESULT,
     TIMER,
     URGENT,
     draw_header,
@@ -67,7 +68,7 @@ class InboxLayout:
                 self._draw_wall(y, decks[n - 1], deck)
                 y += 1
                 drawing.doors |= {view.pid: (self._edge, y) for view in deck}
-            self._draw_card(deck, y)
+            self._draw_card(deck, y, idle=not (inbox or folded or scene.look.detailed))
             if not scene.look.detailed:
                 self._draw_inbox(inbox, folded, y)
             y += self._step
@@ -89,8 +90,11 @@ class InboxLayout:
             1, y, f"══ partition {sides}".ljust(self._surface.columns - 2, "═"), "bad"
         )
 
-    def _draw_card(self, deck: Deck, y: int) -> None:
-        """Draw the header, then the fields that fit, and at the end a timer or the last result."""
+    def _draw_card(self, deck: Deck, y: int, idle: bool) -> None:
+        """Draw the header, then the fields that fit, and at the end a timer or the last result.
+
+        A result that has no room there takes that of an `idle` node's empty inbox.
+        """
         scene, view, surface = self._scene, deck[0], self._surface
         header = draw_header(scene, deck, self._head - 2)
         left, room = 1 + self._head, self._edge - self._head - 3
@@ -98,6 +102,10 @@ class InboxLayout:
         end = min(extras, key=lambda entry: entry.rank, default=None)
         if end and end.rank > (URGENT if room < 2 * VALUE_COLUMNS and view.rows else TIMER):
             end = None
+            x = self._edge + (PATH_COLUMNS if scene.look.selecting else 1)
+            for entry in list_extras(scene, view, surface.columns - x) if idle else ():
+                if entry.rank == RESULT:
+                    surface.put(x, y, entry.cells)
         body = self._draw_fields(
             view, header.rest, room - (line_width(end.cells) + 1 if end else 0)
         )
