@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from playground.teaching.compare.differences import output_facts
 from playground.teaching.compare.lanes import LaneSummary, SideBySide, summarize
-from playground.teaching.compare.verdict_table import VERDICT_TAGS, Service, tabulate_phases
+from playground.teaching.compare.verdict_table import Service, tabulate_phases
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
 from playground.views.view import VERDICT_SYMBOLS
@@ -16,7 +16,10 @@ Column = list[Line]
 
 GAP = 2
 
-MIN_NAME_COLUMNS, MIN_OUTPUT_COLUMNS = 20, 12
+NAME_COLUMNS = 27
+"""The width to which names are shortened before early phases are left out."""
+
+MIN_OUTPUT_COLUMNS = 16
 
 SERVICE_WORDS: dict[Service, Cell] = {
     (True, True): ("✓ both", "good"),
@@ -34,36 +37,39 @@ SERVICE_WORDS: dict[Service, Cell] = {
 def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:
     """Return a heading and a row for each lane, with lane `chosen` (from 0) marked.
 
-    Partitioned registers get a column for each phase, and other protocols one for their outputs.
+    Registers get a column for each phase of a partition, and other protocols one for their outputs.
     """
     sessions = lanes.sessions
     views = [*(lanes.rows[-1].views.values() if lanes.rows else map(summarize, sessions.values()))]
     phases = [
         [line((name, "dim")), *(line(SERVICE_WORDS[each]) for each in services)]
         for name, services in tabulate_phases(lanes)
-        if name != "overall"
     ]
-    names = [line(("   Available? Consistent?" if phases else "", "dim"))]
-    names += [name_lane(n, name, n == chosen) for n, name in enumerate(sessions)]
+    names = [line(("   available, consistent?" if phases else "", "dim"))]
+    names += [name_lane(n, name, "▶ " if n == chosen else "  ") for n, name in enumerate(sessions)]
     outside = [bool(session.outside()) for session in sessions.values()]
     brief, full = (
-        [_join(_list_verdicts(*each, named), "  ") for each in zip(views, outside, strict=True)]
+        [[*_list_verdicts(*each, named)] for each in zip(views, outside, strict=True)]
         for named in (False, True)
     )
-    room = columns - _measure(brief)
-    while phases[1:] and sum(map(_measure, phases)) + MIN_NAME_COLUMNS + GAP > room:
+    # The phases already tell what clients notice, so the worst news is enough beside them.
+    verdicts = [
+        line(("properties", "dim")),
+        *(_join(v[: 1 if phases else None], "  ") for v in brief),
+    ]
+    room = columns + GAP - _measure(verdicts)
+    while phases[1:] and sum(map(_measure, phases)) + min(_measure(names), NAME_COLUMNS) > room:
         del phases[0]
     room -= sum(map(_measure, phases))
-    names = [elide_line(name, max(room - GAP, MIN_NAME_COLUMNS)) for name in names]
-    room = columns - sum(map(_measure, (names, *phases)))
-    verdicts = [line(("properties", "dim"))]
-    verdicts += (
-        brief if phases else [_choose(*each, room) for each in zip(full, brief, strict=True)]
-    )
+    names = [elide_line(name, max(room, NAME_COLUMNS) - GAP) for name in names]
     table = [names, *phases, verdicts]
-    outputs = [_join(output_facts(view), "; ") for view in views]
-    if not phases and any(outputs) and room - _measure(verdicts) >= MIN_OUTPUT_COLUMNS:
-        table.append([line(("last outputs", "dim")), *outputs])
+    if not phases:
+        room = columns + GAP - _measure(names)
+        for n, facts in enumerate(full, start=1):
+            verdicts[n] = named if _measure([named := _join(facts, "  ")]) <= room else verdicts[n]
+        outputs = [_join(output_facts(view), "; ") for view in views]
+        if any(outputs) and room - _measure(verdicts) >= MIN_OUTPUT_COLUMNS:
+            table.append([line(("last outputs", "dim")), *outputs])
     gap = " " * min(max(columns - sum(map(_measure, table)), 0) // len(table), GAP)
     padded = [
         [_pad(cell, _measure(column)) + line(gap) for cell in column] for column in table[:-1]
@@ -71,36 +77,30 @@ def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:
     return [elide_line(sum(row, ()), columns) for row in zip(*padded, table[-1], strict=True)]
 
 
-def name_lane(index: int, name: str, chosen: bool) -> Line:
-    """Return a lane's name after the key that selects it."""
-    mark = f" {'▶' if chosen else ' '} {index + 1} "
-    return line(
-        (mark, "key" if chosen else "dim"), (make_visible(name), "key" if chosen else "name")
-    )
+def name_lane(index: int, name: str, mark: str) -> Line:
+    """Return a lane's name after the key that selects it. A visible `mark` highlights both."""
+    tags = ("key", "key") if mark.strip() else ("dim", "name")
+    return line(*zip((f" {mark}{index + 1} ", make_visible(name)), tags, strict=True))
 
 
 def _list_verdicts(lane: LaneSummary, outside: bool, named: bool) -> Iterator[Cell]:
-    """Yield the violations, the goals that are furthest from being reached, and a broken model."""
+    """Yield a lane's verdicts, worst first. With `named`, they name the failed properties."""
     if lane.broken:
         names = ", ".join(map(lane.short_title, lane.broken)) if named else len(lane.broken)
         yield f"✗ {names} violated", "bad"
-    elif named or not lane.goals:
-        yield "✓ safe so far", "good"
-    for word in ("blocked", "livelock", "open", "reached"):
+    for word in ("blocked", "livelock"):
         if goals := [lane.short_title(goal) for goal, verdict in lane.goals if verdict == word]:
-            if named or not lane.broken or word not in VERDICT_TAGS:
-                about = f"{', '.join(goals)}:" if named else "goal" + "s" * (len(goals) > 1)
-                yield f"{VERDICT_SYMBOLS[word]} {about} {word}", VERDICT_TAGS.get(word, "bad")
-            break
+            yield f"{VERDICT_SYMBOLS[word]} {(', '.join(goals) + ': ') * named}{word}", "bad"
     if outside:
-        yield "! outside the model", "warn"
+        yield "! outside the model" if named else "! assumption", "warn"
+    words = {word for _, word in lane.goals}
+    if not lane.broken and words <= {"open", "reached"}:
+        yield "✓ safe", "good"
+        if words:
+            yield ("… goals open", "warn") if "open" in words else ("✓ goals reached", "good")
 
 
-def _choose(full: Line, brief: Line, columns: int) -> Line:
-    return full if line_width(full) <= columns else brief
-
-
-def _join(facts: Iterator[Cell] | Sequence[Cell], between: str) -> Line:
+def _join(facts: Sequence[Cell], between: str) -> Line:
     cells = [cell for text, tag in facts for cell in ((make_visible(text), tag), (between, "dim"))]
     return line(*cells[:-1])
 

@@ -306,6 +306,12 @@ class Compare(QuizScreen, CommandScreen):
         self._reading = not self._reading
         self.sync()
 
+    def action_picture(self) -> None:
+        """Toggle between the lanes' stages and their pictures."""
+        if not self.board.maximise("picture"):
+            self._inform("there is no picture to show")
+        self.sync()
+
     def action_sideways(self, by: int) -> None:
         """Scroll the selected lane's diagram by one node."""
         self.board.lanes[self.board.chosen].panes.diagram.shift(by)

@@ -120,13 +120,10 @@ class CompareLecture(ComparisonView):
             self.warn(wrong)
 
     def maximise(self, pane: str) -> None:
-        if pane == "picture" and not any(
-            run.protocol.pictures for run in self.side_by_side.sessions.values()
-        ):
-            super().maximise(pane)
-        else:
-            self.board.alone = "" if self.board.alone == pane else pane
+        if self.board.maximise(pane):
             self.redraw()
+        else:
+            super().maximise(pane)
 
     def action_nodes(self) -> None:
         self.move_selection(1)

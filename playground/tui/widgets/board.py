@@ -30,7 +30,7 @@ LINE_LANE_MARGIN, LINE_LANE_COLUMNS = 3, 56
 PICTURE_COLUMNS = 33
 """The width at which most pictures are readable."""
 
-LANE_GAP = 1
+LANE_GAP = 3
 
 
 class Grid(NamedTuple):
@@ -73,23 +73,31 @@ class Lane(Tiles):
         self.panes = StagePanes(session, hues)
         self.panes.stage.look = Look(selecting=False)
         self._heading, self._picture = Lines(id="name"), LargePicture(self.panes.picture)
+        self._rule = Lines(id="rule")
         self._plan: Plan = {}
 
     def compose(self) -> ComposeResult:
-        yield from (self._heading, *self.panes.compose(), self._picture)
+        yield from (self._heading, *self.panes.compose(), self._picture, self._rule)
 
     def show_name(self, name: Line, summary: LaneSummary | None, columns: int) -> None:
         """Draw a rule with the name, and with what the stage may be too small to show."""
         waiting = summary.partition_status.waiting if summary else ()
+        clients = summary.partition_status.clients if summary else ()
+        stale = ", ".join(f"{each.who} read {each.answer}" for each in clients if each.stale)
         outside = ", ".join(self.session.outside())
         facts = (
             (f"refused: {summary.refused[0]}" if summary and summary.refused else "", "bad"),
             (f"… {', '.join(waiting)} wait{'s' * (len(waiting) == 1)}" if waiting else "", "warn"),
+            (f"✗ {stale}: not consistent" if stale else "", "bad"),
             (f"! outside the model: {outside}" if outside else "", "warn"),
         )
-        cells = line(*name, *((f"  {make_visible(text)}", tag) for text, tag in facts if text))
+        cells = line(
+            ("──", "wire"),
+            *name,
+            *((f"  {make_visible(text)}", tag) for text, tag in facts if text),
+        )
         cells = elide_line(cells, columns - 1)
-        self._heading.show([line(*cells, (" " + "─" * (columns - line_width(cells) - 1), "frame"))])
+        self._heading.show([line(*cells, (" " + "─" * (columns - line_width(cells) - 1), "wire"))])
 
     def place_panes(self, columns: int, rows: int, limit: int, pictured: bool) -> None:
         """Fill an area that has `limit` rows unless a question takes some."""
@@ -100,8 +108,10 @@ class Lane(Tiles):
             plan = {"name": heading, "large-picture": area}
         else:
             plan = {"name": heading} | self.panes.make_plan(area, limit - 1, requests=False)
+        plan["rule"] = Region(columns + 1, 0, 1, rows)  # cropped off the last lane in a row
         if plan != self._plan:
             self._plan = plan
+            self._rule.show([line(("│", "wire"))] * rows)
             self.place(plan)
         self._picture.fit_to_size()
 
@@ -115,7 +125,7 @@ class Board(Tiles):
         self.lanes = [Lane(n, run, hues) for n, run in enumerate(side_by_side.sessions.values())]
         self.chosen = 0
         self.alone = ""
-        """ "cluster" shows only the selected lane, and "picture" the pictures of all."""
+        """What fills the board: "cluster" for the selected lane, or "picture" for all pictures."""
         self._table = Lines(id="table")
         self.plan: Plan = {}
 
@@ -136,6 +146,13 @@ class Board(Tiles):
     def choose(self, by: int) -> None:
         """Select a later or an earlier lane."""
         self.chosen = (self.chosen + by) % len(self.lanes)
+
+    def maximise(self, pane: str) -> bool:
+        """Toggle a value of `alone`. Return False if there is nothing to show."""
+        found = pane != "picture" or any(lane.session.protocol.pictures for lane in self.lanes)
+        if found:
+            self.alone = "" if self.alone == pane else pane
+        return found
 
     def find_lane(self, point: Offset) -> int | None:
         """Return the index of the lane whose row or stage is at a position on the screen."""
@@ -163,26 +180,31 @@ class Board(Tiles):
         """Show the current state in `rows`.
 
         The arrangement depends only on `limit`, the usual number of rows, so that a question moves
-        no card: the last row of lanes takes up the difference.
+        no card: the last row of lanes takes up the difference, as long as it can.
         """
         comparison = self._side_by_side
         self._table.show(draw_lane_table(comparison, self.chosen, columns))
         grid = self._choose_grid(columns, limit - self.table_rows)
-        pitch = max((limit - self.table_rows) // grid.down, 2)
-        top = self.table_rows + (limit - self.table_rows - pitch * grid.down > 0)
+        usual = max((limit - self.table_rows) // grid.down, 2)
+        top = self.table_rows + (limit - self.table_rows > usual * grid.down)
+        cramped = rows - top - usual * (grid.down - 1) < CARD_LANE_ROWS
+        pitch = (rows - top) // grid.down if cramped else usual
         each = _lane_columns(columns, grid.across)
+        across = each + LANE_GAP
         plan = {"table": Region(0, 0, columns, self.table_rows)}
         for index, (name, lane) in enumerate(zip(comparison.sessions, self.lanes, strict=True)):
             row, column = divmod(index, grid.across) if grid != (1, 1) else (0, 0)
             y = top + row * pitch
             height = rows - y if row == grid.down - 1 else min(pitch, rows - y)
             if height > 1 and (grid != (1, 1) or index == self.chosen):
-                plan[f"lane-{index + 1}"] = Region(column * (each + LANE_GAP), y, each, height)
+                plan[f"lane-{index + 1}"] = Region(
+                    column * across, y, across - 1 if column < grid.across - 1 else each, height
+                )
                 lane.panes.show_state(comparison.turns[-1].before[name] if comparison.turns else 0)
                 lane.panes.diagram.follow(lane.session.state.step)  # without undone steps
                 summary = comparison.rows[-1].views[name] if comparison.rows else None
-                lane.show_name(name_lane(index, name, index == self.chosen), summary, each)
-                lane.place_panes(each, height, pitch, self.alone == "picture")
+                lane.show_name(name_lane(index, name, "▶ " * (index == self.chosen)), summary, each)
+                lane.place_panes(each, height, usual, self.alone == "picture")
                 lane.panes.redraw()
         if plan != self.plan:
             self.plan = plan
