@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 import sys
 from collections.abc import AsyncIterator
@@ -38,7 +39,7 @@ async def test_followers_see_votes_and_a_blank_screen_but_never_the_notes() -> N
         await lecturer.press("b", "space")
         await follower.until(lambda: "✓  either" in follower.text())
         await lecturer.press("escape", "x")
-        await follower.until(lambda: "drop m7" in follower.text())
+        await follower.until(lambda: "Accept (1,p1) A from p1 to a1 was lost" in follower.text())
         await lecturer.press("m")
         await follower.until(lambda: "The lecture is paused." in follower.text())
 
@@ -48,8 +49,26 @@ async def test_followers_keep_up_with_a_run_without_a_script_and_with_undo() -> 
     async with lecture("paxos") as (lecturer, follower):
         for command in ("run fifo 5", "crash a1", "undo 3", "crash a2"):
             await lecturer.command(command)
-        await follower.until(lambda: "crash a2" in follower.text())
+        await follower.until(lambda: "a2 crashed." in follower.text())
         assert follower.app.screen.opened.session.world == lecturer.session.world
+
+
+@on_screen
+async def test_followers_see_the_selection_and_the_maximised_pane() -> None:
+    async with lecture(until=3) as (lecturer, follower):
+        for keys, pane in (("M", "large-picture"), ("tab", "diagram"), ("down down", "stage")):
+            await lecturer.press(*keys.split())
+            assert lecturer.pane(pane)
+            await follower.until(lambda pane=pane: follower.pane(pane) == lecturer.pane(pane))
+        assert "p1 → a2" in follower.text()
+
+
+def test_a_position_file_of_an_earlier_version_is_read() -> None:
+    lecture_place.publish(lecture_place.LecturePlace("a.toml"))
+    look = [True, False, "picture", None, True, 7, "2 steps/s"]
+    text = json.dumps({"script": "a.toml", "look": look, "began": 1})
+    lecture_place.position_file().write_text(text)
+    assert lecture_place.read()[0].look == (True, False, "picture", 7, "2 steps/s")
 
 
 def test_a_lecture_ends_with_its_process() -> None:

@@ -11,11 +11,11 @@ from playground.catalog import comparisons
 from playground.session.journal import journal
 from playground.session.journal.last_session import folder
 from playground.teaching.compare.lanes import SideBySide
-from playground.tui.app import Playground
+from playground.tui.app import Playground, open_comparison
 from playground.tui.keys.actions import COMPARE_ACTIONS
 from playground.tui.screens.compare import Compare
-from playground.tui.widgets.lane import LaneState
 from playground.tui.widgets.prose import Prose
+from playground.views.partitions import partition_of
 from tests.tui.driver import Driver, on_screen, starting
 
 
@@ -38,40 +38,74 @@ async def go_on(d: Driver, count: int) -> None:
             await d.press("space")
 
 
-def said(d: Driver) -> list[str]:
-    """Return the screen's text without the diagrams, which scroll."""
-    lines = d.text().splitlines()
-    diagram = next(i for i, line in enumerate(lines) if "space-time" in line)
-    return lines[:diagram]
+def verdicts(d: Driver) -> list[str]:
+    """Return the table's heading and rows, without their padding."""
+    return [" ".join(row.split()) for row in d.pane("table").splitlines()]
+
+
+def check_board(d: Driver, lanes: SideBySide) -> None:
+    """Check that every lane has a verdict, and that a stage shows all nodes and any partition."""
+    rows, shown = verdicts(d)[1:], 0
+    for number, (row, session) in enumerate(zip(rows, lanes.sessions.values(), strict=True), 1):
+        assert row.lstrip("▶ ").startswith(f"{number} ") and {*row} & {*"✓✗⊘↻!"}, d.text()
+        assert ("violated" in row) == ("violated" in session.verdicts().values()), d.text()
+        if stage := d.pane(f"lane-{number}"):
+            shown += 1
+            walled = "║" in stage or "══ partition" in stage
+            assert walled == partition_of(session.world).split, d.text()
+            assert "more nodes" not in stage, d.text()
+    assert shown in (1, len(rows)), d.text()
+
+
+@pytest.mark.parametrize("size", [(80, 24), (120, 40)])
+@on_screen
+async def test_each_side_of_a_partition_shows_availability_and_consistency(
+    size: tuple[int, int],
+) -> None:
+    async with starting(beside(), size) as d:
+        assert "space starts the script" in d.text()
+        await go_on(d, 5)
+        assert verdicts(d) == [
+            "available, consistent? before side 1 side 2 properties",
+            "▶ 1 ABD (CP) ✓ both ✗ unavailable ✓ both ⊘ blocked",
+            "2 Causal store (AP) ✓ both ✗ inconsistent ✓ both ✗ 2 violated",
+            "3 Read one, write all (CA) ✓ both ✗ inconsistent ✓ both ✗ 2 violated",
+            "4 Paxos (CP) ✓ both ✗ unavailable ✓ both ↻ livelock",
+        ]
+        one, two = d.pane("lane-1").split("partition  ↑ side 1  ↓ side 2")
+        assert "w1, r1 wait" in one and "… Write B waits" in one and "… Read waits" in one
+        assert "✓ Written C" in two and "wait" not in two
+        await d.press("3")
+        assert "c2 read B: not consistent" in d.pane("lane-3")
+        await d.press("M")
+        assert "ABD (CP): w1, r1 wait" in d.text() and not d.pane("table")
+        await d.press("M")
+        await go_on(d, 3)
+        assert verdicts(d)[0].endswith("side 1 side 2 after properties")
+        assert verdicts(d)[1].endswith("✗ unavailable ✓ both ✓ both ✓ safe")
+        assert verdicts(d)[2].endswith("✗ inconsistent ✓ both ✗ inconsistent ✗ 2 violated")
 
 
 @on_screen
-async def test_each_side_of_a_partition_shows_availability_and_consistency() -> None:
-    async with starting(beside()) as d:
-        assert "space starts the script" in d.text() and "Nothing has happened yet" in d.text()
-        await go_on(d, 3)
-        assert "side 1    ✗ no       ✓ yes" in d.text()
-        await go_on(d, 2)
-        text = d.text()
-        assert "w1 Write B → ⊘ waits" in text and "c2 Read → B ✗ not" in text
-        assert text.count("side 1    ✓ yes      ✗ no") == 2
-        assert text.count("side 2    ✓ yes      ✓ yes") == 4
-        assert "narration · 5 of 8" in text and "ABD (CP): w1, r1 wait" in text
-        await go_on(d, 3)
-        assert d.text().count("before    ✓ yes      ✓ yes") == 4
-        assert d.text().count("after     ✓ yes      ✗ no") == 2
-        assert d.text().count("✓ the last reads agree") == 4
+async def test_other_protocols_show_failed_properties_and_outputs() -> None:
+    async with starting(Playground(lanes=open_comparison("pbft_vs_paxos", 3))) as d:
+        _, paxos, pbft = verdicts(d)
+        assert "✗ Log Agreement, " in paxos and "⊘ Progress: blocked ! outside the model" in paxos
+        assert pbft == "2 PBFT ✓ safe ✓ goals reached"
+        assert "outside the model: 1 traitor > 0" in d.pane("lane-1")
+    async with starting(Playground(lanes=open_comparison("where_votes_are", 4))) as d:
+        assert "Decided(abort)" in verdicts(d)[1] and "Decided(commit)" in verdicts(d)[2]
 
 
 @on_screen
 async def test_undo_takes_all_lanes_back() -> None:
     async with starting(beside("coordinator_dies")) as d:
         await d.press("space", "space")
-        before, shown = steps(d), said(d)
+        before, shown = steps(d), d.text()
         await d.press("space")
-        assert steps(d) != before and said(d) != shown
+        assert steps(d) != before and d.text() != shown
         await d.press("u")
-        assert steps(d) == before and said(d) == shown
+        assert steps(d) == before and d.text() == shown
         await d.press("u", "u", "u")
         assert steps(d) == [0, 0, 0] and "space starts the script" in d.text()
 
@@ -82,7 +116,7 @@ async def test_a_typed_line_goes_to_all_lanes_and_is_undone() -> None:
         await d.press("space")
         before = steps(d)
         await d.command("crash p2")
-        assert "✖ p2" in d.text() and "in all lanes: crash p2" in d.text()
+        assert d.text().count("p2 ✖ crashed") == 3 and "in all lanes: crash p2" in d.text()
         await d.press("u")
         assert steps(d) == before
 
@@ -188,9 +222,13 @@ async def test_a_lane_is_opened_after_a_long_run_and_is_resumed_as_that_run() ->
 @on_screen
 async def test_a_narrow_screen_shows_one_lane_at_a_time() -> None:
     async with starting(beside(), (80, 24)) as d:
-        assert "1 ABD (CP)" in d.text() and "2 Causal" not in d.text()
+        assert "w1 writer" in d.text() and not d.pane("lane-2")
         await d.press("right")
-        assert "2 Causal store" in d.text() and "1 ABD (CP)" not in d.text()
+        assert "p1 replica" in d.text() and not d.pane("lane-1")
+        await d.press("down", "down", "up")
+        assert "▶ 3 Read one" in d.pane("lane-3")
+        await d.pilot.click("#table", offset=(8, 4))
+        assert "▶ 4 Paxos" in d.pane("lane-4")
         await d.pilot.resize_terminal(50, 12)
         await d.pilot.pause()
         assert "too small" in d.text()
@@ -243,20 +281,22 @@ async def test_single_lane_commands_are_refused_with_advice() -> None:
 
 
 @on_screen
-async def test_keys_scroll_the_selected_lane() -> None:
-    async with starting(beside(), (120, 23)) as d:
-        await d.press("space")
-        assert "S5 ▸value A" not in d.text()
-        await d.press(*["down"] * 12)
-        assert "S5 ▸value A" in d.text()
+async def test_a_click_selects_a_lane_and_a_double_click_opens_it() -> None:
+    async with starting(beside()) as d:
+        await d.pilot.click("#lane-4 #stage", offset=(3, 1))
+        assert verdicts(d)[4].startswith("▶ 4") and d.app.focused is None
+        await d.pilot.double_click("#lane-2 #stage", offset=(3, 1))
+        await d.until(lambda: d.where == "Play")
+        assert "Causal store" in d.text()
 
 
 @on_screen
-async def test_diagrams_are_shown_only_where_all_their_nodes_fit() -> None:
-    async with starting(beside(), (120, 40)) as d:
-        assert "space-time" not in d.text()
-        await d.pilot.resize_terminal(200, 40)
-        await d.until(lambda: d.text().count("space-time") == 4)
+async def test_spare_rows_go_to_pictures_and_diagrams() -> None:
+    async with starting(Playground(lanes=open_comparison("pbft_vs_paxos", 3))) as d:
+        assert "logs by slot" in d.pane("lane-1") and d.text().count("space-time") == 2
+        await d.app.screen.run_action("picture")
+        await d.pilot.pause()
+        assert "p1 commits A" in d.pane("lane-1") and "TRAITOR" not in d.text()
 
 
 @on_screen
@@ -273,28 +313,27 @@ async def test_an_expected_end_shows_no_warning_and_the_narration_can_be_copied(
         assert "has diverged" in d.text() and not d.notices()
 
 
+@pytest.mark.parametrize("size", [(80, 24), (120, 40)])
 @pytest.mark.parametrize("name", comparisons.names())
 @on_screen
 @pytest.mark.sampled
-async def test_all_of_the_narration_is_visible_or_a_key_away(name: str) -> None:
-    async with starting(beside(name)) as d:
+async def test_every_step_shows_its_narration_all_verdicts_and_any_wall(
+    name: str, size: tuple[int, int]
+) -> None:
+    async with starting(beside(name), size) as d:
         screen = d.app.screen
-        narration, differences = screen.query_one("#story", Prose), screen.query_one("#differences")
-        assert isinstance(screen, Compare) and isinstance(differences, Prose)
-        while screen.side_by_side.done < screen.side_by_side.total:
+        assert isinstance(screen, Compare)
+        texts, lanes = [*screen.query("#story, #prompt").results(Prose)], screen.side_by_side
+        while lanes.done < lanes.total:
             await d.press("space")
-            assert narration.count() <= narration.rows and differences.count() <= differences.rows
-        await d.pilot.resize_terminal(80, 24)
+            await d.until(lambda: d.where == "Compare")
+            assert all(text.count() <= text.rows for text in texts)
+            check_board(d, lanes)
         await d.press("M")
-        await d.until(lambda: narration.count() <= narration.rows)
-        assert differences.count() <= differences.rows
-        await d.press("colon")
-        assert "esc closes" in d.text()
-        await d.press("escape", "M")
-        assert screen.query_one("#lane-1 #state", LaneState).rows >= 4
+        assert texts[0].count() <= texts[0].rows
         await d.pilot.resize_terminal(60, 16)
-        await d.press("M", *["down"] * 9)
-        assert "End of the script" in d.text()
+        await d.press(*["down"] * max(texts[0].count() - texts[0].rows, 1))
+        assert texts[0].scroll_offset.y + texts[0].rows >= texts[0].count()
 
 
 KEYS = sorted(

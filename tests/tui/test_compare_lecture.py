@@ -18,7 +18,7 @@ from tests.tui.driver import contents, on_screen, starting
 
 
 @on_screen
-async def test_verdicts_fill_the_screen_and_the_audience_votes(
+async def test_a_comparison_is_presented_and_the_audience_votes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(long_run_screen, "run_briefly", lambda _: False)  # as if steps were slow
@@ -29,7 +29,7 @@ async def test_verdicts_fill_the_screen_and_the_audience_votes(
             await d.until(lambda number=number: f"{number} of 8" in d.text())  # type: ignore[misc]
         await d.press("1", "1")
         assert "A client on each side now writes." in d.text() and "▇▇ 2" in d.text()
-        assert "side 1" not in d.text()  # no request since the partition
+        assert "side 1" not in d.pane("table")  # no request since the partition
         await d.press("space")
         assert "✓  two" in d.text() and "2 of 8" in d.text()
         await d.press("pageup")
@@ -59,19 +59,22 @@ async def test_a_lecture_continues_in_the_next_part_of_a_course() -> None:
 async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None:
     async with starting(Playground(lanes=SideBySide(find("cap_tour"))), (80, 24)) as d:
         await d.press("L", "space", "space")
-        await d.press("space")
+        await d.press("space", "down", "tab")
+        seen = d.text()
+        assert "▶ 3 Read one" in d.pane("lane-3")
     async with starting(Playground(first=Audience), (80, 24)) as d:
         await d.until(lambda: d.where == "WatchedComparison")
-        assert "2 of 8" in d.text() and "✓  two" in d.text()
-        await d.press("space", "q", "ctrl+p")  # they can only watch
-        assert d.where == "WatchedComparison" and "2 of 8" in d.text()
+        assert "2 of 8" in seen and "✓  two" in seen
+        await d.until(lambda: d.text() == seen)
+        await d.press("space", "q", "down", "ctrl+p")  # they can only watch
+        assert d.where == "WatchedComparison" and d.text() == seen
         publish(LecturePlace(str(scenarios.find("px_duel")), 1))
         await d.until(lambda: "Dueling leaders" in d.text() and "1 of 11" in d.text())
     publish(LecturePlace(str(find("cap_tour")), 2))
     async with starting(Playground(first=Notes), (80, 24)) as d:
         assert "four stores in one partition" in d.text() and "step 2 of 8" in d.text()
         assert "Have the class vote before any client writes." in d.text()
-        assert "the answer: two" in d.text() and "The left side writes B." in d.text()
+        assert "the answer: two" in d.text() and "Side 1 writes B." in d.text()
         publish(LecturePlace("", course=str(courses.find("cap")), part=0))
         await d.until(lambda: "part 1 of 8, 0′ to 3′" in d.text())
         assert "then ABD: majority quorums intersect" in d.text()
@@ -82,9 +85,14 @@ async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None
 
 
 @on_screen
-async def test_while_the_verdicts_are_alike_the_pictures_show_the_difference() -> None:
+async def test_the_pictures_or_one_lane_can_be_maximised_below_the_verdicts() -> None:
     async with starting(Playground(lanes=SideBySide(find("three_generals"))), (100, 30)) as d:
         await d.press("L", "space", "space")
-        assert d.text().count("to l1") == 2
+        assert d.text().count("to l1") == d.text().count("TRAITOR") == 2
         await d.press("M")
-        assert "to l1" not in d.text() and "Agreement" in d.text()
+        assert d.text().count("to l1") == 2 and "TRAITOR" not in d.text()
+        await d.press("W", "down")
+        assert "c ☠ TRAITOR" in d.text() and not d.pane("lane-1")
+        assert "1 l2 is the traitor" in d.pane("table")
+        await d.press("escape")
+        assert "▶ 2" in d.pane("table") and d.pane("lane-1")

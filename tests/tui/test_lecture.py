@@ -46,7 +46,7 @@ async def test_a_presenter_goes_forward_and_back_through_the_script() -> None:
         await d.press("pagedown")
         assert "2 of 11" in d.text() and d.step == there
         await d.press("escape")
-        assert d.where == "Play" and "narration · 2 of 11" in d.text()
+        assert d.where == "Play" and "2 of 11" in d.text()
 
 
 @on_screen
@@ -128,13 +128,15 @@ async def test_everything_is_visible_at_80x24() -> None:
         await d.press("L", "space", "space", "space")
         text = d.text()
         assert "Which value can still be chosen?" in text and "3  either" in text
-        assert "promised" in text and "space-time" in text and "✓ agreement" in text.lower()
+        assert "a3 acceptor" in text and "Accept A" in text and "✓ agreement" in text.lower()
         await d.press("tab")
-        assert "a3 acceptor" in d.text() and "space-time" in d.text() and "3  either" in d.text()
+        assert (
+            "a3 acceptor" not in d.text() and "space-time" in d.text() and "3  either" in d.text()
+        )
 
 
 @on_screen
-async def test_on_the_smallest_screen_the_narration_takes_the_room_of_the_diagram() -> None:
+async def test_on_the_smallest_screen_the_narration_takes_the_room_of_the_stage() -> None:
     async with playing(size=(120, 40)) as d:
         await d.press("L", "space", "space", "space")
         await d.pilot.resize_terminal(60, 16)
@@ -159,7 +161,7 @@ async def test_a_protocol_without_a_script_is_described_step_by_step() -> None:
     async with playing("consensus/paxos", SMALL) as d:
         there = d.step
         await d.press("L", "space")
-        assert d.step == there + 1 and "deliver m1" in d.text()
+        assert d.step == there + 1 and "a1 received Prepare" in d.text()
         await d.press("pageup")
         assert d.step == there
 
@@ -173,7 +175,7 @@ async def test_a_large_screen_has_large_letters_but_not_for_the_title(
         await d.press("L", "space", "space", "space")
         assert written_large(d, "Which value can still be chosen?")
         assert d.text().splitlines()[0].split() == ["Dueling", "leaders", "3", "of", "11"]
-        assert "a3 acceptor" in d.text() and "sends m10 m11 m12" in d.text()
+        assert "a3 acceptor" in d.text() and "Accept (1,p2) B" in d.text()
         await d.press("Z")
         assert not written_large(d, "3 of 11") and "3 of 11" in d.text()
         assert "Which value can still be chosen?" in d.text()
@@ -290,7 +292,7 @@ async def test_a_failed_step_shows_the_commands_that_succeeded() -> None:
         before = d.step
         await d.press("space")
         assert d.step > before  # the requests have arrived, and the promises can't
-        assert "deliver m12" in d.text() and "has diverged" in d.text()
+        assert " received Prepare" in d.text() and "has diverged" in d.text()
 
 
 @on_screen
@@ -415,12 +417,12 @@ async def test_a_question_is_shown_without_markdown_syntax() -> None:
 
 
 @on_screen
-async def test_a_step_without_narration_shows_its_command(home: Path) -> None:
+async def test_a_step_without_narration_is_described(home: Path) -> None:
     async with playing("consensus/paxos", SMALL) as d:
         await d.command("save mine")
     async with playing(str(home / "mine.toml"), SMALL) as d:
         await d.press("L", "space")
-        assert "ask p1 Propose value=A" in d.app.screen.query_one(Narration).text
+        assert "p1 got the request Propose A" in d.app.screen.query_one(Narration).text
 
 
 @on_screen
@@ -453,7 +455,7 @@ async def test_notes_and_narration_may_be_lists(home: Path) -> None:
 @on_screen
 async def test_the_slider_below_the_diagram_travels_in_a_lecture_too() -> None:
     async with playing(size=SMALL) as d:
-        await d.press("L", "space", "space", "space")
+        await d.press("L", "tab", "space", "space", "space")
         diagram = d.app.screen.query_one(SpaceTime)
         edge = diagram.outer_size.height - 1
         there = d.step
@@ -469,9 +471,9 @@ async def test_the_slider_below_the_diagram_travels_in_a_lecture_too() -> None:
 async def test_the_picture_can_be_maximised() -> None:
     async with playing(size=SMALL) as d:
         await d.press("space", "L", "M")
-        assert "ballot value a1" in " ".join(d.text().split()) and "space-time" not in d.text()
+        assert "ballot value a1" in " ".join(d.text().split()) and "a3 acceptor" not in d.text()
         await d.press("M")
-        assert "space-time" in d.text()
+        assert "a3 acceptor" in d.text()
 
 
 @on_screen

@@ -4,20 +4,26 @@ import pytest
 
 from playground.catalog import comparisons, scenarios
 from playground.tui.app import Playground, open_comparison
-from playground.tui.screens.lecture_layout import EVENT_ROWS
 from tests.tui.driver import on_screen, playing, starting
+from tests.tui.test_compare import check_board
 
 SIZES = [(100, 30), (120, 40)]
 
 
 def measure(screen):
-    panes = screen.query("#large-picture, #nodes, #events, #narration")
-    heights = {pane.id: pane.styles.height.value if pane.display else 0 for pane in panes}
-    return heights | {
-        "total": sum(heights.values()) + 1 + screen.query_one("#verdicts").count(),
-        "narrated": screen.query_one("#narration").count(),
-        "withheld": screen.narrator.withheld,
-    }
+    """Return the missing rows of the wires, the picture and the narration."""
+    panes, plan, (columns, rows) = screen.stage_panes, screen.plan, screen.app.size
+    narration = screen.query_one("#narration")
+    height = narration.styles.height.value
+    used = 1 + sum(r.height for r in plan.values() if not r.x) + height
+    assert used + screen.query_one("#verdicts").count() <= rows and not screen.narrator.withheld
+    layout = panes.stage.choose_layout(columns)
+    picture = plan["picture"].height if "picture" in plan else 0
+    return (
+        max(layout.needs.wired - plan["stage"].height, 0),
+        max(panes.picture.measure_size(columns)[1] - picture, 0),
+        narration.count() - height,
+    )
 
 
 async def sweep(name, size):
@@ -27,23 +33,28 @@ async def sweep(name, size):
         for _ in d.play.opened.playback.play():
             screen.sync(0)
             # Each step toggles once, so the steps begin in large and in plain letters in turn.
-            layouts = {screen._large: measure(screen)}
+            missing = {screen._large: measure(screen)}
             screen.action_large()
-            layouts[screen._large] = measure(screen)
-            large, plain = layouts[True], layouts[False]
-            assert large["narrated"] <= large["narration"] and not large["withheld"]
-            assert (
-                (large["large-picture"], large["nodes"])
-                == (plain["large-picture"], plain["nodes"])
-                != (0, 0)
-            )
-            assert large["events"] >= min(plain["events"], EVENT_ROWS) > 0
-            assert large["total"] == size[1]
+            missing[screen._large] = measure(screen)
+            assert missing[True] == missing[False] and missing[True][-1] == 0
+
+
+@pytest.mark.parametrize("size", [(80, 24), (120, 40), (160, 50)])
+@on_screen
+async def test_cards_stay_in_place_through_steps_questions_and_selecting(size):
+    async with playing(size=size) as d:
+        await d.press("L")
+        places = set()
+        for key in ("space", "space", "down", "space", "H", "space", "H", "x", "x", "space"):
+            await d.press(key)
+            stage = d.app.screen.stage_panes.stage
+            places.add((stage.region.y, *stage.drawing.doors.items()))
+        assert len(places) == 1
 
 
 @pytest.mark.parametrize("size", SIZES)
 @on_screen
-async def test_a_long_question_leaves_pbft_its_panes_and_diagram(size):
+async def test_a_long_question_leaves_pbft_its_stage_and_picture(size):
     await sweep("pbft_normal", size)
 
 
@@ -55,16 +66,16 @@ async def test_large_letters_take_only_spare_rows_in_every_scenario(name):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("size", [(80, 24), *SIZES])
 @pytest.mark.parametrize("name", comparisons.names())
 @on_screen
 async def test_the_lanes_of_every_comparison_stay_visible(name, size):
     lanes = open_comparison(name, 0)
     async with starting(Playground(lanes=lanes), size) as d:
         await d.press("L")
-        board = d.app.screen.query_one("#board")
+        narration = d.app.screen.query_one("#narration")
         for _ in lanes.play():
             d.app.screen.redraw()
             await d.pilot.pause()
-            assert board.rows >= size[1] // 2
-            assert not any(board.line(row) for row in range(board.rows, board.count()))
+            check_board(d, lanes)
+            assert narration.count() <= narration.rows

@@ -30,7 +30,7 @@ async def test_a_command_typed_at_once_fires_no_keys_and_b_returns_to_the_open_q
     async with playing(size=SIZE, until=3) as d:
         type_at_once(d, "L:deliver Accept p1>*\n")
         await d.until(lambda: DIVERGED in d.text())
-        assert d.step == 11 and QUESTION not in d.text() and "m10" in d.text()
+        assert d.step == 11 and QUESTION not in d.text() and "3 in flight" in d.text()
         await d.press("space")
         assert "4 of 11" in d.text() and DIVERGED in d.text()
         await d.press("B")
@@ -42,7 +42,7 @@ async def test_a_command_typed_at_once_fires_no_keys_and_b_returns_to_the_open_q
 async def test_keys_act_on_the_message_that_the_audience_sees():
     async with playing(size=SIZE, until=3) as d:
         await d.press("L", "x")
-        assert d.step == 8 and "▸ m7" in d.text()
+        assert d.step == 8 and "p1 → a1  Accept" in d.text() and " ↑↓ 1 of 6" in d.text()
         await d.press("down", "x", "enter", "c", "enter")
         assert d.log()[-3:] == ["drop m8", "deliver m9", "crash a1"]
         await d.press("u", "u", "u")
@@ -76,13 +76,13 @@ async def test_a_key_configured_for_the_lecture_takes_precedence():
 
 
 @on_screen
-async def test_the_cluster_view_serves_free_play_and_can_fill_the_screen():
+async def test_the_stage_serves_free_play_and_can_fill_the_screen():
     async with playing("raft") as d:
         await d.press("L")
-        cluster = d.app.screen.query_one("#cluster")
-        shared = cluster.region.height
+        stage = d.app.screen.query_one("#stage")
+        shared = stage.region.height
         await d.press("W")
-        assert 0 < shared < cluster.region.height > 20
+        assert 0 < shared < stage.region.height > 20
 
 
 @on_screen
@@ -94,7 +94,7 @@ async def test_a_comparison_leaves_its_script_in_all_lanes():
         type_at_once(d, "cp1\n")
         await d.until(lambda: DIVERGED in d.text())
         assert all("p1" in each.world.down for each in lanes.sessions.values())
-        assert d.text().count("in flight") == len(lanes.sessions)
+        assert "p1 ✖ crashed" in d.text()
         paste(d, "step\nstep")
         await d.until(lambda: "step · step" in d.text())
         await d.press("u")
@@ -137,7 +137,7 @@ async def test_followers_see_the_detour_and_cannot_act(comparison):
         await d.press("L")
         await d.command("crash p1")
     async with starting(Playground(first=Audience), SIZE) as d:
-        await d.until(lambda: "crash p1" in d.text() and "has diverged" in d.text())
+        await d.until(lambda: "p1 ✖ crashed" in d.text() and "has diverged" in d.text())
         seen = d.text().splitlines()[:-1]  # the verdicts may still be coming
         paste(d, "step\nstep")
         await d.press("colon", "B", "u", "down", "x", "c", "s", "w", "enter", "r", "W", "escape")

@@ -51,6 +51,9 @@ class AudienceMixin:
     def action_forward(self) -> None:
         """Do nothing, since only the lecturer may advance."""
 
+    def move_selection(self, by: int) -> None:
+        """Do nothing, since only the lecturer may select."""
+
     def execute(self, typed: str) -> str:
         return "only the lecturer can run commands"
 

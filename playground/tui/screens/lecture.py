@@ -83,7 +83,7 @@ class Lecture(LectureView):
 
     def _publish(self) -> None:
         """Publish the lecture's position for the audience's screens."""
-        selected = self.play.selection.key if self.selecting else None
+        selected = self.play.selection.key if self.shows_selection else None
         look = self.look._replace(alone=self.alone, selected=selected)
         if self.play.lecture is self:
             publish_run(self.opened, self.narrator, self.since, look)
@@ -177,13 +177,15 @@ class Lecture(LectureView):
         `enter` delivers a message only while one is highlighted.
         """
         if action_for(key, self.BORROWED) == "deliver" and key == "enter":
-            visible = self.shows_selection and not self.has_class("-blank")
+            visible = self.shows_selection and "stage" in self.plan and not self.has_class("-blank")
             return "deliver" if visible and self.play.selection.flight else ""
         return super().borrowed_action(key)
 
     def move_selection(self, by: int) -> None:
         """Show the selection; if it is shown already, move it."""
-        if self.shows_selection:
+        if "stage" not in self.plan:
+            self.alone = ""
+        elif self.shows_selection:
             self.play.selection.move(by)
         self.selecting = True
         self._stop_timer()

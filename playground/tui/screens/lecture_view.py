@@ -18,6 +18,7 @@ from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.narration_layout import NarrationText
 from playground.tui.widgets.prose import Prose
+from playground.tui.widgets.stage import CAPTION_ROWS
 from playground.tui.widgets.stage_panes import Plan, StagePanes
 from playground.tui.widgets.tiles import Tiles
 from playground.views.selection import Selection
@@ -108,7 +109,8 @@ class LectureView(Presenter):
             return
         stage, (columns, rows) = self.stage_panes.stage, self.app.size
         stage.show_selection(stage.look._replace(selecting=self.shows_selection))
-        limit = rows * 3 // 4  # the narration varies, and the cards must not
+        # The cards stay in place while the narration varies and the caption comes and goes.
+        limit = rows * 3 // 4 - CAPTION_ROWS * (not self.shows_selection)
         needed = stage.measure_rows(columns, limit).wired
         height = self._narrate(rest, needed + self.stage_panes.picture.measure_size(columns)[1])
         set_height(self.query_one(Narration), height)
@@ -123,7 +125,7 @@ class LectureView(Presenter):
         if self.unnarrated:
             narration.show_status([self._describe_last_step(), self.narrator.withheld], size.width)
             return narration.count()
-        most = min(rest * 2 // 5, rest if self.alone == "picture" else rest - needed)
+        most = min(rest * 2 // 5, rest if self.alone in ("picture", "diagram") else rest - needed)
         height = narration.set_content(self.current_text(), size, most, self._large)
         return min(height, rest // 2 if self.shows_selection else rest * 2 // 3)
 
@@ -131,10 +133,10 @@ class LectureView(Presenter):
         panes = self.stage_panes
         if self.alone == "cluster":
             plan = {"stage": area}
-        elif self.alone == "picture" and not self.selecting:
+        elif self.alone == "picture":
             plan = {"large-picture": area}
             self._picture.fit_to_size()
-        elif self.alone == "diagram" and not self.selecting:
+        elif self.alone == "diagram":
             plan = {"diagram": area}
         else:
             plan = panes.make_plan(area, limit, requests=self.unnarrated)

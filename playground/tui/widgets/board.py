@@ -71,7 +71,7 @@ class Lane(Tiles):
         self.id, self.session = f"lane-{index + 1}", session
         self.node_count = len(session.world.rules.pids)
         self.panes = StagePanes(session, hues)
-        self.panes.stage.look = Look(selecting=False)
+        self.panes.stage.look = Look(selecting=False, numbered=True)
         self._heading, self._picture = Lines(id="name"), LargePicture(self.panes.picture)
         self._rule = Lines(id="rule")
         self._plan: Plan = {}

@@ -145,7 +145,8 @@ class Stage(Lines):
     def _draw_caption(self, columns: int) -> list[Line]:
         if not self._caption_rows:
             return []
-        lines = describe_selection(self._session, self.selection, columns - 2)
+        arrows = "←↑↓→" if self.can_focus else "↑↓"  # in a lecture, left and right take steps
+        lines = describe_selection(self._session, self.selection, columns - 2, arrows)
         surface = Surface(columns, CAPTION_ROWS, self._plain_look)
         for y, cells in enumerate([*(lines or self.describe_idle(columns - 2)), (), ()]):
             blank = " " * (columns - 1 - line_width(cells))

@@ -51,7 +51,9 @@ def describe_step(step: StepRecord) -> Line:
     return line(*cells, (f"; {make_visible(step.note)}" if step.note else "", "warn"), ".")
 
 
-def describe_selection(session: Session, selection: Selection, columns: int) -> list[Line]:
+def describe_selection(
+    session: Session, selection: Selection, columns: int, arrows: str = "←↑↓→"
+) -> list[Line]:
     """Return a line that names the selection and one that says what `enter` would do, or []."""
     state, flight = selection.state, selection.flight
     if fire := selection.timer:
@@ -69,7 +71,7 @@ def describe_selection(session: Session, selection: Selection, columns: int) -> 
     if flight is None:
         return []
     row = queue_row(state, flight)
-    place = line(("←↑↓→ ", "key"), (f"{selection.describe()} in flight", "dim"))
+    place = line((f"{arrows} ", "key"), (f"{selection.describe()} in flight", "dim"))
     flags = [
         (f" ({flag.partition(' of ')[0].partition(' from ')[0]})", "warn") for flag in row.flags
     ]

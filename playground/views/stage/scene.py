@@ -37,11 +37,13 @@ class Look(NamedTuple):
     plain      there are no colours, so cards and chips need frames
     detailed   cards mark fields on disk and previous values; a table lists the messages instead
     selecting  the selection is shown
+    numbered   the sides of a partition are named by number, as in a comparison's table
     """
 
     plain: bool = False
     detailed: bool = False
     selecting: bool = True
+    numbered: bool = False
 
 
 class Traffic(NamedTuple):
@@ -79,6 +81,8 @@ class Scene:
 
     def name_side(self, pid: Pid) -> str:
         """Return "cut off" or "side 2" for a node's side of a partition, or ""."""
+        if self.look.numbered:
+            return f"side {self.side[pid] + 1}"
         return self.partition.name_of(self.partition.sides[self.side[pid]])
 
     @property
