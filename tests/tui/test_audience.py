@@ -56,11 +56,12 @@ async def test_followers_keep_up_with_a_run_without_a_script_and_with_undo() -> 
 @on_screen
 async def test_followers_see_the_selection_and_the_maximised_pane() -> None:
     async with lecture(until=3) as (lecturer, follower):
-        for keys, pane in (("M", "large-picture"), ("tab", "diagram"), ("down down", "stage")):
-            await lecturer.press(*keys.split())
+        for key, pane in (("M", "large-picture"), ("tab", "diagram")):
+            await lecturer.press(key)
             assert lecturer.pane(pane)
             await follower.until(lambda pane=pane: follower.pane(pane) == lecturer.pane(pane))
-        assert "p1 → a2" in follower.text()
+        await lecturer.press("down", "down")
+        await follower.until(lambda: "p1 → a2  Accept" in follower.pane("stage"))
 
 
 def test_a_position_file_of_an_earlier_version_is_read() -> None:

@@ -76,7 +76,7 @@ async def test_each_side_of_a_partition_shows_availability_and_consistency(
         assert "w1, r1 wait" in one and "… Write B waits" in one and "… Read waits" in one
         assert "✓ Written C" in two and "wait" not in two
         await d.press("3")
-        assert "c2 read B: not consistent" in d.pane("lane-3")
+        assert "✗ c2 read B" in d.pane("lane-3")
         await d.press("M")
         assert "ABD (CP): w1, r1 wait" in d.text() and not d.pane("table")
         await d.press("M")

@@ -30,7 +30,7 @@ async def test_a_command_typed_at_once_fires_no_keys_and_b_returns_to_the_open_q
     async with playing(size=SIZE, until=3) as d:
         type_at_once(d, "L:deliver Accept p1>*\n")
         await d.until(lambda: DIVERGED in d.text())
-        assert d.step == 11 and QUESTION not in d.text() and "3 in flight" in d.text()
+        assert d.step == 11 and QUESTION not in d.text() and "Prepare" in d.pane("stage")
         await d.press("space")
         assert "4 of 11" in d.text() and DIVERGED in d.text()
         await d.press("B")
@@ -50,7 +50,7 @@ async def test_keys_act_on_the_message_that_the_audience_sees():
         paste(d, "drop m7\n:drop m8\n")
         await d.until(lambda: d.step == 10)
         await d.press("escape")
-        assert d.where == "Play" and d.highlighted == "m9"
+        assert d.where == "Play" and d.highlighted == "m10"
 
 
 @on_screen

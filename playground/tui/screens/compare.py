@@ -304,6 +304,7 @@ class Compare(QuizScreen, CommandScreen):
     def action_narration(self) -> None:
         """Toggle between the lanes and the whole narration with the differences."""
         self._reading = not self._reading
+        self.board.display = not self._reading
         self.sync()
 
     def action_picture(self) -> None:

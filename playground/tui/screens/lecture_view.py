@@ -125,7 +125,9 @@ class LectureView(Presenter):
         if self.unnarrated:
             narration.show_status([self._describe_last_step(), self.narrator.withheld], size.width)
             return narration.count()
-        most = min(rest * 2 // 5, rest if self.alone in ("picture", "diagram") else rest - needed)
+        most = min(rest * 2 // 5, rest - needed)
+        if self.alone in ("picture", "diagram"):
+            most = rest * 9 // 20
         height = narration.set_content(self.current_text(), size, most, self._large)
         return min(height, rest // 2 if self.shows_selection else rest * 2 // 3)
 

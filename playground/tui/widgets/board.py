@@ -88,7 +88,7 @@ class Lane(Tiles):
         facts = (
             (f"refused: {summary.refused[0]}" if summary and summary.refused else "", "bad"),
             (f"… {', '.join(waiting)} wait{'s' * (len(waiting) == 1)}" if waiting else "", "warn"),
-            (f"✗ {stale}: not consistent" if stale else "", "bad"),
+            (f"✗ {stale}" if stale else "", "bad"),
             (f"! outside the model: {outside}" if outside else "", "warn"),
         )
         cells = line(
