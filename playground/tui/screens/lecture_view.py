@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Literal
-
 from textual.app import ComposeResult
 from textual.geometry import Region
 
@@ -15,19 +13,17 @@ from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import PropertyBar
-from playground.tui.widgets.large_pictures import draw_large_pictures
+from playground.tui.widgets.large_pictures import LargePicture
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.narration_layout import NarrationText
 from playground.tui.widgets.prose import Prose
+from playground.tui.widgets.stage import CAPTION_ROWS
 from playground.tui.widgets.stage_panes import Plan, StagePanes
 from playground.tui.widgets.tiles import Tiles
 from playground.views.selection import Selection
 from playground.views.stage.captions import describe_step
 from playground.views.view import property_rows
-
-MaximisedPane = Literal["", "picture", "cluster"]
-"""The pane that fills the screen above the narration. "cluster" is the stage."""
 
 
 class LectureView(Presenter):
@@ -47,7 +43,9 @@ class LectureView(Presenter):
         self.opened, self.hues, self.narrator, self.since = opened, opened.hues, narrator, since
         self.verdicts = IdleVerdicts(self, opened, self.show_verdicts)
         self.stage_panes = StagePanes(opened.session, opened.hues, selection)
-        self.alone: MaximisedPane = ""
+        self._picture = LargePicture(self.stage_panes.picture)
+        self.alone = ""
+        """The pane that fills the screen above the narration: "cluster", "picture" or "diagram"."""
         self.selecting = False
         """Whether the lecturer has asked to select a message."""
         self.plan: Plan = {}
@@ -56,7 +54,7 @@ class LectureView(Presenter):
         yield Heading()
         with Tiles():
             yield from self.stage_panes.compose()
-            yield Lines(id="large-picture")
+            yield self._picture
         yield Narration()
         yield Prose(id="notes-pane", title="notes")
         yield PropertyBar()
@@ -111,7 +109,8 @@ class LectureView(Presenter):
             return
         stage, (columns, rows) = self.stage_panes.stage, self.app.size
         stage.show_selection(stage.look._replace(selecting=self.shows_selection))
-        limit = rows * 3 // 4  # the narration varies, and the cards must not
+        # The cards stay in place while the narration varies and the caption comes and goes.
+        limit = rows * 3 // 4 - CAPTION_ROWS * (not self.shows_selection)
         needed = stage.measure_rows(columns, limit).wired
         height = self._narrate(rest, needed + self.stage_panes.picture.measure_size(columns)[1])
         set_height(self.query_one(Narration), height)
@@ -126,7 +125,9 @@ class LectureView(Presenter):
         if self.unnarrated:
             narration.show_status([self._describe_last_step(), self.narrator.withheld], size.width)
             return narration.count()
-        most = min(rest * 2 // 5, rest if self.alone == "picture" else rest - needed)
+        most = min(rest * 2 // 5, rest - needed)
+        if self.alone in ("picture", "diagram"):
+            most = rest * 9 // 20
         height = narration.set_content(self.current_text(), size, most, self._large)
         return min(height, rest // 2 if self.shows_selection else rest * 2 // 3)
 
@@ -134,11 +135,11 @@ class LectureView(Presenter):
         panes = self.stage_panes
         if self.alone == "cluster":
             plan = {"stage": area}
-        elif self.alone == "picture" and not self.selecting:
+        elif self.alone == "picture":
             plan = {"large-picture": area}
-            lines = draw_large_pictures(panes.picture.drawings, *area.size, self.hues)
-            margin: list[Line] = [()] * ((area.height - len(lines)) // 2)
-            self.query_one("#large-picture", Lines).show([*margin, *lines])
+            self._picture.fit_to_size()
+        elif self.alone == "diagram":
+            plan = {"diagram": area}
         else:
             plan = panes.make_plan(area, limit, requests=self.unnarrated)
         if plan != self.plan:

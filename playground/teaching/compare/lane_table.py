@@ -1,0 +1,113 @@
+"""The verdicts of a comparison in words, with a row for each lane."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from playground.teaching.compare.differences import output_facts
+from playground.teaching.compare.lanes import LaneSummary, SideBySide, summarize
+from playground.teaching.compare.verdict_table import Service, tabulate_phases
+from playground.text.elision import elide_line
+from playground.text.styled_text import Cell, Line, line, line_width, make_visible
+from playground.views.view import VERDICT_SYMBOLS
+
+Column = list[Line]
+"""A heading, and then a cell for each lane."""
+
+GAP = 2
+
+NAME_COLUMNS = 27
+"""The width to which names are shortened before early phases are left out."""
+
+MIN_OUTPUT_COLUMNS = 16
+
+SERVICE_WORDS: dict[Service, Cell] = {
+    (True, True): ("✓ both", "good"),
+    (True, None): ("✓ available", "good"),
+    (None, True): ("✓ consistent", "good"),
+    (False, True): ("✗ unavailable", "bad"),
+    (False, None): ("✗ unavailable", "bad"),
+    (True, False): ("✗ inconsistent", "bad"),
+    (None, False): ("✗ inconsistent", "bad"),
+    (False, False): ("✗ neither", "bad"),
+    (None, None): ("–", "dim"),
+}
+
+
+def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:
+    """Return a heading and a row for each lane, with lane `chosen` (from 0) marked.
+
+    Registers get a column for each phase of a partition, and other protocols one for their outputs.
+    """
+    sessions = lanes.sessions
+    views = [*(lanes.rows[-1].views.values() if lanes.rows else map(summarize, sessions.values()))]
+    phases = [
+        [line((name, "dim")), *(line(SERVICE_WORDS[each]) for each in services)]
+        for name, services in tabulate_phases(lanes)
+    ]
+    names = [line(("   available, consistent?" if phases else "", "dim"))]
+    names += [name_lane(n, name, "▶ " if n == chosen else "  ") for n, name in enumerate(sessions)]
+    outside = [bool(session.outside()) for session in sessions.values()]
+    brief, full = (
+        [[*_list_verdicts(*each, named)] for each in zip(views, outside, strict=True)]
+        for named in (False, True)
+    )
+    # The phases already tell what clients notice, so the worst news is enough beside them.
+    verdicts = [
+        line(("properties", "dim")),
+        *(_join(v[: 1 if phases else None], "  ") for v in brief),
+    ]
+    room = columns + GAP - _measure(verdicts)
+    while phases[1:] and sum(map(_measure, phases)) + min(_measure(names), NAME_COLUMNS) > room:
+        del phases[0]
+    room -= sum(map(_measure, phases))
+    names = [elide_line(name, max(room, NAME_COLUMNS) - GAP) for name in names]
+    table = [names, *phases, verdicts]
+    if not phases:
+        room = columns + GAP - _measure(names)
+        for n, facts in enumerate(full, start=1):
+            verdicts[n] = named if _measure([named := _join(facts, "  ")]) <= room else verdicts[n]
+        outputs = [_join(output_facts(view), "; ") for view in views]
+        if any(outputs) and room - _measure(verdicts) >= MIN_OUTPUT_COLUMNS:
+            table.append([line(("last outputs", "dim")), *outputs])
+    gap = " " * min(max(columns - sum(map(_measure, table)), 0) // len(table), GAP)
+    padded = [
+        [_pad(cell, _measure(column)) + line(gap) for cell in column] for column in table[:-1]
+    ]
+    return [elide_line(sum(row, ()), columns) for row in zip(*padded, table[-1], strict=True)]
+
+
+def name_lane(index: int, name: str, mark: str) -> Line:
+    """Return a lane's name after the key that selects it. A visible `mark` highlights both."""
+    tags = ("key", "key") if mark.strip() else ("dim", "name")
+    return line(*zip((f" {mark}{index + 1} ", make_visible(name)), tags, strict=True))
+
+
+def _list_verdicts(lane: LaneSummary, outside: bool, named: bool) -> Iterator[Cell]:
+    """Yield a lane's verdicts, worst first. With `named`, they name the failed properties."""
+    if lane.broken:
+        names = ", ".join(map(lane.short_title, lane.broken)) if named else len(lane.broken)
+        yield f"✗ {names} violated", "bad"
+    for word in ("blocked", "livelock"):
+        if goals := [lane.short_title(goal) for goal, verdict in lane.goals if verdict == word]:
+            yield f"{VERDICT_SYMBOLS[word]} {(', '.join(goals) + ': ') * named}{word}", "bad"
+    if outside:
+        yield "! outside the model" if named else "! assumption", "warn"
+    words = {word for _, word in lane.goals}
+    if not lane.broken and words <= {"open", "reached"}:
+        yield "✓ safe", "good"
+        if words:
+            yield ("… goals open", "warn") if "open" in words else ("✓ goals reached", "good")
+
+
+def _join(facts: Sequence[Cell], between: str) -> Line:
+    cells = [cell for text, tag in facts for cell in ((make_visible(text), tag), (between, "dim"))]
+    return line(*cells[:-1])
+
+
+def _measure(column: Column) -> int:
+    return max(map(line_width, column)) + GAP
+
+
+def _pad(cells: Line, columns: int) -> Line:
+    return line(*cells, " " * (columns - line_width(cells)))
