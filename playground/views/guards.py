@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import ast
 from collections import deque
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from copy import copy, deepcopy
 from functools import partial
 from types import CodeType, FrameType, FunctionType, MethodType
-from typing import Any, NamedTuple
+from typing import Any
 
 from playground.protocol import Role
 from playground.protocol.display import describe
@@ -27,23 +27,12 @@ MAX_TEXT_LENGTH = 56
 """The maximum width of a condition with its values filled in."""
 
 
-class GuardResult(NamedTuple):
-    """An evaluated condition, explained with its values filled in.
-
-    For an equality, `required` maps each variable to the value that would satisfy it.
-    """
-
-    explanation: str = ""
-    required: Mapping[str, Any] = Map()
-
-
 class Guard(Record):
     """A condition, with a template that explains it and the code that fills each placeholder.
 
     parts    the operands of `a and b` or `a or b`
     rows     the number of source lines
     settles  the value of an operand that short-circuits the rest
-    equals   for `name == other` or `!=`: the name, and the code of the other side
     """
 
     whole: CodeType
@@ -53,9 +42,8 @@ class Guard(Record):
     parts: tuple[Guard, ...] = ()
     rows: int = 1
     settles: bool = False
-    equals: tuple[tuple[str, CodeType], ...] = ()
 
-    def evaluate(self, frame: FrameType) -> GuardResult:
+    def evaluate(self, frame: FrameType) -> str:
         """Evaluate and explain the condition in a frame. The result is empty if that fails."""
         names = _copy_variables(frame)
         try:
@@ -64,12 +52,11 @@ class Guard(Record):
             template = part.template
             for place, code in part.values:
                 template = template.replace(place, _format_short(eval(code, names)))
-            required = {name: eval(code, names) for name, code in part.equals}
         except Exception:  # noqa: BLE001 - the handler itself is about to raise it
-            return GuardResult()
+            return ""
         if template == true or len(template) > MAX_TEXT_LENGTH:
             template = "" if part is self else part.source
-        return GuardResult(f"{template}  is {true}".strip(), required)
+        return f"{template}  is {true}".strip()
 
     def deciding_operand(self, names: dict[str, Any]) -> Guard:
         """Return the first operand that short-circuits the condition, or the condition itself."""
@@ -156,27 +143,11 @@ def _build_guard(whole: ast.expr) -> Guard:
     places = {id(part): f"\0{index}\0" for index, part in enumerate(parts)}
     values = tuple((places[id(part)], _compile_expression(part)) for part in parts)
     template = ast.unparse(_Placeholders(places).visit(test))
-    inner: tuple[Guard, ...] = ()
-    equals: tuple[tuple[str, CodeType], ...] = ()
-    match whole:
-        case ast.BoolOp(values=conditions):
-            inner = tuple(map(_build_guard, conditions))
-        case ast.Compare(left, [ast.Eq() | ast.NotEq()], [right]):
-            sides = (left, right), (right, left)
-            equals = tuple(
-                (a.id, _compile_expression(b)) for a, b in sides if isinstance(a, ast.Name)
-            )
+    inner = tuple(map(_build_guard, whole.values)) if isinstance(whole, ast.BoolOp) else ()
     settles = isinstance(whole, ast.BoolOp) and isinstance(whole.op, ast.Or)
     rows = (whole.end_lineno or whole.lineno) - whole.lineno + 1
     return Guard(
-        _compile_expression(whole),
-        ast.unparse(whole),
-        template,
-        values,
-        inner,
-        rows,
-        settles,
-        equals,
+        _compile_expression(whole), ast.unparse(whole), template, values, inner, rows, settles
     )
 
 

@@ -7,10 +7,10 @@ from contextlib import suppress
 from functools import partial
 from typing import Any
 
-from playground.core import CannotStep, Envelope, Forge, NotEnabled
+from playground.core import CannotStep, Envelope, NotEnabled
 from playground.core.monitor import Monitor
 from playground.protocol import Event as ProtocolEvent
-from playground.protocol import Pid, Role
+from playground.protocol import Role
 from playground.protocol.events import dotted
 from playground.protocol.roles import layer_at
 from playground.session.events import StepRecord, step_record
@@ -19,25 +19,20 @@ from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import (
     CrashInStep,
-    EditInFlight,
     MessageAction,
     SessionAction,
     Transition,
     advance,
 )
-from playground.text import commands as c
 from playground.text.delta import change_label
 from playground.text.elision import elide_line
-from playground.text.errors import BadInput
 from playground.text.property_names import full_titles
 from playground.text.styled_text import Line, line, line_width, wrap
-from playground.values import Map, Record, replace
-from playground.views.guards import GuardResult
+from playground.values import Record
 from playground.views.trace import (
     NESTING_PREFIX,
     Call,
     TraceLine,
-    last_condition,
     list_calls,
     parse_source,
     trace_handlers,
@@ -61,8 +56,6 @@ class Preview(Record):
     code     the lines of the handler and of the helpers that it would call
     effects  a description of each effect
     alarms   the properties it would violate, or why it cannot be delivered
-    refused  the condition that fails, if the delivery would have no effect
-    required the field values that would satisfy that condition
     """
 
     title: str
@@ -70,56 +63,11 @@ class Preview(Record):
     code: tuple[TraceLine, ...] = ()
     effects: tuple[str, ...] = ()
     alarms: tuple[str, ...] = ()
-    refused: str = ""
-    required: Map[str, Any] = Map()
-
-    @property
-    def idle(self) -> bool:
-        """Whether the receiver would ignore or reject the message, or do nothing with it."""
-        ignored = self.effects in ((), ("ignored",), (NO_CHANGE_TEXT,))
-        accepted = not ignored and "rejected" not in self.effects[0]
-        return bool(self.refused) or not accepted
 
 
 def preview(session: Session, flight: InFlightMessage) -> Preview:
     """Preview the delivery of a message in flight, without changing the session."""
-    return _deliver(session, session.state, flight.key)
-
-
-def preview_arrivals(session: Session, command: c.Command) -> list[tuple[Pid, Preview]]:
-    """Preview each message that a forge or edit command creates, with the assumptions it breaks.
-
-    Raises BadInput.
-    """
-    state = session.state
-    if isinstance(command, c.ForgeCommand):
-        actions: Sequence[Forge | EditInFlight] = session.resolver.forge(command)
-    elif isinstance(command, c.EditCommand):
-        actions = [session.resolver.edit(state, command)]
-    else:
-        return []
-    return [preview_arrival(session, state, action) for action in actions]
-
-
-def preview_arrival(
-    session: Session, state: State, action: Forge | EditInFlight
-) -> tuple[Pid, Preview]:
-    """Return the receiver and the preview of a message forged or edited in `state`.
-
-    Raises BadInput if the message cannot be created.
-    """
-    try:
-        after = advance(state, action, session.monitor)
-    except CannotStep as error:
-        raise BadInput(str(error)) from error
-    left = tuple(f"outside the model: {what}" for what in step_record(state, action, after).outside)
-    newest = after.state.flights[after.state.keys - 1]
-    delivery = _deliver(session, after.state, newest.key)
-    return newest.envelope.dst, replace(delivery, alarms=(*left, *delivery.alarms))
-
-
-def _deliver(session: Session, state: State, key: int) -> Preview:
-    flight = state.flights[key]
+    state, key = session.state, flight.key
     if flight.held:
         state = advance(state, MessageAction("release", key), session.monitor).state
         flight = state.flights[key]
@@ -151,11 +99,7 @@ def _deliver(session: Session, state: State, key: int) -> Preview:
         calls = [Call(getattr(role, role.handlers[kind]).__code__)]
     rule = parse_source(calls[0].code).docstring if calls else ""
     code = tuple(list_calls(calls, name_first=False))
-    refused, required = (
-        last_condition(calls[0]) if calls and effects == (NO_CHANGE_TEXT,) else GuardResult()
-    )
-    fields = Map((name, value) for name, value in required.items() if name in kind.names())
-    return Preview(title, rule, code, effects, (*alarms, *news), refused, fields)
+    return Preview(title, rule, code, effects, (*alarms, *news))
 
 
 def _describe_outcome(

@@ -110,7 +110,7 @@ def request_lines(
 def _explain_ignored(world: World, pid: Pid, asked: Input) -> str:
     """Name the variables of the condition that stopped the handler; "" if none stopped it."""
     _, calls = trace_handlers(partial(perform, world, Ask(pid, asked)))
-    if not calls or not last_condition(calls[-1]).explanation:
+    if not calls or not last_condition(calls[-1]):
         return ""
     guards = parse_source(calls[-1].code).guards
     tested = [guards[number].source for number in calls[-1].lines if number in guards][-1]

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple, TypeVar
 
 from playground.protocol import Role
 from playground.protocol.roles import acted
-from playground.views.guards import Guard, GuardResult, find_guards
+from playground.views.guards import Guard, find_guards
 
 T = TypeVar("T")
 
@@ -51,7 +51,7 @@ class Call:
 
     code: CodeType
     pid: str = ""
-    lines: dict[int, GuardResult] = field(default_factory=dict)
+    lines: dict[int, str] = field(default_factory=dict)
     helpers: dict[tuple[int, CodeType], Call] = field(default_factory=dict)
     times: int = field(default=1, compare=False)
     truncated: bool = False
@@ -110,9 +110,7 @@ class _Tracer:
     def _trace_event(self, frame: FrameType, event: str, _: Any) -> Any:
         if event == "line":
             guard = parse_source(frame.f_code).guards.get(frame.f_lineno)
-            self._calls[frame].lines[frame.f_lineno] = (
-                guard.evaluate(frame) if guard else GuardResult()
-            )
+            self._calls[frame].lines[frame.f_lineno] = guard.evaluate(frame) if guard else ""
         elif event == "return":
             self._stack.pop()
         return self._trace_event
@@ -195,7 +193,7 @@ def _list_call(call: Call, shown: list[Call], whole: bool = False) -> Iterator[T
     ran = {n for n in body.lines if not call.lines.keys().isdisjoint(body.spans[n])}
     for number, text in body.lines.items():
         if whole or number in ran or (text.strip() == "else:" and number + 1 in ran):
-            yield TraceLine(text, number in ran, call.lines.get(number, GuardResult()).explanation)
+            yield TraceLine(text, number in ran, call.lines.get(number, ""))
         span = body.spans[number]
         for (site, _), helper in call.helpers.items():
             if number == span[-1] and site in span and helper not in shown:
@@ -208,14 +206,14 @@ def _list_call(call: Call, shown: list[Call], whole: bool = False) -> Iterator[T
         yield TraceLine("(further calls are not traced)", False)
 
 
-def last_condition(call: Call) -> GuardResult:
+def last_condition(call: Call) -> str:
     """Return the last condition that a handler evaluated, if it did nothing afterwards.
 
     This is the condition that explains why a message was ignored.
     """
     body = parse_source(call.code)
     ran = [n for n in call.lines if body.lines.get(n, "").strip() != "return"]
-    at = next((i for i, n in reversed([*enumerate(ran)]) if call.lines[n].explanation), None)
+    at = next((i for i, n in reversed([*enumerate(ran)]) if call.lines[n]), None)
     if at is None or any(n >= ran[at] + body.guards[ran[at]].rows for n in ran[at + 1 :]):
-        return GuardResult()
+        return ""
     return call.lines[ran[at]]

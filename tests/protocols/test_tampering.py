@@ -3,7 +3,6 @@
 import pytest
 
 from playground.catalog.catalog import load, names
-from playground.core import Envelope, Forge
 from playground.formats.export.playback_json import event_json
 from playground.search import Bounds, Faults, search
 from playground.search.find import find_violation
@@ -12,7 +11,7 @@ from playground.search.options import SearchOptions
 from playground.testing import fuzz
 from playground.text.errors import BadInput
 from playground.views.picture_export import as_json
-from playground.views.preview import preview_arrival
+from playground.views.preview import preview
 from playground.views.requests import request_outcome
 from tests.helpers import played, session
 from tests.tampering import faults
@@ -58,11 +57,8 @@ def test_a_discarded_request_is_not_pending():
 
 @pytest.mark.parametrize(("n", "reason"), [(7, "no entry for 7"), (-5000, "would take too long")])
 def test_the_preview_predicts_the_failure(n, reason):
-    run = session(FRAGILE)
-    _, preview = preview_arrival(
-        run, run.state, Forge(Envelope("a", "b", run.protocol.module.Use(n)))
-    )
-    assert reason in preview.effects[0]
+    run = played(FRAGILE, f"forge Use a>b n={n}")
+    assert reason in preview(run, run.state.in_flight()[-1]).effects[0]
 
 
 def test_an_endless_loop_on_a_small_number_is_stopped():

@@ -1,7 +1,6 @@
 """Large letters never push the protocol off a lecture's screen."""
 
 import pytest
-from playground.tui.screens.lecture_layout import EVENT_ROWS
 
 from playground.catalog import comparisons, scenarios
 from playground.tui.app import Playground, open_comparison

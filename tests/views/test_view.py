@@ -11,13 +11,12 @@ from playground.session.playback.until import find_run_until
 from playground.session.session import Session
 from playground.session.verdicts import quick_verdicts
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 from playground.text.styled_text import plain_text
 from playground.tui.forms import fault_forms
 from playground.tui.forms.suggest import completions, possible_commands
 from playground.views.canvas import Lanes
 from playground.views.diagram import StepLog, diagram_line
-from playground.views.preview import preview, preview_arrivals, preview_lines
+from playground.views.preview import preview, preview_lines
 from playground.views.view import (
     crash_step,
     node_view,
@@ -193,7 +192,8 @@ def test_a_refusal_names_the_condition_even_if_that_asks_a_method_of_the_node() 
     session = played("synchronous/om", "tick", "forge Order c>l1 path=(c,l2) value=ATTACK")
     found = preview(session, session.state.in_flight()[-1])
     assert found.effects == ("nothing changes",)
-    assert found.refused == "(c,l2) in ((c,),)  is false"  # paths() is a method
+    # paths() is a method
+    assert any("(c,l2) in ((c,),)  is false" in plain_text(each) for each in preview_lines(found))
 
 
 def test_what_cannot_arrive_is_previewed_with_its_reason() -> None:
@@ -218,26 +218,6 @@ def test_a_preview_warns_of_a_violation() -> None:
     )  # fmt: skip
     flight = next(f for f in session.state.in_flight() if f.origin == "forged")
     assert any("would violate agreement" in alarm for alarm in preview(session, flight).alarms)
-
-
-def test_a_forgery_is_previewed_at_each_receiver() -> None:
-    session = paxos("ask p1 Propose value=A")
-    command = parse("forge Accept p2>a1,a2 n=(9,p2) value=X")
-    found = preview_arrivals(session, command)
-    assert [dst for dst, _ in found] == ["a1", "a2"]
-    assert "sends Accepted (9,p2) X to p2" in found[0][1].effects
-    assert len(session.state.flights) == 3
-
-
-def test_a_forgerys_preview_names_the_assumptions_it_breaks() -> None:
-    generals = Session(load("synchronous/om"), {"n": 4})
-    generals.say("tick")
-    lie = parse("forge Order c>l2 path=(c,) value=ATTACK")
-    [(_, told)] = preview_arrivals(generals, lie)
-    assert told.alarms[0].startswith("outside the model: forged Order")
-    generals.say("corrupt c")
-    [(_, told)] = preview_arrivals(generals, lie)
-    assert not told.alarms
 
 
 # ---- the diagram

@@ -105,7 +105,8 @@ class InboxLayout:
             x = self._edge + (PATH_COLUMNS if scene.look.selecting else 1)
             for entry in list_extras(scene, view, surface.columns - x) if idle else ():
                 if entry.rank == RESULT:
-                    surface.put(x, y, entry.cells)
+                    cells = line(" " * (x - self._edge), *entry.cells, " ")
+                    surface.put(self._edge, y, cells, "card")  # so that it is no chip
         body = self._draw_fields(
             view, header.rest, room - (line_width(end.cells) + 1 if end else 0)
         )
@@ -141,7 +142,7 @@ class InboxLayout:
         if inbox or folded:
             self._surface.text(left - 2, y, "◂", "wire")
         if folded:
-            chip = self._maker.make_count(folded, f"⊘ {len(folded):,}")
+            chip = self._maker.make_count(folded, f"⊘ {len(folded):,}" + " blocked" * (not inbox))
             right -= chip.columns
             self._drawing.add_chip(chip._replace(x=right, y=y))
             self._drawing.grid[-1].append((len(self._drawing.grid[-1]), chip.keys[0]))
