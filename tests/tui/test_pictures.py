@@ -44,7 +44,7 @@ class Scene(NamedTuple):
 
     opens: str
     keys: tuple[str, ...]
-    shows: str = "valent"
+    shows: str = ""
     last: tuple[str, ...] = ()
     sizes: tuple[tuple[int, int], ...] = SIZES
 
@@ -60,6 +60,7 @@ class Scene(NamedTuple):
         await self._press(d, self.keys)
         await d.until(lambda: self.shows in d.text())
         await self._press(d, self.last)
+        await d.pilot.pause(1)  # the verdicts that are computed when idle
         for field in d.app.screen.query(Input):
             field.cursor_blink = False
 
@@ -86,8 +87,12 @@ SCENES = {
     "menu": Scene("", tuple("duel"), "The first screen:", sizes=SIZES[1:]),
     "shelf": Scene("", tuple("duel"), "↓ more", sizes=SMALL),
     "duel": Scene(DUEL, STARTED),
-    "nodes": Scene(DUEL, STARTED, last=("1",), sizes=SMALL),
-    "queue": Scene(DUEL, STARTED, last=("2",), sizes=SMALL),
+    "node": Scene(DUEL, STARTED, last=("1",), sizes=SMALL),
+    "details": Scene(DUEL, (*STARTED, "tab"), "valent", sizes=(*SMALL, *MIDDLE)),
+    "partition": Scene(
+        "raft", (":run live 20", ":cut {p1} | {p2,p3}", ":run live 30"), sizes=MIDDLE
+    ),
+    "inboxes": Scene("dynamo", (":run live 4",), sizes=SMALL),
     "diagram": Scene(DUEL, STARTED, last=("3",), sizes=SMALL),
     "forge": Scene(DUEL, STARTED, last=("f",), sizes=MIDDLE),
     "console": Scene("synchronous/om", (), last=("C", "right"), sizes=(*SMALL, *MIDDLE)),
@@ -95,10 +100,8 @@ SCENES = {
     "broken": Scene(DUEL, BROKEN, "is violated", sizes=(*SMALL, *MIDDLE)),
     "causes": Scene(DUEL, BROKEN, "is violated", last=("3", "M", *("up",) * 8), sizes=MIDDLE),
     "history": Scene(DUEL, BRANCHED, last=("T", "down"), sizes=MIDDLE),
-    "traitor": Scene(
-        "synchronous/om1_n4_commander", ("space",) * 7, sizes=MIDDLE, shows="ATTACK|?"
-    ),
-    "lanes": Scene("compare/cap_tour", ("space",) * 6, "available?", sizes=MIDDLE),
+    "traitor": Scene("synchronous/om1_n4_commander", ("space",) * 7, sizes=MIDDLE),
+    "lanes": Scene("compare/cap_tour", ("space",) * 6, "unavailable", sizes=MIDDLE),
 }
 PICTURES = [
     pytest.param(scene, size, theme, id=f"{name}-{size[0]}x{size[1]}-{theme}")

@@ -36,6 +36,9 @@ class PlayView(Protocol):
     def show_selection(self, pane: str = "") -> None:
         """Show a changed selection, in `pane` or wherever messages are selected."""
 
+    def show_story(self) -> None:
+        """Bring the narration into view."""
+
     def show_status(self) -> None:
         """Show the progress of a search, the speed of a run, and the valence."""
 

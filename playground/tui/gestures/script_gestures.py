@@ -49,7 +49,7 @@ class ScriptGestures(Part):
             if self.play.narrator.passed and self.play.narrator.withheld:  # free play has begun
                 self.gestures.auto.step()
             else:
-                self.play.show_selection()  # the narration announces the end of the script
+                self.play.show_story()  # it announces the end of the script
             return
         first = self.play.opened.session.state.step
         try:

@@ -328,7 +328,7 @@ def prioritise_actions(timing: str, scripted: bool, byzantine: bool = False) -> 
     found = []
     for action in PLAY_ACTIONS:
         if action.id == time_action:
-            action = replace(action, footer=82)
+            action = replace(action, footer=87)
         elif action.id == "corrupt" and byzantine:
             action = replace(action, footer=86 if scripted else 68, label="traitor")
         elif action.id == "next" and not scripted:

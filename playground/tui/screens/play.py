@@ -122,8 +122,11 @@ class Play(QuizScreen):
 
     def on_resize(self, event: events.Resize) -> None:
         if event.size != self.panes.size:
+            hidden = self.has_class("-small")  # hiding the panes has moved the focus
             self.panes.resize(event.size)
             self.redraw()
+            if hidden:
+                self.panes.focus(self.panes.alone or self.panes.home)
 
     def end_motion(self) -> None:
         self.gestures.steps.end()
@@ -186,6 +189,10 @@ class Play(QuizScreen):
             if self.panes.alone not in ("", "stage", "queue"):
                 self.panes.alone = ""
             self.redraw()
+
+    def show_story(self) -> None:
+        self.panes.alone = ""
+        self.show_selection()
 
     def show_status(self) -> None:
         if not self.panes.size or self.gestures.gone:

@@ -232,7 +232,7 @@ class KeyBar(Buttons):
 def select_footer_actions(actions: Sequence[UserAction], columns: int) -> list[UserAction]:
     """Return the most important footer actions that fit, in their original order."""
     chosen: list[UserAction] = []
-    for action in sorted(actions, key=lambda a: -a.footer):
+    for action in sorted((a for a in actions if a.pressed), key=lambda a: -a.footer):
         size = width(action.key) + 1 + width(action.label) + 2
         if not action.footer or size > columns:
             break
