@@ -98,10 +98,10 @@ async def test_the_actions_of_the_panes_that_the_stage_replaced_act_on_it() -> N
 
 @on_screen
 async def test_a_config_that_uses_tab_keeps_it_and_the_details_stay_reachable() -> None:
-    config = wish('[keys]\nrun.step = "tab"\n')
+    config = wish('[keys]\nmessage.drop = "tab"\n')
     async with starting(Playground(opened=OpenSession.open(DUEL, 1), config=config)) as d:
         await d.press("tab")
-        assert d.log()[-1] == "step" and not d.pane("queue") and "details" not in d.pane("keys")
+        assert d.log()[-1] == "drop m7" and not d.pane("queue") and "details" not in d.pane("keys")
         await d.press("2")
         assert "▸ m8" in d.pane("queue") and "what m8 would do" in d.text()
         await d.press("6")

@@ -28,7 +28,7 @@ async def test_the_first_entry_of_the_menu_teaches_each_action(size):
         "x",
         "d",
         "enter",
-        "f tab right enter",
+        "f enter",
         "enter",
         "u",
         "p enter",

@@ -120,7 +120,7 @@ async def test_help_begins_with_the_focused_pane() -> None:
 
 @on_screen
 async def test_a_short_title_keeps_the_traitors_and_the_time() -> None:
-    async with playing("synchronous/om1_n4_commander", (90, 24)) as d:
+    async with playing("synchronous/om1_n4_commander", (104, 24)) as d:
         assert "byzantine 0/1, n=4 > 3f" in d.text().splitlines()[0]
         await d.command("corrupt c")
         assert "byzantine 1/1, n=4 > 3f" in d.text().splitlines()[0]

@@ -426,6 +426,6 @@ async def test_the_steps_of_one_key_are_shown_one_by_one_until_another_key() -> 
         d.play.action_next()
         assert d.step == 7
         await d.until(lambda: d.text().count("promised ▸(1,p1)") == 1)
-        assert "Accept" not in d.text()
+        assert "Accept" not in d.pane("stage")
         await d.press("enter")
         assert d.log()[-1] == "deliver m7" and "a1 received Accept (1,p1) A from p1" in d.text()

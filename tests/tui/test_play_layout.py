@@ -221,8 +221,8 @@ async def test_the_end_of_a_round_marks_its_changes_and_a_forged_value_has_a_col
 @on_screen
 async def test_a_truncated_picture_is_shown_in_full_by_its_key() -> None:
     async with playing("px_colo_happy", until=2) as d:
-        await d.pilot.resize_terminal(80, 24)
-        assert "quorum" not in d.text() or "5 shows all" in d.text()
+        await d.pilot.resize_terminal(60, 24)
+        assert "5 shows all" in d.text()
         await d.press("5")
         assert "quorum" in d.text() and "5 shows all" not in d.text()
         await d.press("escape")

@@ -21,6 +21,7 @@ from tests.tui.driver import Driver, on_screen, playing
 with_valence = pytest.mark.usefixtures("valence")
 
 BUG = "consensus/px_decide_on_accept"
+LABEL = "Only chosen values are learned"
 """A scenario with a violation 6 steps away."""
 
 LONG = "search time=60 crashes=1 timers=3"
@@ -50,7 +51,7 @@ async def test_a_violation_is_found_and_walked_step_by_step() -> None:
         for done in range(1, 7):
             await d.press("space")
             assert d.step == done
-        assert "(only_chosen) is violated since step 6" in d.text()
+        assert f"{LABEL} is violated since step 6" in d.text()
         assert "breaks-only_chosen" in d.session.history.bookmarks
         assert "ask p1 Propose value=A" in d.log()
         await d.press("u")
@@ -67,7 +68,7 @@ async def test_a_trace_can_be_stepped_through_in_a_lecture() -> None:
         for done in range(1, 7):
             await d.press("space")
             assert d.step == done and f"{done} of 6" in d.text()
-        assert "(only_chosen) is violated since step 6" in d.text()
+        assert f"{LABEL} is violated since step 6" in d.text()
         await d.press("pageup")
         assert d.step == 5 and "5 of 6" in d.text()
         await d.press("escape")
@@ -82,7 +83,7 @@ async def test_any_step_of_a_trace_can_be_chosen_and_the_trace_undone() -> None:
         picks = d.app.screen.query_one(PickList)
         picks.cursor = picks._of.index(len(picks.items) - 1)
         await d.press("enter")
-        assert d.step == 6 and "(only_chosen) is violated" in d.text()
+        assert d.step == 6 and f"{LABEL} is violated" in d.text()
         await d.press("U")
         assert d.step == 0
 
@@ -298,12 +299,8 @@ async def test_no_valence_is_computed_during_a_long_run() -> None:
         await d.until(lambda: d.where == "LongRunScreen")
         await asyncio.sleep(3 * IDLE_SECONDS)
         await d.press("escape")
-        await d.until(
-            lambda: (
-                d.where == "Play"
-                and d.play.gestures.valence._here in d.play.gestures.valence._known
-            )
-        )
+        valence = d.play.gestures.valence
+        await d.until(lambda: d.where == "Play" and valence.words != "valence …")
         assert {step for _, step in d.play.gestures.valence._known} <= {began - 1, began, d.step}
 
 

@@ -376,9 +376,7 @@ async def test_a_change_of_theme_adds_and_removes_the_frames():
 @on_screen
 async def test_in_ascii_every_screen_is_ascii(name, size, until):
     async with configured(name, size, until, ascii=True) as d:
-        keys = (
-            "f escape c enter p enter v tab o escape question_mark escape colon escape L escape m"
-        )
+        keys = "f escape c enter p enter v escape tab o escape f1 escape colon escape L escape m"
         for key in keys.split():
             await d.press(key)
             assert d.text().isascii(), (key, sorted(c for c in set(d.text()) if not c.isascii()))
