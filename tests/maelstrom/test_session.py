@@ -11,7 +11,6 @@ from playground.protocol.display import pane_of
 from playground.session.playback.save import as_scenario, write
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.tui.forms import message_forms
 from playground.views.preview import preview
 from tests.cli.conftest import Cli
 from tests.maelstrom.conftest import EXAMPLES, counts, echo_program, opened, violations
@@ -35,8 +34,6 @@ def test_messages_can_be_selected_edited_and_forged_by_type_and_field() -> None:
     assert pane(session, "n1")["log"] == "has [8, 9]"
     with pytest.raises(BadInput, match="no gosip n0>n2 is in flight; there are m2 broadcast_ok"):
         session.say("deliver gosip n0>n2")
-    form = message_forms.forge_form(session, {}, session.state.flight("m4").envelope)
-    assert form.spell(form.values()) == "forge gossip n0>n2 message=7 msg_id=2"
 
 
 def test_the_pane_follows_undo_which_starts_no_process() -> None:

@@ -119,7 +119,7 @@ async def test_help_begins_with_the_focused_pane() -> None:
 
 
 @on_screen
-async def test_a_short_title_keeps_the_traitors_and_the_time() -> None:
+async def test_a_small_screen_keeps_the_traitors_and_the_time() -> None:
     async with playing("synchronous/om1_n4_commander", (104, 24)) as d:
         assert "byzantine 0/1, n=4 > 3f" in d.text().splitlines()[0]
         await d.command("corrupt c")
@@ -129,7 +129,7 @@ async def test_a_short_title_keeps_the_traitors_and_the_time() -> None:
         assert "reliable links · crashes 0/0 · byzantine 1/1, n=4 > 3f" in shown
     async with playing("leases/lease_drift", (80, 24)) as d:
         await d.press("space", "space")
-        assert "time 11   1 assumption broken" in d.text().splitlines()[0]
+        assert "1 assumption broken" in d.pane("title") and "clock 11" in d.pane("stage")
 
 
 @on_screen

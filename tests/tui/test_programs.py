@@ -52,6 +52,15 @@ async def test_a_program_plays_on_the_stage_and_in_the_details() -> None:
         assert "n0 > n1" in d.pane("queue")
 
 
+@on_screen
+async def test_a_programs_message_is_forged_on_the_sheet() -> None:
+    async with playing(BUGGY) as d:
+        await d.press("enter", "f")
+        assert d.where == "ForgeSheet" and "gossip" in d.text()
+        await d.press("enter")
+        assert d.log()[-1].startswith("forge gossip ") and "☠" in d.pane("stage")
+
+
 @pytest.mark.slow
 @on_screen
 async def test_fuzzing_continues_from_the_present_state() -> None:
