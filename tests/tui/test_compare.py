@@ -34,7 +34,7 @@ async def go_on(d: Driver, count: int) -> None:
     """Take `count` steps of the script, revealing the answers to their questions."""
     for _ in range(count):
         await d.press("space")
-        if "shows the answer" in d.text():
+        if d.app.screen.narrator.open:
             await d.press("space")
 
 

@@ -177,12 +177,12 @@ class Compare(QuizScreen, CommandScreen):
                 line((f"{make_visible(name)}: ", "strong"), *failure_line(each))
                 for name, each in failed if not each.ok
             ])  # fmt: skip
-        prompt = question_lines(narrator)
+        prompt = [*filter(None, question_lines(narrator))]
         if narrator.open:
-            prompt.append(line((answer_hint(narrator, key), "dim")))
+            prompt[0] += line((f"  {answer_hint(narrator, key)}", "dim"))
         elif lanes.done == lanes.total:
             prompt.append(line(*END_LINE, (f"  {next_part_hint(self.following)}", "dim")))
-        return Page(recap(lanes.comparison, lanes.done), text, [*filter(None, prompt)])
+        return Page(recap(lanes.comparison, lanes.done), text, prompt)
 
     def _list_everything(self) -> list[Line]:
         """Return the whole narration, its commands, and how the lanes differ."""
