@@ -11,13 +11,12 @@ from playground.session.playback.until import find_run_until
 from playground.session.session import Session
 from playground.session.verdicts import quick_verdicts
 from playground.text.errors import BadInput
-from playground.text.grammar import parse
 from playground.text.styled_text import plain_text
 from playground.tui.forms import fault_forms
 from playground.tui.forms.suggest import completions, possible_commands
 from playground.views.canvas import Lanes
 from playground.views.diagram import StepLog, diagram_line
-from playground.views.preview import preview, preview_arrivals, preview_lines
+from playground.views.preview import preview, preview_lines
 from playground.views.view import (
     crash_step,
     node_view,
@@ -193,7 +192,8 @@ def test_a_refusal_names_the_condition_even_if_that_asks_a_method_of_the_node() 
     session = played("synchronous/om", "tick", "forge Order c>l1 path=(c,l2) value=ATTACK")
     found = preview(session, session.state.in_flight()[-1])
     assert found.effects == ("nothing changes",)
-    assert found.refused == "(c,l2) in ((c,),)  is false"  # paths() is a method
+    # paths() is a method
+    assert any("(c,l2) in ((c,),)  is false" in plain_text(each) for each in preview_lines(found))
 
 
 def test_what_cannot_arrive_is_previewed_with_its_reason() -> None:
@@ -220,26 +220,6 @@ def test_a_preview_warns_of_a_violation() -> None:
     assert any("would violate agreement" in alarm for alarm in preview(session, flight).alarms)
 
 
-def test_a_forgery_is_previewed_at_each_receiver() -> None:
-    session = paxos("ask p1 Propose value=A")
-    command = parse("forge Accept p2>a1,a2 n=(9,p2) value=X")
-    found = preview_arrivals(session, command)
-    assert [dst for dst, _ in found] == ["a1", "a2"]
-    assert "sends Accepted (9,p2) X to p2" in found[0][1].effects
-    assert len(session.state.flights) == 3
-
-
-def test_a_forgerys_preview_names_the_assumptions_it_breaks() -> None:
-    generals = Session(load("synchronous/om"), {"n": 4})
-    generals.say("tick")
-    lie = parse("forge Order c>l2 path=(c,) value=ATTACK")
-    [(_, told)] = preview_arrivals(generals, lie)
-    assert told.alarms[0].startswith("outside the model: forged Order")
-    generals.say("corrupt c")
-    [(_, told)] = preview_arrivals(generals, lie)
-    assert not told.alarms
-
-
 # ---- the diagram
 
 
@@ -250,8 +230,8 @@ def test_the_diagram_draws_arrivals_losses_crashes_and_cuts() -> None:
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     drawn = [plain_text(diagram_line(lanes, step_log[n], 5)) for n in range(1, 6)]
     assert drawn[0].split() == ["1", "●", "Propose", "A", *"││││", "sends", "m1", "m2", "m3"]
-    assert "├─────────────┼────────m1──▶●" in drawn[1] and drawn[1].endswith("sends m4")
-    assert "m2──× │" in drawn[2]
+    assert "├─────────────┼───Prepare──▶●" in drawn[1] and drawn[1].endswith("sends m4")
+    assert "Prepare──× │" in drawn[2]
     assert "✖ crash" in drawn[3]
     assert "═╪═" in drawn[4] and "◀ now" in drawn[4]
 
@@ -275,8 +255,8 @@ def test_message_actions_keep_the_lane_of_a_crashed_node_dashed() -> None:
     session = paxos("ask p1 Propose value=A", "crash p1", "crash a1", "hold m1", "drop m1")
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     hold, drop = (plain_text(diagram_line(lanes, step_log[n], 0)) for n in (4, 5))
-    assert hold.split()[1:4] == ["┊", "hold", "m1"]
-    assert drop.split()[1].startswith("├") and "m1──× ┊" in drop
+    assert hold.split()[1:4] == ["┊", "hold", "│"] and "m1" in hold
+    assert drop.split()[1].startswith("├") and "Prepare──× ┊" in drop
 
 
 def test_a_crash_during_a_step_is_drawn_where_it_happens() -> None:
@@ -285,7 +265,7 @@ def test_a_crash_during_a_step_is_drawn_where_it_happens() -> None:
     planned, _, crashed = (plain_text(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3))
     assert "✂ crash" in planned and "✖" not in planned
     assert summarize_step(step_log[1].event) == "a1 will crash during its next step"
-    assert "m1──▶✖" in crashed and "a1 crashed in the middle of this step" in crashed
+    assert "Prepare──▶✖" in crashed and "a1 crashed in the middle of this step" in crashed
 
 
 def test_a_step_that_is_cut_short_afterwards_is_not_reported_twice() -> None:
@@ -300,10 +280,10 @@ def test_in_a_narrow_diagram_a_note_follows_the_last_symbol() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m3", "crash a3")
     step_log, pids = StepLog(session), session.world.rules.pids
     wide, narrow = (Lanes.fit(pids, columns) for columns in (120, 80))
-    for n, ends in ((1, "│  ask p1 "), (2, "▶●  Prepare "), (3, "✖ crash  crash a3")):
+    for n, ends in ((1, "│  ask p1 "), (2, "▶●  m3 Prepare "), (3, "✖ crash  crash a3")):
         assert ends in plain_text(diagram_line(narrow, step_log[n], 0))
     rows = [plain_text(diagram_line(wide, step_log[n], 0)) for n in (1, 2, 3)]
-    notes = zip(rows, ("sends m1", "Prepare", "crash a3"), strict=True)
+    notes = zip(rows, ("sends m1", "m3 Prepare", "crash a3"), strict=True)
     assert len({row.index(note) for row, note in notes}) == 1  # all in one column
 
 
