@@ -68,8 +68,8 @@ async def test_each_side_of_a_partition_shows_availability_and_consistency(
         assert verdicts(d) == [
             "available, consistent? before side 1 side 2 properties",
             "▶ 1 ABD (CP) ✓ both ✗ unavailable ✓ both ⊘ blocked",
-            "2 Causal store (AP) ✓ both ✗ inconsistent ✓ both ✗ 2 violated",
-            "3 Read one, write all (CA) ✓ both ✗ inconsistent ✓ both ✗ 2 violated",
+            "2 Causal store (AP) ✓ both ✗ inconsistent ✓ both ✗ violated",
+            "3 Read one, write all (CA) ✓ both ✗ inconsistent ✓ both ✗ violated",
             "4 Paxos (CP) ✓ both ✗ unavailable ✓ both ↻ livelock",
         ]
         one, two = d.pane("lane-1").split("partition  ↑ side 1  ↓ side 2")
@@ -83,7 +83,8 @@ async def test_each_side_of_a_partition_shows_availability_and_consistency(
         await go_on(d, 3)
         assert verdicts(d)[0].endswith("side 1 side 2 after properties")
         assert verdicts(d)[1].endswith("✗ unavailable ✓ both ✓ both ✓ safe")
-        assert verdicts(d)[2].endswith("✗ inconsistent ✓ both ✗ inconsistent ✗ 2 violated")
+        assert verdicts(d)[3].startswith("▶ 3 Read one, write all (CA) ")
+        assert verdicts(d)[2].endswith("✗ inconsistent ✓ both ✗ inconsistent ✗ violated")
 
 
 @on_screen

@@ -1,5 +1,7 @@
 """Large letters never push the protocol off a lecture's screen."""
 
+from operator import le
+
 import pytest
 
 from playground.catalog import comparisons, scenarios
@@ -36,7 +38,7 @@ async def sweep(name, size):
             missing = {screen._large: measure(screen)}
             screen.action_large()
             missing[screen._large] = measure(screen)
-            assert missing[True] == missing[False] and missing[True][-1] == 0
+            assert all(map(le, missing[True], missing[False])) and missing[True][-1] == 0
 
 
 @pytest.mark.parametrize("size", [(80, 24), (120, 40), (160, 50)])

@@ -16,7 +16,7 @@ Column = list[Line]
 
 GAP = 2
 
-NAME_COLUMNS = 27
+NAME_COLUMNS = 30
 """The width to which names are shortened before early phases are left out."""
 
 MIN_OUTPUT_COLUMNS = 16
@@ -45,7 +45,7 @@ def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:
         [line((name, "dim")), *(line(SERVICE_WORDS[each]) for each in services)]
         for name, services in tabulate_phases(lanes)
     ]
-    names = [line(("   available, consistent?" if phases else "", "dim"))]
+    names = [line(("  available, consistent?" if phases else "", "dim"))]
     names += [name_lane(n, name, "▶ " if n == chosen else "  ") for n, name in enumerate(sessions)]
     outside = [bool(session.outside()) for session in sessions.values()]
     brief, full = (
@@ -80,14 +80,13 @@ def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:
 def name_lane(index: int, name: str, mark: str) -> Line:
     """Return a lane's name after the key that selects it. A visible `mark` highlights both."""
     tags = ("key", "key") if mark.strip() else ("dim", "name")
-    return line(*zip((f" {mark}{index + 1} ", make_visible(name)), tags, strict=True))
+    return line(*zip((f"{mark}{index + 1} ", make_visible(name)), tags, strict=True))
 
 
 def _list_verdicts(lane: LaneSummary, outside: bool, named: bool) -> Iterator[Cell]:
     """Yield a lane's verdicts, worst first. With `named`, they name the failed properties."""
     if lane.broken:
-        names = ", ".join(map(lane.short_title, lane.broken)) if named else len(lane.broken)
-        yield f"✗ {names} violated", "bad"
+        yield f"✗ {(', '.join(map(lane.short_title, lane.broken)) + ' ') * named}violated", "bad"
     for word in ("blocked", "livelock"):
         if goals := [lane.short_title(goal) for goal, verdict in lane.goals if verdict == word]:
             yield f"{VERDICT_SYMBOLS[word]} {(', '.join(goals) + ': ') * named}{word}", "bad"

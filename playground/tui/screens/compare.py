@@ -134,13 +134,11 @@ class Compare(QuizScreen, CommandScreen):
         )
         columns, rows = self.app.size
         rows -= BAR_ROWS
+        story_rows, (before, above, below) = self._reserve_story_rows(), self._make_page()
         if self._reading:
             above, below, story_rows = self._list_everything(), [], rows - self.typing
-        else:
-            story_rows = self._reserve_story_rows()
-            before, above, below = self._make_page()
-            if self._count_rows([*before, *above]) <= story_rows:
-                above = [*map(dim, before), *above]
+        elif self._count_rows([*before, *above]) <= story_rows:
+            above = [*map(dim, before), *above]
         self._story.set_paragraphs(above)
         self._prompt.set_paragraphs(below)
         rows -= story_rows
@@ -177,7 +175,7 @@ class Compare(QuizScreen, CommandScreen):
                 line((f"{make_visible(name)}: ", "strong"), *failure_line(each))
                 for name, each in failed if not each.ok
             ])  # fmt: skip
-        prompt = [*filter(None, question_lines(narrator))]
+        prompt = [*filter(None, question_lines(narrator, self.app.size.width - FRAME_COLUMNS))]
         if narrator.open:
             prompt[0] += line((f"  {answer_hint(narrator, key)}", "dim"))
         elif lanes.done == lanes.total:

@@ -331,14 +331,14 @@ def recap(script: Scenario | Comparison, done: int) -> list[Line]:
     return [line(("So far: ", "now"), *first), *rest]
 
 
-def question_lines(narrator: Questions) -> list[Line]:
-    """Return the current step's question and its choices."""
+def question_lines(narrator: Questions, columns: int = MAX_SHORT_LENGTH) -> list[Line]:
+    """Return the current step's question and its choices, which share a line within `columns`."""
     question = narrator.question
     if question is None:
         return []
     choices = [_choice_line(narrator, question, n + 1) for n in range(len(question.choices))]
     beside = line(*chain.from_iterable(choices))
-    together = [beside] if line_width(beside) <= MAX_SHORT_LENGTH else choices
+    together = [beside] if line_width(beside) <= columns else choices
     asking = line(("? ", "now"), *brighten(style_prose(question.question)))
     return [_feedback_line(narrator, question), asking, *together]
 

@@ -92,7 +92,7 @@ class Lane(Tiles):
             (f"! outside the model: {outside}" if outside else "", "warn"),
         )
         cells = line(
-            ("──", "wire"),
+            ("── ", "wire"),
             *name,
             *((f"  {make_visible(text)}", tag) for text, tag in facts if text),
         )
@@ -156,9 +156,11 @@ class Board(Tiles):
 
     def find_lane(self, point: Offset) -> int | None:
         """Return the index of the lane whose row or stage is at a position on the screen."""
-        if point in self._table.region and 0 < point.y - self._table.region.y <= len(self.lanes):
-            return point.y - self._table.region.y - 1
-        return next((n for n, lane in enumerate(self.lanes) if point in lane.region), None)
+        row = point.y - self._table.region.y - 1
+        if self._table.region.contains_point(point) and row >= 0:
+            return row
+        inside = (n for n, lane in enumerate(self.lanes) if lane.region.contains_point(point))
+        return next(inside, None)
 
     def count_spare_rows(self, columns: int, limit: int) -> int:
         """Return how many of `limit` rows the lanes can do without, in the same arrangement."""
