@@ -134,13 +134,11 @@ class Compare(QuizScreen, CommandScreen):
         )
         columns, rows = self.app.size
         rows -= BAR_ROWS
+        story_rows, (before, above, below) = self._reserve_story_rows(), self._make_page()
         if self._reading:
             above, below, story_rows = self._list_everything(), [], rows - self.typing
-        else:
-            story_rows = self._reserve_story_rows()
-            before, above, below = self._make_page()
-            if self._count_rows([*before, *above]) <= story_rows:
-                above = [*map(dim, before), *above]
+        elif self._count_rows([*before, *above]) <= story_rows:
+            above = [*map(dim, before), *above]
         self._story.set_paragraphs(above)
         self._prompt.set_paragraphs(below)
         rows -= story_rows
@@ -177,12 +175,12 @@ class Compare(QuizScreen, CommandScreen):
                 line((f"{make_visible(name)}: ", "strong"), *failure_line(each))
                 for name, each in failed if not each.ok
             ])  # fmt: skip
-        prompt = question_lines(narrator)
+        prompt = [*filter(None, question_lines(narrator, self.app.size.width - FRAME_COLUMNS))]
         if narrator.open:
-            prompt.append(line((answer_hint(narrator, key), "dim")))
+            prompt[0] += line((f"  {answer_hint(narrator, key)}", "dim"))
         elif lanes.done == lanes.total:
             prompt.append(line(*END_LINE, (f"  {next_part_hint(self.following)}", "dim")))
-        return Page(recap(lanes.comparison, lanes.done), text, [*filter(None, prompt)])
+        return Page(recap(lanes.comparison, lanes.done), text, prompt)
 
     def _list_everything(self) -> list[Line]:
         """Return the whole narration, its commands, and how the lanes differ."""
