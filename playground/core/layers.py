@@ -65,7 +65,7 @@ def call_for(node: Role, event: Event, *src: Pid, path: Path = ()) -> LayerCall 
     if kind is Tick and node.layers:
         return LayerCall(TICK) if any(Tick in part.handlers for _, part in stack(node)) else None
     making = not issubclass(kind, Timer)  # a timer must not recreate a discarded layer
-    part = layer_at(node, path, making) if path else node
+    part = layer_at(node, path, making, remote=bool(src)) if path else node
     name = part.handlers.get(kind) if part is not None else None
     if name is None:
         if src and hasattr(part, "__receive__"):  # its messages are only known at run time

@@ -40,12 +40,13 @@ def initially(first: Callable[[Any], T], kept: Callable[[Any], Any] | None = Non
     return computed
 
 
-def from_setup(kept: Callable[[Any], Any] | None = None) -> Any:
+def from_setup(kept: Callable[[Any], Any] | None = None, default: Any = MISSING) -> Any:
     """Declare a variable whose initial value setup() passes, as it does for constants.
 
     A crash restores that value, unless the field is stable: `balance: int = from_setup(stable)`.
+    With a `default`, setup() may leave the field out.
     """
-    return field(metadata={"given": True, **_storage_metadata("from_setup", kept)})
+    return field(default=default, metadata={"given": True, **_storage_metadata("from_setup", kept)})
 
 
 def layer(over: str = "") -> Any:
@@ -61,7 +62,7 @@ def layer(over: str = "") -> Any:
     return field(metadata={"layer": None, "over": over})
 
 
-def layers(make: Callable[[Any, Any], Any], over: str = "") -> Any:
+def layers(make: Callable[[Any, Any], Any], over: str = "", on_message: bool = True) -> Any:
     """Declare a field that holds any number of layer instances, each under its own key.
 
         slots: Map[int, Role] = layers(lambda self, slot: self.paxos)
@@ -70,8 +71,11 @@ def layers(make: Callable[[Any, Any], Any], over: str = "") -> Any:
     from another node. `make` returns the instance's initial role, such as a constant that setup()
     took from another protocol. If it returns None, the instance does not exist (yet, or any more)
     and messages for it are ignored. `self.slots = self.slots.without(3)` discards an instance.
+
+    With `on_message=False` only a request creates an instance, and earlier messages are ignored. A
+    layer that counts rounds needs this: otherwise the sender would choose when its round 1 begins.
     """
-    return field(init=False, metadata={"layer": make, "over": over})
+    return field(init=False, metadata={"layer": make, "over": over, "on_message": on_message})
 
 
 def _storage_metadata(name: str, kept: object) -> dict[str, bool]:

@@ -105,6 +105,7 @@ class Role(_Record):
     _assigned: ClassVar[frozenset[str]] = frozenset()  # fields that methods assign
     _given: ClassVar[tuple[str, ...]] = ()  # variables that setup() initialises
     _makers: ClassVar[dict[str, Callable[[Any, Any], Any]]] = {}  # factories of `layers()` fields
+    _requested: ClassVar[frozenset[str]] = frozenset()  # `layers()` that no message creates
     _over: ClassVar[dict[str, str]] = {}  # the transport of each layer that has one
     _hears: ClassVar[dict[Heard, str]] = {}  # handlers for the outputs of a named layer
     _ignores: ClassVar[frozenset[Pid]] = frozenset()  # nodes to which a traitor sends nothing
@@ -130,6 +131,7 @@ class Role(_Record):
         below = {f.name: f.metadata for f in fields(cls) if "layer" in f.metadata}
         cls.layers = tuple(below)
         cls._makers = {name: how["layer"] for name, how in below.items() if how["layer"]}
+        cls._requested = frozenset(n for n in cls._makers if not below[n]["on_message"])
         cls._over = {name: how["over"] for name, how in below.items() if how["over"]}
         hears: dict[Heard, str] = {}
         for base in reversed(cls.__mro__):
@@ -470,13 +472,16 @@ def place_of(node: Role, path: Path) -> tuple[Path, Path]:
     return path[:steps], path[steps:]
 
 
-def layer_at(node: Role, path: Path, making: bool = True) -> Role | None:
-    """Return the layer at `path`, creating it if necessary, or None if it does not exist."""
+def layer_at(node: Role, path: Path, making: bool = True, remote: bool = False) -> Role | None:
+    """Return the layer at `path`, creating it if necessary, or None if it does not exist.
+
+    `remote` looks the layer up for a message, which may not create every kind of instance.
+    """
     while path:
         (name, *key), path = place_of(node, path)
         held = getattr(node, name)
         if key:
-            known = key[0] in held or not making
+            known = key[0] in held or not making or (remote and name in node._requested)
             held = held.get(key[0]) if known else node._makers[name](node, key[0])
             if held is None:
                 return None

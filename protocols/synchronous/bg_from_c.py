@@ -6,6 +6,8 @@ Model    That of the inner protocol, `synchronous/c_from_ic` by default. If gene
          may be `synchronous/flood_set`.
 Steps    Round 1: the commander sends its order to all. From round 2 on, all generals run consensus
          (C). Each proposes the order that it received, or RETREAT if it received none.
+         Messages for C are ignored until a general has started it, so that all count its rounds
+         alike.
 Why      IC1 follows from agreement (C1). If the commander is loyal, all loyal generals propose its
          order, and by unanimity (C2) they decide it.
 Trap     In the lecture only the subordinates run C. But then n-1 generals face the same m traitors:
@@ -36,7 +38,7 @@ class Order(Message, label="ORDER"): value: Value
 class General(Role):
     generals: tuple[Pid, ...]  # the commander first
     process: Role | None  # its role in consensus, if it takes part
-    c: Map[int, Role] = layers(lambda self, _: self.process)
+    c: Map[int, Role] = layers(lambda self, _: self.process, on_message=False)
     told: Value = RETREAT
     r: int = 0  # the current round; stays at 2 from then on
 
