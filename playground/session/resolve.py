@@ -282,7 +282,13 @@ def _matches_selector(
 
 
 def _matches_fields(event: Event, wanted: EventPatterns) -> bool:
-    fields = wanted.get(type(event))
+    """Check an event against patterns. A subclass that repeats the label of its base class is a
+    variant of the same message, and matches that class's pattern too.
+    """
+    kind = type(event)
+    fields = wanted.get(kind)
+    if fields is None and kind.label == (base := kind.__bases__[0]).label:
+        fields = wanted.get(base)
     return fields is not None and all(getattr(event, n) == value for n, value in fields.items())
 
 

@@ -16,6 +16,10 @@ Roles    p1, p2, .. are members, and the `others` may join. A member leads if it
          members before it in the view. With agreement=coordinator, it installs the view without
          phase 2. That is faster, but if it then crashes, the next leader may install a different
          view with the same number.
+Requests A JOIN or LEAVE may arrive after its sender has left and even rejoined. So a process that
+         has been removed adds a view number to its requests, and members disregard a request
+         from before the sender's last removal. A leader that missed the removal learns of it when
+         the process declines to join (DECLINE).
 Cost     After a crash, a view of m members takes 5(m-1) messages and 5 delays, or 3(m-1) and 3 with
          agreement=coordinator, plus one message to each excluded process. Each joining process adds
          n-1 requests and 1 delay, and saves 2 messages because it has no vote yet.
@@ -44,6 +48,9 @@ Agreement = Literal["majority", "coordinator"]
 # fmt: off
 class Request(Message,  label="JOIN"):     pass
 class Goodbye(Message,  label="LEAVE"):    pass
+class Rejoin(Request,   label="JOIN"):     vid: Vid
+class Depart(Goodbye,   label="LEAVE"):    vid: Vid
+class Decline(Message,  label="DECLINE"):  vid: Vid; n: Attempt; removed: Vid
 class Install(Message,  label="INSTALL"):  vid: Vid; plan: Plan
 class Propose(Message,  label="PROPOSE"):  vid: Vid; n: Attempt; last: Plan
 class Pack(Message,     label="PACK"):     vid: Vid; n: Attempt; accepted: Vote | None; held: Any
@@ -74,6 +81,9 @@ class Member(Role):
     target: tuple[Pid, ...] = ()  # the members that it proposes
     packs: Map[Pid, Pack] = Map()
     accepts: frozenset[Pid] = frozenset()
+    removed: Map[Pid, Vid] = Map()  # the latest view known to have removed each process
+    joins: Map[Pid, Vid] = Map()  # the view number of each process's latest JOIN, if it had one
+    leaves: Map[Pid, Vid] = Map()  # likewise for LEAVE
 
     @property
     def members(self) -> tuple[Pid, ...]:
@@ -96,8 +106,17 @@ class Member(Role):
 
     @upon(Join)
     def join(self) -> None:
-        if self.pid not in self.members:
-            self.send(Request(), to={*self.all} - {self.pid})
+        if self.pid in self.members:
+            return
+        if removed := self.removed.get(self.pid):
+            self.joins |= {self.pid: removed}
+        self.send(Rejoin(removed) if removed else Request(), to={*self.all} - {self.pid})
+
+    @upon(Rejoin)
+    def readmit(self, src: Pid, vid: Vid) -> None:
+        """Handle the JOIN of a process that view `vid` removed."""
+        self.joins = raised(self.joins, src, vid)
+        self.admit(src)
 
     @upon(Request)
     def admit(self, src: Pid) -> None:
@@ -106,21 +125,31 @@ class Member(Role):
 
     @upon(Leave)
     def leave(self) -> None:
-        self.send(Goodbye(), to=self.members)
+        self.send(Depart(self.vid) if self.pid in self.removed else Goodbye(), to=self.members)
+
+    @upon(Depart)
+    def release_again(self, src: Pid, vid: Vid) -> None:
+        """Handle the LEAVE that a process sent in view `vid`, after it had rejoined."""
+        self.leaves = raised(self.leaves, src, vid)
+        self.release(src)
 
     @upon(Goodbye)
     def release(self, src: Pid) -> None:
         self.leaving |= {src}
         self.look()
 
+    def still_asking(self, senders: frozenset[Pid], sent_in: Map[Pid, Vid]) -> frozenset[Pid]:
+        """Return the senders that have not been removed since they sent their request."""
+        return frozenset(p for p in senders if sent_in.get(p, 0) >= self.removed.get(p, 0))
+
     def wanted(self) -> tuple[Pid, ...]:
         """Return the members of the next view: the current members that stay, in order, then the
         processes that join. Requests to leave are deferred if too few members would remain.
         """
-        out = self.suspected | self.leaving
+        out = self.suspected | self.still_asking(self.leaving, self.leaves)
         if not self.enough({*self.members} - out):
             out = self.suspected
-        new = sorted(self.joining - {*self.members} - self.suspected)
+        new = sorted(self.still_asking(self.joining, self.joins) - {*self.members} - self.suspected)
         return (*(pid for pid in self.members if pid not in out), *new)
 
     @upon(Retry)
@@ -134,7 +163,12 @@ class Member(Role):
         wanted = self.wanted()
         due = up[:1] == [self.pid] and wanted not in (self.members, self.target)
         stalled = self.suspected & ({*self.target} - {*self.packs})
-        if (due or stalled) and self.enough({*wanted} & {*self.members}):
+        if due or stalled:
+            self.begin_attempt(wanted)
+
+    def begin_attempt(self, wanted: tuple[Pid, ...]) -> None:
+        """Start a new attempt, if a majority of the current view remains."""
+        if self.enough({*wanted} & {*self.members}):
             self.target, self.packs, self.accepts = wanted, Map(), frozenset()
             attempt = (self.promised[0] + 1, self.pid)
             self.send(Propose(self.vid + 1, attempt, self.last), to={*wanted, self.pid})
@@ -150,7 +184,9 @@ class Member(Role):
         """
         if vid >= self.vid + 2 and self.pid in last[0]:
             self.install(src, vid - 1, last)
-        if self.pid not in self.members:
+        if vid > self.vid and self.pid not in last[0] and not self.has_asked_to_join():
+            self.send(Decline(vid, n, self.last_removal()), to=src)
+        elif self.pid not in self.members:
             self.send(Pack(vid, n, None, None), to=src)  # a joiner has no vote yet
         elif vid == self.vid:
             self.send(Install(vid, self.last), to=src)
@@ -158,6 +194,22 @@ class Member(Role):
             self.promise(src, n)
         elif vid == self.vid + 1 and n < self.promised:
             self.send(Refused(vid, self.promised), to=src)
+
+    def last_removal(self) -> Vid:
+        """Return the view that removed this process, given that it is invited to join. If it still
+        counts itself as a member, it has missed that view.
+        """
+        return self.vid + 1 if self.members else self.removed.get(self.pid, 0)
+
+    def has_asked_to_join(self) -> bool:
+        return self.joins.get(self.pid, 0) >= self.last_removal()
+
+    @upon(Decline)
+    def withdraw(self, src: Pid, vid: Vid, n: Attempt, removed: Vid) -> None:
+        """Disregard the sender's outdated JOIN, and restart the attempt that waits for it."""
+        self.removed = raised(self.removed, src, removed)
+        if (vid, n) == (self.vid + 1, self.promised) and src in {*self.target} - {*self.packs}:
+            self.begin_attempt(self.wanted())
 
     def promise(self, leader: Pid, n: Attempt) -> None:
         self.promised = n
@@ -208,22 +260,34 @@ class Member(Role):
 
     @upon(Install)
     def install(self, src: Pid, vid: Vid, plan: Plan) -> None:
-        """Install the next view, or report that this process is excluded from it. The view's first
-        member relays the view if another process led the change, because that leader may have left
-        or crashed before reaching everyone.
-        """
+        """Install the next view, or report that this process is excluded from it."""
         if vid <= self.vid or (self.pid in self.members and vid != self.vid + 1):
             return
+        self.note_removals(vid, plan[0])
         if self.pid in self.members or self.pid in plan[0]:
             self.finish(plan)
             self.vid, self.last = vid, plan if self.pid in plan[0] else NOTHING
             self.promised, self.accepted, self.target = NONE, None, ()
             self.joining, self.leaving = self.joining - {*plan[0]}, self.leaving & {*plan[0]}
             self.output(Installed(vid, plan[0]) if self.members else Excluded())
-            if self.members[:1] == (self.pid,) and src != self.pid:
-                self.send(Install(vid, plan), to={*self.members} - {self.pid})
+            self.relay_view(src)
             self.begin()
             self.look()
+
+    def relay_view(self, leader: Pid) -> None:
+        """As the view's first member, relay it if another process led the change: that leader may
+        have left or crashed before reaching everyone.
+        """
+        if self.members[:1] == (self.pid,) and leader != self.pid:
+            self.send(Install(self.vid, self.last), to={*self.members} - {self.pid})
+
+    def note_removals(self, vid: Vid, members: tuple[Pid, ...]) -> None:
+        """Record the processes that a new view removes. A process that is itself removed will miss
+        later removals, so it treats all requests so far as outdated.
+        """
+        staying = members if self.pid in members else ()
+        for pid in sorted({*self.members, self.pid} - {*staying}):
+            self.removed = raised(self.removed, pid, vid)
 
     def held(self) -> Any:
         """Return the data that this member sends to the leader during a view change. Subclasses
@@ -264,6 +328,10 @@ class Member(Role):
         )
 
 
+def raised(views: Map[Pid, Vid], pid: Pid, vid: Vid) -> Map[Pid, Vid]:
+    return views | {pid: max(vid, views.get(pid, 0))}
+
+
 def founders(n: int, first: int | None) -> tuple[Pid, ...]:
     """Return the members of view 1."""
     first = min(n, 3) if first is None else first
@@ -272,6 +340,9 @@ def founders(n: int, first: int | None) -> tuple[Pid, ...]:
     return pids("p", first)
 
 
+label_as(Rejoin, "removed in view {vid}")
+label_as(Depart, "in view {vid}")
+label_as(Decline, "view {vid} · attempt {n}")
 label_as(Install, "view {vid} · {plan[0]}")
 label_as(Propose, "view {vid} · attempt {n}")
 label_as(Accepted, "view {vid} · attempt {n}")

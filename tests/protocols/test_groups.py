@@ -11,6 +11,7 @@ from playground.protocol.detector import Accuse
 from playground.protocol.groups import settled
 from playground.search import Faults
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
+from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.groups import group_membership, virtual_synchrony
@@ -216,3 +217,43 @@ def test_a_leader_retries_when_its_rival_outbids_it_and_crashes():
     rival = "suspect p2 p1", "deliver Propose p2>p3", "crash p2"
     run = played("groups/group_membership", *first, *rival, "finish")
     assert run.world.nodes["p3"].members == ("p1", "p3")
+
+
+def after_requests(*requests: str, n: int = 4) -> Session:
+    lines = [line for request in requests for line in (f"ask {request}", "run live 100")]
+    return played(GROUP, *lines, setup={"n": n})
+
+
+def newest_view(run: Session) -> tuple[str, ...]:
+    return max((m.vid, m.members) for m in run.world.up(group_membership.Member))[1]
+
+
+def test_a_leader_that_missed_a_removal_does_not_readmit_the_process() -> None:
+    """p5 receives p4's JOIN as a non-member, and leads long after p4 has left."""
+    rotation = ["p1 Leave", "p1 Join", "p2 Leave", "p2 Join", "p3 Leave"]
+    run = after_requests("p4 Join", "p4 Leave", "p5 Join", *rotation, n=5)
+    assert newest_view(run) == ("p5", "p1", "p2") and cost(run.state)["messages"]["Decline"] == 1
+    run.say("ask p4 Join")
+    run.say("run live 100")
+    assert newest_view(run) == ("p5", "p1", "p2", "p4")
+
+
+def test_a_join_that_overtakes_a_decline_is_served() -> None:
+    rotation = ["p1 Leave", "p1 Join", "p2 Leave", "p2 Join"]
+    run = after_requests("p4 Join", "p4 Leave", "p5 Join", *rotation, n=5)
+    run.say("ask p3 Leave")
+    while "Decline" not in run.state.sent:
+        run.say("run fifo 1")
+    for line in ("ask p4 Join", "deliver JOIN p4>p5", "run live 100"):
+        run.say(line)
+    assert newest_view(run) == ("p5", "p1", "p2", "p4")
+
+
+def test_scripts_name_a_second_join_and_leave_like_the_first() -> None:
+    run = after_requests("p3 Leave")
+    for line in ("ask p3 Join", "deliver Request p3>p1", "run live 100"):
+        run.say(line)
+    assert newest_view(run) == ("p1", "p2", "p3")
+    for line in ("ask p3 Leave", "deliver LEAVE p3>p1", "run live 100"):
+        run.say(line)
+    assert newest_view(run) == ("p1", "p2")
