@@ -22,8 +22,9 @@ Quorum   With R + W > N, any R owners that are read include one of the W that we
          register is then regular if there is one writer and only owners store writes: sloppy=false,
          which refuses service in a minority. A sloppy quorum gives no such guarantee: R nodes may
          reply, none of which has received the write.
-Changes  Each client has one fixed coordinator, and waits while that node is down or unreachable. In
-         the paper, a load balancer or the client picks another.
+Clients  A client sends each request to its own coordinator, and retransmits it on `Again`. On
+         `Failover`, a longer timeout, it also asks the next node on the ring, until one replies. In
+         the paper, a load balancer or the client's own view of the membership picks the node.
 Cost     A read or a write takes 2N messages and 4 delays, and two more messages if the coordinator
          is not an owner. A write takes 1 disk write at each owner and one at the client.
 Source   DeCandia et al., "Dynamo: Amazon's highly available key-value store" (2007);
@@ -36,7 +37,7 @@ from dataclasses import replace
 from playground.protocol.nodes import for_existing
 from playground.protocol import Ask, Clash, Digest, Map, Message, Model, Nodes, Pid, Record, Role
 from playground.protocol import System, Timer, Verdict, always, digest, eventually, ever, pids
-from playground.protocol import registers, showpiece, stable, upon
+from playground.protocol import from_setup, registers, showpiece, stable, upon
 from playground.protocol.display import OnDisk, Pane, as_list, as_pairs, describe, label_as, tally
 from playground.protocol.pictures import Table, Timeline, picture
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
@@ -65,6 +66,7 @@ class Exchange(Message, label="KEYS"):    part: Part; keys: Map[Key, frozenset[V
 class HandOff(Message,  label="HANDOFF"): key: Key; versions: frozenset[Version]
 class Taken(Message,    label="TAKEN"):   key: Key; versions: frozenset[Version]
 class Again(Timer):                       pass
+class Failover(Timer, duration=25):       pass
 class Return(Timer):                      owner: Pid
 # fmt: on
 
@@ -85,32 +87,56 @@ def replaces(new: Version, old: Version) -> bool:
 
 
 class Client(Role):
-    """A client that reads through one coordinator."""
+    """A client that reads through its home coordinator, and through others if that is silent."""
 
     home: Pid
     count: int = stable(0)
     seen: Map[Key, Clock] = stable(Map())
     acknowledged: PutKey | None = None
     pending: PutKey | GetKey | None = None
+    fallbacks: tuple[Pid, ...] = from_setup(default=())  # the other coordinators, in ring order
+    failovers: int = 0  # how many of them have been sent the pending request
 
     @upon(Get)
     def get(self, key: Key) -> None:
         self.count += 1
-        self.pending = GetKey((self.pid, self.count), key)
+        self.begin_request(GetKey((self.pid, self.count), key))
+
+    def begin_request(self, request: PutKey | GetKey) -> None:
+        self.pending, self.failovers = request, 0
         self.ask()
+        self.arm_failover()
+
+    def coordinators(self) -> tuple[Pid, ...]:
+        return self.home, *self.fallbacks[: self.failovers]
+
+    def arm_failover(self) -> None:
+        """Start the failover timer, unless every node has been asked."""
+        if self.failovers < len(self.fallbacks):
+            self.set_timer(Failover())
+
+    @upon(Failover)
+    def fail_over(self) -> None:
+        """Ask one more node to coordinate the request. Several coordinators do no harm, because
+        they all write the same version.
+        """
+        if self.pending is not None:
+            self.failovers += 1
+            self.send(self.pending, to=self.coordinators()[-1])
+            self.arm_failover()
 
     @upon(Again)
     def ask(self) -> None:
         """Retransmit the pending request, because a node that crashes forgets its requests."""
         if self.pending is not None:
-            self.send(self.pending, to=self.home)
+            self.send(self.pending, to=self.coordinators())
             self.set_timer(Again())
 
     @upon(Answer)
     def hear(self, src: Pid, op: Op, versions: frozenset[Version]) -> None:
         if self.pending is None or op != self.pending.op:
             return
-        asked, self.pending = self.pending, None
+        asked, self.pending, self.failovers = self.pending, None, 0
         self.cancel_timer(Again())
         if isinstance(asked, PutKey):
             self.acknowledged = asked
@@ -119,11 +145,12 @@ class Client(Role):
             known = self.seen.get(asked.key, Map())
             self.seen |= {asked.key: joined([known, *(version.clock for version in versions)])}
             self.output(Returned(shown(versions)))
+        self.cancel_timer(Failover())
 
     def __pane__(self) -> Pane:
         return Pane(
             pending=self.pending and _operation(self.pending),
-            via=self.home,
+            via=as_list(self.coordinators()),
             context=OnDisk(as_pairs(self.seen, lambda clock: f"[{as_pairs(clock)}]")),
         )
 
@@ -136,8 +163,7 @@ class Writer(Client):
         self.count += 1
         clock = self.seen.get(key, Map()) | {self.pid: self.count}
         self.seen |= {key: clock}
-        self.pending = PutKey((self.pid, self.count), key, Version(value, clock))
-        self.ask()
+        self.begin_request(PutKey((self.pid, self.count), key, Version(value, clock)))
 
 
 def joined(clocks: Iterable[Clock]) -> Clock:
@@ -420,7 +446,9 @@ def setup(
     ring, clients = pids("n", n), (*pids("w", writers), *pids("r", readers))
     nodes = [Node(pid, ring, N, R, W, sloppy) for pid in ring]
     roles = [Writer] * writers + [Client] * readers
-    return [*nodes, *(roles[i](pid, ring[i % n]) for i, pid in enumerate(clients))]
+    orders = [ring[i % n :] + ring[: i % n] for i in range(len(clients))]
+    each = zip(roles, clients, orders, strict=True)
+    return [*nodes, *(role(pid, order[0], fallbacks=order[1:]) for role, pid, order in each)]
 
 
 def model(nodes: Nodes) -> Model:

@@ -116,3 +116,30 @@ def test_a_retry_reaches_owners_that_crashed_before_they_answered() -> None:
             run.say(line)
     run.say("finish")
     assert (run.outside(), run.verdicts()["answered"]) == ([], "reached")
+
+
+@pytest.mark.parametrize(
+    "faults",
+    [["crash n1", "crash n2", "crash n3"], ["cut {n1, n2} | {n3, n4, n5, w1, r1}"]],
+)
+def test_clients_fail_over_to_any_coordinator_that_replies(faults: list[str]) -> None:
+    run = played(NAME, *faults, "ask w1 Put value=A key=x", "run live 200")
+    run.say("ask r1 Get key=x")
+    run.say("run live 200")
+    assert [str(request.reply) for request in run.state.requests] == ["Written(A)", "Returned(A)"]
+    assert not [timer for pid, timer in run.world.timers if pid in ("w1", "r1")]
+
+
+def test_a_client_that_has_tried_every_coordinator_waits_for_one_to_recover() -> None:
+    crashes = [f"crash n{i}" for i in (1, 2, 3)]
+    run = played(NAME, *crashes, "ask w1 Put value=A key=x", "run live 50", setup=SMALL)
+    assert run.verdicts()["answered"] == "blocked"
+    run.say("recover n3")
+    run.say("finish")
+    assert run.verdicts()["answered"] == "reached"
+
+
+def test_two_coordinators_of_one_request_keep_a_strict_quorum_regular() -> None:
+    setup = {"n": 2, "N": 2, "R": 1, "W": 2, "sloppy": False}
+    asks = [("w1", Put("A", "x")), ("r1", Get("x"))]
+    search(FILE.module, None, Faults(timers=1), setup=setup, asks=asks).check()
