@@ -7,8 +7,10 @@ from collections.abc import Iterable
 from playground.core.actions import Ask
 from playground.core.world import Program, World
 from playground.protocol import Decision, Input, Pid
+from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit
 from playground.protocol.observations import NodeStep
+from playground.protocol.replies import expects_reply
 from playground.values import Map, replace
 
 
@@ -27,9 +29,16 @@ def record_ask(world: World, ask: Ask) -> World:
     inputs = program.inputs
     if not ask.then and not program.busy and inputs[0] == ask.input:
         inputs = inputs[1:]
+    elif not ask.then and not _is_answered(ask.input):
+        return world
     if not inputs:
         return replace(world, programs=world.programs.without(ask.pid))
     return replace(world, programs=world.programs | {ask.pid: Program(inputs, busy=True)})
+
+
+def _is_answered(asked: Input) -> bool:
+    """Return whether a client waits for a reply to this input. An oracle's report has none."""
+    return expects_reply(asked) and not isinstance(asked, Oracle)
 
 
 def record_answer(world: World, pid: Pid, steps: Iterable[NodeStep]) -> Map[Pid, Program]:

@@ -6,7 +6,6 @@ Before a release, run longer campaigns:
 """
 
 import os
-from typing import NamedTuple
 
 import pytest
 
@@ -29,39 +28,13 @@ SECOND_SIZES = {
 """These protocols refuse a size that is one above their default."""
 
 
-class OpenBug(NamedTuple):
-    """A property that the fuzzer violates with seed 0 within so many steps."""
-
-    property: str
-    steps: int
-    reason: str
-
-
-EARLY_ORDER = "an Order forged before the inner consensus has begun"
-
-OPEN_BUGS = {
-    ("synchronous/bg_from_c", "default"): OpenBug(
-        "validity", 3_000, f"{EARLY_ORDER} makes a loyal general disobey a loyal commander"
-    ),
-    ("synchronous/bg_from_c", "second"): OpenBug(
-        "validity", 5_000, f"{EARLY_ORDER} makes a loyal general disobey a loyal commander"
-    ),
-    ("synchronous/ic_from_c", "default"): OpenBug(
-        "one_vector", 3_000, f"{EARLY_ORDER} makes loyal generals learn different vectors"
-    ),
-    ("synchronous/ic_from_c", "second"): OpenBug(
-        "one_vector", 5_000, f"{EARLY_ORDER} makes loyal generals learn different vectors"
-    ),
-    ("coordination/leader_by_consensus", "second"): OpenBug(
-        "elected", 14_000, "the goal is promised even if the elected leader crashes permanently"
-    ),
-    ("coordination/token_mutex", "second"): OpenBug(
-        "served",
-        25_000,
-        "after a NewView input, a client in the critical section waits for an answer to it, "
-        "and never issues its Leave",
-    ),
+LONGER = {
+    ("coordination/leader_by_consensus", "second"): 14_000,
+    ("coordination/token_mutex", "second"): 25_000,
 }
+"""The steps that seed 0 takes to reach a rare run: the elected leader crashes permanently, and a
+client in the critical section gets a new view.
+"""
 
 
 def second_size(protocol):
@@ -72,27 +45,15 @@ def second_size(protocol):
     return next({key: defaults[key] + 1} for key in SIZES if defaults.get(key))
 
 
-def campaign(name, size):
-    bug = OPEN_BUGS.get((name, size))
-    marks = (
-        [pytest.mark.xfail(reason=bug.reason, raises=AssertionError, strict=True)] if bug else []
-    )
-    return pytest.param(name, size, marks=marks)
-
-
 @pytest.mark.parametrize("name", names())
 def test_a_short_campaign_finds_nothing(name):
     fuzz(load(name), steps=200).check()
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("name", "size"), [campaign(name, size) for name in names() for size in ("default", "second")]
-)
+@pytest.mark.parametrize("size", ["default", "second"])
+@pytest.mark.parametrize("name", names())
 def test_a_long_campaign_finds_nothing(name, size):
-    protocol, bug = load(name), OPEN_BUGS.get((name, size))
+    protocol = load(name)
     setup = second_size(protocol) if size == "second" else {}
-    result = fuzz(protocol, bug.steps if bug else STEPS, setup=setup, seed=0)
-    if bug and result.violation and result.violation.property.name != bug.property:
-        pytest.fail(f"this is not the expected bug: {result}")
-    result.check()
+    fuzz(protocol, max(STEPS, LONGER.get((name, size), 0)), setup=setup, seed=0).check()

@@ -104,3 +104,17 @@ def test_a_pane_shows_a_clients_remaining_inputs() -> None:
     run = played(PLACE, PROGRAM)
     start, now = run.history.at(0), run.state
     assert [node_view(pid, start, now).queued for pid in ("c1", "c2")] == ["Read", ""]
+
+
+def test_an_input_without_a_reply_does_not_stop_a_program() -> None:
+    """The holder enters at once, so its program would wait for an answer to the new view."""
+    lines = ["ask p1 Enter then Leave", "ask p2 Enter", "crash p3"]
+    run = played("token_mutex", *lines, "ask p1 NewView members=(p1, p2)", "run live 30")
+    assert run.verdicts()["served"] == "reached" and run.world.programs == {}
+
+
+def test_an_oracle_report_does_not_stop_a_program() -> None:
+    program = "ask p1 Submit command=A then Submit command=B"
+    run = played("multi_paxos", "leader p1 p1", program, setup={"n": 1})
+    run.say("suspect p1 p1")
+    assert not run.world.programs["p1"].busy
