@@ -34,6 +34,7 @@ from playground.protocol.properties import (
 )
 from playground.protocol.replies import answers, carries
 from playground.protocol.roles import Role
+from playground.values import Record
 
 LONG_GAP = 20
 """The number of consecutive empty slots beyond which a picture abbreviates the gap."""
@@ -141,11 +142,13 @@ def logs(system: System) -> Table:
     return by_slot({pid: known[pid] for pid in servers}, {pid: max(known[pid]) for pid in servers})
 
 
-def of_servers(system: System, table: Table, leaders: Iterable[str]) -> Table:
+def of_servers(
+    system: System, table: Table, leaders: Iterable[str], agreement: Property = same_log
+) -> Table:
     """Mark the leaders and crashed servers in a table of logs. Add a note if two servers have ever
-    committed different commands in the same slot.
+    committed different commands in the same slot, according to `agreement`.
     """
-    verdict = same_log(system)
+    verdict = agreement(system)
     note = "" if verdict else Cell(str(verdict), "bad")
     return of_nodes(system, Table(table.head, table.rows, note), leaders)
 
@@ -201,6 +204,15 @@ def progress(*roles: type[Role], caught_up: Callable[[Any, Slot], bool] | None =
     also = " and has no pending command" if caught_up else ""
     doc = f"A command is committed, and every running {names} knows all commits{also}."
     return replace(committed, doc=doc)
+
+
+def is_retry(command: Command, pending: Iterable[Command]) -> bool:
+    """Return whether a submitted command only repeats a pending one, and so needs no slot.
+
+    A record, such as a client's numbered request, identifies itself. A plain value such as "A" does
+    not, so each submission of it is a new command.
+    """
+    return isinstance(command, Record) and command in pending
 
 
 def command_label(command: Command) -> str:

@@ -23,6 +23,10 @@ Roles    p1, p2, .. are followers until `ElectionTimeout` makes one a candidate.
          `Transfer` asks for a leadership transfer.  With `prevote`, a server starts a new term only
          if a majority has also lost its leader, and a leader steps down if no majority responds
          (CheckQuorum).
+Removal  A removed follower never receives the new configuration, so it keeps starting elections
+         until it is shut down.  Once the change is committed, members deny it their vote without
+         adopting its term, so it cannot depose the leader.  The thesis (4.2.3) uses a minimum
+         election timeout instead, which needs clocks; see `raft_lease`.
 Cost     Per command: 2(n-1) messages, 2 delays until the leader commits, and 1 disk write at each
          server; followers learn of the commit with the next message.  An election takes 2(n-1)
          messages and 2 delays, or twice that with `prevote`.  A new leader's no-op costs as much as
@@ -191,9 +195,13 @@ class Server(Role):
     def vote(self, src: Pid, term: Term, last_term: Term, last_index: Slot) -> None:
         """Grant at most one vote per term, and only to a candidate whose log is at least as up to
         date (figure 2, RequestVote).
+
+        Do not adopt the term of a removed server, which would depose one leader after another
+        (thesis, 4.2.3).  Its log is behind, unlike that of a new member that is not known here yet.
         """
-        self.see(term)
         up_to_date = (last_term, last_index) >= self.last()
+        if up_to_date or src in self.members() or self.is_changing():
+            self.see(term)
         granted = term == self.term and self.voted_for in (None, src) and up_to_date
         if granted:
             self.voted_for = src
@@ -224,7 +232,7 @@ class Server(Role):
     @upon(Submit)
     def submit(self, command: Command) -> None:
         """Append the command if this server leads; otherwise forward it once a leader is known."""
-        if command not in self.waiting:
+        if not logs.is_retry(command, self.waiting):
             self.waiting += (command,)
         self.serve()
 

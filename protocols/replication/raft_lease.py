@@ -11,8 +11,9 @@ Why      After a message from the leader, a server grants no vote for a full `ti
          partition do not disrupt the leader.
          Leadership transfer is the exception: the target can be elected at once.  So the leader
          gives up its lease for the rest of the term, even if the transfer seems to fail.
-Roles    As in Raft with `prevote`.  On the first `Confirm`, the leader confirms its leadership with
-         heartbeats and acquires the lease.  Until the lease expires, it answers at once.
+Roles    As in Raft, but `prevote` is the default; leases are safe without it.  On the first
+         `Confirm`, the leader confirms its leadership with heartbeats and acquires the lease.
+         Until the lease expires, it answers at once.
 Cost     A read costs only its request and reply: 2 messages, 2 delays.  One read per `timeout`
          costs 2(n-1) more messages and 2 more delays.
 Source   Ongaro's thesis (2014), section 6.4.1, and 4.2.3 for the voting rule.
@@ -71,7 +72,11 @@ class Server(Careful):
         if self.state != "leader" and self.hears_leader():
             self.set_timer(ElectionTimeout(), after=self.quiet - self.local_time())
         else:
-            super().time_out()
+            self.act_on_timeout()
+
+    def act_on_timeout(self) -> None:
+        """Act on an election timeout that no contact with a leader has postponed."""
+        super().time_out()
 
     @upon(RequestVote)
     def vote(self, src: Pid, term: Term, last_term: Term, last_index: Slot) -> None:
@@ -140,15 +145,24 @@ class Server(Careful):
         return super().__pane__().plus(lease=expiry_label(expiry or None, self.local_time()))
 
 
+class Eager(Server):
+    """A server with leases but without pre-vote and CheckQuorum."""
+
+    def act_on_timeout(self) -> None:
+        raft.Server.time_out(self)
+
+
 label_as(RequestVoteNow, "term {term} · last #{last_index} of term {last_term}")
 
 
-def setup(n: int = 3, timeout: Instant = Instant(10), rho: Fraction = Fraction(0)) -> Nodes:
+def setup(
+    n: int = 3, timeout: Instant = Instant(10), rho: Fraction = Fraction(0), prevote: bool = True
+) -> Nodes:
     """Servers p1.. pn with the election timeout `timeout` and clock drift of at most `rho`."""
     if n < 1 or timeout <= 0 or not 0 <= rho < 1:
         raise ValueError("n must be at least 1, timeout positive, and 0 <= rho < 1")
-    p = pids("p", n)
-    return [Server(pid, frozenset(p), True, timeout=timeout, rho=rho) for pid in p]
+    p, role = pids("p", n), Server if prevote else Eager
+    return [role(pid, frozenset(p), True, timeout=timeout, rho=rho) for pid in p]
 
 
 def model(nodes: Nodes) -> Model:

@@ -13,8 +13,9 @@ Compare  The paper sends a snapshot in chunks, and its reply holds only a term. 
          one message, and `Appended` acknowledges it.  The state machine is built in: a register
          that each command overwrites.  A server outputs `Restored` instead of the commands that
          a snapshot covers, so this log is no layer for state_machine, which needs every command.
-Roles    As in Raft.  A server takes a snapshot when its log holds `threshold` applied entries, or
-         on `Compact`.  With `threshold=0` it does so only on `Compact`.
+Roles    As in Raft, with or without `prevote`.  A server takes a snapshot when its log holds
+         `threshold` applied entries, or on `Compact`.  With `threshold=0` it does so only on
+         `Compact`.
 Cost     As in Raft.  A snapshot takes 1 disk write and no messages.  Installing one takes 2
          messages and 1 disk write, however many entries it covers.
 Source   Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended
@@ -178,18 +179,22 @@ class Server(raft.Server):
         return pane.only("log", "snapshot", "commit", "value", "leader")
 
 
+class Careful(Server, raft.Careful):
+    """A server with snapshots, pre-vote and CheckQuorum."""
+
+
 label_as(Snapshot, lambda s: f"#{s.last_index}{subscript(s.last_term)} = {describe(s.value)}")
 label_as(InstallSnapshot, "term {term} · {snapshot}")
 label_as(Compacted, "up to #{slot}")
 label_as(Restored, "#{slot} = {value}")
 
 
-def setup(n: int = 3, spare: int = 0, threshold: int = 3) -> Nodes:
+def setup(n: int = 3, spare: int = 0, threshold: int = 3, prevote: bool = False) -> Nodes:
     """Servers p1.. pn and `spare` non-members, which compact every `threshold` applied entries."""
     if n < 1 or spare < 0 or threshold < 0:
         raise ValueError("n must be at least 1, and spare and threshold at least 0")
-    p = pids("p", n + spare)
-    return [Server(pid, frozenset(p[:n]), True, threshold=threshold) for pid in p]
+    p, role = pids("p", n + spare), Careful if prevote else Server
+    return [role(pid, frozenset(p[:n]), True, threshold=threshold) for pid in p]
 
 
 model = raft.model
