@@ -14,9 +14,10 @@ Why      Each slot is an instance of consensus.  Phase 1 (READ and GATHER, or pr
 Roles    p1, p2, .. are acceptors and learners, and follow the leader that `omega` names.  You
          appoint the leader, unless you configure a detector for leader election.  `Submit` gives a
          server a command, which it forwards to the leader.  `Retry` retransmits unanswered
-         messages, or starts a higher ballot after a rejection.
-Limits   An idle leader does not notice a higher ballot.  If it missed a rival's commits, it catches
-         up with the next command.
+         messages, or starts a higher ballot after a rejection.  An idle leader sends nothing that
+         could be rejected, so on `Remind` an acceptor reports a rival's ballot to it (PREEMPT).
+Limits   A deposed leader forwards commands that its successor may have recovered already.  So equal
+         commands from different servers share a slot if one arrives while the other is undecided.
 Cost     Per command: 3(n-1) messages, or 2(n-1) without DECIDE; 2 delays until the leader learns
          the decision; and 1 disk write at each server.  A leader change takes 2(n-1) messages and 2
          delays, plus 3(n-1) messages for each undecided slot.
@@ -55,6 +56,7 @@ NONE: Ballot = (0, "none")  # below all ballots
 
 # fmt: off
 class Forward(Message, label="FORWARD"): command: Command
+class Resubmit(Forward, label="FORWARD"): pass
 class Read(Message,    label="READ"):    ballot: Ballot; start: Slot
 class Gather(Message,  label="GATHER"):  ballot: Ballot; votes: Map[Slot, Vote]
 class Impose(Message,  label="IMPOSE"):  ballot: Ballot; slot: Slot; command: Command
@@ -62,7 +64,9 @@ class Ack(Message,     label="ACK"):     ballot: Ballot; slot: Slot
 class Abort(Message,   label="ABORT"):   ballot: Ballot; seen: Ballot
 class Decide(Message,  label="DECIDE"):  slot: Slot; command: Command
 class Learn(Message,   label="LEARN"):   slot: Slot
+class Preempt(Message, label="PREEMPT"): seen: Ballot
 class Retry(Timer):                      pass
+class Remind(Timer):                     pass
 # fmt: on
 
 
@@ -87,6 +91,7 @@ class Server(Role):
     imposed: Map[Slot, Command] = Map()  # proposed but not yet decided
     acks: Map[Slot, frozenset[Pid]] = Map()
     waiting: tuple[Command, ...] = ()  # commands that wait for a slot
+    forwarded: frozenset[Command] = frozenset()  # sent to a leader, and not known to be decided
 
     def others(self) -> list[Pid]:
         return [pid for pid in self.servers if pid != self.pid]
@@ -98,7 +103,8 @@ class Server(Role):
     @upon(Submit)
     def submit(self, command: Command) -> None:
         """Propose the command if this server leads; otherwise forward it to the leader."""
-        self.queue(command)
+        if not logs.is_retry(command, self.pending_commands()):
+            self.waiting += (command,)
         self.serve()
 
     @upon(Forward)
@@ -108,10 +114,19 @@ class Server(Role):
         if self.phase == "leading":
             self.serve()
 
+    @upon(Resubmit)
+    def take_again(self, src: Pid, command: Command) -> None:
+        """Queue a command that was submitted to the sender once more, even if it is pending."""
+        if not logs.is_retry(command, self.pending_commands()):
+            self.waiting += (command,)
+        self.take(src, command)
+
+    def pending_commands(self) -> tuple[Command, ...]:
+        """Return the commands that are queued or proposed."""
+        return *self.waiting, *(self.imposed.values() if self.phase == "leading" else ())
+
     def queue(self, command: Command) -> None:
-        """Queue a command unless it is already queued or proposed."""
-        imposed = self.phase == "leading" and command in self.imposed.values()
-        if not imposed and command not in self.waiting:
+        if command not in self.pending_commands():
             self.waiting += (command,)
 
     def serve(self) -> None:
@@ -122,7 +137,9 @@ class Server(Role):
                     self.impose(self.next_slot(), command)
         elif self.leader is not None and self.leader != self.pid:
             for command in self.waiting:
-                self.send(Forward(command), to=self.leader)
+                again = command in self.forwarded and not logs.is_retry(command, self.forwarded)
+                self.send(Resubmit(command) if again else Forward(command), to=self.leader)
+                self.forwarded |= {command}
             self.waiting = ()
 
     def next_slot(self) -> Slot:
@@ -134,18 +151,20 @@ class Server(Role):
     @upon(Leader)
     def follow(self, who: Pid) -> None:
         """Follow the leader that Omega names, or start phase 1 if it names this server."""
+        had_rival = self.has_rival()
         self.leader, self.phase = who, "following"
         if who == self.pid:
             self.lead()
         else:
             self.serve()
+            self.watch_rival(had_rival)
 
     def lead(self) -> None:
         """Phase 1a: ask all acceptors to reject lower ballots and to report their votes."""
         self.round += 1
         self.ballot = (self.round, self.pid)
         self.phase, self.gathered = "reading", Map()
-        self.imposed, self.acks = Map(), Map()
+        self.imposed, self.acks, self.forwarded = Map(), Map(), frozenset()
         self.send(Read(self.ballot, self.done + 1), to=self.servers)
         self.set_timer(Retry(), after=self.patience)
 
@@ -153,9 +172,10 @@ class Server(Role):
     def read(self, src: Pid, ballot: Ballot, start: Slot) -> None:
         """Phase 1b: promise the ballot for all slots, including future ones, and report votes."""
         if ballot >= self.promised:
-            self.promised = ballot
+            had_rival, self.promised = self.has_rival(), ballot
             votes = Map((slot, vote) for slot, vote in self.votes.items() if slot >= start)
             self.send(Gather(ballot, votes), to=src)
+            self.watch_rival(had_rival)
         else:
             self.send(Abort(ballot, self.promised), to=src)
 
@@ -189,7 +209,9 @@ class Server(Role):
         return newest
 
     def impose(self, slot: Slot, command: Command) -> None:
-        self.waiting = tuple(other for other in self.waiting if other != command)
+        if command in self.waiting:
+            at = self.waiting.index(command)
+            self.waiting = self.waiting[:at] + self.waiting[at + 1 :]
         self.imposed |= {slot: command}
         self.acks |= {slot: frozenset()}
         self.send(Impose(self.ballot, slot, command), to=self.acceptors(slot))
@@ -198,9 +220,10 @@ class Server(Role):
     def accept(self, src: Pid, ballot: Ballot, slot: Slot, command: Command) -> None:
         """Phase 2b: accept the proposal unless a higher ballot has been promised."""
         if ballot >= self.promised:
-            self.promised = ballot
+            had_rival, self.promised = self.has_rival(), ballot
             self.votes |= {slot: (ballot, command)}
             self.send(Ack(ballot, slot), to=src)
+            self.watch_rival(had_rival)
         else:
             self.send(Abort(ballot, self.promised), to=src)
 
@@ -218,6 +241,8 @@ class Server(Role):
     @upon(Decide)
     def learn(self, src: Pid, slot: Slot, command: Command) -> None:
         """Output the decided slots up to the first gap, and ask the sender for the missing slot."""
+        if slot not in self.log:
+            self.forwarded -= {command}
         self.log |= {slot: command}
         while self.done + 1 in self.log:
             self.done += 1
@@ -271,6 +296,32 @@ class Server(Role):
         if self.done:
             self.send(Decide(self.done, self.log[self.done]), to=self.others())
 
+    # ---- an idle leader that has missed a higher ballot
+
+    def has_rival(self) -> bool:
+        """Return whether this acceptor has promised a ballot to a server other than its leader."""
+        return self.leader is not None and self.promised[1] not in (self.leader, NONE[1])
+
+    def watch_rival(self, had_rival: bool) -> None:
+        """Run the `Remind` timer for as long as the leader has a rival."""
+        if self.has_rival():
+            self.set_timer(Remind(), after=5 * self.patience)
+        elif had_rival:
+            self.cancel_timer(Remind())
+
+    @upon(Remind)
+    def remind(self) -> None:
+        """Report the rival's ballot to the leader, which may have missed decisions made in it."""
+        if self.leader is not None and self.has_rival():
+            self.send(Preempt(self.promised), to=self.leader)
+            self.watch_rival(had_rival=True)
+
+    @upon(Preempt)
+    def give_way(self, src: Pid, seen: Ballot) -> None:
+        """Treat a report of a higher ballot as a rejection of the current one."""
+        if self.phase != "following" and seen > self.ballot:
+            self.step_down(src, self.ballot, seen)
+
     def __pane__(self) -> Pane:
         quorum = ""
         if self.phase == "reading":
@@ -320,6 +371,7 @@ label_as(Gather, lambda m: f"{describe(m.ballot)} · accepted {_accepted(m.votes
 label_as(Impose, lambda m: f"{describe(m.ballot)} · #{m.slot} {logs.command_label(m.command)}")
 label_as(Ack, "{ballot} · #{slot}")
 label_as(Abort, "{ballot} · seen {seen}")
+label_as(Preempt, "seen {seen}")
 label_as(Decide, lambda m: f"#{m.slot} {logs.command_label(m.command)}")
 label_as(Learn, "#{slot}")
 

@@ -85,7 +85,7 @@ class Replica(Role):
         """Append and replicate the command at the primary; otherwise forward it to the primary."""
         if not self.leads():
             self.send(Forward(command), to={self.group.members[0]} - {self.pid})
-        elif command not in [self.log[slot] for slot in range(self.done + 1, len(self.log) + 1)]:
+        elif not logs.is_retry(command, (c for slot, c in self.log.items() if slot > self.done)):
             self.log |= {len(self.log) + 1: command}
             self.replicate()
 
@@ -262,7 +262,7 @@ def logs_by_slot(system: System) -> Table:
     """The log of each replica: ✓ committed, ? not known to be committed."""
     replicas = system.all(Replica)
     table = logs.by_slot({r.pid: r.log for r in replicas}, {r.pid: r.done for r in replicas})
-    return logs.of_servers(system, table, [r.pid for r in replicas if r.leads()])
+    return logs.of_servers(system, table, [r.pid for r in replicas if r.leads()], same_log)
 
 
 @showpiece(("p2", Appoint("p2")), ("p2", Accuse("p1")))

@@ -79,7 +79,7 @@ class Replica(Role):
         """At the primary, append the command and send it to all backups; otherwise forward it."""
         if not self.acts():
             self.send(Forward(command), to={self.primary} - {self.pid})
-        elif command not in [known for slot, known in self.log.items() if slot > self.done]:
+        elif not logs.is_retry(command, (c for slot, c in self.log.items() if slot > self.done)):
             self.log |= {len(self.log) + 1: command}
             self.send(Update(self.epoch, len(self.log), command), to=self.backups())
             self.commit_what_all_have()

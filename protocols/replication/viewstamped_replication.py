@@ -104,7 +104,8 @@ class Replica(Role):
         command.  During a view change or recovery it is dropped.
         """
         if self.leads():
-            if command not in [self.log[op] for op in range(self.commit + 1, len(self.log) + 1)]:
+            pending = (self.log[op] for op in range(self.commit + 1, len(self.log) + 1))
+            if not logs.is_retry(command, pending):
                 self.log |= {len(self.log) + 1: command}
                 self.send(Prepare(self.view, command, len(self.log), self.commit), to=self.others())
                 self.commit_what_many_have()

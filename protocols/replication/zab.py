@@ -236,16 +236,16 @@ class Server(Role):
     @upon(Submit)
     def submit(self, command: Command) -> None:
         """As the primary, propose the command with the next transaction id (zxid), unless it is
-        already awaiting delivery (step l.3.1). Any other server forwards the command to the leader
-        once it is synchronized.
+        a client's retry of one that awaits delivery (step l.3.1). Any other server forwards the
+        command to the leader once it is synchronized.
         """
         if self.is_primary():
-            if all(command != t.command for t in self.history[self.delivered :]):
+            if not logs.is_retry(command, (t.command for t in self.history[self.delivered :])):
                 self.history += (Transaction(self.current, self.counter() + 1, command),)
                 self.send(Propose(*self.history[-1]), to=self.servers)
         elif self.leader is not None and self.phase == "broadcast":
             self.send(Forward(command), to=self.leader)
-        elif command not in self.waiting:
+        elif not logs.is_retry(command, self.waiting):
             self.waiting += (command,)
 
     @upon(Forward)

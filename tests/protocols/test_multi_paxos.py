@@ -32,10 +32,10 @@ RIVALS = [LEADS, ("p2", Appoint("p2")), A]
     ("asks", "n", "faults", "states"),
     [
         pytest.param([LEADS, A, ("p1", Submit("B"))], 2, Faults(timers=0), 86, id="two slots"),
-        pytest.param(RIVALS, 2, Faults(timers=1), 862, id="two leaders of two"),
+        pytest.param(RIVALS, 2, Faults(timers=1), 870, id="two leaders of two"),
         pytest.param(RIVALS, 3, Faults(timers=0), 21_978, id="two leaders", marks=pytest.mark.slow),
         pytest.param([*RIVALS, ("p2", Submit("B"))], 2, CRASH,
-                     5_323, id="two leaders, one of which may crash"),
+                     5_411, id="two leaders, one of which may crash"),
         pytest.param(RIVALS, 2, replace(CRASH, timers=1), 9028,
                      id="a leader that tries again", marks=pytest.mark.slow),
     ],

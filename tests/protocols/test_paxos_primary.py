@@ -62,3 +62,10 @@ def test_nothing_is_lost_whomever_anybody_suspects(seed: int) -> None:
         run.say(f"ask {up[i % len(up)]} Submit command=v{i}")
         run.run(schedule, 25)
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
+
+
+def test_the_picture_reports_no_conflict_between_a_command_and_a_group_change() -> None:
+    lines = ["crash p1", "run live 60", "ask p2 Submit command=A", "run live 30"]
+    run = played("paxos_primary", *lines)
+    table = paxos_primary.logs_by_slot.draw(run.world)
+    assert run.verdicts()["committed"] == "reached" and not table.note

@@ -33,10 +33,10 @@ RIVALS = [LEADS, ("p2", Appoint("p2")), ("p2", Submit("A"))]
 @pytest.mark.parametrize(
     ("asks", "options", "states"),
     [
-        pytest.param([*RIVALS, ("p1", change("p2"))], {"acceptors": 1}, 346, id="moves on"),
-        pytest.param([*RIVALS, ("p1", change("p1", "p2"))], {"acceptors": 1}, 386, id="grows"),
+        pytest.param([*RIVALS, ("p1", change("p2"))], {"acceptors": 1}, 358, id="moves on"),
+        pytest.param([*RIVALS, ("p1", change("p1", "p2"))], {"acceptors": 1}, 398, id="grows"),
         pytest.param(
-            [*RIVALS, ("p1", change("p2"))], {"acceptors": 2, "alpha": 2}, 350, id="alpha"
+            [*RIVALS, ("p1", change("p2"))], {"acceptors": 2, "alpha": 2}, 362, id="alpha"
         ),
     ],
 )
@@ -54,7 +54,7 @@ def test_no_run_with_a_crash_breaks_a_property() -> None:
     asks = [*RIVALS, ("p1", change("p2"))]
     found = search(reconfiguration, None, faults, setup=setup, asks=asks)
     found.check()
-    assert found.states == 4_385
+    assert found.states == 4_467
 
 
 def test_the_old_acceptors_are_not_needed_any_more() -> None:

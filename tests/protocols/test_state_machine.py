@@ -36,7 +36,7 @@ CRASH = Faults(timers=1, crashes=1, recoveries=1, crash_points=9)
                      id="a read beside a write"),
         pytest.param([LEADS, ADD], {"n": 2, "clients": 1}, CRASH, 1_217, id="one crash"),
         pytest.param([LEADS, ("p2", Appoint("p2")), ADD], {"n": 2, "clients": 1}, Faults(timers=1),
-                     1723, id="two leaders"),
+                     1763, id="two leaders"),
     ],
 )  # fmt: skip
 def test_no_run_breaks_a_property(
