@@ -37,7 +37,7 @@ def test_two_servers_that_want_to_lead_never_own_the_lease_both() -> None:
         asks=[LEADS, ("p2", Appoint("p2"))],
     )
     found.check()
-    assert found.states == 22_947
+    assert found.states == 22_948
 
 
 @pytest.mark.parametrize("n", [1, 2, 3, 5, 7])

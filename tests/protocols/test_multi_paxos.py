@@ -36,7 +36,7 @@ RIVALS = [LEADS, ("p2", Appoint("p2")), A]
         pytest.param(RIVALS, 3, Faults(timers=0), 21_978, id="two leaders", marks=pytest.mark.slow),
         pytest.param([*RIVALS, ("p2", Submit("B"))], 2, CRASH,
                      5_411, id="two leaders, one of which may crash"),
-        pytest.param(RIVALS, 2, replace(CRASH, timers=1), 9028,
+        pytest.param(RIVALS, 2, replace(CRASH, timers=1), 9_105,
                      id="a leader that tries again", marks=pytest.mark.slow),
     ],
 )  # fmt: skip
@@ -50,7 +50,7 @@ def test_no_run_breaks_a_property(asks: list[Any], n: int, faults: Faults, state
 def test_no_run_of_three_servers_breaks_a_property_if_one_crashes() -> None:
     found = search(multi_paxos, None, CRASH, asks=RIVALS)
     found.check()
-    assert found.states == 29_216
+    assert found.states == 29_224
 
 
 @pytest.mark.parametrize("n", [1, 2, 3, 4, 5, 7])
