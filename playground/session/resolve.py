@@ -287,7 +287,8 @@ def _matches_fields(event: Event, wanted: EventPatterns) -> bool:
     """
     kind = type(event)
     fields = wanted.get(kind)
-    if fields is None and kind.label == (base := kind.__bases__[0]).label:
+    base = kind.__bases__[0]
+    if fields is None and kind.label == getattr(base, "label", None):
         fields = wanted.get(base)
     return fields is not None and all(getattr(event, n) == value for n, value in fields.items())
 
