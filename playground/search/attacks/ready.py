@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from functools import partial
 from itertools import chain, islice
 from typing import Any, NamedTuple
 
 from playground.catalog.program_names import is_program
-from playground.core import Envelope, Forge
+from playground.core import Envelope
 from playground.protocol import Pid
 from playground.protocol.roles import stack
 from playground.search.attacks.forger import INVENTED_VALUES, Forger, to_tree
@@ -21,13 +22,14 @@ from playground.search.attacks.variants import (
     interleave,
     readdress,
 )
+from playground.session.transitions import advance
 from playground.text.elision import elide_line
 from playground.text.english import add_full_stop
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, make_visible, wrap
 from playground.values import replace
 from playground.views.effect import Trial, describe_trial, try_delivery
-from playground.views.preview import preview_arrival
+from playground.views.trace import last_condition, trace_handlers
 from playground.views.view import event_text, is_refusal
 
 MAX_TRIALS, MIN_TRIALS = 240, 30
@@ -105,10 +107,9 @@ def find_failed_check(forger: Forger, attack: Attack) -> str:
     """Return the condition in the receiver's handler that makes it ignore a forgery, or ""."""
     if attack.outcome or attack.obstacle or not (attack.trial and attack.trial.step):
         return ""
-    e = attack.trial.before.in_flight()[-1].envelope
-    with suppress(BadInput):
-        return preview_arrival(forger.session, attack.trial.before, Forge(e))[1].refused
-    return ""
+    deliver = partial(advance, attack.trial.before, attack.trial.step.done, forger.session.monitor)
+    _, calls = trace_handlers(deliver)
+    return last_condition(calls[0]) if calls else ""
 
 
 def find_attacks(forger: Forger, like: Envelope | None) -> list[Attack]:
