@@ -112,7 +112,7 @@ OPTIONS = {
     "incentives/rational_actors": "--property RA.S1 --states 5000 " + USUAL,
     "leases/lease_service": "--forgeries 1 --ask 'h1 Acquire' --ask 'h2 Acquire'",
     "registers/abd_mwmr": "--set servers=1 --set writers=1 --set readers=1 " + USUAL,
-    "replication/primary_backup": "--set n=2 --forgeries 1 --states 20000",
+    "replication/primary_backup": "--set n=2 --forgeries 1 --states 50000",
     "replication/state_machine": "--states 5000 " + USUAL,
     "synchronous/bg_from_c": "--set n=2 --set m=0 --forgeries 1",
     "synchronous/bg_from_ic": "--set n=2 --set m=0 --forgeries 1",

@@ -3,6 +3,7 @@ message before its round."""
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
 
@@ -21,6 +22,8 @@ from tests.helpers import with_workload
 from tests.protocols.test_conformance import protocols_where
 
 MAX_DELIVERIES = 300
+SAMPLES = 4
+"""How many messages of each kind are forged, spread over the senders and rounds of a run."""
 
 
 def sent_so_far(run: Session) -> list[Envelope]:
@@ -103,11 +106,14 @@ def test_a_traitors_message_of_any_kind_may_arrive_first(name: str) -> None:
     honest = with_workload(load(name))
     honest.settle()
     roles = {node.pid: type(node) for node in honest.nodes}
-    kinds = {(roles[e.src], type(e.message), len(e.path)): e for e in sent_so_far(honest)[::-1]}
-    assert kinds
+    kinds = defaultdict(list)
+    for e in sent_so_far(honest):
+        kinds[roles[e.src], type(e.message), len(e.path)].append(e)
+    samples = [e for alike in kinds.values() for e in alike[:: len(alike) // SAMPLES + 1]]
+    assert samples
     run = with_workload(load(name))
     mark = run.history.mark()
-    for early in (each for envelope in kinds.values() for each in with_other_instances(envelope)):
+    for early in (each for envelope in samples for each in with_other_instances(envelope)):
         run.say(f"corrupt {early.src} silent")
         with suppress(NotEnabled):  # it holds a signature that the traitor does not have yet
             run.history.do(Forge(early))
