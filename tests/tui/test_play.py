@@ -220,7 +220,7 @@ async def test_one_key_returns_to_the_script_after_an_undo_or_a_detour() -> None
         await d.press("x", "s")
         assert "1 of 11 · off script" in d.text() and "B returns" in d.text()
         await d.press("B")
-        assert d.step == 7 and "B goes back" not in d.text()
+        assert d.step == 7 and "B returns" not in d.text()
 
 
 @on_screen

@@ -65,7 +65,7 @@ def test_a_saved_attempt_is_still_the_challenge(name):
 
 @on_screen
 async def test_no_key_or_command_searches_in_an_unsolved_challenge():
-    async with playing("accepted_is_not_decided", until=1) as d:
+    async with playing("accepted_is_not_decided", until=1, details=True) as d:
         step = d.step
         for line in (*VERBS, "search agreement", "run bivalent 3"):
             assert d.play.gestures.commands.execute(line) == SOLVERS_OFF
@@ -74,9 +74,8 @@ async def test_no_key_or_command_searches_in_an_unsolved_challenge():
             await d.press(ask)
             assert SOLVERS_OFF in d.notices() and d.where == "Play"
         d.play.gestures.commands.execute("run bivalent 1\nrun bivalent 1")
-        assert (
-            d.step == step and not d.play.gestures.searching.under_way and "valence" not in d.text()
-        )
+        assert d.step == step and not d.play.gestures.searching.under_way
+        assert "Agreement" in d.pane("verdicts") and "valence" not in d.text()
 
 
 @on_screen
