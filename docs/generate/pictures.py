@@ -96,9 +96,8 @@ PICTURES = (
         "compare/cap_tour",
         SIZE,
         ("space",) * 6,
-        ("four stores in one partition", "available? cons", "side 1    ✗ no",
-         "side 1    ✓ yes      ✗ no", "w1 Write B → ⊘ waits", "narration · 5 of 8",
-         "differences"),
+        ("four stores in one partition", "✗ unavailable", "✗ inconsistent", "… Write B waits",
+         "step 5 of 8"),
     ),
 )  # fmt: skip
 

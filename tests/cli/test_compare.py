@@ -59,6 +59,7 @@ def test_for_programs_each_side_and_each_client_is_reported(cli: Cli) -> None:
         "answer": "B",
         "available": True,
         "consistent": False,
+        "stale": True,
     }
 
 

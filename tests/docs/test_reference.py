@@ -20,6 +20,7 @@ from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.text.grammar import parse
 from playground.tui.dialogs.pages import SYMBOL_HELP
 from playground.tui.keys.actions import COMPARE_ACTIONS, LECTURE_ACTIONS, MENU_ACTIONS, PLAY_ACTIONS
+from playground.tui.keys.keymap import NAVIGATION_KEYS
 from playground.tui.keys.keynames import format_key
 from tests.helpers import ROOT, session
 
@@ -89,7 +90,7 @@ def test_each_key_that_a_page_names_is_one(page: str) -> None:
         else (*PLAY_ACTIONS, *MENU_ACTIONS, *LECTURE_ACTIONS, *COMPARE_ACTIONS)
     )
     known = {name for a in actions for key in a.keys.split(",") for name in (key, format_key(key))}
-    known |= {sign for signs, _ in SYMBOL_HELP for sign in signs.split()}
+    known |= NAVIGATION_KEYS | {sign for signs, _ in SYMBOL_HELP for sign in signs.split()}
     text = (ROOT / page).read_text(encoding="utf-8")
     named = set(re.findall(r"`([^`\s\w]|\w|space|enter|tab|esc|pg\w\w|ctrl\+\w)`", text))
     assert len(named) > 3 and named <= known

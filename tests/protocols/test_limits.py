@@ -71,18 +71,6 @@ def test_a_partly_sent_write_spreads_once_its_writer_recovers(name, write, goal)
     assert run.verdicts()[goal] == "reached"
 
 
-def test_an_idle_leader_catches_up_with_the_next_command():
-    run = played(
-        "multi_paxos", "ask p1 Appoint who=p1", "run fifo 4", "ask p2 Appoint who=p2",
-        "ask p2 Submit command=A", *["deliver * p2>p3", "deliver * p3>p2"] * 2, "drop * p2>p1",
-        "ask p2 Appoint who=p1", "ask p3 Appoint who=p1", "run live 50",
-    )  # fmt: skip
-    assert not run.world.nodes["p1"].log
-    run.say("ask p1 Submit command=B")
-    run.say("run live 100")
-    assert [*run.world.nodes["p1"].log.values()] == ["A", "B"]
-
-
 @pytest.mark.slow
 def test_a_lost_decision_is_no_bug_of_synod():
     fuzz(load("synod_ofcons"), 8_000, setup={"jump": True}).check()

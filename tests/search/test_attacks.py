@@ -39,7 +39,7 @@ def check_attacks(session: Session, kind: str, edit: bool) -> int:
             continue
         for line in lines:
             session.say(line)
-        forged = session.state.in_flight()[-1]
+        forged = session.state.flights[session.state.keys - 1]
         assert each.obstacle or said == describe_effect(session, session.state, forged.key, 200)
         if each.trial.step and not each.trial.caveat:
             session.say(f"deliver {forged.name}")

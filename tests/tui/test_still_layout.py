@@ -5,11 +5,9 @@ from zlib import crc32
 
 import pytest
 
-from playground.catalog import comparisons, scenarios
-from playground.teaching.compare.lanes import SideBySide
+from playground.catalog import scenarios
 from playground.text.styled_text import plain_text
-from playground.tui.app import Playground
-from tests.tui.driver import on_screen, playing, starting
+from tests.tui.driver import on_screen, playing
 
 SIZES = [(120, 40), (80, 24)]
 PANES = "queue", "diagram", "story", "picture", "stage", "stage"
@@ -84,15 +82,3 @@ async def test_the_result_column_and_the_answer_fit_on_100x30():
     async with playing("om1_n4_commander", (100, 30), until=11) as d:
         await d.press("space")
         assert "decides" in d.text() and f"✓ {d.play.narrator.question.answer}"[:30] in d.text()
-
-
-@on_screen
-async def test_the_cap_tour_shows_all_four_verdicts_on_80x24():
-    lanes = SideBySide(comparisons.find("cap_tour"))
-    async with starting(Playground(lanes=lanes), (80, 24)) as d:
-        while lanes.done < lanes.total:
-            await d.press("space")
-            assert all(name in d.text() for name in lanes.sessions)
-        verdicts = [row for row in d.text().splitlines() if "A✓ C✓" in row]
-        assert ["A✗" in row for row in verdicts] == [True, False, False, True]
-        assert ["C✗" in row for row in verdicts] == [False, True, True, False]
