@@ -54,8 +54,7 @@ def test_a_change_costs_a_round_trip_per_phase_and_one_per_new_server(n, new):
 def test_a_disjoint_configuration_takes_over_the_log():
     change = ["ask p2 ChangeMembers servers={p4,p5,p6}", "ask p2 Submit command=A", RUN]
     run = leading(*change, "cut {p1,p2,p3} | {p4,p5,p6}", "ask p6 Submit command=B", RUN, spare=3)
-    first, during, after = run.state.requests
-    assert first.reply and during.ignored and after.reply
+    assert [request.reply is not None for request in run.state.requests] == [True] * 3
     assert run.reached(run.state) and not run.state.broken
 
 
@@ -91,7 +90,8 @@ def test_a_repeated_request_is_answered_without_new_entries():
     change = "ask p1 ChangeMembers servers={p1,p2}"
     run = leading(change, change, RUN, change)
     assert len(run.world.nodes["p1"].log) == 3
-    assert [request.reply is not None for request in run.state.requests] == [True] * 3
+    first, during, after = run.state.requests
+    assert first.reply and during.ignored and after.reply
 
 
 def test_a_change_stalls_without_a_majority_of_the_new_configuration():
