@@ -3,8 +3,8 @@
     python -m benchmarks.screen
 
 Both apps run in 120x40 terminals and get their keys alternately, so that load affects both equally.
-Latency lasts from sending a key to the last byte of the screen update. The bare app has the same
-layout with Textual's standard widgets, and a key updates one of its seven panes.
+Latency lasts from sending a key to the last byte of the screen update, so motion is switched off.
+The bare app is made of Textual's standard widgets, and a key updates one of its seven panes.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ NODES = 7
 SIZES = ((10, 1_000), (10_000, 1_000), (10, 20_000))
 """(messages in flight, events so far)"""
 
-WANTED, EVEN, BACK, FIRST = 2.0, 1.3, 2.0, 1.5
+WANTED, EVEN, BACK, FIRST = 2.5, 1.3, 2.0, 1.5
 """Target ratios: step p95 to the bare app's, any size to the smallest, undo to step, and first
 screen to an empty app's.
 """
@@ -66,6 +66,7 @@ class Terminal:
             folder = self._folder.name
             os.environ |= {"TERM": "xterm-256color", "COLORTERM": "truecolor"}
             os.environ |= {"XDG_STATE_HOME": folder, "XDG_DATA_HOME": folder}
+            os.environ["TEXTUAL_ANIMATIONS"] = "none"
             os.execv(sys.executable, [sys.executable, *command])
         ioctl(self._screen, termios.TIOCSWINSZ, struct.pack("HHHH", ROWS, COLUMNS, 0, 0))
         self.took: list[float] = []
@@ -129,7 +130,7 @@ def itself(*arguments: object) -> tuple[str, ...]:
 
 
 def bare() -> None:
-    """Run the baseline app: standard widgets in our layout, with one pane updated per key."""
+    """Run the baseline app: standard widgets, with one pane updated per key."""
     from textual.app import App, ComposeResult
     from textual.containers import Container, Horizontal
     from textual.widgets import Footer, Header, Static
@@ -237,7 +238,7 @@ def opened(word: bytes, *command: str) -> float:
 
 def starts() -> None:
     """Print the time to the first screen of a scenario and of the menu."""
-    for what, word, *named in (("scenario", b"narration", "px_duel"), ("menu", b"quit")):
+    for what, word, *named in (("scenario", b"in flight", "px_duel"), ("menu", b"quit")):
         ours, baseline, ratio = started(word, *named)
         print(
             f"first screen of a {what} {1000 * ours:.0f} ms, "

@@ -43,7 +43,7 @@ TAGS: tuple[str, ...] = (
     "faint",  # a node's line on the stage
 )
 
-FILLS = ("card", "head", "chip", "pick", "target", "leader", "traitor", "inverse")
+FILLS = ("card", "head", "chip", "pick", "target", "leader", "isolated", "traitor", "inverse")
 """The backgrounds on the stage. `pick` is the selection, and `target` what it would affect."""
 
 FILL_SEPARATOR = "/"

@@ -67,8 +67,9 @@ def _try_action(
     try:
         result = advance(state, action, session.monitor)
     except NotEnabled as error:
-        verb = "fire" if isinstance(action, Fire) else "arrive"
-        return Trial(pid, state, state, obstacle=f"It cannot {verb}: {why or error}.")
+        waits = f"It cannot arrive: {why or error}. It stays in flight."
+        obstacle = f"It cannot fire: {error}." if isinstance(action, Fire) else waits
+        return Trial(pid, state, state, obstacle=obstacle)
     except CannotStep as error:
         return Trial(pid, state, state, obstacle=f"It would fail: {error}")
     return Trial(pid, state, result.state, step_record(state, action, result), caveat=why)
@@ -130,7 +131,7 @@ def _describe_changes(trial: Trial, step: StepRecord, most: int) -> Iterator[Lin
     if changed:
         settings = [_describe_setting(row) for row in changed[:most]]
         if len(changed) > most:
-            settings[-1] += line((f" (+{len(changed) - most})", "dim"))
+            settings[-1] += line((" etc.", "dim"))
         yield line("set ", *_join_clauses(settings))
     elif step.changes and not becomes and view.up:
         yield line(f"update {make_visible(step.changes[0].field)}")

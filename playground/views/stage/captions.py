@@ -71,7 +71,8 @@ def describe_selection(
     if flight is None:
         return []
     row = queue_row(state, flight)
-    place = line((f"{arrows} ", "key"), (f"{selection.describe()} in flight", "dim"))
+    blocked = f", {len(selection.blocked):,} blocked" if selection.blocked else ""
+    place = line((f"{arrows} ", "key"), (f"{selection.describe()} in flight{blocked}", "dim"))
     flags = [
         (f" ({flag.partition(' of ')[0].partition(' from ')[0]})", "warn") for flag in row.flags
     ]

@@ -11,7 +11,7 @@ from playground.protocol.labels import SEPARATOR
 from playground.text.elision import elide, elide_line
 from playground.text.styled_text import Line, clip, line, line_width, pad, width
 from playground.views.node_rows import VariableRow, fit_value
-from playground.views.partitions import node_list
+from playground.views.partitions import CUT_OFF_LABEL, node_list
 from playground.views.requests import request_outcome
 from playground.views.stage.scene import Deck, Scene
 from playground.views.view import NodeView, event_text
@@ -63,13 +63,13 @@ def draw_header(scene: Scene, deck: Deck, columns: int) -> Header:
             "",
         )
     elif view.leads:
-        sign, fill, tag = "★ ", "leader", ""
+        sign, fill, tag = "★ ", "isolated" if view.cut == CUT_OFF_LABEL else "leader", ""
     parts += [bug] * bool(bug and view.up)
     room = columns - width(name) - 1 - len(sign)
     text, used = _fit_status(parts, room, is_role=not (view.status or sign))
     if scene.node in pids:
         fill = "pick"
-    name_tag = "" if fill in ("leader", "traitor") else "name" if view.up else "dim"
+    name_tag = "" if fill in ("leader", "isolated", "traitor") else "name" if view.up else "dim"
     cells = line((name, name_tag), (f" {sign}{text}".rstrip(), tag))
     return Header(elide_line(cells, columns), fill, SEPARATOR.join(parts[used:]))
 
@@ -168,7 +168,12 @@ def _draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
         both = f"✓ {view.decision}{SEPARATOR}{view.since}"
         return line((both if width(both) <= columns else elide(view.since, columns), "dim"))
     if view.decision:
-        return line((_shorten("✓", view.decision, columns), "good" if view.up else "dim"))
+        return line(
+            (
+                _shorten("✓", view.decision, columns),
+                "good" if view.up and not view.corrupt else "dim",
+            )
+        )
     if request is not None and view.pid in request.replies:  # not what only other nodes know
         sign, _, tag = request_outcome(request, scene.state)
         reply = event_text(request.replies[view.pid])

@@ -107,7 +107,7 @@ class ChipMaker:
             ("↺" if envelope.src == envelope.dst and not sender else "", "dim"),
         )
         count = f"{len(flights)}× " if flights[1:] and not named else ""
-        who = f"{clip(senders, room)} " if named else ""
+        who = f"{clip(senders, room)}: " if named else ""
         return line(*signs, " " * bool(signs), (who, "dim"), (count, "strong"))
 
     def _fit_content(self, name: str, parts: tuple[str, ...], columns: int) -> tuple[str, bool]:

@@ -13,7 +13,7 @@ from playground.views.selection import Target
 
 Point = tuple[int, int]
 
-INVERTED_FILLS = frozenset({"pick", "leader", "traitor"})
+INVERTED_FILLS = frozenset({"pick", "leader", "isolated", "traitor"})
 """The fills that become inverse video on a terminal without colours. The others are left out."""
 
 

@@ -198,7 +198,7 @@ class WireLayout:
                 surface.text(ends[0], wire, "─" * (ends[-1] - ends[0]), "wire")
                 for x in ends:
                     joint = "╰" if x == ends[0] else "╯" if x == ends[-1] else "┴"
-                    surface.text(x, wire, joint, "wire")
+                    surface.text(x, wire, joint if x == src else "▲", "wire")
             selected = traced is not None and any(f.key == traced.key for f in send)
             path = wire if selected else path
             senders = {flight.envelope.src for flight in send}

@@ -156,7 +156,7 @@ def test_the_sentence_names_changes_refusals_violations_and_obstacles():
     session.say("deliver m4")
     assert say("m1").startswith("a1 would refuse with PrepareRefused")
     session.say("crash a2")
-    assert say("m2") == "It cannot arrive: a2 is down."
+    assert say("m2") == "It cannot arrive: a2 is down. It stays in flight."
     session.say("forge Accept p1>a1,a3 n=(9,p1) value=X")
     session.say("deliver Accept p1>a1")
     assert "✗ Violates" in say(session.state.in_flight()[-2].name) + say(
