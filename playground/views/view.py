@@ -42,7 +42,6 @@ class NodeView(Record):
 
     rows     the headline rows; `fields` has every variable
     since    its last output, if that came after its last decision
-    moved    whether the last step was about this node
     status   "LEADER · term 7"; "" if the role declares none or the node is down
     leads    whether it is up and considers itself leader
     queued   the inputs that a client has yet to be given
@@ -59,7 +58,6 @@ class NodeView(Record):
     crash_after: int | None = None
     corrupt: bool = False
     clock: str = ""
-    moved: bool = False
     status: str = ""
     status_changed: bool = False
     leads: bool = False
@@ -93,7 +91,7 @@ class NodeView(Record):
         return f"★ {self.decision}{' · ' * bool(self.since)}{self.since}" if self.decision else ""
 
 
-def node_view(pid: Pid, before: State | None, now: State, moved: bool = False) -> NodeView:
+def node_view(pid: Pid, before: State | None, now: State) -> NodeView:
     """Return the view of a node, marking changes since `before`."""
     before = before or now
     node, old = now.world.nodes[pid], before.world.nodes[pid]
@@ -114,7 +112,6 @@ def node_view(pid: Pid, before: State | None, now: State, moved: bool = False) -
         crash_after=now.world.crash_points.get(pid),
         corrupt=pid in _traitors(now.world),
         clock=_format_clock(now.world.time, pid) if now.world.time else "",
-        moved=moved,
         cut=partition_of(now.world).labels.get(pid, ""),
         # A crash resets the volatile fields, so the status would describe a node that is not there.
         status=status_of(pane, role.partition(",")[0]) if up else "",
@@ -144,39 +141,25 @@ class NodeViews:
     def __init__(self) -> None:
         self._known: dict[Pid, tuple[tuple[object, ...], NodeView]] = {}
 
-    def of(
-        self, session: Session, before: State, now: State | None = None
-    ) -> tuple[list[NodeView], dict[Pid, int | None]]:
-        """Return every node's view with changes since `before`, and the crash step of each down
-        node.
-        """
-        now = now or session.state
+    def of(self, before: State, now: State) -> list[NodeView]:
+        """Return every node's view, with changes since `before`."""
         old, new = before.world, now.world
         rest = (
             *(old.timers, new.timers, old.programs, new.programs),
             *(now.told, new.crash_points, new.corrupt, new.time, now.clock, new.cuts),
         )
-        last = session.history.at(max(now.step - 1, 0)).world
-        moved = _affected_nodes(last, new)
-        views = [self._build_view(pid, before, now, pid in moved, rest) for pid in new.rules.pids]
-        return views, {pid: crash_step(session.history, pid) for pid in sorted(new.down)}
+        return [self._build_view(pid, before, now, rest) for pid in new.rules.pids]
 
     def _build_view(
-        self, pid: Pid, before: State, now: State, moved: bool, rest: tuple[object, ...]
+        self, pid: Pid, before: State, now: State, rest: tuple[object, ...]
     ) -> NodeView:
         old, new = before.world.nodes[pid], now.world.nodes[pid]
         up = pid not in now.world.down
-        of = old, new, up, moved, *rest
+        of = old, new, up, *rest
         known = self._known.get(pid)
         if known is None or not all(map(is_, known[0], of)):
-            known = self._known[pid] = of, node_view(pid, before, now, moved)
+            known = self._known[pid] = of, node_view(pid, before, now)
         return known[1]
-
-
-def _affected_nodes(last: World, now: World) -> set[Pid]:
-    """Return the nodes that a step affected. The end of a round affects none in particular."""
-    changed = {pid for pid in now.rules.pids if last.nodes[pid] is not now.nodes[pid]}
-    return (changed if len(changed) <= 2 else set()) | (last.down ^ now.down)
 
 
 def role_name(node: Role) -> str:

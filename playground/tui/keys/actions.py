@@ -290,7 +290,7 @@ COMPARE_ACTIONS: tuple[UserAction, ...] = (
                "Scroll the lane's diagram right."),
     UserAction("view.narration", "narration", "M", "narration",
                "Show the whole narration and the differences, or the lanes.", 46),
-    UserAction("view.lane_pictures", "picture", "v", "pictures",
+    UserAction("view.lane_pictures", "picture", "0", "pictures",
                "Show the lanes' pictures, or their stages.", 20, yields=True),
     UserAction("view.lecture", "lecture", "L", "lecture",
                "Present to an audience; ? lists the keys there.", 9),

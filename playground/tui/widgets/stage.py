@@ -62,7 +62,7 @@ class Stage(Lines):
         self.describe_idle: Callable[[int], Sequence[Line]] = lambda _: [NOTHING_IN_FLIGHT]
         """Returns the caption for a width while nothing is selected."""
         self._cache = NodeViews()
-        self.views, _ = self._cache.of(session, session.state)
+        self.views = self._cache.of(session.state, session.state)
         self._card_rows = 0  # it never shrinks, so that nothing jumps
         self._limit = 0
         self._layout: tuple[int, StageLayout] | None = None
@@ -79,7 +79,7 @@ class Stage(Lines):
         """Take a new state, marking changes since `before`. Call `redraw` after the layout."""
         if self.selection.state is not state:
             self.selection.follow(state)
-        self.views, _ = self._cache.of(self._session, before, state)
+        self.views = self._cache.of(before, state)
         self._card_rows = max(self._card_rows, *map(count_rows, self.views))
         self._layout = None
 

@@ -6,10 +6,10 @@ from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, justify, line, line_width, make_visible
-from playground.views.effect import describe_trial, try_delivery, try_timer
+from playground.views.effect import describe_effect, describe_trial, try_timer
 from playground.views.selection import Selection
 from playground.views.timers import timer_view
-from playground.views.view import event_text, node_view, queue_row
+from playground.views.view import crash_step, event_text, node_view, queue_row
 
 NOTHING_IN_FLIGHT = line(("Nothing is in flight.", "dim"))
 
@@ -63,7 +63,9 @@ def describe_selection(
         return [name, describe_trial(session, try_timer(session, state, fire), columns)]
     if selection.node:
         view = node_view(selection.node, None, state)
-        facts = view.role, view.status, "" if view.up else "crashed", view.cut
+        since = None if view.up else crash_step(session.history, view.pid)
+        down = "" if view.up else f"down since step {since}" if since else "down"
+        facts = view.role, view.status, down, view.cut
         inbox = sum(each.envelope.dst == view.pid for each in state.flights.values())
         about = line((f"{view.pid}  ", "key"), " · ".join(dict.fromkeys(filter(None, facts))))
         waiting = f"{inbox:,} messages are" if inbox > 1 else f"{inbox or 'No'} message is"
@@ -80,5 +82,5 @@ def describe_selection(
     if line_width(name + place) >= columns:
         place = line((selection.describe(), "dim"))
     name = elide_line(name, columns - line_width(place) - 1)
-    effect = describe_trial(session, try_delivery(session, state, flight.key), columns)
+    effect = describe_effect(session, state, flight.key, columns)
     return [justify(name, place, columns), effect]
