@@ -158,7 +158,7 @@ async def test_the_arrows_select_in_the_layout_with_a_line_for_each_node():
 async def test_clicks_select_in_the_layout_with_a_line_for_each_node():
     async with ten_nodes() as d:
         await d.click("p1: RequestVote", nth=5, times=2)
-        assert d.session.last().dst == "p7" and "p7 Vote" in d.pane("stage")
+        assert d.session.last().dst == "p7" and "p7: Vote" in d.pane("stage")
         await d.click("p9 follower")
         assert caption(d).startswith("p9 ")
         await d.click("p9 follower", times=2)
