@@ -68,7 +68,7 @@ Frame = tuple[list[Row], float]
 
 async def frames() -> list[Frame]:
     """Return the moments, and between them the movements of the messages."""
-    found = []
+    found: list[Frame] = []
     with TemporaryDirectory() as folder, opened("consensus/px_duel", Path(folder)) as app:
         app.animation_level = "none"  # the frames are drawn here, at exact times
         async with app.run_test(size=(COLUMNS, ROWS)) as pilot:

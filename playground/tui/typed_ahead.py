@@ -80,7 +80,7 @@ class TypedAhead(App[int]):
         """
         yield from self._above
         yield from self._above
-        yield self.screen
+        yield from self.screen_stack[-1:]  # none is left while the app ends
         yield self
 
     def _pass_marker(self, queues: Iterator[MessagePump], turn: int) -> None:

@@ -6,12 +6,13 @@ from collections.abc import Iterator, Sequence
 
 from playground.core import CannotStep, Fire, NotEnabled
 from playground.protocol import Pid
+from playground.protocol.labels import SEPARATOR
 from playground.session.events import StepRecord, step_record
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import MessageAction, advance
-from playground.text.elision import elide_line
+from playground.text.elision import elide, elide_line
 from playground.text.styled_text import Line, line, line_width, make_visible
 from playground.values import Record
 from playground.views.node_rows import VariableRow, fit_value
@@ -126,15 +127,32 @@ def _describe_changes(trial: Trial, step: StepRecord, most: int) -> Iterator[Lin
     """Name the changes that the card shows, or else the first one that it hides."""
     view = node_view(trial.pid, trial.before, trial.after)
     changed = [row for row in view.rows if row.was is not None] if view.up else []
-    if becomes := view.status_changed and view.status:
-        yield line("become ", (becomes, "strong"))
-    if changed:
+    becomes = _describe_status(node_view(trial.pid, None, trial.before).status, view.status)
+    yield from [becomes] if becomes else []
+    grown = [row for row in changed[:most] if row.entry and not row.entry[1]]
+    for row in grown:
+        assert row.listing and row.entry
+        entry = elide(make_visible(row.listing.items[row.entry[0]]), VALUE_COLUMNS)
+        yield line("add ", (entry, "strong"), f" to {row.name.replace('_', ' ')}")
+    changed, most = [row for row in changed if row not in grown], most - len(grown)
+    if changed and most:
         settings = [_describe_setting(row) for row in changed[:most]]
         if len(changed) > most:
             settings[-1] += line((" etc.", "dim"))
         yield line("set ", *_join_clauses(settings))
-    elif step.changes and not becomes and view.up:
+    elif step.changes and not (becomes or grown) and view.up:
         yield line(f"update {make_visible(step.changes[0].field)}")
+
+
+def _describe_status(old: str, new: str) -> Line:
+    """Say "become candidate · term 2" for a new role, and "move on to term 2" within a role."""
+    was, now = old.split(SEPARATOR), new.split(SEPARATOR)
+    if not new or was == now:
+        return ()
+    if was[0] != now[0]:
+        return line("become ", (new, "strong"))
+    fresh = SEPARATOR.join(part for part in now if part not in was)
+    return line("move on to ", (fresh, "strong")) if fresh else ()
 
 
 def _describe_setting(row: VariableRow) -> Line:

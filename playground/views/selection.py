@@ -150,13 +150,16 @@ class Selection:
         keys = sorted(self.marks) or self.keys[self.index : self.index + 1]
         return [self.state.flights[key] for key in keys]
 
+    @property
+    def position(self) -> str:
+        return f"{self.index + 1:,} of {len(self.keys):,}" if self.keys else "none"
+
     def describe(self) -> str:
         """Return the filter, the position and the number of marks."""
-        place = f"{self.index + 1:,} of {len(self.keys):,}" if self.keys else "none"
         left = f" shown of {len(self._all):,}" if len(self.keys) < len(self._all) else ""
         words = f"/{' '.join(self._filter.words)} · " if self._filter.words else ""
         marks = f" · {len(self.marks):,} marked" if self.marks else ""
-        return f"{words}{place}{left}{marks}"
+        return f"{words}{self.position}{left}{marks}"
 
 
 def is_blocked(state: State, flight: InFlightMessage) -> bool:

@@ -63,10 +63,11 @@ def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:
     room -= sum(map(_measure, phases))
     names = [elide_line(name, max(room, NAME_COLUMNS) - GAP) for name in names]
     table = [names, *phases, verdicts]
+    room = columns + GAP - sum(map(_measure, table[:-1]))
+    for n, facts in enumerate(full, start=1):
+        named = _join(facts[: 1 if phases else None], "  ")
+        verdicts[n] = named if _measure([named]) <= room else verdicts[n]
     if not phases:
-        room = columns + GAP - _measure(names)
-        for n, facts in enumerate(full, start=1):
-            verdicts[n] = named if _measure([named := _join(facts, "  ")]) <= room else verdicts[n]
         outputs = [_join(output_facts(view), "; ") for view in views]
         if any(outputs) and room - _measure(verdicts) >= MIN_OUTPUT_COLUMNS:
             table.append([line(("last outputs", "dim")), *outputs])

@@ -10,6 +10,7 @@ from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.containers import Horizontal, Vertical
 
+from playground.catalog.program_names import is_program
 from playground.core import Envelope
 from playground.search.attacks.forger import Forger
 from playground.search.attacks.ready import describe_draft, find_attacks, try_attack
@@ -56,7 +57,9 @@ class ForgeSheet(Modal[None]):
         self.attacks = AttackList(forger, found)
         self.parts = PartList(forger, own, compare=like is not None)
         self.attacks.display = len(found) > 1
-        self._remark = "" if ready_made else "no ready-made attacks in a challenge"
+        none = "no ready-made attack has an effect now" if len(found) == 1 else ""
+        none = "" if is_program(session.protocol.name) else none
+        self._remark = none if ready_made else "no ready-made attacks in a challenge"
 
     def compose(self) -> ComposeResult:
         with Vertical(id="sheet"):

@@ -227,7 +227,9 @@ class Play(QuizScreen):
         panes, stage = self.panes, self.stage_panes.stage
         self.show_status()
         self.stage_panes.set_detailed(panes.details and panes.alone != "stage")
-        stage.show_selection()
+        if panes.alone == "stage" and self.selection.is_filtered:  # it draws every message
+            self.view_actions.clear_filter()
+        stage.show_selection(stage.look._replace(asking=self.narrator.open))
         live = not self.narrator.has_script or bool(self.gestures.auto.running)
         requests = live or self.opened.left is not None
         panes.place_panes(*self._show_story(), requests, bare=bool(self.narrator.exercise))

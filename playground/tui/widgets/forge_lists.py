@@ -50,7 +50,8 @@ class AttackList(CursorLines):
         grey = attack.obstacle and attack is not self.attacks[-1]  # the user's own can be changed
         sign = "▸ " if self.is_highlighted(index) else "⊘ " if grey else "  "
         name = line((sign + attack.name, "dim" if grey else "key"))
-        return justify(name, line((f"{src} → {','.join(dsts)}  ", "dim")), self.columns)
+        link = clip(f"{src} → {','.join(dsts)}", self.columns // 3)
+        return justify(name, line((f"{link}  ", "dim")), self.columns)
 
     def is_highlighted(self, index: int) -> bool:
         return index // 2 == self.cursor // 2

@@ -146,7 +146,9 @@ class Stage(Lines):
         if not self._caption_rows:
             return []
         arrows = "←↑↓→" if self.can_focus else "↑↓"  # in a lecture, left and right take steps
-        lines = describe_selection(self._session, self.selection, columns - 2, arrows)
+        lines = describe_selection(
+            self._session, self.selection, columns - 2, arrows, self.look.asking
+        )
         surface = Surface(columns, CAPTION_ROWS, self._plain_look)
         for y, cells in enumerate([*(lines or self.describe_idle(columns - 2)), (), ()]):
             blank = " " * (columns - 1 - line_width(cells))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from playground.protocol.labels import SEPARATOR
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.text.elision import elide_line
@@ -12,6 +13,8 @@ from playground.views.timers import timer_view
 from playground.views.view import crash_step, event_text, node_view, queue_row
 
 NOTHING_IN_FLIGHT = line(("Nothing is in flight.", "dim"))
+
+WITHHELD_LINE = line(("Its effect is shown once the question is answered.", "dim"))
 
 FAULT_VERBS = {
     "drop": "was lost",
@@ -52,35 +55,45 @@ def describe_step(step: StepRecord) -> Line:
 
 
 def describe_selection(
-    session: Session, selection: Selection, columns: int, arrows: str = "←↑↓→"
+    session: Session, selection: Selection, columns: int, arrows: str = "←↑↓→", asking: bool = False
 ) -> list[Line]:
-    """Return a line that names the selection and one that says what `enter` would do, or []."""
+    """Return a line that names the selection and one that says what `enter` would do, or [].
+
+    While a lesson is `asking` a question, the prediction is withheld.
+    """
     state, flight = selection.state, selection.flight
     if fire := selection.timer:
         name = line(
             (f"{fire.pid} ◷ ", "key"), (str(timer_view(state, fire.pid, fire.timer)), "strong")
         )
-        return [name, describe_trial(session, try_timer(session, state, fire), columns)]
+        trial = try_timer(session, state, fire)
+        return [name, WITHHELD_LINE if asking else describe_trial(session, trial, columns)]
     if selection.node:
         view = node_view(selection.node, None, state)
         since = None if view.up else crash_step(session.history, view.pid)
         down = "" if view.up else f"down since step {since}" if since else "down"
-        facts = view.role, view.status, down, view.cut
+        facts = view.role, *view.status.split(SEPARATOR), down, view.cut
         inbox = sum(each.envelope.dst == view.pid for each in state.flights.values())
-        about = line((f"{view.pid}  ", "key"), " · ".join(dict.fromkeys(filter(None, facts))))
+        about = line(
+            (f"{view.pid}  ", "key"), SEPARATOR.join({f.lower(): f for f in facts if f}.values())
+        )
         waiting = f"{inbox:,} messages are" if inbox > 1 else f"{inbox or 'No'} message is"
         return [elide_line(about, columns), line(f"{waiting} on the way to it.")]
     if flight is None:
         return []
     row = queue_row(state, flight)
     blocked = f", {len(selection.blocked):,} blocked" if selection.blocked else ""
-    place = line((f"{arrows} ", "key"), (f"{selection.describe()} in flight{blocked}", "dim"))
+    place = line((f"{arrows} ", "key"), (f"{selection.position} in flight{blocked}", "dim"))
     flags = [
         (f" ({flag.partition(' of ')[0].partition(' from ')[0]})", "warn") for flag in row.flags
     ]
     name = line((f"{row.src} → {row.dst}  ", "key"), (row.what, "strong"), *flags)
     if line_width(name + place) >= columns:
-        place = line((selection.describe(), "dim"))
+        place = line((selection.position, "dim"))
     name = elide_line(name, columns - line_width(place) - 1)
-    effect = describe_effect(session, state, flight.key, columns)
+    if marks := len(selection.marks):
+        marked = f"{marks:,} marked messages" if marks > 1 else "marked message"
+        effect = line((f"Keys act on the {marked} (*) instead; esc clears the marks.", "warn"))
+    else:
+        effect = WITHHELD_LINE if asking else describe_effect(session, state, flight.key, columns)
     return [justify(name, place, columns), effect]

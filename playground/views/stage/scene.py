@@ -38,12 +38,14 @@ class Look(NamedTuple):
     detailed   cards mark fields on disk and previous values; a table lists the messages instead
     selecting  the selection is shown
     numbered   the sides of a partition are named by number, as in a comparison's table
+    asking     a question is open, which the sentence about the selection might answer
     """
 
     plain: bool = False
     detailed: bool = False
     selecting: bool = True
     numbered: bool = False
+    asking: bool = False
 
 
 class Traffic(NamedTuple):

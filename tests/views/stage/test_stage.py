@@ -164,6 +164,15 @@ def test_the_sentence_names_changes_refusals_violations_and_obstacles():
     )
 
 
+def test_the_sentence_names_a_new_entry_and_a_new_term_but_not_the_role_that_stays():
+    session = play("raft", "run live 20")
+    session.say(
+        "forge AppendEntries p1>p2 term=5 prev_index=1 prev_term=1 entries=((5, X),) commit=0"
+    )
+    said = plain_text(describe_effect(session, session.state, session.state.keys - 1, 200))
+    assert said.startswith("p2 would move on to term 5, add X₅ to log")
+
+
 def test_wide_and_combining_characters_keep_the_columns_straight():
     surface = Surface(8, 1)
     surface.put(0, 0, line("共识e\u0301共识"))
