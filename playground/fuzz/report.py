@@ -13,7 +13,7 @@ from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import Progress
 from playground.search.counterexample import narrate_steps, trace_lines
 from playground.search.failing_run import FailingRun
-from playground.search.report import SearchReport, exception_report
+from playground.search.report import SearchReport, exception_report, warn_of_repeats
 from playground.search.request import SearchRequest, default_limits
 from playground.search.sentences import Sentence
 from playground.session.session import Session
@@ -56,7 +56,8 @@ def fuzz_report(
         report = exception_report(failing)
         return replace(report, grounds=report.grounds[:1])  # it need not be a shortest run
     head, *rest = describe_verdict(result)
-    grounds, found = (*rest, Sentence(result.summary())), result.violation
+    grounds = (*rest, Sentence(result.summary()), *warn_of_repeats(request))
+    found = result.violation
     if found is None:
         return SearchReport("", head.text, grounds)
     # The screen walks one step per line, so `run live N` is spelled out.

@@ -64,7 +64,12 @@ def answer(session: Session, request: SearchRequest, found: SearchOutcome) -> Se
     else:
         grounds.insert(0, Sentence(f"Bounds: {_list_limits(session, request)}."))
     grounds += sentences.describe_effort(found)
+    grounds += warn_of_repeats(request)
     return SearchReport(name, head.text, tuple(grounds), found.trace, found.sentences, found.bug)
+
+
+def warn_of_repeats(request: SearchRequest) -> list[Sentence]:
+    return [Sentence(warning, "warn") for warning in request.describe_repeats()]
 
 
 def _list_limits(session: Session, request: SearchRequest) -> str:

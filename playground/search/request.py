@@ -7,12 +7,13 @@
     show duel                   a short path to one of the protocol's notable situations
     fuzz                        a safety or liveness bug, in random runs with every allowed fault
 
-Each may end with bounds: crashes=1 timers=any time=60.
+Each may end with bounds: crashes=1 timers=any time=60. Of a repeated bound, the last counts.
 """
 
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -42,6 +43,8 @@ from playground.text.errors import BadInput, describe_unknown
 Verb = Literal["search", "reach", "way", "show", "fuzz"]
 VERBS: tuple[Verb, ...] = get_args(Verb)
 
+Limit = tuple[str, int | None]
+
 Limits = Map[str, int | None]
 """Bounds by name. None means unlimited."""
 
@@ -58,25 +61,42 @@ _LAST_BOUND = re.compile(r"(?:^|\s+)([a-z]+)=(\w+)$")
 
 @dataclass(frozen=True)
 class SearchRequest:
-    """A search command, with the bounds that differ from the defaults."""
+    """A search command, with the bounds that differ from the defaults.
+
+    overridden  the earlier values of the bounds that were typed more than once
+    """
 
     verb: Verb
     what: str = ""
     given: Limits = Map()
+    overridden: tuple[Limit, ...] = ()
 
     def __str__(self) -> str:
-        given = [name for name in SCREEN_OPTIONS if name in self.given]
-        limits = [f"{name}={format_limit(self.given[name])}" for name in given]
+        given = [(name, self.given[name]) for name in SCREEN_OPTIONS if name in self.given]
+        limits = [f"{name}={format_limit(number)}" for name, number in (*self.overridden, *given)]
         return " ".join(filter(None, [self.verb, self.what, *limits]))
 
+    def describe_repeats(self) -> Iterator[str]:
+        """Yield a warning for each bound that was typed more than once."""
+        for name, times in Counter(name for name, _ in self.overridden).items():
+            last = f"{name}={format_limit(self.given[name])}"
+            yield f"The bound {name} is given {times + 1} times; using the last, {last}."
 
-def read(session: Session, line: str) -> SearchRequest:
-    """Parse a search command. Raises BadInput if it is invalid for this session."""
+
+def read(session: Session, line: str, stored: bool = False) -> SearchRequest:
+    """Parse a search command. Raises BadInput if it is invalid for this session.
+
+    In a `stored` goal the first value of a repeated bound counts, so that grades do not change.
+    """
     verb, _, rest = line.strip().partition(" ")
     if verb not in VERBS:
         raise BadInput(describe_unknown("search", verb, VERBS))
-    what, given = _split_limits(rest.strip())
-    request = SearchRequest(next(v for v in VERBS if v == verb), what, given)
+    what, limits = _split_limits(rest.strip())
+    if stored:
+        limits = list(dict(reversed(limits)).items())
+    last = {name: index for index, (name, _) in enumerate(limits)}
+    overridden = tuple(limit for index, limit in enumerate(limits) if index < last[limit[0]])
+    request = SearchRequest(next(v for v in VERBS if v == verb), what, Map(limits), overridden)
     _check(session, request)
     return request
 
@@ -238,16 +258,16 @@ def _accepts(session: Session, pid: Pid, asked: Input) -> bool:
     return node is not None and any(type(asked) in part.handlers for _, part in stack(node))
 
 
-def _split_limits(rest: str) -> tuple[str, Limits]:
-    """Split a request into its subject and its trailing bounds."""
-    given: dict[str, int | None] = {}
+def _split_limits(rest: str) -> tuple[str, list[Limit]]:
+    """Split a request into its subject and its trailing bounds, in the order typed."""
+    given: list[Limit] = []
     while match := _LAST_BOUND.search(rest):
         name, number = match.groups()
         if name not in _SCREEN_NAMES:
             break
-        given[_SCREEN_NAMES[name]] = parse_limit(name, number)
+        given.append((_SCREEN_NAMES[name], parse_limit(name, number)))
         rest = rest[: match.start()]
-    return rest.strip(), Map(given)
+    return rest.strip(), given[::-1]
 
 
 def parse_limit(name: str, given: str) -> int | None:

@@ -119,6 +119,10 @@ def task(challenge, goal):
     return Task(parse(file.source.replace(file.scenario.challenge.goal, goal), file.path))
 
 
+def test_a_goal_that_repeats_a_bound_keeps_the_first_value():
+    assert task("one_forged_yes", "search forgeries=1 forgeries=2").limits["forgeries"] == 1
+
+
 @pytest.mark.parametrize(
     ("budget", "strategy", "why"),
     [

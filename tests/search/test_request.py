@@ -8,6 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from playground.fuzz.report import fuzz_report
 from playground.protocol import Map
 from playground.search.option_table import SCREEN_OPTIONS
 from playground.search.report import answer, walk
@@ -39,6 +40,19 @@ def test_an_aim_is_read_back_from_what_it_prints(limits: dict[str, int], line: s
     verb, _, what = line.partition(" ")
     aim = SearchRequest(verb, what, Map(limits))  # type: ignore[arg-type]  # one of the verbs
     assert read(paxos(), str(aim)) == aim
+
+
+@pytest.mark.parametrize("verb", ["search agreement", "reach chosen", "fuzz"])
+def test_the_last_value_of_a_repeated_bound_counts_with_a_warning(verb: str) -> None:
+    run = paxos()
+    request = read(run, f"{verb} time=7 time=any time=0")
+    assert request.given == Map({"time": 0})
+    assert read(run, str(request)) == request  # the screen sends it to its worker as text
+    if verb == "fuzz":
+        report = fuzz_report(run, request, (), lambda _: None)
+    else:
+        report = answer(run, request, run_request(run, request))
+    assert report.grounds[-1].text == "The bound time is given 3 times; using the last, time=0."
 
 
 @pytest.mark.parametrize("name", [b for b, option in SCREEN_OPTIONS.items() if option.lifts])

@@ -87,7 +87,7 @@ class Task:
         self.start = begun.state
         self._property = begun.protocol.property
         try:
-            self.request = read(begun, self.challenge.goal)
+            self.request = read(begun, self.challenge.goal, stored=True)
             if self.request.verb == "fuzz":
                 raise BadInput("fuzz is not a goal; use search, reach, way or show")
         except BadInput as error:
