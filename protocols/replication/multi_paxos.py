@@ -92,6 +92,7 @@ class Server(Role):
     acks: Map[Slot, frozenset[Pid]] = Map()
     waiting: tuple[Command, ...] = ()  # commands that wait for a slot
     forwarded: frozenset[Command] = frozenset()  # sent to a leader, and not known to be decided
+    overtaken: frozenset[Command] = frozenset()  # resubmitted while the first FORWARD may be due
 
     def others(self) -> list[Pid]:
         return [pid for pid in self.servers if pid != self.pid]
@@ -110,6 +111,9 @@ class Server(Role):
     @upon(Forward)
     def take(self, src: Pid, command: Command) -> None:
         """Queue a forwarded command, and propose it once this server leads."""
+        if command in self.overtaken:
+            self.overtaken -= {command}
+            self.waiting += (command,)
         self.queue(command)
         if self.phase == "leading":
             self.serve()
@@ -117,9 +121,13 @@ class Server(Role):
     @upon(Resubmit)
     def take_again(self, src: Pid, command: Command) -> None:
         """Queue a command that was submitted to the sender once more, even if it is pending."""
-        if not logs.is_retry(command, self.pending_commands()):
+        pending = self.pending_commands()
+        if not logs.is_retry(command, pending):
             self.waiting += (command,)
-        self.take(src, command)
+        if command not in pending:
+            self.overtaken |= {command}
+        if self.phase == "leading":
+            self.serve()
 
     def pending_commands(self) -> tuple[Command, ...]:
         """Return the commands that are queued or proposed."""

@@ -126,6 +126,18 @@ def test_a_log_commits_every_repetition_of_a_command(name: str) -> None:
             assert committed(run, pid) == commands, pid
 
 
+def submit_twice_to_a_follower() -> Session:
+    appoint = [f"ask p{i} Appoint who=p1" for i in (1, 2, 3)]
+    return played("multi_paxos", *appoint, "run fifo 50", *["ask p2 Submit command=A"] * 2)
+
+
+def test_a_repeated_command_that_overtakes_the_first_is_committed_too() -> None:
+    run = submit_twice_to_a_follower()
+    run.say("deliver Resubmit p2>p1")
+    run.say("finish")
+    assert committed(run, "p2") == "AA"
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("name", LOGS)
 @pytest.mark.parametrize("fault", ["crash", "isolate"])
