@@ -132,7 +132,7 @@ class Resolver:
         found = [f for f in state.in_flight() if self._matches(f.envelope, selector, wanted)]
         if not found:
             raise BadInput(f"no {selector} is in flight; {_list_flights(state.in_flight())}")
-        if not selector.wild and len({f.envelope for f in found}) > 1:
+        if not selector.wild and len({_identify(f.envelope, wanted) for f in found}) > 1:
             raise BadInput(f"{selector} matches {_list_alternatives(found)}; name one by its id")
         return found if selector.wild else found[:1]
 
@@ -292,15 +292,27 @@ class Resolver:
         return values
 
 
-def _matches_fields(event: Event, wanted: EventPatterns) -> bool:
-    """Check an event against patterns. A subclass that repeats the label of its base class is a
-    variant of the same message, and matches that class's pattern too.
-    """
-    kind = type(event)
-    fields = wanted.get(kind)
+def _find_original(kind: type[Event]) -> type[Event]:
+    """Return the base class if `kind` repeats its label, and so is a variant of it; else `kind`."""
     base = kind.__bases__[0]
-    if fields is None and kind.label == getattr(base, "label", None):
-        fields = wanted.get(base)
+    return base if kind.label == getattr(base, "label", None) else kind
+
+
+def _identify(envelope: Envelope, wanted: EventPatterns | None) -> object:
+    """Return what tells an envelope from the other matches of a selector. A variant that is
+    selected by the name of its original counts as a copy of that message.
+    """
+    message = envelope.message
+    original = _find_original(type(message))
+    if wanted is None or original not in wanted:
+        return envelope
+    values = tuple(getattr(message, name) for name in original.names())
+    return replace(envelope, message=Message()), original, values
+
+
+def _matches_fields(event: Event, wanted: EventPatterns) -> bool:
+    """Check an event against patterns. A variant matches the pattern of its original too."""
+    fields = wanted.get(type(event), wanted.get(_find_original(type(event))))
     return fields is not None and all(getattr(event, n) == value for n, value in fields.items())
 
 

@@ -138,6 +138,14 @@ def test_a_repeated_command_that_overtakes_the_first_is_committed_too() -> None:
     assert committed(run, "p2") == "AA"
 
 
+@pytest.mark.parametrize("name", ["Forward", "FORWARD"])
+def test_the_name_of_a_message_selects_it_and_its_variant_oldest_first(name: str) -> None:
+    run = submit_twice_to_a_follower()
+    for left in (["Resubmit"], []):
+        run.say(f"drop {name} p2>p1")
+        assert [type(f.envelope.message).__name__ for f in run.state.in_flight()] == left
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("name", LOGS)
 @pytest.mark.parametrize("fault", ["crash", "isolate"])
