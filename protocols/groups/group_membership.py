@@ -387,8 +387,9 @@ def model(nodes: Nodes) -> Model:
 
 
 def quorums(system: System) -> list[CrashGroup]:
-    """A minority of the latest view may be down."""
-    return [minority_of(max(system.all(Member), key=lambda member: member.vid).members)]
+    """A minority of the latest view may be down. An excluded process knows only its number."""
+    views = [(member.vid, member.members) for member in system.all(Member) if member.members]
+    return [minority_of(max(views)[1])] if views else []
 
 
 def workload(nodes: Nodes) -> list[Ask]:

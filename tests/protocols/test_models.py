@@ -121,6 +121,8 @@ MOVE = "leader * p1; ask p1 Submit command=Acceptors({p2,p3,p4}); run live 80"
         ("reconfiguration", {}, f"{MOVE}; crash p4; crash p2", ["2 crashes > 1"]),
         ("group_membership", {"n": 5}, "crash p5; crash p4; run live 200; crash p3", []),
         ("group_membership", {}, "crash p3; run live 200; crash p4; crash p2", ["1 crash > 0"]),
+        ("group_membership", {}, "ask p1 Leave; finish; crash p3", ["1 crash > 0"]),
+        ("virtual_synchrony", {}, "ask p1 Leave; finish; crash p1", []),
         ("paxos", {}, "crash p1; crash a1", []),
         ("paxos", {}, "crash p1; crash p2", ["2 crashes > 1"]),
         ("paxos", {}, "crash p1; crash a1; crash a2", ["2 crashes > 1"]),
