@@ -448,8 +448,7 @@ def model(nodes: Nodes) -> Model:
 
 def quorums(system: System) -> list[CrashGroup]:
     """Enough servers for an operation stay up. Any number of clients may be down."""
-    [client, *_] = system.all(Client)
-    return [CrashGroup(client.servers, len(client.servers) - client.least)]
+    return [CrashGroup(c.servers, len(c.servers) - c.least) for c in system.all(Client)[:1]]
 
 
 def workload(nodes: Nodes) -> list[Ask]:

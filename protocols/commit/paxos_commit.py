@@ -451,8 +451,9 @@ def model(nodes: Nodes) -> Model:
 
 def quorums(system: System) -> list[CrashGroup]:
     """F acceptors, F leaders and any number of participants may be down."""
-    [site, *_] = system.all(Member)
-    return [minority_of(site.acceptors), CrashGroup(site.leaders, len(site.leaders) - 1)]
+    for site in system.all(Member):
+        return [minority_of(site.acceptors), CrashGroup(site.leaders, len(site.leaders) - 1)]
+    return []  # a layer that is created on demand may not exist yet
 
 
 def workload(nodes: Nodes) -> list[Ask]:

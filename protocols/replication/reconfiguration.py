@@ -131,7 +131,9 @@ def model(nodes: Nodes) -> Model:
 
 def quorums(system: System) -> list[CrashGroup]:
     """A minority of the acceptors of each undecided slot may be down."""
-    newest = max(system.up(Server) or system.all(Server), key=lambda server: server.done)
+    if not (servers := system.up(Server) or system.all(Server)):
+        return []  # a layer that is created on demand may not exist yet
+    newest = max(servers, key=lambda server: server.done)
     slots = range(newest.done + 1, newest.last_slot() + 1)
     return [minority_of(newest.acceptors(slot)) for slot in slots]
 

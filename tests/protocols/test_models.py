@@ -164,6 +164,30 @@ def test_code_that_forgets_to_store_something_is_a_bug() -> None:
     )
 
 
+ON_DEMAND = """
+from playground.protocol import Layers, Map, Model, Nodes, Role, layers
+class Top(Role):
+    template: Role
+    instances: Map[int, Role] = layers(lambda self, key: self.template)
+def setup(below: Layers = Layers("consensus/paxos")) -> Nodes:
+    return [Top(pid, role) for pid, role in below.items()]
+def model(nodes): return Model(crashes=len(nodes))
+def workload(nodes): return []
+"""
+
+
+@pytest.mark.parametrize(
+    "below", ["reconfiguration", "rowaa", "paxos_commit", "group_membership", "raft", "paxos"]
+)
+def test_a_layer_without_an_instance_keeps_its_fixed_crash_bound(tmp_path: Path, below) -> None:
+    (tmp_path / "mine.py").write_text(ON_DEMAND)
+    run = Session(load(str(tmp_path / "mine.py")), {"below": below})
+    for pid in run.world.rules.pids[: run.world.rules.model.crashes + 1]:
+        assert run.outside() == []
+        run.say(f"crash {pid}")
+    assert run.outside() != []
+
+
 def test_groups_that_raise_are_reported_with_their_line(tmp_path: Path) -> None:
     (tmp_path / "mine.py").write_text(
         "from playground.protocol import Model\n"
