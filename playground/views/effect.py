@@ -129,7 +129,7 @@ def _describe_changes(trial: Trial, step: StepRecord, most: int) -> Iterator[Lin
     changed = [row for row in view.rows if row.was is not None] if view.up else []
     becomes = _describe_status(node_view(trial.pid, None, trial.before).status, view.status)
     yield from [becomes] if becomes else []
-    grown = [row for row in changed[:most] if row.entry and not row.entry[1]]
+    grown = [row for row in changed[:most] if row.grew]
     for row in grown:
         assert row.listing and row.entry
         entry = elide(make_visible(row.listing.items[row.entry[0]]), VALUE_COLUMNS)

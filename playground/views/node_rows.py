@@ -25,6 +25,7 @@ class VariableRow(Record):
     news     what was added to and removed from a long collection
     listing  the entries of a collection, for fitting it into a pane
     entry    the index in `listing` of the entry that has just changed, and its previous text
+    grew     whether that entry is new, and the only change
     """
 
     name: str
@@ -34,6 +35,7 @@ class VariableRow(Record):
     news: str = ""
     listing: Listing | None = None
     entry: tuple[int, str] | None = None
+    grew: bool = False
 
 
 def fit_value(row: VariableRow, columns: int) -> str:
@@ -61,7 +63,10 @@ def headline_rows(pane: Pane, before: Pane) -> list[VariableRow]:
             if listing and previous.listing:
                 listing = listing.changed_since(previous.listing)
             entry = _find_change(previous.listing, listing)
-            row = replace(row, was=previous.now, listing=listing, entry=entry)
+            size = previous.listing.total if previous.listing else 0
+            grew = bool(entry and not entry[1] and listing and listing.total == size + 1)
+            grew &= previous.listing is not None or previous.now == "-"
+            row = replace(row, was=previous.now, listing=listing, entry=entry, grew=grew)
         found.append(row)
     return found
 

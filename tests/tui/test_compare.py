@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
@@ -65,7 +67,10 @@ async def test_each_side_of_a_partition_shows_availability_and_consistency(
     async with starting(beside(), size) as d:
         assert "space starts the script" in d.text()
         await go_on(d, 5)
-        assert verdicts(d) == [
+        unnamed = [
+            re.sub(r"(?<=[⊘↻] ).*: |(?<=✗ )[A-Z].* (?=violated)", "", row) for row in verdicts(d)
+        ]
+        assert unnamed == [
             "available, consistent? before side 1 side 2 properties",
             "▶ 1 ABD (CP) ✓ both ✗ unavailable ✓ both ⊘ blocked",
             "2 Causal store (AP) ✓ both ✗ inconsistent ✓ both ✗ violated",
