@@ -391,3 +391,10 @@ async def test_the_sentence_neither_answers_an_open_question_nor_ignores_marks()
         assert " would refuse" in d.pane("stage")
         await d.press("asterisk")
         assert " would " not in d.pane("stage") and "the marked message" in d.pane("stage")
+
+
+@on_screen
+async def test_fifty_nodes_that_all_differ_leave_rows_for_other_panes():
+    async with starting(Playground(OpenSession.open("ring_lcr", None, {"n": 50}))) as d:
+        await d.command("run fifo 10")
+        assert "more nodes" in d.pane("stage") and {"picture", "diagram"} & d.play.panes.plan.keys()

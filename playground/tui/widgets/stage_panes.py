@@ -117,7 +117,7 @@ def share_rows(
     lower = max(rows - needs.usual, picture_rows)
     split = -(-(picture_columns + FRAME_COLUMNS) // COLUMN_STEP) * COLUMN_STEP
     beside = picture_rows and area.width - split >= diagram_columns and lower >= MIN_DIAGRAM_ROWS
-    below = lower - picture_rows >= MIN_DIAGRAM_ROWS and area.width * 3 >= diagram_columns * 2
+    below = lower - picture_rows >= MIN_DIAGRAM_ROWS
     if not (beside or below):
         lower = picture_rows
     if not lower:

@@ -52,8 +52,9 @@ class StageLayout:
     @cached_property
     def needs(self) -> Needs:
         if self._cards is None:
-            shared = len(self._decks) < len(self._scene.views)  # their number changes at every step
-            rows = self._limit if shared else self._fixed + len(self._decks) * self._step
+            rows = self._fixed + len(self._scene.views) * self._step
+            if rows > self._limit:  # the nodes share cards or scroll, whatever the height
+                rows = max(self._limit * 2 // 3, min(self._limit, ROOMY_ROWS // 2))
             return Needs(rows, rows, rows)
         top = 1 + self._cards.rows
         if self._scene.look.detailed:
