@@ -278,7 +278,8 @@ def diagram_line(
     drawn = canvas.cells(future, canvas.drawn if lanes.tight else lanes.columns)
     head = line(*number, *drawn, " ", vector, *alarm, late)
     if not lanes.ids and columns - line_width(head) < MIN_NOTE_COLUMNS // 2:
-        return clip_line(head, columns)  # the start of a note would only repeat the arrow's name
+        # The start of a note would only repeat what the arrow shows.
+        return clip_line(line(*number, *drawn, *([(" ", ""), *alarm] if alarm else ())), columns)
     whole = line(*head, (_shorten_note(note[0], columns - line_width(head)), note[1]))
     if here and line_width((*whole, NOW_MARKER)) <= columns:
         return *whole, NOW_MARKER

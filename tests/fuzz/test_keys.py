@@ -6,7 +6,13 @@ from playground.testing import fuzz, load
 
 
 @pytest.mark.slow
-def test_a_bug_that_depends_on_where_a_key_is_stored_is_found():
+def test_a_bug_is_also_found_with_a_key_that_is_stored_elsewhere():
+    """With the workload's key, the bug needs a failover, which most seeds find first."""
     setup = {"n": 2, "N": 1, "R": 1, "W": 1, "readers": 0, "bug": "forgets_hints"}
-    with pytest.raises(AssertionError, match="key=x1"):
-        fuzz(load("dynamo"), steps=20_000, setup=setup).check()
+
+    def report(seed):
+        with pytest.raises(AssertionError) as failure:
+            fuzz(load("dynamo"), steps=20_000, setup=setup, seed=seed).check()
+        return str(failure.value)
+
+    assert any("key=x1" in report(seed) for seed in range(20))

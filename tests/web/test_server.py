@@ -193,13 +193,13 @@ async def test_a_reload_resumes_a_visitors_run_which_nobody_else_gets() -> None:
         tab = await served.tab(visitor="ann")
         await tab.sees("in flight")
         await tab.type("x")
-        await tab.sees("drop m7")
+        await tab.sees("was lost")
         place = {"resumed": "1", **await tab.gets("place")}
         await tab.socket.close()
-        await (await served.tab(visitor="ann", **place)).sees("drop m7")
+        await (await served.tab(visitor="ann", **place)).sees("was lost")
         other = await served.tab(visitor="bob", **place)
         await other.sees("in flight")
-        assert "drop m7" not in other.text()
+        assert "was lost" not in other.text()
 
 
 @pytest.mark.slow
@@ -212,9 +212,9 @@ async def test_followers_share_one_rendering_and_cannot_act() -> None:
         await first.type("\x11q :crash p2\r")
         await lecturer.press("L", "H")
         await lecturer.command("crash p1")
-        await first.sees("crash p1")
+        await first.sees("crashed")
         late = await served.tab(90, 25)
-        await late.sees("crash p1")
+        await late.sees("crashed")
         assert "notes" not in late.text() and len(followers._broadcasts) == 1
         await lecturer.press("b")
         await asyncio.gather(*(t.until(lambda t=t: not t.text().strip()) for t in (first, late)))
