@@ -38,7 +38,7 @@ async def test_the_first_entry_of_the_menu_teaches_each_action(size):
         await d.press("enter")
         narrator, taught = d.play.narrator, {"m"}
         for number, keys in enumerate(map(str.split, exercises), start=1):
-            assert narrator.heading == f"tutorial · {number} of {len(exercises)}"
+            assert narrator.heading == f"exercise {number} of {len(exercises)}"
             assert f"Press {keys[0]} to" in d.text() and not read_completed()
             taught.add(keys[0])
             assert {*map(key_of, narrator.taught_actions)} == taught
@@ -97,7 +97,7 @@ async def test_the_tutorial_waits_recovers_from_detours_and_resumes():
     task.finish()
     resumed = OpenSession.from_journal(task)
     resumed.close()
-    assert narrator_for(resumed).heading == "tutorial · 3 of 9"
+    assert narrator_for(resumed).heading == "exercise 3 of 9"
 
 
 @on_screen

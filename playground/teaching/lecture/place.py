@@ -26,7 +26,7 @@ class DisplaySettings(NamedTuple):
     """The lecturer's display settings, which followers mirror.  They never include the notes.
 
     alone     the pane that fills the screen, or ""
-    selected  the key of the highlighted message while the lecturer is choosing one; in a
+    selected  the key of the selected message while the lecturer is choosing one; in a
               comparison, the index of the selected lane
     running   the speed of the protocol, while it runs by itself
     """

@@ -81,9 +81,9 @@ PANE_HELP = {
     "picture": "The protocol as a lecturer would draw it, such as ballots against acceptors, or "
     "operations over time. Recent changes are marked.",
     "queue": "The messages in flight, with the reason if one cannot be delivered. Ages are in "
-    "steps, and ‶ m7 marks a duplicate of m7. Message keys act on the highlighted message. "
+    "steps, and ‶ m7 marks a duplicate of m7. Message keys act on the selected message. "
     "Double-click to deliver, ctrl-click to mark, or right-click for other actions.",
-    "effect": "A preview of delivering the highlighted message: its effects and the handler's "
+    "effect": "A preview of delivering the selected message: its effects and the handler's "
     "code. ▸ marks the lines that would run.",
     "story": "The script's narration, questions and commands. Click an underlined term for its "
     "definition, or double-click elsewhere to continue.",

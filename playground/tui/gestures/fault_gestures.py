@@ -25,7 +25,7 @@ class FaultGestures(Part):
 
     @property
     def node(self) -> Pid:
-        """The default node: the selected one, the highlighted message's receiver, or the last to
+        """The default node: the selected one, the current message's receiver, or the last to
         move.
         """
         selection, session = self.play.selection, self.play.opened.session
@@ -40,7 +40,7 @@ class FaultGestures(Part):
     def _victim(self) -> Pid:
         """The default node for a fault: the selected node or, during a live run, the leader.
 
-        In a live run the selection follows the highlighted message, which changes too fast to use.
+        In a live run the selected message changes too fast to use.
         """
         if not self.gestures.auto.running or self.play.selection.node:
             return self.node
@@ -67,7 +67,7 @@ class FaultGestures(Part):
 
     def action_corrupt(self) -> None:
         """Open the traitor console for the selected node, the current traitors, or else the sender
-        of the highlighted message.
+        of the selected message.
         """
         pid, flight = self.play.selection.node, self.play.selection.flight
         session, like = self.play.opened.session, flight.envelope if flight else None

@@ -1,4 +1,4 @@
-"""Actions on the highlighted message or on all marked messages."""
+"""Actions on the selected message or on all marked messages."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ else:
 
 
 class MessageGestures(Part):
-    def _highlighted_flight(self) -> InFlightMessage | None:
+    def _selected_flight(self) -> InFlightMessage | None:
         """Return the current message, which must be visible when a key acts on it."""
         self.play.show_selection()
         if self.play.selection.flight is None:
@@ -30,7 +30,7 @@ class MessageGestures(Part):
         if selection.marks:
             marked, selection.marks = selection.marked(), set()
             self.gestures.commands.act_on_all([f"{verb} {flight.name}" for flight in marked])
-        elif flight := self._highlighted_flight():
+        elif flight := self._selected_flight():
             self.gestures.commands.act(f"{verb} {flight.name}")
 
     def action_deliver(self) -> None:
@@ -48,7 +48,7 @@ class MessageGestures(Part):
         self._apply_to_messages("release" if held else "hold")
 
     def action_mark(self) -> None:
-        """Toggle the highlighted message's mark and move to the next."""
+        """Toggle the selected message's mark and move to the next."""
         self.play.selection.mark()
         self.play.selection.move(1)
         self.play.show_selection()
@@ -72,7 +72,7 @@ class MessageGestures(Part):
             self.action_deliver()
 
     def action_edit(self) -> None:
-        if flight := self._highlighted_flight():
+        if flight := self._selected_flight():
             self.gestures.dialogs.open_sheet(flight.envelope, flight)
 
     def action_forge(self) -> None:

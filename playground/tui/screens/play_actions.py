@@ -171,7 +171,7 @@ class ViewActions:
             self.play.notice(f"no fault, violation or bookmark {where} step {diagram.step}")
 
     def action_code(self) -> None:
-        """Open the code trace of the highlighted message, or of the diagram's selected step."""
+        """Open the code trace of the selected message, or of the diagram's selected step."""
         diagram = (self.play.lecture or self.play).stage_panes.diagram
         flight = self.play.selection.flight
         unseen = self.play.lecture is not None and not self.play.lecture.shows_selection

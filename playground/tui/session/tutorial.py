@@ -97,7 +97,7 @@ class TutorialNarrator(ScriptNarrator):
             return super().heading
         if self._waiting is None:
             return "✓ tutorial complete"
-        return f"tutorial · {self._completed + 1} of {len(self._exercises)}"
+        return f"exercise {self._completed + 1} of {len(self._exercises)}"
 
     @property
     def taught_actions(self) -> frozenset[str] | None:
