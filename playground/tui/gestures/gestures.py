@@ -7,6 +7,7 @@ from collections.abc import Callable, Coroutine
 from typing import Any
 
 from textual.screen import Screen
+from textual.worker import WorkType
 
 from playground.tui.gestures.auto_run import AutoRun
 from playground.tui.gestures.commands import Commands
@@ -41,10 +42,8 @@ class Gestures:
         return not (self.screen.display and self.screen.is_attached)
 
     def run_in_background(self, job: Callable[[], Coroutine[Any, Any, None]]) -> None:
-        async def run() -> None:
-            await job()
-
-        self.screen.run_worker(run, description="search")  # type: ignore[arg-type]
+        work: WorkType[None] = job
+        self.screen.run_worker(work, description="search")
 
     async def close(self) -> None:
         await asyncio.gather(self.searching.close(), self.valence.close())

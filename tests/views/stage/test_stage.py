@@ -159,9 +159,8 @@ def test_the_sentence_names_changes_refusals_violations_and_obstacles():
     assert say("m2") == "It cannot arrive: a2 is down. It stays in flight."
     session.say("forge Accept p1>a1,a3 n=(9,p1) value=X")
     session.say("deliver Accept p1>a1")
-    assert "✗ Violates" in say(session.state.in_flight()[-2].name) + say(
-        session.state.in_flight()[-1].name
-    )
+    [second] = [f for f in session.state.in_flight() if f.origin == "forged"]
+    assert "✗ Violates" in say(second.name)
 
 
 def test_the_sentence_names_a_new_entry_and_a_new_term_but_not_the_role_that_stays():
