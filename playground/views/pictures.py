@@ -23,6 +23,9 @@ MIN_CELL_COLUMNS = 4
 MIN_SLOT_COLUMNS = 24
 """The minimum width of a log slot, which must show the symbol at its end."""
 
+MIN_SHARED_ROWS = 3
+"""The fewest rows to which a picture shrinks to make room for another."""
+
 NEW_MARKER = "▸"
 """The prefix of a changed cell, as in a node's pane. The cell's colour may already have a meaning.
 """
@@ -94,9 +97,15 @@ def _is_numbered(head: Sequence[str]) -> bool:
 
 
 def fit_pictures(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line], int]:
-    """Stack the pictures within `rows`. Return the lines and the number of omitted rows."""
+    """Stack the pictures within `rows`. Return the lines and the number of omitted rows.
+
+    The last pictures are left out if the others would otherwise be too small to read.
+    """
     parts = [draw_picture(now, then, columns) for now, then in pictures]
-    room, omitted = rows - len(parts) + 1, 0
+    omitted = 0
+    while len(parts) > 1 and sum(min(len(p), MIN_SHARED_ROWS) + 1 for p in parts) > rows + 1:
+        omitted += len(parts.pop())
+    room = rows - len(parts) + 1
     for done, n in enumerate(sorted(range(len(parts)), key=lambda n: len(parts[n]))):
         share = max(room // (len(parts) - done), 0)
         if len(parts[n]) > share:

@@ -30,6 +30,7 @@ from collections.abc import Iterable
 
 from playground.protocol import Ask, Clash, Decision, Input, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Verdict, always, between, eventually, ever, sent, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_log, describe, label_as, phrase, tally
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import no_reply
@@ -37,6 +38,7 @@ from playground.protocol.replies import no_reply
 Coin = str  # an unspent transaction output
 MERCHANT = "shop"
 FORK = "\\_"  # in the picture, below the block at which a branch starts
+RECENT = 8  # the number of heights in the picture
 
 
 # fmt: off
@@ -187,6 +189,14 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(first.pid, Pay("x", MERCHANT)), *((miner.pid, Mine()) for miner in miners)]
 
 
+def list_lottery(system: System) -> list[Ask]:
+    """Return who may find the next proof of work: the running miners, with equal hash power."""
+    return [(miner.pid, Mine()) for miner in system.up(Miner)]
+
+
+demo = Demo(recurring=list_lottery, requests=[("a", Pay(coin, MERCHANT)) for coin in "yzw"])
+
+
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
     """Return a miner's own branches, up to one block longer than the merchant waits for, in which
     it pays itself the coin x once or twice.
@@ -277,18 +287,23 @@ def count_shared(one: Chain, other: Chain) -> int:
 
 @picture(sees=[chains])
 def block_tree(system: System) -> Table:
-    """The blocks by height, with one branch in each row and the nodes that follow it."""
+    """The latest blocks by height, with one branch in each row and the nodes that follow it."""
     nodes = system.all(Node)
     known = {chain for _, chain in system.seen(chains)} | {()}
-    inner = {chain[:height] for chain in known for height in range(len(chain))}
-    followers = Counter(n.chain[: at + 1] for n in nodes for at in range(len(n.chain)))
+    height = max(map(len, known))
+    first = max(0, height - RECENT + 1)  # the lowest height that is drawn
+    tips: list[Chain] = []
+    for chain in sorted(known, key=len, reverse=True):
+        is_current = len(chain) >= first or any(chain == node.chain for node in nodes)
+        if is_current and not any(tip[: len(chain)] == chain for tip in tips):
+            tips.append(chain)
 
     def rank(branch: Chain) -> list[tuple[int, str]]:
         """Sort depth first, and at each fork put the block with the most followers first."""
-        return [(-followers[branch[: at + 1]], repr(block)) for at, block in enumerate(branch)]
+        shared = [count_shared(node.chain, branch) for node in nodes]
+        return [(-sum(n > at for n in shared), repr(block)) for at, block in enumerate(branch)]
 
-    branches = sorted(known - inner, key=rank)
-    height = max(map(len, branches))
+    branches = sorted(tips, key=rank)
     rows: list[list[str | Cell]] = []
     for above, branch in zip([(), *branches], branches, strict=False):
         fork = count_shared(above, branch)  # the height of the last block that is drawn above
@@ -296,9 +311,9 @@ def block_tree(system: System) -> Table:
         names = " ".join(n.pid for n in own if n.chain == branch[: len(n.chain)])
         blocks = [Cell(describe_fully(block), "" if names else "dim") for block in branch[fork:]]
         start = [*[""] * fork, FORK] if rows else ["G"]
-        rest = [*[""] * (height - len(branch)), names or Cell("stale", "dim")]
-        rows.append([f"fork {len(rows)}" if rows else "chain", *start, *blocks, *rest])
-    return Table(["height", *map(str, range(height + 1)), "followed by"], rows)
+        cells = [*start, *blocks, *[""] * (height - len(branch)), names or Cell("stale", "dim")]
+        rows.append([f"fork {len(rows)}" if rows else "chain", *cells[first:]])
+    return Table(["height", *map(str, range(first, height + 1)), "followed by"], rows)
 
 
 def describe_fully(block: Block) -> str:

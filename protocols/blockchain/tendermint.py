@@ -273,8 +273,12 @@ class Validator(Role):
             return None if value is None else f"{value} in r{round}"
 
         status = f"decided {self.decision}" if self.step == "decided" else self.step
+        active = self.step not in ("idle", "decided")
+        is_current = active or self.list_backed(Precommit, self.round)  # or this round decided
+        proposes = bool(is_current) and self.pid == self.get_proposer(self.round)
         return Pane(
-            phrase(status, self.step not in ("idle", "decided") and f"r{self.round}"),
+            phrase(proposes and "proposer", status, active and f"r{self.round}"),
+            leads=proposes,
             locked=show_since(self.locked_value, self.locked_round),
             prevote=show_votes(Prevote),
             precommit=show_votes(Precommit),
@@ -345,20 +349,24 @@ def termination(system: System) -> Verdict:
 
 @picture()
 def votes_by_round(system: System) -> Table:
-    """What each validator has prevoted and precommitted in each round, and its decision."""
+    """Each round's proposer with its block, each validator's votes, and its decision."""
     validators = system.all(Validator)
     values: dict[tuple[int, str, Pid], set[str]] = {}
     for message in {message for validator in validators for message in validator.log}:
-        if not isinstance(vote := message.body, Proposal):
-            key = vote.round, type(vote).__name__.lower(), message.by
-            values.setdefault(key, set()).add(name_value(vote.value))
+        body = message.body
+        kind = "proposer" if isinstance(body, Proposal) else type(body).__name__.lower()
+        if kind != "proposer" or message.by == validators[0].get_proposer(body.round):
+            values.setdefault((body.round, kind, message.by), set()).add(name_value(body.value))
     cells: dict[tuple[str, Pid], object] = {
         (f"r{round} {kind}", pid): Cell("+".join(sorted(own)), "bad" if len(own) > 1 else "")
         for (round, kind, pid), own in values.items()
     }
     cells |= {("decided", v.pid): Cell(v.decision, "strong") for v in validators if v.decision}
-    rounds = sorted({round for round, _, _ in values} or {0})
-    rows = [f"r{round} {kind}" for round in rounds for kind in ("prevote", "precommit")]
+    rounds = sorted({round for round, _, _ in values} | {v.round for v in validators})
+    for round in rounds:
+        key = f"r{round} proposer", validators[0].get_proposer(round)
+        cells.setdefault(key, Cell("?", "dim"))
+    rows = [f"r{r} {kind}" for r in rounds for kind in ("proposer", "prevote", "precommit")]
     return grid("", [*rows, "decided"], [v.pid for v in validators], cells)
 
 

@@ -27,10 +27,11 @@ from collections.abc import Collection, Mapping
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, from_setup, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Accuse
 from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.model import TRUST, Assumption
-from playground.protocol.pictures import Cell, Table, picture
+from playground.protocol.pictures import Arrow, Cell, Network, Table, crashed, picture
 from playground.protocol.replies import answers
 
 Id = int  # a position on the identifier circle
@@ -305,6 +306,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [*joins, (first, Lookup(id_of(nodes[-1].pid)))]
 
 
+demo = Demo(speed=10, requests=[("n21", Lookup(3)), ("n40", Lookup(20)), ("n5", Lookup(50))])
+
+
 def best_successors(system: System) -> dict[Pid, Pid | None]:
     """Return each running member's best successor: the first running member in its list."""
     lists = {node.pid: node.successors for node in system.up(Node) if node.successors}
@@ -366,6 +370,22 @@ def answered(system: System) -> Verdict:
 
 
 @picture()
+def identifier_ring(system: System) -> Network:
+    """The ring of best successors, with the keys after each member's predecessor, which it owns."""
+    best = best_successors(system)
+    nodes = {node.pid: node for node in system.up(Node)}
+    keys: dict[Pid, str] = {}
+    for pid in (pid for cycle in find_rings(best) for pid in cycle):
+        before, size = nodes[pid].predecessor, nodes[pid].size
+        keys[pid] = f"{(id_of(before) + 1) % size}-{id_of(pid)}" if before else "?"
+    outside = [f"{pid} → {best[pid] or 'nobody'}" for pid in best if pid not in keys]
+    outside += [f"{pid} not joined" for pid in nodes if pid not in best]
+    outside += [f"{pid} down" for pid in sorted(crashed(system), key=id_of)]
+    note = f"outside: {', '.join(outside)}" if outside else "each node with the keys that it owns"
+    return Network(keys, [Arrow(pid, to) for pid in keys if (to := best[pid])], note)
+
+
+@picture()
 def pointers(system: System) -> Table:
     """Each member's pointers; ? marks those that differ from the ideal ring."""
     best = best_successors(system)
@@ -375,5 +395,4 @@ def pointers(system: System) -> Table:
         held = [(" ".join(node.successors), " ".join(successors)), (node.predecessor, predecessor)]
         cells = [Cell(a, "good") if a == b else Cell(f"{a or 'none'} ?", "warn") for a, b in held]
         rows.append([node.pid, *cells])
-    note = "ring: " + ("; ".join(map(" ".join, find_rings(best))) or "none")
-    return Table(["member", "successors", "predecessor"], rows, note)
+    return Table(["member", "successors", "predecessor"], rows)

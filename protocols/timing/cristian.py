@@ -23,6 +23,7 @@ Aliases  clock synchronization, clock sync, probabilistic clock synchronization
 from fractions import Fraction
 
 from playground.protocol import Instant, Message, Model, Nodes, Pid, Role, Timer, pids, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, label_as
 from protocols.timing import _clock_reading
 from protocols.timing._clock_reading import ClockReader, Sync, list_offsets
@@ -120,3 +121,4 @@ workload = _clock_reading.workload
 within_bound = _clock_reading.within_bound
 synchronized = _clock_reading.synchronized
 estimates = _clock_reading.estimates
+demo = Demo(delays=(3, 1, 1, 2, 1, 1))  # the error is half the difference of the two delays

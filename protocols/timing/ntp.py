@@ -23,6 +23,7 @@ Aliases  Network Time Protocol, NTPv4, RFC 5905
 from fractions import Fraction
 
 from playground.protocol import Instant, Message, Model, Nodes, Pid, Record, Role, Timer, pids, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_log, label_as
 from protocols.timing import _clock_reading
 from protocols.timing._clock_reading import ClockReader, Sync, format_offset, list_offsets
@@ -130,3 +131,4 @@ workload = _clock_reading.workload
 within_bound = _clock_reading.within_bound
 synchronized = _clock_reading.synchronized
 estimates = _clock_reading.estimates
+demo = Demo(delays=(3, 1, 1, 2, 1, 1))  # the error is half the difference of the two delays

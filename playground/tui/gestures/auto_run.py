@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from typing import TYPE_CHECKING
 
 from textual.screen import ModalScreen
 from textual.timer import Timer
 
 from playground.core import CannotStep, Fire, Tick
+from playground.protocol.demos import Demo
+from playground.session.demo import demo_of, find_addition, find_cue
 from playground.session.state import State
 from playground.session.transitions import SessionAction
 from playground.session.waiting import Remedy, why_idle
@@ -34,6 +37,9 @@ Without a limit, an isolated node would resend at every step and flood the queue
 LONGEST_WAIT = 15
 """The maximum number of step intervals that a continuous run waits for the next timer."""
 
+RECURRING_WAIT = 4
+"""The number of step intervals for which the nodes stay idle before a demo's recurring input."""
+
 MAX_PENDING_WRITES = 3
 """The number of pending terminal writes, about one frame, above which no frame is drawn."""
 
@@ -49,7 +55,9 @@ class AutoRun(Part):
     def __init__(self, gestures: Gestures) -> None:
         super().__init__(gestures)
         self._ticking: Timer | None = None
-        self._speed = SPEEDS.index(5)
+        opened = self.play.opened
+        self._demo = Demo() if opened.playback else demo_of(opened.session)
+        self._speed = min(bisect_left(SPEEDS, self._demo.speed), len(SPEEDS) - 1)
         self._ahead = 0.0  # steps by which nominal time is ahead of real time
         self._idle: State | None = None  # in which this run found nothing to do
         self._reached: State | None = None  # by the last tick of this run
@@ -67,10 +75,26 @@ class AutoRun(Part):
 
     def step(self) -> None:
         """Take one step of the live schedule, or report why none is possible."""
-        if self._next_action() is not None:
-            self.gestures.commands.act(c.RunCommand("live", 1))
-        else:
+        command = self._next_command(self._next_action(), 1)
+        if command is None:
             self.explain_idle()
+        elif wrong := self._execute(command):
+            self.play.notice(wrong)
+
+    def _next_command(self, action: SessionAction | None, steps: int) -> c.Command | None:
+        """Return what the demo adds before `action`, or else a run of at most `steps` steps."""
+        session, demo = self.play.opened.session, self._demo
+        if added := find_cue(session, demo) or find_addition(session, demo, action):
+            return added
+        gaps = (at - session.state.step for at in demo.cues if at > session.state.step)
+        steps = 1 if demo.delays else min([steps, *gaps])
+        return None if action is None else c.RunCommand("live", steps)
+
+    def _execute(self, command: c.Command, continues: bool = False) -> str | None:
+        """Execute a command. A cue is announced, since nobody asked for it."""
+        if command == find_cue(self.play.opened.session, self._demo):
+            self.play.notice(f"the demo adds `{command}`", wrong=False)
+        return self.gestures.commands.do(command, continues)
 
     def explain_idle(self) -> None:
         self.play.notice(self.why_idle(), wrong=False)
@@ -133,9 +157,10 @@ class AutoRun(Part):
             return
         steps, action = max(1, SPEEDS[self._speed] // MAX_FRAME_RATE), self._next_action()
         self._ahead = max(0, self._ahead - steps)
-        if self._ahead and isinstance(action, Fire):
+        command = self._next_command(action, steps)
+        if self._ahead and (isinstance(action, Fire) or (command and action is None)):
             return
-        if action is None:
+        if command is None:
             self._idle = self.play.opened.session.state
             if self._script_is_next:  # otherwise the script's key would only end this run
                 self.pause()
@@ -146,11 +171,12 @@ class AutoRun(Part):
             self._idle = None
             app.clear_notifications()  # the nodes are no longer waiting
         before = self.play.opened.session.state
-        command = c.RunCommand("live", steps)
-        wrong = self.gestures.commands.do(command, before is self._reached)
+        wrong = self._execute(command, before is self._reached)
         self._reached = self.play.opened.session.state
         passed = float(self._reached.clock.now - before.clock.now) / UNITS_PER_STEP
         self._ahead = min(self._ahead + passed, LONGEST_WAIT * steps)
+        if self._demo.recurring and self._next_action() is None:
+            self._ahead = RECURRING_WAIT * steps
         if wrong or len(self._reached.broken) > len(before.broken):
             self.pause()
             self.play.notice(wrong or "paused: a property is violated")
