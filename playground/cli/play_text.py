@@ -13,6 +13,7 @@ from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback, PlayedStep
 from playground.session.state import cost
 from playground.session.verdicts import FAILURES
+from playground.session.waiting import list_unanswered, summarize_unanswered
 from playground.text.english import add_full_stop, join_words
 from playground.text.property_names import full_titles
 from playground.text.shell import quote
@@ -118,7 +119,7 @@ class PlaybackPrinter:
             self._out.print_row(line("  " * bool(cells), *cells))
 
     def _summarize(self) -> Iterator[tuple[str, str]]:
-        """Yield sentences on the verdicts, the assumptions and the cost, each with its style."""
+        """Yield sentences on the verdicts, requests, assumptions and cost, each with its style."""
         session = self._playback.session
         titles = full_titles(session.properties)
         words: dict[str, list[str]] = {}
@@ -131,6 +132,8 @@ class PlaybackPrinter:
         for row in property_rows(session, session.verdicts()):
             if row.word == "violated":
                 yield f"Violated: {titles[row.name]}, {row.blame.clause()}.", "bad"
+        unanswered = [(each, "") for each in list_unanswered(session.state)]
+        yield from ((sentence, "warn") for sentence in summarize_unanswered(unanswered))
         if left := session.outside():
             yield f"Outside the model: {join_words(left)}.", "warn"
         else:

@@ -10,6 +10,7 @@ from playground.protocol.measures import Number
 from playground.session.session import Session
 from playground.session.simulate import BrokenInRun, Plan, Summary
 from playground.session.statistics import histogram, spread
+from playground.session.waiting import summarize_unanswered
 from playground.text.english import format_count, join_words
 from playground.text.property_names import full_title
 
@@ -60,6 +61,7 @@ def _print_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
     ]
     print_table(["median (min to max)", *summaries], rows)
     for setup, summary in summaries.items():
+        _print_unanswered(summary, f"With {setup}:")
         for name in dict.fromkeys(v.property for v in summary.violations):
             print_text()
             print_text(f"With {setup}:", "bold")
@@ -115,6 +117,7 @@ def _print_summary(plan: Plan, summary: Summary, verbose: bool) -> None:
     print_text(f"{plan.protocol.name}, {_describe_runs(plan, summary)}.", "bold")
     print_text()
     _print_verdicts(summary)
+    _print_unanswered(summary)
     print_text()
     _print_cost(summary)
     _print_measures(summary)
@@ -143,6 +146,20 @@ def _print_verdicts(summary: Summary) -> None:
     )
     rows = [[name, *(str(counts.get(w, 0)) for w in words)] for name, counts in verdicts.items()]
     print_table(["property", *words], rows)
+
+
+def _print_unanswered(summary: Summary, heading: str = "") -> None:
+    total = len(summary.outcomes)
+    sentences = summarize_unanswered(
+        (each, f" ({runs} of {total} runs)" if total > 1 else "")
+        for each, runs in summary.unanswered()
+    )
+    if sentences:
+        print_text()
+    if sentences and heading:
+        print_text(heading, "bold")
+    for sentence in sentences:
+        print_text(sentence, "warn")
 
 
 def _describe_runs(plan: Plan, summary: Summary) -> str:

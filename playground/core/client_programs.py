@@ -1,4 +1,4 @@
-"""Client programs: sequences of inputs, each issued once a Decision answers the previous one."""
+"""Client programs: sequences of inputs, each issued once the previous one is answered."""
 
 from __future__ import annotations
 
@@ -6,11 +6,17 @@ from collections.abc import Iterable, Sequence
 
 from playground.core.actions import Ask
 from playground.core.world import Program, World
-from playground.protocol import Decision, Input, Pid, Role
+from playground.protocol import Decision, Input, Output, Pid, Role
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit
 from playground.protocol.observations import NodeStep
-from playground.protocol.replies import expects_reply
+from playground.protocol.replies import (
+    declared_reply,
+    expects_reply,
+    is_answered_remotely,
+    is_one_at_a_time,
+    reply_rule,
+)
 from playground.values import Map, replace
 
 
@@ -19,26 +25,30 @@ def start_client(pid: Pid, first: Input, *then: Input) -> Ask:
     return Ask(pid, first, then)
 
 
-def record_ask(world: World, ask: Ask) -> World:
-    """Return the world with the client's queue of remaining inputs updated for `ask`. The input's
-    handler is not run.
+def record_ask(world: World, ask: Ask, ignored: bool = False) -> World:
+    """Return the world with the client's program updated for `ask`. The input's handler is not run.
+
+    ignored  the handler changes nothing, so that only a final decision can still answer the input
     """
     if not (ask.then or ask.pid in world.programs):
         return world
+    asked = ask.input
     program = Program(ask.then) if ask.then else world.programs[ask.pid]
-    inputs = program.inputs
-    if not ask.then and not program.busy and inputs[0] == ask.input:
-        inputs = inputs[1:]
-    elif not ask.then and not is_answered(ask.input):
-        return world
-    if not inputs:
+    if not ask.then and not program.busy and program.inputs[0] == asked:
+        program = replace(program, inputs=program.inputs[1:])
+    if not program.inputs:
         return replace(world, programs=world.programs.without(ask.pid))
-    return replace(world, programs=world.programs | {ask.pid: Program(inputs, busy=True)})
+    decided = program.final is not None and _is_reply(asked, program.final)
+    waits = is_answered(asked) and not decided and (not ignored or declared_reply(asked) == "final")
+    old = program.awaited
+    if waits and (old is None or (is_one_at_a_time(old) and is_one_at_a_time(asked))):
+        program = replace(program, awaited=asked)
+    return replace(world, programs=world.programs | {ask.pid: program})
 
 
 def is_answered(asked: Input) -> bool:
     """Return whether a client waits for a reply to this input. An oracle's report has none."""
-    return expects_reply(asked) and not isinstance(asked, Oracle)
+    return expects_reply(asked) and not (isinstance(asked, Oracle) or is_answered_remotely(asked))
 
 
 def owed_input(node: Role) -> Input | None:
@@ -80,14 +90,24 @@ def record_answer(world: World, pid: Pid, steps: Iterable[NodeStep]) -> Map[Pid,
     """Return the clients' programs, with that of `pid` no longer waiting if one of `steps` answered
     its pending input.
     """
-    program = world.programs.get(pid)
-    if program is None or not program.busy or not any(map(_is_answer, steps)):
+    program = old = world.programs.get(pid)
+    if program is None:
         return world.programs
-    return world.programs | {pid: Program(program.inputs)}
+    for output in (e.output for step in steps for e in step.effects if type(e) is Emit):
+        if program.awaited is not None and _is_reply(program.awaited, output):
+            program = replace(program, awaited=None)
+        rule = reply_rule(output)
+        if rule and rule.final and any(rule.fits(later, output) for later in program.inputs):
+            program = replace(program, final=output)
+    return world.programs if program is old else world.programs | {pid: program}
 
 
-def _is_answer(step: NodeStep) -> bool:
-    return any(type(e) is Emit and isinstance(e.output, Decision) for e in step.effects)
+def _is_reply(asked: Input, output: Output) -> bool:
+    """Return whether an output answers an input. Unless both are declared, any Decision does."""
+    rule = reply_rule(output)
+    if rule and declared_reply(asked):
+        return rule.fits(asked, output)
+    return isinstance(output, Decision)
 
 
 def abandon_input(world: World, pid: Pid) -> Map[Pid, Program]:
@@ -95,4 +115,4 @@ def abandon_input(world: World, pid: Pid) -> Map[Pid, Program]:
     program = world.programs.get(pid)
     if program is None or not program.busy:
         return world.programs
-    return world.programs | {pid: Program(program.inputs)}
+    return world.programs | {pid: replace(program, awaited=None)}

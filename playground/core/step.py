@@ -71,6 +71,7 @@ from playground.protocol.events import (
     CancelTimer,
     Choose,
     Crashed,
+    Emit,
     Path,
     Send,
     SetTimer,
@@ -93,6 +94,16 @@ class Step(Record):
     lost: tuple[Envelope, ...] = ()  # dropped by a partition, or addressed to a crashed node
     rejected: Envelope | None = None  # failed authentication at the receiver
     discarded: tuple[DiscardedStep, ...] = ()
+
+    def has_effect(self, before: World, pid: Pid) -> bool:
+        """Return whether a node has changed, sent or output anything in this step."""
+        return (
+            bool(self.sent)
+            or pid in self.world.down
+            or (before.nodes[pid], before.timers) != (self.world.nodes[pid], self.world.timers)
+            or any(done.restarted for done in self.node_steps)
+            or any(type(effect) is Emit for done in self.node_steps for effect in done.effects)
+        )
 
 
 def begin(
@@ -149,9 +160,12 @@ def perform(world: World, action: Action) -> Step:
         case Ask(pid, what):
             require_up(world, pid)
             require_decided(world, pid)
-            return _react(
-                record_ask(world, action), pid, what, path=_input_path(world.nodes[pid], what)
-            )
+            path = _input_path(world.nodes[pid], what)
+            done = _react(record_ask(world, action), pid, what, path=path)
+            if pid in done.world.programs and not done.has_effect(world, pid):
+                programs = record_ask(world, action, ignored=True).programs
+                return replace(done, world=replace(done.world, programs=programs))
+            return done
         case Drop(envelope, position):
             return Step(replace(world, network=world.network.swap(envelope, position, ())))
         case Duplicate(envelope):

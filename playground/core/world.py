@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 from playground.core.clocks import Time
 from playground.core.network import Envelope, Link, Network
 from playground.core.system import SystemView
-from playground.protocol import Input, Model, Pid, Role, Signed, Timer
+from playground.protocol import Input, Model, Output, Pid, Role, Signed, Timer
 from playground.protocol.observations import InFlight, Observation
 from playground.protocol.roles import stack
 from playground.values import Instant, Map, Record
@@ -48,10 +48,19 @@ class Rules(Record, cache_hash=True):
 
 
 class Program(Record):
-    """A client's remaining inputs. `busy` is true while its last input is unanswered."""
+    """A client's remaining inputs.
+
+    awaited  the input whose answer must come before the next one
+    final    a decision of the node that already answers one of the remaining inputs
+    """
 
     inputs: tuple[Input, ...]
-    busy: bool = False
+    awaited: Input | None = None
+    final: Output | None = None
+
+    @property
+    def busy(self) -> bool:
+        return self.awaited is not None
 
 
 def in_flight_indices(observed: Iterable[Observation[Any]]) -> list[int]:

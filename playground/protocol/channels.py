@@ -11,9 +11,10 @@ from typing import Any
 from playground.protocol.display import label_as
 from playground.protocol.events import Effect, Input, Message, Output, Path, Pid, Request, Send
 from playground.protocol.records import Record
-from playground.protocol.replies import answers
+from playground.protocol.replies import answered_remotely, answers
 
 
+@answered_remotely
 class Transmit(Input):
     """Send a payload to a node."""
 

@@ -1,4 +1,4 @@
-"""Declarations that pair outputs with the inputs they answer, for the list of client requests.
+"""Declarations that pair outputs with the inputs they answer, for the request list and for `then`.
 
 Without a declaration, a Decision answers the oldest pending request at its node.
 """
@@ -6,7 +6,7 @@ Without a declaration, a Decision answers the oldest pending request at its node
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any, Literal, TypeVar
 
 from playground.protocol.events import Event, Input, Output
 from playground.values import Record
@@ -24,6 +24,12 @@ class ReplyRule(Record):
     anywhere: bool = False
     final: bool = False
     refusal: bool = False
+
+    def fits(self, asked: Input, output: Output) -> bool:
+        """Return whether an output with this rule can answer `asked`."""
+        return isinstance(asked, self.requests) and (
+            not self.same or getattr(asked, self.same) == getattr(output, self.same)
+        )
 
 
 def answers(
@@ -55,6 +61,9 @@ def answers(
         except (LookupError, ValueError, AttributeError) as error:
             raise TypeError(f"@answers: {text!r} must name fields of {output.__name__}") from error
         _mark(output, "__reply_rule__", ReplyRule(requests, text, same, anywhere, final, refusal))
+        for request in requests:
+            if declared_reply(request) != "final":
+                _mark(request, "__declared_reply__", "final" if final else "each")
         return output
 
     return declare
@@ -63,6 +72,12 @@ def answers(
 def no_reply(request: In) -> In:
     """Declare that an input gets no answer, so it is never shown as pending."""
     _mark(request, "__no_reply__", True)
+    return request
+
+
+def answered_remotely(request: In) -> In:
+    """Declare that the answer appears at another node, so the client does not wait for it."""
+    _mark(request, "__answered_remotely__", True)
     return request
 
 
@@ -104,6 +119,16 @@ def payload_field(request: Input) -> str:
 def expects_reply(request: Input) -> bool:
     """Return whether an input is declared without `@no_reply`."""
     return not hasattr(request, "__no_reply__")
+
+
+def declared_reply(request: Input | type[Input]) -> Literal["each", "final"] | None:
+    """Return whether `@answers` gives each such input its own answer, or all a final one."""
+    return getattr(request, "__declared_reply__", None)
+
+
+def is_answered_remotely(request: Input) -> bool:
+    """Return whether an input is declared with `@answered_remotely`."""
+    return hasattr(request, "__answered_remotely__")
 
 
 def is_one_at_a_time(request: Input | type[Input]) -> bool:

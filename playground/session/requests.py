@@ -11,7 +11,6 @@ from collections.abc import Collection, Iterable
 from playground.core import Ask, Step, World
 from playground.core.persistent import PersistentMap
 from playground.protocol import Decision, Input, Output, Pid
-from playground.protocol.events import Emit
 from playground.protocol.replies import ReplyRule, expects_reply, is_one_at_a_time, reply_rule
 from playground.values import Record, replace
 
@@ -31,6 +30,7 @@ class ClientRequest(Record):
     decided    the final decision that had been made before it, if any
     apart      the nodes that no path has led to since it was made, so they cannot answer it
     shared     one reply settled it and an equal request, and may have been meant for either
+    displaced  the inputs of an earlier sequence that were never submitted, as this one replaced it
     """
 
     pid: Pid
@@ -44,6 +44,7 @@ class ClientRequest(Record):
     decided: Output | None = None
     apart: frozenset[Pid] = frozenset()
     shared: bool = False
+    displaced: tuple[Input, ...] = ()
 
     @property
     def pending(self) -> bool:
@@ -64,26 +65,16 @@ def make_request(
     final = [
         output
         for node, output in sorted(decisions, key=lambda made: (made[0] != pid, made[0]))
-        if (rule := reply_rule(output)) and rule.final and _is_answer(asked, output, rule)
+        if (rule := reply_rule(output)) and rule.final and rule.fits(asked, output)
         if rule.anywhere or node == pid
     ]
     return ClientRequest(
         pid,
         asked,
-        ignored=None if _has_effect(step, world, pid) else world,
+        ignored=None if step.has_effect(world, pid) else world,
         decided=final[0] if final else None,
         apart=_find_unreachable(world, pid),
-    )
-
-
-def _has_effect(step: Step, before: World, pid: Pid) -> bool:
-    after = step.world
-    return (
-        bool(step.sent)
-        or pid in after.down
-        or (before.nodes[pid], before.timers) != (after.nodes[pid], after.timers)
-        or any(done.restarted for done in step.node_steps)
-        or any(isinstance(effect, Emit) for done in step.node_steps for effect in done.effects)
+        displaced=world.programs[pid].inputs if ask.then and pid in world.programs else (),
     )
 
 
@@ -167,13 +158,7 @@ def _matches(request: ClientRequest, pid: Pid, output: Output, rule: ReplyRule) 
         # A request for the default value changes nothing, and yet the decision answers it.
         and (request.ignored is None or (rule.final and request.decided is None))
         and pid not in request.replies
-        and _is_answer(request.input, output, rule)
-    )
-
-
-def _is_answer(asked: Input, output: Output, rule: ReplyRule) -> bool:
-    return isinstance(asked, rule.requests) and (
-        not rule.same or getattr(asked, rule.same) == getattr(output, rule.same)
+        and rule.fits(request.input, output)
     )
 
 

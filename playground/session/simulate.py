@@ -28,6 +28,7 @@ from playground.session.session import Session
 from playground.session.state import BrokenProperty, State, cost
 from playground.session.statistics import spread, spread_tables
 from playground.session.verdicts import Blame, Status, blame
+from playground.session.waiting import Unanswered, list_unanswered
 from playground.text import commands as c
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.native import to_json
@@ -84,6 +85,7 @@ class Outcome(NamedTuple):
     cost: dict[str, Any]
     violations: list[BrokenInRun]
     measures: Mapping[str, tuple[Number, ...]] = Map()
+    unanswered: tuple[Unanswered, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -113,6 +115,10 @@ class Summary:
         return {
             n: dict(sorted(Counter(o.verdicts[n] for o in self.outcomes).items())) for n in names
         }
+
+    def unanswered(self) -> list[tuple[Unanswered, int]]:
+        """Return each input that got no answer, with the number of such runs, most often first."""
+        return Counter(u for o in self.outcomes for u in dict.fromkeys(o.unanswered)).most_common()
 
     def cost(self) -> dict[str, Any]:
         """Return the cost of a single run, or the minimum, median and maximum of several."""
@@ -144,6 +150,7 @@ class Summary:
             "runs": len(self.outcomes),
             "seed": self.seed,
             "verdicts": self.verdicts(),
+            "unanswered": [{**each._asdict(), "runs": runs} for each, runs in self.unanswered()],
             "cost": self.cost(),
             "violations": [
                 {
@@ -194,6 +201,7 @@ def run(plan: Plan, seed: int = 0) -> Outcome:
             name: evaluate_measure(m, session.world)
             for name, m in session.protocol.measures.items()
         },
+        tuple(list_unanswered(session.state)),
     )
 
 

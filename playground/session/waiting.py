@@ -1,15 +1,18 @@
-"""Explains why nothing can happen in a run, and what the user can do about it."""
+"""Explains what a run waits for: why nothing can happen, and why a request has no answer."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from playground.core.client_programs import required_inputs
-from playground.protocol import Input, Property
+from playground.protocol import Input, Pid, Property
 from playground.protocol.detector import Oracle
+from playground.protocol.replies import expects_reply
 from playground.protocol.roles import stack
+from playground.session.events import spell_event
 from playground.session.live import LiveSchedule
+from playground.session.requests import ClientRequest
 from playground.session.state import InFlightMessage, State
 from playground.text.errors import BadInput
 from playground.values import naturally
@@ -26,6 +29,66 @@ class NothingToDo(BadInput):
 
     def __init__(self, why: str) -> None:
         super().__init__(f"nothing can happen now; {why}")
+
+
+class Unanswered(NamedTuple):
+    """An input, in the notation, that has no answer or was not even submitted."""
+
+    node: Pid
+    input: str
+    submitted: bool
+    why: str
+
+    def describe(self) -> str:
+        status = "has no answer" if self.submitted else "was not submitted"
+        return f"{self.input} at {self.node} {status}" + (f": {self.why}" if self.why else "")
+
+
+def list_unanswered(state: State) -> list[Unanswered]:
+    """Return the recent requests without an answer, and the inputs still queued behind `then`."""
+    world, found = state.world, []
+    for request in state.requests:
+        pid = request.pid
+        why = "a later sequence replaced it"
+        found += [Unanswered(pid, spell_event(lost), False, why) for lost in request.displaced]
+        if request.reply is None and expects_reply(request.input):
+            why = _explain_unanswered(request)
+            found.append(Unanswered(pid, spell_event(request.input), True, why))
+    for pid, program in world.programs.items():
+        why = f"{pid} is down" if pid in world.down else "the run stops before its turn"
+        if program.awaited is not None:
+            why = f"{pid} has output no answer to {spell_event(program.awaited)}"
+        found += [Unanswered(pid, spell_event(each), False, why) for each in program.inputs]
+    return found
+
+
+def summarize_unanswered(notes: Iterable[tuple[Unanswered, str]]) -> list[str]:
+    """Describe the first inputs, each followed by its note, and count the rest. Nodes share a
+    sentence if nothing else differs.
+    """
+    nodes: dict[tuple[Unanswered, str], set[Pid]] = {}
+    for each, note in notes:
+        nodes.setdefault((each._replace(node=""), note), set()).add(each.node)
+    sentences = [
+        f"{each._replace(node=_format_names(pids)).describe()}{note}."
+        for (each, note), pids in nodes.items()
+    ]
+    if (rest := len(sentences) - MAX_LISTED_NAMES) > 1:
+        sentences[-rest:] = [f"{rest} more inputs have no answer; --json lists them."]
+    return sentences
+
+
+def _explain_unanswered(request: ClientRequest) -> str:
+    """Return why no answer is to be expected, or "" if the request is simply pending."""
+    if request.discarded:
+        return f"{request.pid} cannot handle it"
+    if request.decided is not None:
+        return "it came after the decision"
+    if request.ignored is not None:
+        return f"it changed nothing at {request.pid}"
+    if request.crashed:
+        return f"{request.pid} crashed"
+    return f"{request.pid} started another request" if request.abandoned else ""
 
 
 def why_idle(

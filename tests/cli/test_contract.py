@@ -32,8 +32,8 @@ def test_play_prints_one_object_with_everything_that_happened(cli: Cli) -> None:
     ran = cli("play", "px_happy", "--json")
     assert ran.status == 0 and ran.err == ""
     assert list(ran.json) == [
-        "scenario", "protocol", "verdict", "events", "properties", "outside", "cost", "state",
-        "expectations", "pictures", "warnings",
+        "scenario", "protocol", "verdict", "events", "properties", "outside", "unanswered",
+        "cost", "state", "expectations", "pictures", "warnings",
     ]  # fmt: skip
     assert ran.json["protocol"] == "consensus/paxos" and ran.json["verdict"] == "pass"
     assert ran.json["outside"] == []
@@ -107,6 +107,7 @@ def test_simulate_prints_one_object(cli: Cli) -> None:
         "runs",
         "seed",
         "verdicts",
+        "unanswered",
         "cost",
         "violations",
         "measures",

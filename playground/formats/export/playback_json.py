@@ -13,6 +13,7 @@ from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.state import cost
+from playground.session.waiting import list_unanswered
 from playground.text.native import json_fields, to_json
 from playground.views.picture_export import as_json
 
@@ -30,6 +31,7 @@ def report(name: str, playback: Playback, expectations: Iterable[Expectation]) -
         "events": [event_json(e) for e in session.past()],
         "properties": session.verdicts(),
         "outside": session.outside(),
+        "unanswered": [each._asdict() for each in list_unanswered(session.state)],
         "cost": cost(session.state),
         "state": state_json(session),
         "expectations": compared,
