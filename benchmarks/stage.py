@@ -31,7 +31,7 @@ from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.stage import CAPTION_ROWS
 from playground.tui.widgets.stage_panes import Plan, StagePanes
-from playground.views.stage.chips import split_label
+from playground.views.message_labels import split_label
 from playground.views.stage.surface import StageDrawing
 
 WANTED = {(120, 40): 0.95, (80, 24): 0.85}

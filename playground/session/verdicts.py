@@ -340,22 +340,27 @@ def look_ahead(
     goals = [p for p in properties if p.kind == "eventually"]
     names = {p.name for p in goals}
     monitor = Monitor(goals, state.world.rules.observed)
-    for flight in state.in_flight():
-        if flight.held:
-            state = advance(state, MessageAction("release", flight.key), monitor).state
+    state = release_held(state, monitor)
     run = FairRun(lambda state: names <= set(state.goals))
-    end = yield from _run_schedule(run, state, monitor, FAIR_STEPS, watch)
+    end = yield from run_schedule(run, state, monitor, FAIR_STEPS, watch)
     if run.storm or (end.clock.hinted and (run.period or 0) > 1):
         # The fair run kept deposing healthy leaders, which says nothing about the protocol.
         # Terms are compared by rank, because an isolated candidate raises its own forever.
         steady = SteadyStateDetector(lambda world: canonical_key(world)[0])
         live = LiveSchedule(properties, enough=lambda s: names <= set(s.goals) or steady(s))
-        end = yield from _run_schedule(live, state, monitor, LIVE_STEPS, watch)
+        end = yield from run_schedule(live, state, monitor, LIVE_STEPS, watch)
         return Continuation(1 if steady(end) else run.period, end)
     return Continuation(run.period, end)
 
 
-def _run_schedule(
+def release_held(state: State, monitor: Monitor) -> State:
+    for flight in state.in_flight():
+        if flight.held:
+            state = advance(state, MessageAction("release", flight.key), monitor).state
+    return state
+
+
+def run_schedule(
     schedule: Schedule, state: State, monitor: Monitor, steps: int, watch: Watcher | None
 ) -> Computation[State]:
     """Return the state after up to `steps` steps of a schedule."""

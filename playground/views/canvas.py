@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.protocol import Pid
+from playground.protocol import Event, Pid
 from playground.session.events import StepRecord
 from playground.text.elision import elide
 from playground.text.styled_text import Cell, Line, clip, line, merge_cells, pad, width
 from playground.values import Record
+from playground.views.message_labels import fit_message
 from playground.views.view import event_text
 
 
@@ -16,7 +17,7 @@ class Lanes(Record):
     """The positions of the lanes: `pitch` columns apart, to the right of the step numbers.
 
     Notes start in a fixed column or, if the layout is `tight`, right after a row's last symbol.
-    Arrows carry the names of messages. With `ids`, the notes also give their ids.
+    Arrows carry the labels of messages. With `ids`, the notes also give their ids.
     """
 
     pids: tuple[Pid, ...]
@@ -41,6 +42,7 @@ class Lanes(Record):
             pitch = max(
                 pitch, min((room - LAST_LANE_COLUMNS) // max(len(pids) - 1, 1), NAMED_PITCH)
             )
+            pitch = max(pitch, min((room - PREFERRED_NOTE_COLUMNS) // len(pids), VALUED_PITCH))
         tight = room - pitch * len(pids) < PREFERRED_NOTE_COLUMNS
         return cls(tuple(pids), pitch, digits, tight, ids)
 
@@ -79,6 +81,9 @@ NAMED_PITCH, LAST_LANE_COLUMNS = 17, 4
 lane needs.
 """
 
+VALUED_PITCH = 26
+"""The distance at which a value fits beside such a name."""
+
 MIN_NOTE_COLUMNS, PREFERRED_NOTE_COLUMNS = 24, 32
 """The minimum width of the notes, and a width that is enough for most notes."""
 
@@ -86,6 +91,13 @@ MIN_NOTE_COLUMNS, PREFERRED_NOTE_COLUMNS = 24, 32
 def crash_sign(pid: Pid, down: frozenset[Pid]) -> str:
     """Return the symbol for a crash that has happened, or is due during the node's next step."""
     return "✖" if pid in down else "✂"
+
+
+def _label_arrow(message: Event, columns: int) -> str:
+    """Return what fits of a message's label. A row has one column for each character."""
+    name, content = fit_message(message, columns)
+    label = f"{name} {content}" if content and width(content) == len(content) else name
+    return label if columns > MIN_PITCH or "…" not in label else ""
 
 
 class Canvas:
@@ -102,12 +114,12 @@ class Canvas:
     def draw(self, event: StepRecord, tag: str, shaft: str = "─") -> None:
         """Draw a step. `shaft` is the character for the shaft of a message's arrow."""
         match event.action:
-            case "deliver" if event.src and event.dst:
+            case "deliver" if event.src and event.dst and event.what:
                 head = self._step_symbol(event.dst, "○" if event.unheard else "●")
                 how = "bad" if event.rejected or event.discarded else tag
-                self._draw_arrow(event.src, event.dst, event.kind or "", head, how, shaft)
-            case "drop" if event.src and event.dst:
-                self._draw_arrow(event.src, event.dst, event.kind or "", "×", "bad")
+                self._draw_arrow(event.src, event.dst, event.what, head, how, shaft)
+            case "drop" if event.src and event.dst and event.what:
+                self._draw_arrow(event.src, event.dst, event.what, "×", "bad")
             case "forge" | "replay" | "duplicate" | "edit" if event.src:
                 sign = {"forge": "!", "replay": "‶", "duplicate": "‶", "edit": "~"}[event.action]
                 self._draw_mark(event.src, sign, event.kind or "", "warn")
@@ -156,16 +168,17 @@ class Canvas:
         x = self.lanes.x(pid)
         self.put(x, sign, tag)
         if not self.lanes.narrow or self.lanes.can_fit(text):
-            text = elide(text, self.lanes.pitch - 3).removesuffix("…").rstrip()
+            room = self.lanes.pitch - 3
+            text = elide(text, room).removesuffix("…").rstrip() or clip(text, room)
             self.put(x + 2, text if width(text) == len(text) else "…", tag)
 
     def _draw_arrow(
-        self, src: Pid, dst: Pid, name: str, head: str, tag: str, shaft: str = "─"
+        self, src: Pid, dst: Pid, message: Event, head: str, tag: str, shaft: str = "─"
     ) -> None:
         """Draw an arrow between two lanes. The arrow of a lost message stops short."""
         a, b = self.lanes.x(src), self.lanes.x(dst)
         if a == b:
-            self._draw_mark(dst, head, name, tag)
+            self._draw_mark(dst, head, _label_arrow(message, self.lanes.pitch - 3), tag)
             return
         right, lane = a < b, self.chars[b]
         lost = head == "×"
@@ -183,7 +196,7 @@ class Canvas:
             self.put(b, head, tag)
             self.put(b - 1 if right else b + 1, "▶" if right else "◀", tag)
         room = high - low - 3 - lost
-        label = clip(name, room) if room > MIN_PITCH or width(name) <= room else ""
+        label = _label_arrow(message, room)
         gap = 2 + lost + (len(label) < room - 1)
         self.put(b - gap - len(label) if right else b + gap, label, tag)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from playground.core import CannotStep, Fire, NotEnabled
+from playground.core import Ask, CannotStep, Fire, NotEnabled
 from playground.protocol import Pid
 from playground.protocol.labels import SEPARATOR
 from playground.session.events import StepRecord, step_record
@@ -54,16 +54,16 @@ def try_delivery(session: Session, state: State, key: int) -> Trial:
     return _try_action(session, state, pid, MessageAction("deliver", key), why)
 
 
-def try_timer(session: Session, state: State, fire: Fire) -> Trial:
-    """Try to fire a timer that is set in `state`."""
-    if session.protocol.hosts_program(state.world, fire.pid):
-        obstacle = f"{fire.pid} runs a program: to see what it does, fire the timer and undo."
-        return Trial(fire.pid, state, state, obstacle=obstacle)
-    return _try_action(session, state, fire.pid, fire, "")
+def try_at_node(session: Session, state: State, action: Fire | Ask) -> Trial:
+    """Try to fire a timer that is set in `state`, or to give a node an input."""
+    if session.protocol.hosts_program(state.world, action.pid):
+        obstacle = f"{action.pid} runs a program: to see what it does, take the step and undo."
+        return Trial(action.pid, state, state, obstacle=obstacle)
+    return _try_action(session, state, action.pid, action, "")
 
 
 def _try_action(
-    session: Session, state: State, pid: Pid, action: MessageAction | Fire, why: str
+    session: Session, state: State, pid: Pid, action: MessageAction | Fire | Ask, why: str
 ) -> Trial:
     try:
         result = advance(state, action, session.monitor)

@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Mapping
 from dataclasses import fields
 from typing import Any
 
 from playground.core import World
-from playground.protocol import Pid, Role
+from playground.protocol import Pid, Role, Signed
 from playground.protocol.display import OnDisk, Pane, declared_pane
-from playground.protocol.labels import SEPARATOR, Listing, describe, listing_of
+from playground.protocol.labels import MAX_ITEMS, SEPARATOR, Listing, describe, listing_of
 from playground.protocol.roles import stack, variables
 from playground.text.delta import format_delta
 from playground.text.elision import count_common, fit_change, fit_entry, fit_listing
 from playground.text.signatures import format_compact
 from playground.text.styled_text import format_short, make_visible, width
-from playground.values import Record, replace
+from playground.values import Record, names_of, naturally, replace
 
 
 class VariableRow(Record):
@@ -26,6 +27,7 @@ class VariableRow(Record):
     listing  the entries of a collection, for fitting it into a pane
     entry    the index in `listing` of the entry that has just changed, and its previous text
     grew     whether that entry is new, and the only change
+    table    for a collection of records, their field names and then a row for each record
     """
 
     name: str
@@ -36,6 +38,7 @@ class VariableRow(Record):
     listing: Listing | None = None
     entry: tuple[int, str] | None = None
     grew: bool = False
+    table: tuple[tuple[str, ...], ...] = ()
 
 
 def fit_value(row: VariableRow, columns: int) -> str:
@@ -93,7 +96,29 @@ def _headline_row(name: str, value: Any) -> VariableRow:
     value = value.value if stable else value
     listing = listing_of(value)
     shown = (value or "-") if isinstance(value, str) else describe(listing or value)
-    return VariableRow(name, make_visible(shown), stable, listing=listing)
+    return VariableRow(name, make_visible(shown), stable, listing=listing, table=_tabulate(value))
+
+
+def _tabulate(value: Any) -> tuple[tuple[str, ...], ...]:
+    """Tabulate a map, tuple or set of records of one class that declares no label; else ()."""
+    if not isinstance(value, Mapping | tuple | frozenset) or not value:
+        return ()
+    keyed = isinstance(value, Mapping)
+    entries = naturally(value) if isinstance(value, frozenset) else [*value]
+    keys = entries[-MAX_ITEMS:]
+    records = [value[key] for key in keys] if isinstance(value, Mapping) else keys
+    kind = type(records[0])
+    names = names_of(kind) or ()
+    if len(names) < 2 or hasattr(kind, "__label__") or kind is Signed:
+        return ()
+    if any(type(record) is not kind for record in records):
+        return ()
+    rows = (
+        [*([key] if keyed else ()), *(getattr(record, name) for name in names)]
+        for key, record in zip(keys, records, strict=True)
+    )
+    head = *(("",) if keyed else ()), *(name.replace("_", " ") for name in names)
+    return head, *(tuple(make_visible(describe(cell)) for cell in row) for row in rows)
 
 
 def status_of(pane: Pane, role: str) -> str:

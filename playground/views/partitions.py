@@ -49,11 +49,13 @@ def partition_of(world: World) -> Partition:
     key = world.rules, world.cuts
     if key not in _partition_cache:
         _partition_cache.clear()
-        _partition_cache[key] = _compute_partition(world.rules.pids, world.cuts, _servers(world))
+        _partition_cache[key] = _compute_partition(
+            world.rules.pids, world.cuts, list_servers(world)
+        )
     return _partition_cache[key]
 
 
-def _servers(world: World) -> frozenset[Pid]:
+def list_servers(world: World) -> frozenset[Pid]:
     nodes = world.nodes
     return frozenset(pid for pid in counted_nodes(world) if not _is_client(nodes[pid]))
 

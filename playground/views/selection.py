@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
-from playground.core import Fire
-from playground.protocol import Pid
+from collections.abc import Iterable
+from itertools import chain
+
+from playground.core import CannotStep, Fire, Tick
+from playground.protocol import Pid, Property
+from playground.session.live import LiveSchedule
+from playground.session.schedule import why_not_deliverable
 from playground.session.state import InFlightMessage, State
+from playground.session.transitions import SessionAction
 from playground.views.message_filter import MessageFilter
 
 Target = int | Pid | Fire
@@ -23,6 +29,7 @@ class Selection:
     passable  the keys of the messages that no crash or partition blocks, oldest first
     blocked   the other keys, oldest first
     keys      both lists, without the messages that the filter or folding hides
+    due       the step that must come next because no message can arrive, such as a timeout
     """
 
     def __init__(self, state: State) -> None:
@@ -30,28 +37,45 @@ class Selection:
         self.index = 0
         self.node: Pid | None = None
         self.timer: Fire | None = None
+        self.due: SessionAction | None = None
+        self._by_hand = False  # whether the user has selected the current message
         self.marks: set[int] = set()
         self.folded = False
         self.kind_counts: dict[str, int] = {}
         self._filter = MessageFilter(state.world.rules.pids)
         self._all = [flight.key for flight in state.in_flight()]
         self._list_keys()
+        self._skip_to_deliverable()
 
     def follow(self, state: State) -> None:
-        """Move to another state, staying on the current message or else at its position.
-
-        If all messages were blocked, the first deliverable one becomes current.
-        """
+        """Move to another state, and to the nearest message that can be delivered in it."""
         here = self.key if self.passable else None
         if not self.passable:
             self.index = 0
         self._all = _update_keys(self._all, self.state, state)
-        self.state = state
+        self.state, self.due, self._by_hand = state, None, False
         self.marks = {key for key in self.marks if key in state.flights}
         if self.timer and (self.timer.pid, self.timer.timer) not in state.world.timers:
             self.node = self.timer = None
         self._list_keys()
         self._stay_at(here)
+        self._skip_to_deliverable()
+
+    def _skip_to_deliverable(self) -> None:
+        count = min(len(self.keys), len(self.passable))
+        for index in chain(range(self.index, count), range(min(self.index, count))):
+            if why_not_deliverable(self.state, self.state.flights[self.keys[index]]) is None:
+                self.index = index
+                return
+
+    def find_due(self, properties: Iterable[Property], seed: int = 0) -> None:
+        """Set `due` to the next step of the live schedule, unless a message can be delivered."""
+        state, self.due = self.state, None
+        if all(why_not_deliverable(state, state.flights[key]) for key in self.passable):
+            try:
+                self.due = LiveSchedule(properties, seed).next(state)
+            except CannotStep:  # the next round fails in a handler, which taking the step reports
+                self.due = Tick()
 
     def _list_keys(self) -> None:
         world, flights = self.state.world, self.state.flights
@@ -97,20 +121,28 @@ class Selection:
         return None if self.key is None else self.state.flights[self.key]
 
     @property
+    def action(self) -> SessionAction | None:
+        """The step other than a delivery that `enter` takes: the selected timer or the due step."""
+        return self.timer or (None if self.node or self._by_hand or self.marks else self.due)
+
+    @property
     def target(self) -> Target | None:
-        """What `enter` acts on."""
-        return self.timer or self.node or self.key
+        """What `enter` acts on, if the stage draws it."""
+        action = self.action
+        return action if isinstance(action, Fire) else None if action else self.node or self.key
 
     def select(self, target: Target | None) -> None:
         """Select a node, a timer or a listed message; None returns to the current message."""
         self.timer = target if isinstance(target, Fire) else None
         self.node = self.timer.pid if self.timer else target if isinstance(target, str) else None
-        if isinstance(target, int) and target in self.keys:
+        self._by_hand = isinstance(target, int) and target in self.keys
+        if isinstance(target, int) and self._by_hand:
             self.index = self.keys.index(target)
 
     def move(self, by: int) -> None:
         """Select an older or a newer message."""
         self.select(None)
+        self._by_hand = bool(self.keys)
         self.index = max(min(self.index + by, len(self.keys) - 1), 0)
 
     # ---- filtering and marking

@@ -20,8 +20,24 @@ def tree_lines(value: Any, before: Any) -> Iterator[tuple[str, bool]]:
         fork, stem = ("└ ", "  ") if number == len(parts) else ("├ ", "│ ")
         new = value is not before and (name, part) not in old
         below = [text for text, _ in tree_lines(part, part)]
-        yield f"{fork}{name}{summary(part) if below else format_compact(part)}", new
+        yield f"{fork}{name}{summary(part) if below else format_named(part)}", new
         yield from ((stem + text, new) for text in below)
+
+
+def format_named(value: Any) -> str:
+    """Format a value compactly, with the names of its records' fields: "Item(name=A, count=3)"."""
+    fields = None if isinstance(value, Signed) else parts_of(value)
+    if fields is not None and len(fields) > 1:
+        named = (f"{name}={format_named(part)}" for name, part in fields.items())
+        return f"{type(value).__name__}({', '.join(named)})"
+    if isinstance(value, Map) and value:
+        pairs = (f"{format_compact(key)}:{format_named(part)}" for key, part in value.items())
+        return f"{{{','.join(pairs)}}}"
+    if isinstance(value, frozenset) and any(map(parts_of, value)):
+        return f"{{{','.join(map(format_named, naturally(value)))}}}"
+    if type(value) is tuple and any(map(parts_of, value)):
+        return f"({','.join(map(format_named, value))})"
+    return format_compact(value)
 
 
 def summary(value: Any) -> str:
@@ -38,7 +54,7 @@ def _named_parts(value: Any, whole: bool = False) -> list[tuple[str, Any]]:
 
     A short value has none, unless it contains nested signatures, which its brief form omits.
     """
-    if not (whole or len(format_compact(value)) > MAX_SHORT_LENGTH or _has_nested_signature(value)):
+    if not (whole or len(format_named(value)) > MAX_SHORT_LENGTH or _has_nested_signature(value)):
         return []
     if isinstance(value, Signed):
         return _named_parts(value.body, whole=True)

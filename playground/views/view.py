@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from operator import is_
 
 from playground.core import Crash, Envelope, World
@@ -315,6 +315,8 @@ class PropertyRow(Record):
 
     step, why  the step that violated it, and the explanation
     blame      whether the violation is a bug
+    qualified  for a goal, the verdict with whom it affects (`views.progress`)
+    is_news    false for a stuck goal that only restates who is cut off
     """
 
     name: str
@@ -326,6 +328,13 @@ class PropertyRow(Record):
     why: str = ""
     blame: Blame = Blame(False)
     label: str = ""
+    qualified: Cell | None = None
+    is_news: bool = True
+
+    @property
+    def verdict(self) -> Cell:
+        tags = {"holds": "good", "reached": "good", "open": "warn"}
+        return self.qualified or (self.word, tags.get(self.word, "bad"))
 
     @property
     def sign(self) -> str:
@@ -342,7 +351,7 @@ class PropertyRow(Record):
         return full_title(self.name, self.label)
 
 
-def property_rows(session: Session, words: dict[str, Status]) -> list[PropertyRow]:
+def property_rows(session: Session, words: Mapping[str, Status]) -> list[PropertyRow]:
     """Return a row for every property, in the protocol's order."""
     state = session.state
     broken = {b.property: b for b in state.broken}

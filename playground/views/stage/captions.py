@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+from playground.core import Ask, Elapse, Fire
+from playground.protocol.detector import Oracle
 from playground.protocol.labels import SEPARATOR
 from playground.session.events import StepRecord
 from playground.session.session import Session
+from playground.session.state import State
+from playground.session.transitions import SessionAction, is_choice
 from playground.text.elision import elide_line
-from playground.text.styled_text import Line, justify, line, line_width, make_visible
-from playground.views.effect import describe_effect, describe_trial, try_timer
+from playground.text.styled_text import Line, format_short, justify, line, line_width, make_visible
+from playground.views.effect import describe_effect, describe_trial, try_at_node
 from playground.views.selection import Selection
 from playground.views.timers import timer_view
 from playground.views.view import crash_step, event_text, node_view, queue_row
@@ -62,12 +66,14 @@ def describe_selection(
     While a lesson is `asking` a question, the prediction is withheld.
     """
     state, flight = selection.state, selection.flight
-    if fire := selection.timer:
-        name = line(
-            (f"{fire.pid} ◷ ", "key"), (str(timer_view(state, fire.pid, fire.timer)), "strong")
-        )
-        trial = try_timer(session, state, fire)
-        return [name, WITHHELD_LINE if asking else describe_trial(session, trial, columns)]
+    if action := selection.action:
+        name, effect = _describe_action(session, state, action, columns)
+        count = len(state.flights)
+        stuck = f"{count:,} in flight cannot arrive" if count else "nothing is in flight"
+        place = line((f"{arrows} ", "key"), (stuck, "dim")) if action is selection.due else ()
+        name = elide_line(name, columns)
+        name = justify(name, place, columns) if line_width(name + place) < columns else name
+        return [name, WITHHELD_LINE if asking else elide_line(effect, columns)]
     if selection.node:
         view = node_view(selection.node, None, state)
         since = None if view.up else crash_step(session.history, view.pid)
@@ -97,3 +103,23 @@ def describe_selection(
     else:
         effect = WITHHELD_LINE if asking else describe_effect(session, state, flight.key, columns)
     return [justify(name, place, columns), effect]
+
+
+def _describe_action(
+    session: Session, state: State, action: SessionAction, columns: int
+) -> tuple[Line, Line]:
+    """Name a step other than a delivery, and say what it would do."""
+    if isinstance(action, Elapse):
+        by = format_short(action.by)
+        return line(("Time passes", "key")), line(f"It would advance by {by}, to the next timer.")
+    if not isinstance(action, Fire | Ask):
+        name = f"End of round {state.ticks}" if state.ticks else "Start of round 1"
+        return line((name, "key")), line(f"The nodes would begin round {state.ticks + 1}.")
+    if isinstance(action, Fire):
+        how = "chooses" if is_choice(action) else "◷"
+        what = str(timer_view(state, action.pid, action.timer))
+    else:
+        how = "gets the report" if isinstance(action.input, Oracle) else "gets the input"
+        what = event_text(action.input)
+    effect = describe_trial(session, try_at_node(session, state, action), columns)
+    return line((f"{action.pid} {how} ", "key"), (what, "strong")), effect

@@ -7,13 +7,15 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from playground.core import Fire
-from playground.protocol.labels import SEPARATOR
+from playground.protocol.labels import MAX_ITEMS, SEPARATOR
 from playground.text.elision import elide, elide_line
-from playground.text.styled_text import Line, clip, line, line_width, pad, width
+from playground.text.styled_text import Line, clip, dim, line, line_width, pad, width
+from playground.values import replace
 from playground.views.node_rows import VariableRow, fit_value
 from playground.views.partitions import CUT_OFF_LABEL, node_list
 from playground.views.requests import request_outcome
 from playground.views.stage.scene import Deck, Scene
+from playground.views.stage.unfolding import is_folded, unfold_field
 from playground.views.view import NodeView, event_text
 
 URGENT, CHANGED, RESULT, MAIN, TIMER, OTHER = range(6)
@@ -21,6 +23,9 @@ URGENT, CHANGED, RESULT, MAIN, TIMER, OTHER = range(6)
 
 MAIN_FIELDS = 3
 """The number of fields that come before a timer."""
+
+MAX_DECLARED_ROWS, USUAL_COLUMNS = 8, 30
+"""The height of a card with a declared pane, and the width for which other cards are measured."""
 
 MIN_VALUE_COLUMNS, SHORT_VALUE_COLUMNS = 6, 8
 """The width for which a long value may shorten its field's name, and that of a short value."""
@@ -85,21 +90,41 @@ def _fit_status(parts: list[str], columns: int, is_role: bool) -> tuple[str, int
 
 
 def count_rows(view: NodeView) -> int:
-    """Return the rows that a card needs for its header, fields, a clock, a timer and a result."""
-    return 2 + len(view.rows) + view.has_timers + bool(view.clock)
+    """Return the rows that a card needs for its header, fields, a clock, a timer and a result.
+
+    A declared pane is its author's summary. Without one, the card grows with the node's state.
+    """
+    rows = 2 + len(view.rows) + view.has_timers + bool(view.clock)
+    if hasattr(view.node, "__pane__"):
+        return min(rows, MAX_DECLARED_ROWS) + sum(len(row.table) for row in view.rows)
+    return rows + sum(len(unfold_field(row, USUAL_COLUMNS, MAX_ITEMS)) for row in view.rows)
 
 
 def draw_body(scene: Scene, view: NodeView, rest: str, columns: int, rows: int) -> list[Entry]:
     """Return the most important entries that fit into `rows`, in their usual order."""
     entries = [*_draw_status(view, rest, columns)]
     names = max((width(row.name) for row in view.rows), default=0)
+    extras = [*list_extras(scene, view, columns)]
+    spare = rows - len(entries) - len(view.rows) - max(len(extras), 1 + view.has_timers)
+    long = [row for row in view.rows if is_folded(row, columns)]
+    if hasattr(view.node, "__pane__"):
+        long = [row for row in long if row.table]
     for index, row in enumerate(view.rows):
         # A replica's log is what a lesson on replication is about, even if it has not changed.
         is_log = index == 0 and row.listing and row.listing.keep_end and row.listing.items
         rank = CHANGED if row.was is not None or is_log else MAIN if index < MAIN_FIELDS else OTHER
         cells = _draw_field(row, view.up, scene.look.detailed, names, columns)
-        entries.append(Entry(scene.hues.paint(cells), rank))
-    entries += list_extras(scene, view, columns)
+        below: list[Line] = []
+        if row in long:  # each gets an equal share of the rows that those before it have left
+            below = unfold_field(row, columns, spare // (len(long) - long.index(row)))
+            spare -= len(below)
+        if below:
+            assert row.listing is not None
+            count = replace(row, now=row.listing.shortened(0), listing=None, was=row.was and "")
+            cells = _draw_field(count, view.up, scene.look.detailed, names, columns)
+        below = below if view.up else [*map(dim, below)]
+        entries += [Entry(scene.hues.paint(each), rank) for each in (cells, *below)]
+    entries += extras
     ranked = sorted(range(len(entries)), key=lambda index: entries[index].rank)
     return [entries[index] for index in sorted(ranked[: max(rows, 0)])]
 
@@ -142,7 +167,7 @@ def _draw_field(row: VariableRow, up: bool, detailed: bool, names: int, columns:
     value = draw_value(row, up, columns - width(name) - 1)
     name = pad(name, max(min(names + 1, columns - line_width(value) - 1), width(name)))
     cells = line(*disk, (f"{name}{'▸' if changed else ' '}", "now" if changed else "dim"), *value)
-    was = line(*cells, (f" ← {row.was}", "old")) if changed and detailed else cells
+    was = line(*cells, (f" ← {row.was}", "old")) if changed and detailed and row.was else cells
     return was if line_width(was) <= columns + len(disk) else cells
 
 
@@ -168,7 +193,7 @@ def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[Entry]:
     for index, timer in enumerate(view.timers):
         text = clip(f"◷ {timer.brief}", columns)
         bar = f" {timer.bar}" if timer.bar and width(text) + 1 + len(timer.bar) <= columns else ""
-        selected = timer.fire == scene.selection.timer
+        selected = timer.fire == scene.timer
         cells = line((text, "strong" if selected else "old" if timer.new else "dim"), (bar, "wire"))
         yield Entry(cells, URGENT if selected else OTHER if index else TIMER, timer.fire)
     if view.queued:
@@ -181,9 +206,11 @@ def _draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
     """Draw the request that a node is working on, or else its last decision or reply."""
     request = scene.requests.get(view.pid)
     if request is not None and request.pending and view.up:
-        asked = event_text(request.input)
-        waits = f"… {asked} waits"
-        return line((waits if width(waits) <= columns else _shorten("…", asked, columns), "warn"))
+        sign, _, tag = request_outcome(request, scene.state)  # as in the list of requests
+        asked, fate = event_text(request.input), {"…": "waits", "✗": "is lost"}.get(sign)
+        if fate:
+            whole = f"{sign} {asked} {fate}"
+            return line((whole if width(whole) <= columns else _shorten(sign, asked, columns), tag))
     sign = "✗" if view.refused else "✓"
     if view.since:  # it no longer holds what it decided, such as a lease
         both = f"{sign} {view.decision}{SEPARATOR}{view.since}"

@@ -18,7 +18,7 @@ from playground.views.stage.cards import (
     list_extras,
     strip_bug,
 )
-from playground.views.stage.chips import ChipMaker, merge_equal
+from playground.views.stage.chips import ChipMaker, stack_messages
 from playground.views.stage.scene import Deck, Scene, group_by
 from playground.views.stage.surface import Spot, StageDrawing, Surface
 from playground.views.view import NodeView
@@ -58,7 +58,7 @@ class InboxLayout:
             folded = [key for view in deck for key in scene.traffic.folded.get(view.pid, ())]
             own: list[Target] = [view.pid for view in deck]
             own += [timer.fire for timer in deck[0].timers]
-            own += [flight.key for flight in inbox] * (not scene.look.detailed)
+            own += [] if scene.look.detailed else scene.pick_stops(inbox)
             row = [(x if isinstance(each, int) else 0, each) for x, each in enumerate(own)]
             drawing.grid.append(row)
             drawing.doors |= {view.pid: (self._edge, min(y, rows - 1)) for view in deck}
@@ -119,7 +119,7 @@ class InboxLayout:
         surface.put(left, y, line(bar, *body, " " * (room + 1 - line_width(body))), fill)
         self._drawing.spots.append(Spot(range(1, self._edge), range(y, y + 1), view.pid))
         if end:
-            x, picked = self._edge - 1 - line_width(end.cells), scene.selection.timer
+            x, picked = self._edge - 1 - line_width(end.cells), scene.timer
             surface.put(x, y, end.cells, "pick" if picked and end.timer == picked else fill)
             if end.timer:
                 self._drawing.spots.append(Spot(range(x, self._edge), range(y, y + 1), end.timer))
@@ -128,12 +128,13 @@ class InboxLayout:
         """Draw the fields that fit, in their usual order. Changed ones get their space first."""
         status = strip_bug(view, status)
         shown = {-1: line((status, "strong"))} if status[-1:].isdigit() else {}
+        share = max(VALUE_COLUMNS, columns // max(len(view.rows), 1))
         for index, row in sorted(enumerate(view.rows), key=lambda each: each[1].was is None):
             changed = row.was is not None and view.up
             name = f"{row.name.replace('_', ' ')}{'▸' if changed else ' '}"
             free = columns - sum(line_width(cells) + 2 for cells in shown.values()) - width(name)
             if (changed or row.now != "-") and free >= min(width(row.now), MIN_VALUE_COLUMNS):
-                value = self._scene.hues.paint(draw_value(row, view.up, min(VALUE_COLUMNS, free)))
+                value = self._scene.hues.paint(draw_value(row, view.up, min(share, free)))
                 shown[index] = line((name, "now" if changed else "dim"), *value)
         cells = (cell for index in sorted(shown) for cell in (*shown[index], ("  ", "")))
         return elide_line(line(*cells), columns)
@@ -142,7 +143,7 @@ class InboxLayout:
         """Draw the chips that fit, scrolled to the selection, and count the others."""
         left, right = self._edge + PATH_COLUMNS, self._surface.columns - 1
         if inbox or folded:
-            self._surface.text(left - 2, y, "◂", "wire")
+            self._surface.text(left - 1, y, "◂", "wire")
         if folded:
             chip = self._maker.make_count(folded, f"⊘ {len(folded):,}" + " blocked" * (not inbox))
             right -= chip.columns
@@ -150,7 +151,7 @@ class InboxLayout:
             self._drawing.grid[-1].append((len(self._drawing.grid[-1]), chip.keys[0]))
         across = max((right - left) // (CHIP_COLUMNS + 1), 1)
         fit = across * self._step
-        stack = [[flight] for flight in inbox] if len(inbox) <= fit else merge_equal(inbox)
+        stack = stack_messages(inbox, fit)
         at = next((n for n, equal in enumerate(stack) if self._scene.current in equal), 0)
         shown = stack[max(at - fit + 1, 0) :][:fit]
         if more := len(inbox) - sum(map(len, shown)):

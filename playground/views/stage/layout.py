@@ -14,8 +14,8 @@ from playground.views.stage.scene import Deck, Scene
 from playground.views.stage.surface import StageDrawing, Surface
 from playground.views.stage.wires import CardRow, WireLayout, arrange_cards, count_wire_rows
 
-MIN_CARD_ROWS, MAX_CARD_ROWS = 4, 8
-"""The height to which cards shrink to show more messages, and their full height."""
+MIN_CARD_ROWS = 4
+"""The height to which cards shrink to show more messages."""
 
 ROOMY_ROWS = 26
 """The limit from which the wires get the larger of their two usual heights."""
@@ -37,9 +37,9 @@ class StageLayout:
         """`limit` is the most rows that the screen can spare; a whole card has `card_rows`."""
         self._scene, self._columns, self._limit = scene, columns, limit
         if scene.look.detailed:
-            rows = min(card_rows, MAX_CARD_ROWS, limit - 1)
+            rows = min(card_rows, limit - 1)
         else:
-            rows = min(card_rows, MAX_CARD_ROWS, max(limit * 3 // 8, min(limit - 3, 3)))
+            rows = min(card_rows, max(limit * 3 // 8, min(limit - 3, 3)))
         self._decks: list[Deck] = scene.make_decks(shared=False)
         self._cards: CardRow | None = arrange_cards(len(self._decks), columns, max(rows, 1))
         self._fixed = len(scene.partition.sides)  # the top row, and the walls between lines

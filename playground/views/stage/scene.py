@@ -6,6 +6,7 @@ from collections.abc import Callable, Hashable, Iterable, Sequence
 from functools import cached_property
 from typing import NamedTuple, TypeVar
 
+from playground.core import Fire
 from playground.protocol import Pid
 from playground.session.requests import ClientRequest
 from playground.session.state import InFlightMessage
@@ -22,7 +23,7 @@ Deck = tuple[NodeView, ...]
 """The nodes that share a card: one, unless there are too many to draw."""
 
 Send = list[InFlightMessage]
-"""Messages of one kind that a node sent in one step, at most one for each receiver."""
+"""Messages of one kind that a node sent in one step, one for each receiver, with later repeats."""
 
 MAX_MESSAGES = 160
 """The most messages to lay out. Of a longer queue, those around the current one are taken."""
@@ -70,9 +71,12 @@ class Scene:
         self.state, self.selection, self.hues, self.look = selection.state, selection, hues, look
         self.current = selection.flight if look.selecting else None
         """The message that message actions apply to."""
-        self.traced = self.current if selection.node is None else None
+        self.traced = None if selection.node or selection.action else self.current
         """The message whose path is drawn."""
         self.node = selection.node if look.selecting else None
+        action = selection.action if look.selecting else None
+        self.timer = action if isinstance(action, Fire) else None
+        """The timer that `enter` fires."""
         self.partition = partition = partition_of(self.state.world)
         sides = partition.sides
         # Clients that still reach every side stand with the largest one.
@@ -101,6 +105,13 @@ class Scene:
         """Each node's newest pending request, or else its newest."""
         ranked = sorted(self.state.requests, key=lambda request: request.pending)
         return {request.pid: request for request in ranked}
+
+    def pick_stops(self, flights: Iterable[InFlightMessage]) -> list[int]:
+        """Return the keys at which the arrow keys stop: one for each pile of equal messages."""
+        piles = group_by(identify_pile, flights).values()
+        keys = ([flight.key for flight in pile] for pile in piles)
+        here = self.selection.key
+        return [here if here is not None and here in pile else pile[0] for pile in keys]
 
     def make_decks(self, shared: bool) -> list[Deck]:
         """Return the cards in order. If `shared`, nodes whose cards would be equal have one."""
@@ -135,14 +146,26 @@ class Scene:
         return Traffic(sends, folded, len(passable) - len(near))
 
 
+def identify_pile(flight: InFlightMessage) -> Hashable:
+    """Return what repeats of a message have in common. One that the user made stands alone."""
+    return flight.envelope, flight.held, flight.key if flight.origin else None
+
+
 def _group_sends(flights: Iterable[InFlightMessage]) -> list[Send]:
+    """Group messages by send. A repeat, such as a heartbeat, joins the oldest equal message."""
     sends: dict[Hashable, Send] = {}
+    piles: dict[Hashable, Send] = {}
     earlier: dict[Hashable, int] = {}
     for flight in flights:
         envelope = flight.envelope
+        pile = identify_pile(flight)
+        if pile in piles:
+            piles[pile].append(flight)
+            continue
         send = flight.step, envelope.src, type(envelope.message)
         layer = earlier[send, envelope.dst] = earlier.get((send, envelope.dst), 0) + 1
-        sends.setdefault((send, layer), []).append(flight)
+        piles[pile] = sends.setdefault((send, layer), [])
+        piles[pile].append(flight)
     return [*sends.values()]
 
 

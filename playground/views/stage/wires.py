@@ -14,13 +14,14 @@ from typing import NamedTuple
 from playground.session.state import InFlightMessage
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, dim, line, line_width, width
+from playground.views.message_labels import split_label
 from playground.views.selection import Target, is_blocked
 from playground.views.stage.cards import draw_body, draw_header
-from playground.views.stage.chips import ChipMaker, merge_equal, split_label
+from playground.views.stage.chips import ChipMaker, merge_equal, stack_messages
 from playground.views.stage.scene import Deck, Scene, Send, group_by
 from playground.views.stage.surface import Chip, Spot, StageDrawing, Surface
 
-MIN_CARD_COLUMNS, MAX_CARD_COLUMNS = 15, 30
+MIN_CARD_COLUMNS, MAX_CARD_COLUMNS = 15, 56
 
 PADDED_COLUMNS = 17
 """The width from which a card has a blank column on either side."""
@@ -73,6 +74,7 @@ class WireLayout:
         self._drawing = StageDrawing(surface)
         self._maker = ChipMaker(scene)
         self._captions: list[tuple[int, int, Line]] = []  # drawn last, over the selected path
+        self._arrowheads: list[tuple[int, int]] = []
         self._top = 1 + cards.rows  # the row of the arrowheads
         middles = [left + cards.columns // 2 for left in cards.lefts]
         self._x = {view.pid: x for x, deck in zip(middles, decks, strict=True) for view in deck}
@@ -135,7 +137,7 @@ class WireLayout:
         put(1, header.cells, "┌─┐", header.fill)
         for y in range(2, self._top):
             cells, _, timer = body[y - 2] if y - 2 < len(body) else ((), 0, None)
-            picked = timer is not None and timer == scene.selection.timer
+            picked = timer is not None and timer == scene.timer
             put(y, cells, "│ │", "pick" if picked else fill)
             if timer is not None:
                 self._drawing.spots.append(
@@ -199,6 +201,7 @@ class WireLayout:
                 for x in ends:
                     joint = "╰" if x == ends[0] else "╯" if x == ends[-1] else "┴"
                     surface.text(x, wire, joint if x == src else "▲", "wire")
+                    self._arrowheads += [] if x == src else [(x, wire)]
             selected = traced is not None and any(f.key == traced.key for f in send)
             path = wire if selected else path
             senders = {flight.envelope.src for flight in send}
@@ -211,7 +214,8 @@ class WireLayout:
                 if step == 1 and x != src:  # on the wire itself, a chip needs an arrowhead
                     tip = (chip.x - 1, "▸") if src < x else (chip.x + chip.columns, "◂")
                     self._captions.append((tip[0], y, line((tip[1], "key" if selected else "dim"))))
-            self._drawing.grid.append([(x, f.key) for x, each in inboxes.items() for f in each])
+            stops = ((x, self._scene.pick_stops(each)) for x, each in inboxes.items())
+            self._drawing.grid.append([(x, key) for x, keys in stops for key in keys])
         return path
 
     def _find_width(self, x: int, taken: Sequence[int]) -> int:
@@ -242,7 +246,7 @@ class WireLayout:
         inboxes = sorted(group_by(lambda f: self._x[f.envelope.dst], flights).items())
         grid: list[list[tuple[int, Target]]] = []
         for x, inbox in inboxes:
-            stack = [[flight] for flight in inbox] if len(inbox) <= room else merge_equal(inbox)
+            stack = stack_messages(inbox, room)
             fit = len(stack) if len(stack) <= room else max(room - 1, 1)
             at = next((n for n, each in enumerate(stack) if current in each), 0)
             first = max(at - fit + 1, 0)
@@ -253,7 +257,7 @@ class WireLayout:
                 self._captions.append((x, y, line((f" +{more:,} more ", "dim"))))
             grid += [[] for _ in stack[len(grid) :]]
             for row, equal in zip(grid, stack, strict=False):
-                row += [(x, flight.key) for flight in equal]
+                row += [(x, key) for key in self._scene.pick_stops(equal)]
         self._drawing.grid += grid
 
     def _draw_path(self, y: int) -> None:
@@ -269,6 +273,9 @@ class WireLayout:
         if left < right:
             surface.text(left, y, "┗", "focus")
             surface.text(right, y, "┛", "focus")
+        for x, row in self._arrowheads:  # of the messages that the path passes
+            if (x, row) != (dst, y):
+                surface.text(x, row, "▲", "wire")
         for x in self._walls:
             surface.text(x, y, "║", "bad")
         surface.text(dst, self._top, *(("⊘", "bad") if blocked else ("▲", "focus")))

@@ -1,0 +1,107 @@
+"""Whom a stuck goal affects: the requests that stay unanswered if the run goes on as it is.
+
+A goal is about the whole system, so one node that is cut off blocks it while all clients are
+served. The verdict also ignores failure detectors, which report in a live run. So the screen looks
+ahead once more, with the live schedule, before it calls a run stuck.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from typing import NamedTuple
+
+from playground.core import Ask, CannotStep, World
+from playground.core.client_programs import required_inputs
+from playground.core.monitor import Monitor
+from playground.core.ranks import canonical_key
+from playground.protocol import Pid, Property
+from playground.protocol.detector import Oracle
+from playground.session.live import LiveSchedule, SteadyStateDetector
+from playground.session.requests import ClientRequest
+from playground.session.state import State
+from playground.session.transitions import SessionAction, Transition
+from playground.session.verdicts import (
+    LIVE_STEPS,
+    Computation,
+    FairRun,
+    Status,
+    look_ahead,
+    quick_verdicts,
+    release_held,
+    run_schedule,
+)
+from playground.values import replace
+
+STUCK: frozenset[Status] = frozenset({"blocked", "livelock"})
+
+
+class Outlook(NamedTuple):
+    """The verdicts on a state, and what a live run would make of it.
+
+    unanswered  the pending requests that it would never answer
+    detected    the stuck goals that it would reach after reports of a failure detector
+    partial     those that it would reach if the nodes that are cut off did not count
+    """
+
+    words: Mapping[str, Status]
+    unanswered: tuple[ClientRequest, ...] = ()
+    detected: frozenset[str] = frozenset()
+    partial: frozenset[str] = frozenset()
+
+
+def foresee(
+    state: State,
+    properties: tuple[Property, ...],
+    cut_off: Collection[Pid],
+    words: Mapping[str, Status] | None = None,
+) -> Computation[Outlook]:
+    """Compute the outlook from the verdicts `words`, or else from the state alone."""
+    if words is None:
+        words = yield from _predict_verdicts(state, properties)
+    stuck = {name for name, word in words.items() if word in STUCK}
+    if not stuck:
+        return Outlook(words)
+    monitor = Monitor([p for p in properties if p.name in stuck], state.world.rules.observed)
+    steady, reported = SteadyStateDetector(lambda world: canonical_key(world)[0]), False
+
+    def is_settled(now: State) -> bool:
+        return stuck <= set(now.goals) and not any(each.pending for each in now.requests)
+
+    def watch(_: State, action: SessionAction, __: Transition) -> None:
+        nonlocal reported
+        reported |= isinstance(action, Ask) and isinstance(action.input, Oracle)
+
+    live = LiveSchedule(properties, enough=lambda now: is_settled(now) or steady(now))
+    end = yield from run_schedule(live, release_held(state, monitor), monitor, LIVE_STEPS, watch)
+    if end.step - state.step >= LIVE_STEPS:  # as with clocks; a repeated state settles it
+        fair = FairRun(is_settled)
+        end = yield from run_schedule(fair, end, monitor, LIVE_STEPS, None)
+        if fair.period is None:
+            return Outlook(words)
+    waiting = [(each.pid, each.input) for each in end.requests if each.pending]
+    return Outlook(
+        words,
+        tuple(r for r in state.requests if r.pending and (r.pid, r.input) in waiting),
+        frozenset(stuck.intersection(end.goals) if reported else ()),
+        frozenset(_list_reached_without(cut_off, end.world, monitor) if cut_off else ()),
+    )
+
+
+def _list_reached_without(pids: Collection[Pid], world: World, monitor: Monitor) -> list[str]:
+    try:
+        verdicts = monitor.first(replace(world, down=world.down.union(pids)))
+    except CannotStep:  # no run leads to this world, so a goal need not be defined in it
+        return []
+    return [goal.name for goal, holds in verdicts if holds]
+
+
+def _predict_verdicts(
+    state: State, properties: tuple[Property, ...]
+) -> Computation[dict[str, Status]]:
+    """Return the verdicts that need no history, which a live run changes meanwhile."""
+    words = quick_verdicts(state, properties)
+    future = yield from look_ahead(state, properties)
+    if not required_inputs(future.state.world):  # else it only waits for the user
+        open_goals = (p for p in properties if words[p.name] == "open")
+        words |= {p.name: future.goal_status(p, cycle=False) for p in open_goals}
+    return words
