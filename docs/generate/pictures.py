@@ -111,7 +111,7 @@ async def screenshot(picture: Picture) -> str:
             for key in picture.keys:
                 await pilot.press(*(chain(key, ["enter"]) if key.startswith(":") else [key]))
             if isinstance(app.screen, Play):  # else the verdicts would depend on the idle time
-                app.screen.show_verdicts(app.screen.opened.session.verdicts())
+                app.screen.verdicts.finish()
             await pilot.pause()
             svg = app.export_screenshot(title=f"playground {picture.scenario.split('/')[1]}")
     return portable(svg)

@@ -117,7 +117,10 @@ class Challenge(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
 class Exercise(msgspec.Struct, forbid_unknown_fields=True):
     """An action that the screen prompts the user to perform after the script."""
 
-    action: Literal["deliver", "drop", "duplicate", "forge", "crash", "cut", "undo"]
+    action: Literal[
+        "deliver", "drop", "duplicate", "forge", "crash", "cut", "undo",
+        "ask", "run", "heal", "recover",
+    ]  # fmt: skip
     say: Annotated[str, msgspec.Meta(description="narration, in Markdown")]
 
 

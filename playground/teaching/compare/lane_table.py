@@ -3,13 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from functools import lru_cache
 
+from playground.session.outlook import foresee
+from playground.session.session import Session
+from playground.session.state import State
+from playground.session.verdicts import run_to_end
 from playground.teaching.compare.differences import output_facts
 from playground.teaching.compare.lanes import LaneSummary, SideBySide, summarize
 from playground.teaching.compare.verdict_table import Service, tabulate_phases
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
-from playground.views.view import VERDICT_SYMBOLS
+from playground.views.partitions import node_list
+from playground.views.progress import list_cut_off, list_unanswerable, qualify_rows
+from playground.views.view import VERDICT_SYMBOLS, property_rows
 
 Column = list[Line]
 """A heading, and then a cell for each lane."""
@@ -47,9 +54,8 @@ def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:
     ]
     names = [line(("  available, consistent?" if phases else "", "dim"))]
     names += [name_lane(n, name, "▶ " if n == chosen else "  ") for n, name in enumerate(sessions)]
-    outside = [bool(session.outside()) for session in sessions.values()]
     brief, full = (
-        [[*_list_verdicts(*each, named)] for each in zip(views, outside, strict=True)]
+        [[*_list_verdicts(*each, named)] for each in zip(views, sessions.values(), strict=True)]
         for named in (False, True)
     )
     # The phases already tell what clients notice, so the worst news is enough beside them.
@@ -84,20 +90,32 @@ def name_lane(index: int, name: str, mark: str) -> Line:
     return line(*zip((f"{mark}{index + 1} ", make_visible(name)), tags, strict=True))
 
 
-def _list_verdicts(lane: LaneSummary, outside: bool, named: bool) -> Iterator[Cell]:
+def _list_verdicts(lane: LaneSummary, session: Session, named: bool) -> Iterator[Cell]:
     """Yield a lane's verdicts, worst first. With `named`, they name the failed properties."""
     if lane.broken:
         yield f"✗ {(', '.join(map(lane.short_title, lane.broken)) + ': ') * named}violated", "bad"
     for word in ("blocked", "livelock"):
         if goals := [lane.short_title(goal) for goal, verdict in lane.goals if verdict == word]:
-            yield f"{VERDICT_SYMBOLS[word]} {(', '.join(goals) + ': ') * named}{word}", "bad"
-    if outside:
+            text, tag = _qualify_goals(session, session.state)[word]
+            yield f"{VERDICT_SYMBOLS[word]} {(', '.join(goals) + ': ') * named}{text}", tag
+    if session.outside():
         yield "! outside the model" if named else "! assumption", "warn"
     words = {word for _, word in lane.goals}
     if not lane.broken and words <= {"open", "reached"}:
         yield "✓ safe", "good"
         if words:
             yield ("… goals open", "warn") if "open" in words else ("✓ goals reached", "good")
+
+
+@lru_cache(maxsize=16)
+def _qualify_goals(session: Session, state: State) -> dict[str, Cell]:
+    """Return each verdict of a lane with whom it affects, as far as a column has room for that."""
+    words = session.verdicts()
+    outlook = run_to_end(foresee(state, session.properties, list_cut_off(state), words))
+    if waiting := node_list(dict.fromkeys(r.pid for r in list_unanswerable(state, outlook))):
+        return {word: (f"{word} for {waiting}", "bad") for word in words.values()}
+    rows = qualify_rows(property_rows(session, words), state, outlook)
+    return {row.word: row.verdict for row in rows}
 
 
 def _join(facts: Sequence[Cell], between: str) -> Line:

@@ -14,7 +14,6 @@ from playground.protocol import Pid
 from playground.protocol.roles import variables
 from playground.session.session import Session
 from playground.session.state import cost
-from playground.session.verdicts import Status
 from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.text.property_names import literature_ids
 from playground.text.styled_text import line, make_visible, style_prose, width
@@ -27,8 +26,8 @@ from playground.tui.widgets.prose import NarrationPane
 from playground.values import replace
 from playground.views.moments import branch_lines, compare_steps
 from playground.views.node_rows import VariableRow, pane_error
-from playground.views.tree import summary, tree_lines
-from playground.views.view import describe_assumptions, node_view, property_rows
+from playground.views.tree import format_named, summary, tree_lines
+from playground.views.view import PropertyRow, describe_assumptions, node_view
 
 SYMBOL_HELP = (
     ("- {} ()", "no value; an empty set or map; an empty list"),
@@ -173,19 +172,20 @@ def _command_items(rows: Sequence[_Row]) -> list[Item]:
     return items
 
 
-def verdict_page(session: Session, words: dict[str, Status]) -> list[Item]:
+def verdict_page(session: Session, rows: Sequence[PropertyRow]) -> list[Item]:
     """Return the verdict page: properties (violations first), assumptions and the run's cost."""
-    tags = {"holds": "good", "reached": "good", "open": "warn"}
     outside = session.outside()
     items = []
-    for row in sorted(property_rows(session, words), key=lambda row: row.word != "violated"):
-        tag = tags.get(row.word, "bad")
+    for row in sorted(rows, key=lambda row: row.word != "violated"):
+        verdict, tag = row.verdict
         ids = "".join(f" {each}" for each in literature_ids(row.label, row.ids))
         value = f":goto {row.step}" if row.word == "violated" else ""
         head = line(
             (f"{row.sign} {row.word:<9}", tag), (make_visible(row.title), "strong"), (ids, "dim")
         )
         items.append(Item(head, value))
+        if verdict != row.word:
+            items.append(Item(line("    ", (verdict, tag))))
         if row.word == "violated":
             items.append(Item(line("    ", (make_visible(row.why), "bad")), value))
             verdict = f"    {row.blame.clause()}; enter goes to step {row.step}"
@@ -199,6 +199,7 @@ def verdict_page(session: Session, words: dict[str, Status]) -> list[Item]:
     items.append(Item(line(("Messages ", "strong"), f"{spent['total']}: {kinds or 'none'}")))
     delays = f"{spent['delays']} message delays, {spent['stable_writes']} disk writes"
     items.append(Item(line(("Cost ", "strong"), delays)))
+    words = {row.name: row.word for row in rows}
     used = {*words.values(), *(["outside"] if outside else [])}
     used |= {"bivalent"} if "agreement" in words else set()  # the bar shows the valence then
     return [*items, *_glossary_items([term for term in TERMS if term in used])]
@@ -292,7 +293,8 @@ def _variable_items(row: VariableRow, value: object, before: object, names: int)
         )
         for text, new in tree_lines(value, before)
     ]
-    head = replace(row, now=summary(value)) if tree else row
+    named = row.now if value is None else format_named(value)
+    head = replace(row, now=summary(value) if tree else named)
     return [_field_item(head, "■" if row.stable else " ", names), *tree]
 
 

@@ -14,6 +14,7 @@ from playground.text.errors import BadInput
 from playground.text.notation import groups_text, link_text, name_text
 from playground.tui.forms.form import (
     Form,
+    FormField,
     Values,
     choice_field,
     multi_choice_field,
@@ -22,6 +23,7 @@ from playground.tui.forms.form import (
 )
 from playground.values import naturally, text
 
+HEAL_LABEL = "heal all"
 TWO_SIDES_LABEL = "two sides"
 ONE_WAY_LABEL = "one direction"
 
@@ -46,11 +48,10 @@ def fire_form(session: Session, values: Values) -> Form:
 
 
 def crash_form(session: Session, values: Values) -> Form:
-    """Build the form that crashes a node, immediately or in the middle of a step."""
-    up = [p for p in session.world.rules.pids if p not in session.world.down]
-    if not up:
-        raise BadInput("all nodes are already down")
-    pid = choice_field("pid", "node", up, values, steers=True)
+    """Build the form that crashes a node, now or in the middle of a step, or recovers it."""
+    pid = choice_field("pid", "node", session.world.rules.pids, values, steers=True)
+    if pid.value in session.world.down:
+        return _build_recovery(pid, values)
     step = "its last step" if session.just_ran(pid.value) else "its next step"
     hint = f"blank: now; 1: after the first effect of {step}"
     after = text_field("after", "after", values.get("after", ""), hint, _check_optional_integer)
@@ -66,7 +67,10 @@ def recover_form(session: Session, values: Values) -> Form:
     down = [pid for pid in session.world.rules.pids if pid in session.world.down]
     if not down:
         raise BadInput("no node is down")
-    pid = choice_field("pid", "node", down, values)
+    return _build_recovery(choice_field("pid", "node", down, values), values)
+
+
+def _build_recovery(pid: FormField, values: Values) -> Form:
     disk = choice_field("disk", "disk", ["kept", "lost"], values)
 
     def spell(v: Values) -> str:
@@ -76,11 +80,14 @@ def recover_form(session: Session, values: Values) -> Form:
 
 
 def partition_form(session: Session, values: Values) -> Form:
-    """Build the form that partitions the network or cuts one directed link."""
+    """Build the form that partitions the network, cuts one directed link, or heals the cuts."""
     pids = session.world.rules.pids
     if len(pids) < 2:
         raise BadInput("a partition needs at least two nodes")
-    how = choice_field("how", "cut", [TWO_SIDES_LABEL, ONE_WAY_LABEL], values, steers=True)
+    ways = [*([HEAL_LABEL] if session.world.cuts else []), TWO_SIDES_LABEL, ONE_WAY_LABEL]
+    how = choice_field("how", "links" if session.world.cuts else "cut", ways, values, steers=True)
+    if how.value == HEAL_LABEL:
+        return Form("heal the network, or cut more links", (how,), lambda _: "heal")
     if how.value == ONE_WAY_LABEL:
         src = choice_field("src", "from", pids, values)
         dst = choice_field("dst", "to", pids, {"dst": pids[-1], **values})

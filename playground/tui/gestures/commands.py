@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
+from playground.session.schedule import why_not_deliverable
 from playground.session.state import State
 from playground.session.waiting import NothingToDo
 from playground.text import commands as c
@@ -79,8 +80,11 @@ class Commands(Part):
         return None
 
     def _select(self, key: int) -> None:
-        self.play.selection.select(key)
-        self.play.show_selection()
+        """Select a message that the user has just made, unless `enter` could not deliver it."""
+        state = self.play.opened.session.state
+        if key in state.flights and why_not_deliverable(state, state.flights[key]) is None:
+            self.play.selection.select(key)
+            self.play.show_selection()
 
     def _run_long(self, command: c.RunCommand) -> None:
         """Execute a long run behind a progress dialog. Stopping it keeps the steps taken so far."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from playground.core import Ask, Fire
 from playground.protocol import Pid
 from playground.tui.gestures.part import Part
 from playground.tui.lazy import lazy_import
@@ -25,12 +26,14 @@ class FaultGestures(Part):
 
     @property
     def node(self) -> Pid:
-        """The default node: the selected one, the current message's receiver, or the last to
+        """The default node: the selected one, the one that `enter` would run, or the last to
         move.
         """
         selection, session = self.play.selection, self.play.opened.session
         if selection.node is not None:
             return selection.node
+        if isinstance(action := selection.action, Ask | Fire):
+            return action.pid
         if selection.flight is not None:
             return selection.flight.envelope.dst
         last = session.last()
@@ -60,7 +63,11 @@ class FaultGestures(Part):
         self.gestures.dialogs.open_form(faults.fire_form, {"pid": self.node})
 
     def action_crash(self) -> None:
-        self.gestures.dialogs.open_form(faults.crash_form, {"pid": self._victim})
+        """Offer to crash a node or, if the user has selected one that is down, to recover it."""
+        world, pid = self.play.opened.session.world, self._victim
+        if pid in world.down and self.play.selection.node is None:
+            pid = next((each for each in world.rules.pids if each not in world.down), pid)
+        self.gestures.dialogs.open_form(faults.crash_form, {"pid": pid})
 
     def action_recover(self) -> None:
         self.gestures.dialogs.open_form(faults.recover_form, {"pid": self.node})

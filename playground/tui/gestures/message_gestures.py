@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from playground.session.events import StepRecord, spell
 from playground.session.state import InFlightMessage
 from playground.tui.gestures.part import Part
+from playground.tui.keys.offers import explain_refusal
 from playground.tui.lazy import lazy_import
 from playground.views.diagram import StepLog
 
@@ -34,7 +35,18 @@ class MessageGestures(Part):
             self.gestures.commands.act(f"{verb} {flight.name}")
 
     def action_deliver(self) -> None:
-        self._apply_to_messages("deliver")
+        """Deliver the selected message or, if none can arrive, take the step that is due."""
+        selection = self.play.selection
+        state, action, flight = selection.state, selection.action, selection.flight
+        if action is None and flight is None and not selection.is_filtered:
+            self.gestures.auto.explain_idle()
+        elif why := explain_refusal(selection):
+            self.play.show_selection()
+            self.play.notice(why)
+        elif action is not None:
+            self.gestures.commands.act(spell(state, action))
+        else:
+            self._apply_to_messages("deliver")
 
     def action_drop(self) -> None:
         self._apply_to_messages("drop")
@@ -64,9 +76,7 @@ class MessageGestures(Part):
     def use_selection(self) -> None:
         """Deliver the selected message, fire the selected timer, or inspect the selected node."""
         selection = self.play.selection
-        if selection.timer is not None:
-            self.gestures.commands.act(spell(selection.state, selection.timer))
-        elif selection.node is not None:
+        if selection.node is not None and selection.timer is None:
             self.gestures.dialogs.inspect(selection.node)
         else:
             self.action_deliver()

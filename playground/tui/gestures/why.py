@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
 from playground.session.branch import Branch
 from playground.session.history import History
-from playground.session.verdicts import FAILURES, Status
+from playground.session.verdicts import FAILURES
 from playground.text.property_names import short_titles
 from playground.text.styled_text import Cell, line, make_visible
 from playground.tui.gestures.part import Part
 from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import SOLVERS_OFF
+from playground.views.view import PropertyRow
 
 if TYPE_CHECKING:
     from playground import why
@@ -52,8 +53,8 @@ class Why(Part):
         answer = self._answer
         return answer if answer and answer.applies_to(self.play.opened.session.history) else None
 
-    def has_answer(self, verdicts: Mapping[str, Status]) -> bool:
-        failed = self._current is not None or not FAILURES.isdisjoint(verdicts.values())
+    def has_answer(self, rows: Iterable[PropertyRow]) -> bool:
+        failed = self._current is not None or any(r.word in FAILURES and r.is_news for r in rows)
         return failed and self.play.opened.solvers_allowed
 
     def find_mark(self, step: int) -> Cell | None:

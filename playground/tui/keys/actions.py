@@ -11,7 +11,7 @@ from textual.binding import Binding
 
 from playground.tui import host
 from playground.tui.keys.keynames import format_key
-from playground.values import Record, replace
+from playground.values import Record
 
 GROUPS: dict[str, str] = {
     "script": "The script",
@@ -331,28 +331,6 @@ COURSE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("view.help", "help", "question_mark,f1", "help", "List all keys.", 75),
     UserAction("session.quit", "quit", "q,ctrl+q", "quit", "Quit the playground.", 44),
 )  # fmt: skip
-
-
-def prioritise_actions(timing: str, scripted: bool, byzantine: bool = False) -> list[UserAction]:
-    """Return the play actions with footer priorities adapted to the model and the session.
-
-    Ending a round, advancing time and corrupting a node move to the front where they apply.
-    """
-    time_action = {"rounds": "tick", "timed": "advance"}.get(timing)
-    found = []
-    for action in PLAY_ACTIONS:
-        if action.id == time_action:
-            action = replace(action, footer=87)
-        elif action.id == "corrupt" and byzantine:
-            action = replace(action, footer=86 if scripted else 68, label="traitor")
-        elif action.id == "next" and not scripted:
-            action = replace(action, label="step", footer=49)
-        elif action.id == "run" and not scripted:
-            action = replace(action, footer=83)
-        elif action.id == "ask" and not scripted:
-            action = replace(action, footer=78)
-        found.append(action)
-    return found
 
 
 def available_actions(actions: Iterable[UserAction]) -> list[UserAction]:

@@ -11,7 +11,7 @@ from textual.app import ComposeResult
 from playground.text import commands as c
 from playground.text.grammar import COMMAND_WORDS
 from playground.tui.gestures.command_line import make_completer
-from playground.tui.keys.actions import LECTURE_ACTIONS, find_action, key_of
+from playground.tui.keys.actions import LECTURE_ACTIONS, UserAction, find_action, key_of
 from playground.tui.keys.borrowed import LECTURE_EXTRAS, MESSAGE_ACTIONS, action_for
 from playground.tui.screens.lecture_view import LectureView
 from playground.tui.session.leading import publish_run
@@ -38,9 +38,7 @@ class Lecture(LectureView):
     def compose(self) -> ComposeResult:
         yield from super().compose()
         yield from self.command_rows()
-        yield KeyBar(
-            [*self.BORROWED, *(replace(a, footer=62) for a in LECTURE_ACTIONS if a.id == "auto")]
-        )
+        yield KeyBar()
 
     def on_mount(self) -> None:
         self.play.lecture = self
@@ -62,9 +60,21 @@ class Lecture(LectureView):
             self._restart_timer()
 
     def redraw(self) -> None:
-        self.query_one(KeyBar).display = self._shows_keys
+        keys = self.query_one(KeyBar)
+        keys.display = self._shows_keys
+        keys.set_content(self._offer_keys() if self._shows_keys else ())
         super().redraw()
         self._publish()
+
+    def _offer_keys(self) -> list[UserAction]:
+        """Return what the play screen would offer, as far as it works in a lecture."""
+        own = {each.id for each in self.BORROWED}
+        auto = next(each for each in LECTURE_ACTIONS if each.id == "auto")
+        return [
+            replace(auto, label=a.label, footer=a.footer) if a.id == "run" else a
+            for a in self.play.offer_keys()
+            if a.id in own or (a.id == "run" and self.unnarrated)
+        ]
 
     @property
     def _shows_keys(self) -> bool:
@@ -76,6 +86,10 @@ class Lecture(LectureView):
     @property
     def running(self) -> str:
         return self._gestures.auto.running
+
+    @property
+    def moving(self) -> bool:
+        return self._gestures.auto.moving
 
     @property
     def last_command(self) -> str:
@@ -179,7 +193,8 @@ class Lecture(LectureView):
         """
         if action_for(key, self.BORROWED) == "deliver" and key == "enter":
             visible = self.shows_selection and "stage" in self.plan and not self.has_class("-blank")
-            return "deliver" if visible and self.play.selection.flight else ""
+            selection = self.play.selection
+            return "deliver" if visible and (selection.flight or selection.action) else ""
         return super().borrowed_action(key)
 
     def move_selection(self, by: int) -> None:

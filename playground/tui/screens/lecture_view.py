@@ -5,7 +5,6 @@ from __future__ import annotations
 from textual.app import ComposeResult
 from textual.geometry import Region
 
-from playground.session.verdicts import Status, quick_verdicts
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.screens.presenter import Presenter
 from playground.tui.session.idle_verdicts import IdleVerdicts
@@ -23,7 +22,6 @@ from playground.tui.widgets.stage_panes import Plan, StagePanes
 from playground.tui.widgets.tiles import Tiles
 from playground.views.selection import Selection
 from playground.views.stage.captions import describe_step
-from playground.views.view import property_rows
 
 
 class LectureView(Presenter):
@@ -85,16 +83,17 @@ class LectureView(Presenter):
         self.since, panes = since, self.stage_panes
         panes.show_state(since, until)
         panes.diagram.follow(panes.selection.state.step)  # without the steps that were undone
-        self.show_verdicts(quick_verdicts(panes.selection.state, self.opened.session.properties))
-        if until is None and not self.running:
-            self.verdicts.schedule()
-        else:
-            self.verdicts.cancel()
+        self.verdicts.follow(panes.selection.state, self.moving)
+        self.show_verdicts()
 
-    def show_verdicts(self, words: dict[str, Status]) -> None:
-        session = self.opened.session
-        bar = self.query_one(PropertyBar)
-        bar.set_content(property_rows(session, words), session.outside(), complete=True)
+    @property
+    def moving(self) -> bool:
+        """Whether a live run is taking steps."""
+        return bool(self.running)
+
+    def show_verdicts(self) -> None:
+        rows, outside = self.verdicts.list_rows(), self.opened.session.outside()
+        self.query_one(PropertyBar).set_content(rows, outside, True, service=self.verdicts.service)
         self.redraw()  # a violation takes more rows
 
     def redraw(self) -> None:

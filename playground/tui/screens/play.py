@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, ClassVar
 
@@ -11,10 +12,10 @@ from textual.binding import BindingType
 from textual.widget import AwaitMount
 
 from playground.session.oracle import DetectorChecker
-from playground.session.verdicts import Status, quick_verdicts
 from playground.text.styled_text import Cell, Line, line, make_visible
 from playground.tui.gestures.gestures import Gestures
-from playground.tui.keys.actions import PLAY_ACTIONS, make_bindings, prioritise_actions
+from playground.tui.keys.actions import PLAY_ACTIONS, UserAction, make_bindings
+from playground.tui.keys.offers import Situation, offer_actions
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.command_log import CommandLog
 from playground.tui.screens.play_actions import ViewActions
@@ -25,7 +26,6 @@ from playground.tui.screens.play_trace import TracePane
 from playground.tui.screens.quiz import QuizScreen
 from playground.tui.session.idle_verdicts import IdleVerdicts
 from playground.tui.session.narrator import ScriptNarrator
-from playground.tui.session.next_options import describe_next_options
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.tutorial import narrator_for
 from playground.tui.widgets.bars import Buttons, KeyBar, Title
@@ -34,9 +34,8 @@ from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.tui.widgets.stage import Stage
 from playground.tui.widgets.stage_panes import StagePanes
-from playground.values import replace
 from playground.views.stage.captions import describe_step
-from playground.views.view import detector_badges, property_rows, summarize_step
+from playground.views.view import PropertyRow, detector_badges, summarize_step
 
 if TYPE_CHECKING:
     from textual.widgets import Input
@@ -47,9 +46,6 @@ if TYPE_CHECKING:
 else:
     leading = lazy_import("playground.tui.session.leading")
     entry = lazy_import("playground.tui.gestures.command_line")
-
-WHY_PRIORITY = 95
-"""The footer priority of the `why` key while there is something to explain."""
 
 
 class Play(QuizScreen):
@@ -74,18 +70,14 @@ class Play(QuizScreen):
         self.view_actions = ViewActions(self)
         self.verdicts = IdleVerdicts(self, opened, self.show_verdicts)
         self._log = CommandLog(opened, self.panes.log, self.stage_panes.diagram.step_log)
-        self._trace = TracePane(
-            opened, self.panes.effect, self.panes.queue, self.stage_panes.diagram
-        )
-        self._words: dict[str, Status] = {}
+        self._trace = TracePane(opened, self.panes, self.stage_panes)
+        self._rows: Sequence[PropertyRow] = ()
         self._turn = self.narrator.place, self.narrator.open
         self._witness = DetectorChecker(opened.session.history)
         self._typing: AwaitMount | None = None
         self._reserve_rows = lru_cache(1)(lambda *size: reserve_story_rows(self.narrator, *size))
-        model = opened.session.world.rules.model
-        self._keys = prioritise_actions(model.timing, bool(opened.playback), model.byzantine > 0)
         self.stage_panes.diagram.find_mark = self.gestures.why.find_mark
-        self.stage_panes.stage.describe_idle = lambda n: describe_next_options(opened, n)
+        self.stage_panes.stage.describe_idle = self.gestures.auto.why_idle
 
     def __getattr__(self, name: str) -> Any:
         """Look up an `action_` method in the screen's parts."""
@@ -100,7 +92,7 @@ class Play(QuizScreen):
     def compose(self) -> ComposeResult:
         yield Title()
         yield from self.panes.compose()
-        yield KeyBar(self._keys)
+        yield KeyBar()
         yield Prose(id="too-small")
 
     def on_mount(self) -> None:
@@ -164,16 +156,14 @@ class Play(QuizScreen):
         """
         step = self.opened.session.state.step if until is None else until
         self.since = max(step - 1, 0) if since is None else min(since, step)
+        if until is None:
+            self._move_selection()
         if self.lecture is not None:
             self.lecture.sync(self.since, until)
             return
         self.stage_panes.show_state(self.since, until)
-        self._words = quick_verdicts(self.selection.state, self.opened.session.properties)
+        self.verdicts.follow(self.selection.state, self.gestures.auto.moving)
         if until is None:
-            if self.gestures.auto.moving:
-                self.verdicts.cancel()
-            else:
-                self.verdicts.schedule()
             self.gestures.valence.schedule()
         turn = self.narrator.place, self.narrator.open
         if turn != self._turn and (self.narrator.asking or not self.opened.scripted):
@@ -184,6 +174,18 @@ class Play(QuizScreen):
             self.stage_panes.diagram.mark_step(proof)
         if self.opened.place is not None or self.narrator.lectured:
             leading.publish_run(self.opened, self.narrator, self.since)
+
+    def _move_selection(self) -> None:
+        """After an action, select what can happen next. A live run leaves a node selected."""
+        session, selection = self.opened.session, self.selection
+        if selection.state is not session.state:
+            selection.follow(session.state)
+            if not self.gestures.auto.running:
+                selection.select(None)
+        if self.opened.script_is_next:  # the script knows what comes next
+            selection.due = None
+        else:
+            selection.find_due(session.properties, session.seed)
 
     def show_selection(self, pane: str = "") -> None:
         if self.lecture is not None:
@@ -203,12 +205,15 @@ class Play(QuizScreen):
         if not self.panes.size or self.gestures.gone:
             return
         session, details = self.opened.session, self.panes.details
-        rows, outside = property_rows(session, self._words), session.outside()
+        rows = self._rows = self.verdicts.list_rows()
+        outside = session.outside()
         possible = self._witness.classes() if self._witness.needed else None
         # The valence might give away the answer to an open question.
         valence = "" if self.narrator.open else self.gestures.valence.words
         badges = detector_badges(possible) if possible is not None else ()
-        self.panes.verdicts.set_content(rows, outside, details, valence, badges)
+        self.panes.verdicts.set_content(
+            rows, outside, details, valence, badges, self.verdicts.service
+        )
         status: list[Cell] = [(self.gestures.searching.status, "now")]
         status += [summarize_verdicts(rows, outside), (self.gestures.auto.running, "now")]
         place, columns = self.narrator.heading, self.panes.size.width
@@ -220,9 +225,9 @@ class Play(QuizScreen):
     def show_answer(self) -> None:
         self.sync(self.since)
 
-    def show_verdicts(self, words: dict[str, Status]) -> None:
-        if words != self._words:
-            self._words, rows = words, self.panes.verdicts.count()
+    def show_verdicts(self) -> None:
+        if self.verdicts.list_rows() != self._rows:
+            rows = self.panes.verdicts.count()
             self.show_status()
             self._show_focus()
             if rows != self.panes.verdicts.count():
@@ -281,15 +286,25 @@ class Play(QuizScreen):
             return
         if "effect" in self.panes.plan and self.selection.state is self.opened.session.state:
             self._trace.show(self.panes.plan)
-        selected = (self.focused.id or "") if self.focused else ""
-        if selected == "stage" and self.selection.node:
-            selected = "timer" if self.selection.timer else "node"
-        keys, taught = self._keys, self.narrator.taught_actions
-        if taught is not None:
-            keys = [action for action in keys if action.id in taught]
-        elif self.gestures.why.has_answer(self._words):
-            keys = [replace(a, footer=WHY_PRIORITY) if a.id == "why" else a for a in keys]
-        self.query_one(KeyBar).set_content(keys, selected)
+        focus = (self.focused.id or "") if self.focused else ""
+        self.query_one(KeyBar).set_content(self.offer_keys(focus), focus == "queue-filter")
+
+    def offer_keys(self, focus: str = "") -> list[UserAction]:
+        """Return the actions that make sense now, with the pane `focus` focused."""
+        opened, narrator = self.opened, self.narrator
+        in_course = opened.place is not None and not narrator.passed
+        situation = Situation(
+            opened.session,
+            self.selection,
+            focus,
+            script=opened.scripted or narrator.open or narrator.found_more or in_course,
+            challenge=opened.attempt is not None,
+            running=bool(self.gestures.auto.running),
+            failed=self.gestures.why.has_answer((self.lecture or self).verdicts.list_rows()),
+            solvers=opened.solvers_allowed,
+            taught=narrator.taught_actions,
+        )
+        return offer_actions(situation)
 
     def go_to(self, name: str) -> None:
         """Show a pane and give it the focus. If the layout has no room for it, maximise it."""

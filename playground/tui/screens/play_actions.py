@@ -210,7 +210,7 @@ class ViewActions:
         self.play.gestures.dialogs.help()
 
     def action_properties(self) -> None:
-        words = self.play.opened.session.verdicts()
-        self.play.show_verdicts(words)
-        page = pages.verdict_page(self.play.opened.session, words)
+        verdicts = (self.play.lecture or self.play).verdicts
+        verdicts.finish()
+        page = pages.verdict_page(self.play.opened.session, verdicts.list_rows())
         self.play.gestures.dialogs.open_page("verdicts", page)

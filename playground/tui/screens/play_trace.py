@@ -4,20 +4,18 @@ from __future__ import annotations
 
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.keys.actions import key_of
-from playground.tui.session.next_options import list_next_options
+from playground.tui.screens.play_layout import PlayLayout
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.lines import FRAME_COLUMNS
-from playground.tui.widgets.prose import Prose
-from playground.tui.widgets.queue import Queue
-from playground.tui.widgets.spacetime import SpaceTime
-from playground.tui.widgets.stage_panes import Plan
+from playground.tui.widgets.stage_panes import Plan, StagePanes
 from playground.views.preview import preview, preview_lines
 from playground.views.view import describe_origin
 
 
 class TracePane:
-    def __init__(self, opened: OpenSession, pane: Prose, queue: Queue, diagram: SpaceTime) -> None:
-        self._opened, self._pane, self._queue, self._diagram = opened, pane, queue, diagram
+    def __init__(self, opened: OpenSession, layout: PlayLayout, panes: StagePanes) -> None:
+        self._opened, self._pane, self._queue = opened, layout.effect, layout.queue
+        self._diagram, self._stage = panes.diagram, panes.stage
         self._shown: object = None
 
     def show(self, plan: Plan) -> None:
@@ -26,18 +24,17 @@ class TracePane:
         step, flight = diagram.step if diagram.has_focus else 0, selection.flight
         columns = plan["effect"].width - FRAME_COLUMNS
         row_columns = plan["queue"].width - FRAME_COLUMNS if "queue" in plan else 0
-        shown = selection.state, flight, step, diagram.size_of_row, columns, row_columns
+        action = selection.action
+        shown = selection.state, flight, action, step, diagram.size_of_row, columns, row_columns
         if shown == self._shown:
             return
         self._shown = shown
         if step:
             self._put(*diagram.describe(columns), f"{key_of('code')} shows all")
-        elif flight is None:
-            filtered = "No message matches the filter; esc clears it."
-            nothing = line(
-                (filtered if selection.state.flights else "Nothing is in flight.", "dim")
-            )
-            self._put("preview", [nothing, *list_next_options(self._opened)])
+        elif flight is None and selection.state.flights:
+            self._put("preview", [line(("No message matches the filter; esc clears it.", "dim"))])
+        elif flight is None or action:
+            self._put("preview", self._stage.describe(columns))
         else:
             found = preview(self._opened.session, flight)
             lines = preview_lines(found, columns, self._queue.truncated_text(row_columns))

@@ -15,7 +15,7 @@ from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
 from playground.tui.dialogs.pages import help_page
 from playground.tui.dialogs.pick_screen import HelpScreen
-from playground.tui.keys.actions import LECTURE_ACTIONS, UserAction, make_bindings
+from playground.tui.keys.actions import LECTURE_ACTIONS, UserAction, key_of, make_bindings
 from playground.tui.keys.borrowed import action_for
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.command_screen import CommandScreen
@@ -75,7 +75,9 @@ class Presenter(PacedScreen, CommandScreen):
     def show_heading(self, title: str, place: str, noted: str) -> int:
         """Show the heading and the notes, and return the number of remaining rows."""
         remark = self.running or ("▶ auto" if self._auto else "")
-        self.query_one(Heading).show_title(make_visible(title), place, remark)
+        # A follower's screen borrows no keys, and has no lecture to leave.
+        leave = key_of("leave", LECTURE_ACTIONS) if self.BORROWED else ""
+        self.query_one(Heading).show_title(make_visible(title), place, remark, leave)
         self.set_class(self._notes, "-notes")
         noted = noted or (self.place.part.notes if self.place is not None else "")
         notes, pane = (

@@ -9,9 +9,12 @@ from time import perf_counter
 from textual.screen import Screen
 from textual.timer import Timer
 
+from playground.session.outlook import STUCK, Outlook, foresee
 from playground.session.state import State
-from playground.session.verdicts import Computation, Status
+from playground.session.verdicts import Computation, quick_verdicts, run_to_end
 from playground.tui.session.open_session import OpenSession
+from playground.views.progress import describe_service, list_cut_off, qualify_rows
+from playground.views.view import PropertyRow, property_rows
 
 IDLE_SECONDS = 0.15
 """The idle time in seconds before slow verdicts are computed."""
@@ -21,43 +24,76 @@ SLICE_SECONDS, PAUSE_SECONDS = 0.005, 0.002
 
 
 class IdleVerdicts:
-    """Computes the verdicts for a screen's current state and passes them to `show`."""
+    """Holds the verdicts on the state that a screen shows, and calls `show` when it has more."""
 
-    def __init__(
-        self, screen: Screen[None], opened: OpenSession, show: Callable[[dict[str, Status]], None]
-    ) -> None:
-        self._screen = screen
-        self._opened = opened
-        self._show = show
+    def __init__(self, screen: Screen[None], opened: OpenSession, show: Callable[[], None]) -> None:
+        self._screen, self._session, self._show = screen, opened.session, show
         self._timer: Timer | None = None
+        self._state = opened.session.state
+        self._outlook = Outlook({})
+        self._situation: object = None
+        self.service = ""
+        """Which side of a partition is served."""
 
-    def schedule(self) -> None:
-        """Schedule the verdicts for the next idle period."""
+    def list_rows(self) -> list[PropertyRow]:
+        words = quick_verdicts(self._state, self._session.properties)
+        words |= {n: w for n, w in self._outlook.words.items() if w in STUCK and words[n] == "open"}
+        return qualify_rows(property_rows(self._session, words), self._state, self._outlook)
+
+    def follow(self, state: State, moving: bool = False) -> None:
+        """Take a state, and look ahead from it in the next idle period.
+
+        A `moving` run is never idle. It keeps an outlook until a fault, a request or a goal
+        changes, and needs none while all nodes are up and connected.
+        """
+        session, world = self._session, state.world
+        pending = [(each.pid, each.input) for each in state.requests if each.pending]
+        situation = world.down, world.cuts, state.asks, pending, set(state.goals)
+        same = situation == self._situation and (moving or state is self._state)
+        self._state, self._situation, self.service = state, situation, describe_service(state)
+        faulty = bool(world.down or world.cuts)
+        if same and moving and faulty and (self._timer or self._outlook.words):
+            return
         self.cancel()
-        session = self._opened.session
-        goals = {p.name for p in session.properties if p.kind == "eventually"}
-        broken = {b.property for b in session.state.broken}
-        if goals - set(session.state.goals) - broken:
-            slowly = partial(self._compute, session.state, session.judging())
-            self._timer = self._screen.set_timer(IDLE_SECONDS, slowly)
+        self._outlook = self._outlook if same and faulty else Outlook({})
+        if state is session.state and "open" in quick_verdicts(state, session.properties).values():
+            if not moving:
+                self._start(IDLE_SECONDS, self._judge(), state)
+            elif faulty:
+                self._start(
+                    IDLE_SECONDS, foresee(state, session.properties, list_cut_off(state)), None
+                )
+
+    def finish(self) -> None:
+        """Compute the verdicts on the current state at once."""
+        self.cancel()
+        self._state, self._outlook = self._session.state, run_to_end(self._judge())
+        self._show()
 
     def cancel(self) -> None:
         if self._timer is not None:
             self._timer.stop()
             self._timer = None
 
-    def _compute(self, state: State, slowly: Computation[dict[str, Status]]) -> None:
-        """Compute for one time slice, and schedule the next unless the state has changed."""
+    def _judge(self) -> Computation[Outlook]:
+        words = yield from self._session.judging()
+        state, properties = self._session.state, self._session.properties
+        return (yield from foresee(state, properties, list_cut_off(state), words))
+
+    def _start(self, delay: float, work: Computation[Outlook], state: State | None) -> None:
+        self._timer = self._screen.set_timer(delay, partial(self._compute, work, state))
+
+    def _compute(self, work: Computation[Outlook], state: State | None) -> None:
+        """Compute for one time slice and schedule the next, unless the session has left `state`."""
         self._timer = None
         until = perf_counter() + SLICE_SECONDS
-        while self._opened.session.state is state:
+        while state is None or self._session.state is state:
             try:
-                next(slowly)
+                next(work)
             except StopIteration as stop:
-                self._show(stop.value)
+                self._outlook = stop.value
+                self._show()
                 return
             if perf_counter() > until:
-                self._timer = self._screen.set_timer(
-                    PAUSE_SECONDS, partial(self._compute, state, slowly)
-                )
+                self._start(PAUSE_SECONDS, work, state)
                 return

@@ -189,6 +189,12 @@ class OpenSession:
         """Whether the script has any steps left."""
         return self.playback is not None and self.playback.done < self.playback.total
 
+    @property
+    def script_is_next(self) -> bool:
+        """Whether the script has steps left, and it alone has led to the current state."""
+        script = self.playback
+        return self.scripted and script is not None and script.left is None and not script.passed
+
     @cached_property
     def attempt(self) -> attempts.Attempt | None:
         """The attempt at a challenge, if this session plays one or continues a saved attempt."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from itertools import accumulate
 from typing import TYPE_CHECKING, ClassVar
 
 from textual import events
@@ -30,7 +31,6 @@ from playground.tui.lazy import lazy_import
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import Prose
-from playground.values import replace
 
 if TYPE_CHECKING:
     from playground.views import view
@@ -47,6 +47,9 @@ SEPARATOR = "   "
 """The gap between two hints."""
 
 GAP: Cell = ("  ", "")
+
+Hint = tuple[str, str, str]
+"""A key, its label and its action."""
 
 
 def fit_terminal(screen: Screen[None], size: Size) -> None:
@@ -154,15 +157,13 @@ class Buttons(Bar):
 
 
 class Hints(Buttons):
-    """A dialog's key hints, each (key, label, action). The last ones are dropped if they do not
-    fit.
-    """
+    """A dialog's key hints. The last ones are dropped if they do not fit."""
 
-    def __init__(self, *hints: tuple[str, str, str]) -> None:
+    def __init__(self, *hints: Hint) -> None:
         super().__init__(id="hints")
         self._hints = hints
 
-    def set_content(self, *hints: tuple[str, str, str]) -> None:
+    def set_content(self, *hints: Hint) -> None:
         """Replace the hints."""
         if hints != self._hints:
             self._hints = hints
@@ -173,30 +174,17 @@ class Hints(Buttons):
         """The width needed to show all hints."""
         return sum(width(f"{key} {label}{SEPARATOR}") for key, label, _ in self._hints)
 
+    def list_hints(self, columns: int) -> Sequence[Hint]:
+        ends = accumulate(width(f"{key} {label}{SEPARATOR}") for key, label, _ in self._hints)
+        return self._hints[: sum(end <= columns + len(SEPARATOR) for end in ends)]
+
     def draw(self, columns: int) -> Sequence[Line]:
-        buttons: list[tuple[Sequence[Cell], str]] = []
-        used = 0
-        for key, label, action in self._hints:
-            used += width(f"{key} {label}")
-            if used > columns:
-                break
-            buttons.append((((key, "key"), (f" {label}", "dim")), action))
-            used += len(SEPARATOR)
-        return [self.row(buttons, SEPARATOR, indent=0)]
-
-
-ENTER_LABELS = {
-    "queue": ("deliver", "deliver"),
-    "node": ("inspect", "focused.use"),
-    "timer": ("fire", "focused.use"),
-    "diagram": ("go there", "focused.travel"),
-}
-"""The label and the action of enter in each pane, and on a node or a timer."""
+        return [self.row([*map(_draw_hint, self.list_hints(columns))], SEPARATOR, indent=0)]
 
 
 TYPING_HINTS = (
-    (("enter", "keep the filter"), "focused.keep"),
-    (("esc", "clear the filter"), "focused.close"),
+    ("enter", "keep the filter", "focused.keep"),
+    ("esc", "clear the filter", "focused.close"),
 )
 """The keys that work while a filter is being typed; all others are text."""
 
@@ -204,29 +192,29 @@ TYPING_HINTS = (
 class KeyBar(Buttons):
     """The footer, with as many of the most important keys as fit."""
 
-    def __init__(self, actions: Sequence[UserAction]) -> None:
+    def __init__(self, actions: Sequence[UserAction] = ()) -> None:
         super().__init__(id="keys")
         self._actions = available_actions(actions)
         self._typing = False
 
-    def set_content(self, actions: Sequence[UserAction], selected: str) -> None:
-        """Offer these actions, and label enter for the `selected` pane, node or timer."""
-        label, action = ENTER_LABELS.get(selected, ENTER_LABELS["queue"])
-        actions = [
-            replace(a, label=label, id=action) if a.key == "enter" and a.group == "message" else a
-            for a in available_actions(actions)
-        ]
-        if (actions, selected == "queue-filter") != (self._actions, self._typing):
-            self._actions, self._typing = actions, selected == "queue-filter"
+    def set_content(self, actions: Sequence[UserAction], typing: bool = False) -> None:
+        """Offer these actions or, while the user is `typing` a filter, the keys that end that."""
+        actions = available_actions(actions)
+        if (actions, typing) != (self._actions, self._typing):
+            self._actions, self._typing = actions, typing
             self.redraw()
 
+    def list_hints(self, columns: int) -> Sequence[Hint]:
+        shown = select_footer_actions(self._actions, columns + 1)  # the last needs no gap after it
+        return TYPING_HINTS if self._typing else [(a.key, a.label, a.id) for a in shown]
+
     def draw(self, columns: int) -> Sequence[Line]:
-        shown = select_footer_actions(
-            self._actions, columns + 1
-        )  # the last key needs no gap after it
-        parts = TYPING_HINTS if self._typing else [((a.key, a.label), a.id) for a in shown]
-        buttons = [(((key, "key"), (f" {label}", "dim")), action) for (key, label), action in parts]
-        return [self.row(buttons, "  ")]
+        return [self.row([*map(_draw_hint, self.list_hints(columns))], "  ")]
+
+
+def _draw_hint(hint: Hint) -> tuple[Sequence[Cell], str]:
+    key, label, action = hint
+    return ((key, "key"), (f" {label}", "dim")), action
 
 
 def select_footer_actions(actions: Sequence[UserAction], columns: int) -> list[UserAction]:
@@ -253,6 +241,8 @@ class PropertyBar(Bar):
         self._outside: Sequence[str] = ()
         self._valence, self._complete = "", False
         self._badges: Line = ()
+        self._service = ""
+        self._content: object = None
 
     def set_content(
         self,
@@ -261,11 +251,15 @@ class PropertyBar(Bar):
         complete: bool = False,
         valence: str = "",
         badges: Line = (),
+        service: str = "",
     ) -> None:
-        """Show verdicts, broken assumptions, the valence, and a failure detector's classes."""
-        content = rows, outside, complete, valence, badges
-        if content != (self._rows, self._outside, self._complete, self._valence, self._badges):
-            self._rows, self._outside, self._complete, self._valence, self._badges = content
+        """Show verdicts, broken assumptions, the valence, a failure detector's classes, and which
+        side of a partition is served.
+        """
+        self._rows, self._outside, self._complete = rows, outside, complete
+        self._valence, self._badges, self._service = valence, badges, service
+        if (content := (rows, outside, complete, valence, badges, service)) != self._content:
+            self._content = content
             self.redraw()
 
     def redraw(self) -> None:
@@ -288,7 +282,8 @@ class PropertyBar(Bar):
             verdicts = (cell for each in self._draw_verdicts(columns - 1) for cell in (*each, GAP))
             none = (" this protocol declares no properties", "dim")
             lines = [clip_line(line(" ", *verdicts) if self._rows else line(none), columns)]
-        trouble = [] if self._complete and not self.violated else self._list_stuck_goals()
+        trouble = self._list_stuck_goals() if self.violated or not self._complete else []
+        trouble += [(f" {make_visible(self._service)} ", "warn")] if self._service else []
         explained = self.violated and not self.violated[0].blame.bug  # it names what was broken
         if self._outside and not explained:
             broken = make_visible(", ".join(self._outside))
@@ -299,8 +294,15 @@ class PropertyBar(Bar):
         return lines
 
     def _list_stuck_goals(self) -> list[Cell]:
-        stuck = (row for row in self._rows if row.word in ("blocked", "livelock"))
-        return [(f" {row.sign} {make_visible(row.caption)}: {row.word} ", "bad") for row in stuck]
+        """Name the stuck goals. Those with the same verdict share it."""
+        goals: dict[tuple[str, Cell], list[str]] = {}
+        for row in self._rows:
+            if row.word in ("blocked", "livelock") and row.is_news:
+                goals.setdefault((row.sign, row.verdict), []).append(make_visible(row.caption))
+        return [
+            (f" {sign} {', '.join(names)}: {text} ", tag)
+            for (sign, (text, tag)), names in goals.items()
+        ]
 
     def on_click(self, event: events.Click) -> None:
         event.stop()
@@ -336,9 +338,10 @@ class PropertyBar(Bar):
         """Render the verdict bar without violations: goals, then safety properties that fit."""
         goals = [r for r in self._rows if r.goal]
         safe = [r for r in self._rows if not r.goal]
-        right = self._right_cells(goals, words=True)
-        if _width(right) + len(f"✓ {len(safe)} properties hold") * bool(safe) > columns:
-            right = self._right_cells(goals, words=False)
+        for words in ([r.verdict[0] for r in goals], [r.word for r in goals], [""] * len(goals)):
+            right = self._right_cells(goals, words)
+            if _width(right) + len(f"✓ {len(safe)} properties hold") * bool(safe) <= columns:
+                break
         used = _width(right)
         left: list[Line] = []
         for index, row in enumerate(safe):
@@ -353,13 +356,12 @@ class PropertyBar(Bar):
             left.append((("✓ ", "good"), (make_visible(row.caption), "")))
         return [*left, *right]
 
-    def _right_cells(self, goals: Iterable[PropertyRow], words: bool) -> list[Line]:
-        """Return the goals, with or without their verdict `words`, and the valence."""
-        tags = {"reached": "good", "livelock": "bad", "blocked": "bad", "open": "warn"}
+    def _right_cells(self, goals: Iterable[PropertyRow], words: Iterable[str]) -> list[Line]:
+        """Return the goals, each with its verdict in `words`, and the valence."""
         right: list[Line] = []
-        for row in goals:
-            tag, title = tags.get(row.word, ""), make_visible(row.caption)
-            named = [(f"{title}: ", ""), (row.word, tag)] if words else [(title, "")]
+        for row, word in zip(goals, words, strict=True):
+            tag, title = row.verdict[1], make_visible(row.caption)
+            named = [(f"{title}: ", ""), (word, tag)] if word else [(title, "")]
             right.append(((f"{row.sign} ", tag), *named))
         if self._valence:
             right.append(((make_visible(self._valence), "strong"),))

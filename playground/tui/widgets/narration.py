@@ -67,6 +67,8 @@ class Narration(Lines, can_focus=False):
 class Heading(Title):
     """The title and the position in the script, kept small to leave space for the narration."""
 
-    def show_title(self, title: str, place: str, remark: str = "") -> None:
+    def show_title(self, title: str, place: str, remark: str = "", leave: str = "") -> None:
+        """`leave` is the key that leaves the lecture."""
         right = line((f"{remark} · " if remark else "", "now"), (f"{place} ", "strong"))
+        right += line((f"  {leave}", "key"), (" leave ", "dim")) if leave else ()
         self.set_content(line((f" {title}", "strong")), right)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from typing import ClassVar
 
 from textual import events
@@ -14,7 +14,7 @@ from textual.timer import Timer
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.state import State
-from playground.text.styled_text import Line, line_width
+from playground.text.styled_text import Line, line_width, make_visible, style_prose, wrap
 from playground.tui.widgets.ascii_filter import AsciiFilter
 from playground.tui.widgets.lines import Lines
 from playground.views.hues import Hues
@@ -59,8 +59,8 @@ class Stage(Lines):
         super().__init__(id="stage")
         self._session, self._hues, self.selection = session, hues, selection
         self.look = Look()
-        self.describe_idle: Callable[[int], Sequence[Line]] = lambda _: [NOTHING_IN_FLIGHT]
-        """Returns the caption for a width while nothing is selected."""
+        self.describe_idle: Callable[[], str] = str
+        """Returns what the nodes are waiting for, while there is nothing to select."""
         self._cache = NodeViews()
         self.views = self._cache.of(session.state, session.state)
         self._card_rows = 0  # it never shrinks, so that nothing jumps
@@ -142,18 +142,23 @@ class Stage(Lines):
             self._layout = None
             self.redraw()
 
+    def describe(self, columns: int) -> list[Line]:
+        """Say what is selected and what `enter` would do, or else how the run can continue."""
+        arrows = "←↑↓→" if self.can_focus else "↑↓"  # in a lecture, left and right take steps
+        lines = describe_selection(self._session, self.selection, columns, arrows, self.look.asking)
+        if lines or not (why := self.describe_idle()):
+            return lines or [NOTHING_IN_FLIGHT]
+        return wrap(style_prose(f"Nothing is in flight; {make_visible(why)}."), columns)
+
     def _draw_caption(self, columns: int) -> list[Line]:
         if not self._caption_rows:
             return []
-        arrows = "←↑↓→" if self.can_focus else "↑↓"  # in a lecture, left and right take steps
-        lines = describe_selection(
-            self._session, self.selection, columns - 2, arrows, self.look.asking
-        )
+        selected = self.selection.action or self.selection.target is not None
         surface = Surface(columns, CAPTION_ROWS, self._plain_look)
-        for y, cells in enumerate([*(lines or self.describe_idle(columns - 2)), (), ()]):
+        for y, cells in enumerate([*self.describe(columns - 2), (), ()]):
             blank = " " * (columns - 1 - line_width(cells))
             cells = (" ", ""), *self._hues.paint(cells), (blank, "")
-            surface.put(0, y, cells, "target" if lines else "card")
+            surface.put(0, y, cells, "target" if selected else "card")
         return surface.lines()
 
     # ---- motion

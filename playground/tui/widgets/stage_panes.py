@@ -24,8 +24,11 @@ Plan = dict[str, Region]
 MIN_PICTURE_ROWS, MIN_DIAGRAM_ROWS = 6, 6
 """The heights below which an abridged picture and the diagram are left out."""
 
-LANE_COLUMNS, DIAGRAM_MARGINS = 9, 11
+LANE_COLUMNS, DIAGRAM_MARGINS = 7, 11
 """The columns that the diagram needs for each node, and for its frame and step numbers."""
+
+SPARE_WIRE_ROWS = 4
+"""The most rows that the wires give up, while they need none of them, to keep the diagram."""
 
 COLUMN_STEP = 12
 """The picture's width beside the diagram is a multiple of this, so that it rarely changes."""
@@ -116,10 +119,15 @@ def share_rows(
         picture_rows = rows - needs.wired if rows - needs.wired >= MIN_PICTURE_ROWS else 0
     lower = max(rows - needs.usual, picture_rows)
     split = -(-(picture_columns + FRAME_COLUMNS) // COLUMN_STEP) * COLUMN_STEP
-    beside = picture_rows and area.width - split >= diagram_columns and lower >= MIN_DIAGRAM_ROWS
-    below = lower - picture_rows >= MIN_DIAGRAM_ROWS
-    if not (beside or below):
-        lower = picture_rows
+    # Rather than leave rows or columns blank, the diagram takes closer lanes or the wires' rows.
+    if area.width - split < diagram_columns:
+        split = picture_columns + FRAME_COLUMNS
+    beside = picture_rows and area.width - split >= diagram_columns
+    needed = max(picture_rows, MIN_DIAGRAM_ROWS) if beside else picture_rows + MIN_DIAGRAM_ROWS
+    if needed <= max(lower, rows - max(needs.wired, needs.usual - SPARE_WIRE_ROWS)):
+        lower = max(lower, needed)
+    else:
+        lower, beside = picture_rows, False
     if not lower:
         rows, gap = rows + gap, 0
     stage, rest = area.split_horizontal(rows - lower)

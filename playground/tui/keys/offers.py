@@ -1,0 +1,158 @@
+"""Decides which keys the footer offers, from the state of the run and the selection.
+
+A key is offered only if it would do something. Its priority says which keys a narrow footer keeps:
+first the way forward, then the way back from a fault, then the faults.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from playground.core import Ask, Elapse, Fire, why_undeliverable
+from playground.core.enabled import why_link_full
+from playground.protocol import Input
+from playground.session.schedule import why_not_deliverable
+from playground.session.session import Session
+from playground.session.transitions import is_choice
+from playground.text.styled_text import format_short, make_visible
+from playground.tui.keys.actions import PLAY_ACTIONS, UserAction, key_of
+from playground.values import replace
+from playground.views.selection import Selection
+
+FREE_PLAY_PRIORITIES = {
+    "run": 92, "drop": 89, "crash": 88, "cut": 87, "ask": 86, "undo": 84, "forge": 83,
+    "duplicate": 82, "details": 81,
+}  # fmt: skip
+"""The priorities that differ without a script, which otherwise brings the requests and faults."""
+
+SITUATION_PRIORITIES = {"why": 96, "heal": 95, "recover": 94, "again": 85}
+"""The priorities of the keys that only a failure, a fault or the end of the run brings up."""
+
+MESSAGE_KEYS = ("drop", "duplicate", "hold", "edit")
+
+
+class Situation(NamedTuple):
+    """What the footer depends on.
+
+    focus     the id of the focused pane
+    script    whether a script, a question, a course or a search result can be continued
+    challenge whether the user is solving a challenge
+    failed    whether there is a failure to explain
+    solvers   whether searches are allowed
+    taught    the only actions to offer, in a tutorial
+    """
+
+    session: Session
+    selection: Selection
+    focus: str = ""
+    script: bool = False
+    challenge: bool = False
+    running: bool = False
+    failed: bool = False
+    solvers: bool = True
+    taught: frozenset[str] | None = None
+
+
+def offer_actions(situation: Situation) -> list[UserAction]:
+    """Return the actions that make sense, with their labels and priorities for this situation."""
+    model, taught = situation.selection.state.world.rules.model, situation.taught
+    free = situation.running or not (situation.script or situation.challenge)
+    priorities = SITUATION_PRIORITIES | (FREE_PLAY_PRIORITIES if free else {})
+    if model.byzantine:
+        priorities["corrupt"] = 85 if free else 86
+    priorities |= {"tick": 60, "advance": 60, "faster": 47, "slower": 46}
+    if taught is not None:
+        priorities |= dict.fromkeys(taught, 99)
+    labels = {"corrupt": "traitor", "run": "pause" if situation.running else "run"}
+    possible, offers = _find_possible(situation), []
+    for action in PLAY_ACTIONS:
+        if not possible.get(action.id, True) or (taught is not None and action.id not in taught):
+            continue
+        label, id = labels.get(action.id, action.label), action.id
+        if id == "deliver":
+            label, id = name_enter(situation.selection, situation.focus)
+        footer = priorities.get(action.id, action.footer)
+        offers += [replace(action, id=id, label=label, footer=footer)] if label and footer else []
+    return offers
+
+
+def _find_possible(situation: Situation) -> dict[str, bool]:
+    """Return whether each action would do something. Those that are not listed always do."""
+    session, selection, running = situation.session, situation.selection, situation.running
+    state, flight = selection.state, selection.flight
+    world, timing = state.world, state.world.rules.model.timing
+    up = [world.nodes[pid] for pid in world.rules.pids if pid not in world.down]
+    # In a live run the selected message changes too fast to act on.
+    message = flight is not None and not (running or selection.node or selection.action)
+    moves = selection.due is not None or any(
+        why_not_deliverable(state, state.flights[key]) is None for key in selection.passable
+    )
+    return {
+        **dict.fromkeys(MESSAGE_KEYS, message),
+        **dict.fromkeys(("step", "until"), moves and not running),
+        **dict.fromkeys(("faster", "slower"), running),
+        "next": situation.script and not running,
+        "deliver": not running or selection.node is not None,
+        "filter": bool(state.flights),
+        "replay": state.numbers > 0,
+        "ask": any(issubclass(event, Input) for node in up for event in node.handlers),
+        "fire": bool(world.timers),
+        "crash": bool(up),
+        "recover": bool(world.down),
+        "cut": len(world.nodes) > 1 and not world.cuts,
+        "heal": bool(world.cuts),
+        "run": moves or running,
+        "finish": moves or bool(world.cuts),
+        "tick": timing == "rounds" and not running,
+        "advance": timing == "timed" and not running,
+        "search": situation.solvers,
+        "show": situation.solvers and bool(session.protocol.showpieces),
+        "why": situation.failed,
+        "undo": state.step > 0,
+        "redo": session.history.branch.tip > state.step,
+        "again": state.step > 0 and not (moves or situation.script or world.cuts or world.down),
+        "picture": bool(session.protocol.pictures),
+        "app.following": situation.taught is not None,
+    }
+
+
+def name_enter(selection: Selection, focus: str = "") -> tuple[str, str]:
+    """Return the label and the action of `enter`. The label is "" if the key would do nothing."""
+    action = selection.action
+    if focus == "diagram":
+        return "go there", "focused.travel"
+    if selection.node and action is None:
+        return "inspect", "focused.use"
+    if explain_refusal(selection):
+        return "", "deliver"
+    if action is None:
+        return "deliver" if selection.flight else "", "deliver"
+    if isinstance(action, Fire):
+        return "choose" if is_choice(action) else "fire", "deliver"
+    if isinstance(action, Ask):
+        return "submit", "deliver"
+    return "advance" if isinstance(action, Elapse) else "next round", "deliver"
+
+
+def explain_refusal(selection: Selection) -> str:
+    """Say why `enter` cannot deliver or fire what is selected, and which key helps; or ""."""
+    world, action, flight = selection.state.world, selection.action, selection.flight
+    if isinstance(action, Fire) and not is_choice(action):
+        name = f"{type(action.timer.bare).__name__} at {action.pid}"
+        if world.time is not None and not world.time.is_due(action.pid, action.timer):
+            due = format_short(world.time.due[action.pid, action.timer])
+            return f"{name} is not due until {due}. {key_of('advance')} advances time."
+        full = world.rules.model.capacity and why_link_full(world, action)
+        return make_visible(f"{name} cannot fire: {full}.") if full else ""
+    if action is not None or flight is None or selection.marks:
+        return ""
+    src, dst = flight.envelope.src, flight.envelope.dst
+    subject = f"{type(flight.envelope.message).__name__} from {src} cannot reach {dst}"
+    if flight.held:
+        return f"{subject}: it is held. {key_of('hold')} releases it."
+    if dst in world.down:
+        return f"{subject}, which is down. {key_of('recover')} recovers it."
+    if (src, dst) in world.cuts:
+        return f"{subject} across the partition. {key_of('heal')} heals it."
+    why = why_undeliverable(world, flight.envelope)
+    return make_visible(f"{subject}: {why}.") if why else ""
