@@ -122,6 +122,8 @@ class Exercise(msgspec.Struct, forbid_unknown_fields=True):
         "ask", "run", "heal", "recover",
     ]  # fmt: skip
     say: Annotated[str, msgspec.Meta(description="narration, in Markdown")]
+    node: Annotated[str, msgspec.Meta(description="the node at which its form starts")] = ""
+    input: Annotated[str, msgspec.Meta(description="the request at which its form starts")] = ""
 
 
 class Scenario(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):

@@ -44,9 +44,11 @@ class Dialogs(Part):
         """Open a form, with `look` previewing its effect. A live run waits while it is open."""
         session = self.play.opened.session
         make, submit = partial(maker, session), self.gestures.commands.execute
+        narrator = self.play.narrator
+        values = (values or {}) | narrator.form_values
         try:
             screen = form_screen.FormScreen(
-                make, submit, values or {}, look, self._used, self.play.narrator.exercise
+                make, submit, values, look, self._used, narrator.exercise
             )
         except BadInput as error:
             self.play.notice(error.sentence)

@@ -39,7 +39,7 @@ class Situation(NamedTuple):
     challenge whether the user is solving a challenge
     failed    whether there is a failure to explain
     solvers   whether searches are allowed
-    taught    the only actions to offer, in a tutorial
+    taught    the only actions to offer, in a tutorial, most relevant first
     """
 
     session: Session
@@ -50,7 +50,7 @@ class Situation(NamedTuple):
     running: bool = False
     failed: bool = False
     solvers: bool = True
-    taught: frozenset[str] | None = None
+    taught: tuple[str, ...] | None = None
 
 
 def offer_actions(situation: Situation) -> list[UserAction]:
@@ -62,7 +62,7 @@ def offer_actions(situation: Situation) -> list[UserAction]:
         priorities["corrupt"] = 85 if free else 86
     priorities |= {"tick": 60, "advance": 60, "faster": 47, "slower": 46}
     if taught is not None:
-        priorities |= dict.fromkeys(taught, 99)
+        priorities |= {id: 100 - taught.index(id) for id in taught}
     labels = {"corrupt": "traitor", "run": "pause" if situation.running else "run"}
     possible, offers = _find_possible(situation), []
     for action in PLAY_ACTIONS:

@@ -256,9 +256,14 @@ class ScriptNarrator(Questions):
         return []
 
     @property
-    def taught_actions(self) -> frozenset[str] | None:
-        """The ids of the actions that a tutorial has introduced so far; None outside a tutorial."""
+    def taught_actions(self) -> tuple[str, ...] | None:
+        """The actions that a tutorial has introduced, most relevant first; None outside one."""
         return None
+
+    @property
+    def form_values(self) -> dict[str, str]:
+        """The values with which a tutorial's exercise starts a form."""
+        return {}
 
     @property
     def asking(self) -> bool:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from playground.catalog.scenario import Exercise
 from playground.session.playback.playback import Playback
 from playground.session.schedule import why_not_deliverable
+from playground.text.commands import RunCommand
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
 from playground.tui.keys.actions import key_of
@@ -32,6 +33,10 @@ INSTRUCTIONS = {
     "crash": "crash a node",
     "cut": "partition the network",
     "undo": "undo the last step",
+    "ask": "submit a request",
+    "run": "run the protocol",
+    "heal": "heal the partition",
+    "recover": "recover the node",
 }
 
 
@@ -100,12 +105,19 @@ class TutorialNarrator(ScriptNarrator):
         return f"exercise {self._completed + 1} of {len(self._exercises)}"
 
     @property
-    def taught_actions(self) -> frozenset[str] | None:
+    def taught_actions(self) -> tuple[str, ...] | None:
         if not self._active:
             return None
         closing = ("menu",) if self._waiting else ("app.following", "details", "help", "menu")
         shown = self._exercises[: self._completed + 1]
-        return frozenset((*(exercise.action for exercise in shown), *closing))
+        newest = [exercise.action for exercise in shown[::-1]]
+        return (*newest, *closing) if self._waiting else (*closing, *newest)
+
+    @property
+    def form_values(self) -> dict[str, str]:
+        waiting = self._waiting if self._active else None
+        given = {"pid": waiting.node, "input": waiting.input} if waiting else {}
+        return {key: value for key, value in given.items() if value}
 
     @property
     def hint(self) -> str:
@@ -140,8 +152,19 @@ class TutorialNarrator(ScriptNarrator):
         )
         if action in ("deliver", "drop", "duplicate") and next(messages, None) is None:
             return _key_prompt("return", f"reset the run: there is no message to {action}")
+        if action == "heal" and not state.world.cuts:
+            return _key_prompt("cut", f"{INSTRUCTIONS['cut']} again: there is nothing to heal")
+        if action == "recover" and not state.world.down:
+            return _key_prompt("crash", f"{INSTRUCTIONS['crash']} again: no node is down")
+        if action == "run" and self._is_idle:
+            return _key_prompt("return", "reset the run: nothing can happen in this one")
         back = f" ({key_of('undo')} undoes your detour)" * (self._strayed and action != "undo")
         return _key_prompt(action, INSTRUCTIONS[action] + back)
+
+    @property
+    def _is_idle(self) -> bool:
+        session = self._opened.session
+        return session.schedule(RunCommand("live", 1)).next(session.state) is None
 
     @cached_property
     def _closing_lines(self) -> list[Line]:

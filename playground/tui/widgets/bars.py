@@ -144,6 +144,10 @@ class Buttons(Bar):
             at += size + len(between)
         return tuple(cells[:-1] if buttons else cells)
 
+    def list_hints(self, columns: int) -> Sequence[Hint]:
+        """Return the keys that the bar names in this width."""
+        return ()
+
     def places(self) -> list[tuple[Region, str]]:
         """Return the screen region and the action of each button; none if the bar is hidden."""
         x, y, _, height = self.region

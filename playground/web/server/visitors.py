@@ -24,7 +24,7 @@ MAX_FOLDERS = 500
 MAX_DOWNLOADS = 50
 """Files that may wait for their download."""
 
-RELAYED_KINDS = ("place", "copy", "link")
+RELAYED_KINDS = ("place", "keys", "copy", "link")
 
 
 class Visitors:

@@ -21,7 +21,9 @@ function visitorToken() {
 }
 
 function setUpVisitor() {
-  shell.addToolbar(shell.appButtons((...message) => socket?.send(JSON.stringify(message))));
+  const send = (...message) => socket?.send(JSON.stringify(message));
+  shell.addToolbar(shell.appButtons(send));
+  shell.addTouchKeys(send);
   terminal.dataset.fontSize = shell.fontSize();
   return { visitor: visitorToken(), ...shell.arrival(), ...(history.state && { resumed: 1 }) };
 }
@@ -61,6 +63,7 @@ function reconnect() {
 
 const handlers = {
   place: shell.rememberPlace,
+  keys: shell.showKeys,
   copy: shell.copy,
   link: shell.copyLink,
   deliver_file_start: (key) => shell.download(`download/${key}`),

@@ -33,6 +33,31 @@ export function appButtons(send) {
   };
 }
 
+let sendKey;
+
+/** On a touch screen, reserves room below the terminal for the app's keys. Call it before sizing. */
+export function addTouchKeys(send) {
+  if (!matchMedia("(pointer: coarse)").matches) return;
+  sendKey = (action) => send("action", `key ${action}`);
+  document.body.classList.add("touch");
+  document.body.append(element("div", { id: "keys" }));
+}
+
+/** Shows the keys that the app offers, each [key, label, action]. A button under a finger stays. */
+export function showKeys(keys) {
+  if (!sendKey) return;
+  const bar = $("keys");
+  const old = new Map([...bar.children].map((button) => [button.value, button]));
+  const buttons = keys.map(([key, label, value]) => {
+    const button = old.get(value) ?? element("button", { value, onclick: () => sendKey(value) });
+    old.delete(value);
+    if (button.textContent !== key + label) button.replaceChildren(element("kbd", {}, key), label);
+    return button;
+  });
+  old.forEach((button) => button.remove());
+  buttons.forEach((button, at) => bar.children[at] === button || bar.insertBefore(button, bar.children[at] ?? null));
+}
+
 export function warn(sentence) {
   Object.assign($("warning"), { textContent: sentence, title: sentence });
 }
@@ -54,7 +79,7 @@ export function keepBrowserKeys() {
   // The terminal would report the movement to the app, and any input clears its selection.
   keepIf("mousemove", (event) => !event.buttons && hasSelection());
   $("terminal").addEventListener("contextmenu", (event) => event.shiftKey || event.preventDefault());
-  addEventListener("mouseup", (event) => event.target.closest?.("dialog, #cover") || focusTerminal());
+  addEventListener("mouseup", (event) => event.target.closest?.("dialog, #cover, #keys") || focusTerminal());
 }
 
 // ---- links and reloads

@@ -98,6 +98,7 @@ async function start() {
     ...shell.appButtons(send),
     "Open file…": ["Open a scenario from this computer", acceptUploads(send)],
   });
+  shell.addTouchKeys(send);
   shell.keepBrowserKeys();
   const [downloads, terminal] = await Promise.all([downloadPython(), openTerminal()]);
   shell.showProgress("Starting Python…", 0.65);
@@ -129,6 +130,7 @@ async function start() {
     },
     place: (now) => ((place = now), remember()),
     store: (changes) => (withStorage(() => storage.store(changes)), place && remember()),
+    keys: shell.showKeys,
     copy: shell.copy,
     link: shell.copyLink,
     download: ({ name, text }) => shell.download(URL.createObjectURL(new Blob([text])), name),

@@ -20,6 +20,7 @@ from playground.tui import host as hosts
 from playground.tui.app import Playground
 from playground.tui.lazy import lazy_import
 from playground.tui.textual_internals import unhandled_exception
+from playground.tui.widgets.bars import Hint
 from playground.web import links
 from playground.web.links import Link
 from playground.web.visitor.driver import FromPage, PageDriver
@@ -27,6 +28,7 @@ from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.locating import link_to_run, link_to_screens, link_to_start
 from playground.web.visitor.opening import FirstScreen, open_link
 from playground.web.visitor.page import Page
+from playground.web.visitor.touch import KEY_PREFIX, list_touch_keys, press_touch_key
 
 if TYPE_CHECKING:
     from playground.tui.screens import play, presenter
@@ -55,6 +57,7 @@ class VisitorApp(Playground):
         super().__init__(self._initial.session, config, first=self._initial.screen)
         self.driver_class = partial(PageDriver, page)  # type: ignore[assignment]
         self._place: dict[str, str] = {}
+        self._keys: list[Hint] = []
         self._start: tuple[object, Link] = None, Link()  # a session, and the link to its start
 
     def on_mount(self) -> None:
@@ -76,6 +79,9 @@ class VisitorApp(Playground):
         if self.screen_stack and (place := self._current_place()) != self._place:
             self._place = place
             self._page.send("place", place)
+        if self.screen_stack and (keys := list_touch_keys(self.screen)) != self._keys:
+            self._keys = keys
+            self._page.send("keys", keys)
 
     def _current_place(self) -> dict[str, str]:
         """Return what a reload opens, and the shorter link that the address bar shows."""
@@ -105,6 +111,8 @@ class VisitorApp(Playground):
     async def on_from_page(self, event: FromPage) -> None:
         if event.kind == "upload":
             self._upload(event.value["name"], b64decode(event.value["base64"]))
+        elif event.value.startswith(KEY_PREFIX):
+            press_touch_key(self.screen, event.value.removeprefix(KEY_PREFIX))
         elif self.screen.is_modal:
             self.notify("close this dialog first, with esc", markup=False)
         elif event.value == "link":

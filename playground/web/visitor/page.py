@@ -1,7 +1,7 @@
 """The connection to the page that shows the app.
 
 Both sides send `[kind, value]`.  The page sends stdin, resize, action and upload; the
-app sends output, place, copy, link, download and ended.
+app sends output, place, keys, copy, link, download and ended.
 """
 
 from __future__ import annotations

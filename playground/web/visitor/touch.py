@@ -1,0 +1,32 @@
+"""The keys that a screen offers, for the buttons that a page shows on a touch screen."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from textual.screen import Screen
+
+from playground.tui.keys.actions import LECTURE_ACTIONS
+from playground.tui.widgets.bars import Buttons, Hint
+
+KEY_PREFIX = "key "
+"""Marks the page's message for a button; the action follows."""
+
+COLUMNS = 120
+"""The buttons are those of a footer this wide, since they may take several rows."""
+
+LECTURE_KEYS = ("forward", "back", "leave")
+"""The actions that a lecture's footer leaves to the presenter's remote."""
+
+
+def list_touch_keys(screen: Screen[Any]) -> list[Hint]:
+    lecture = hasattr(screen, "action_leave")
+    keys = [(a.key, a.label, a.id) for a in LECTURE_ACTIONS if lecture and a.id in LECTURE_KEYS]
+    bars = (bar for bar in screen.query(Buttons) if bar.display)
+    return keys + [hint for bar in bars for hint in bar.list_hints(COLUMNS) if hint[2]]
+
+
+def press_touch_key(screen: Screen[Any], action: str) -> None:
+    """Run an action as a click on the footer would, if the screen still offers it."""
+    if any(action == offered for _, _, offered in list_touch_keys(screen)):
+        screen.post_message(Buttons.Pressed(action))
