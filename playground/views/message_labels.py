@@ -61,6 +61,7 @@ def fit_content(message: Event, columns: int, others: Sequence[Parts] = ()) -> C
         return Content(SEPARATOR.join(parts))
     others = [other for other in others if other != parts]
     payloads = {getattr(message, name) for name in PAYLOAD_FIELDS if name in message.names()}
+    payloads = {each for each in payloads if isinstance(each, str) and not each.isdigit()}
     values = {p: [w for w in p.split() if _VALUE.fullmatch(w) or w in payloads] for p in parts}
     kept: dict[str, str] = {}
 

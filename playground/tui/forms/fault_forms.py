@@ -8,6 +8,7 @@ from playground.core import Fire
 from playground.core.choices import pending_options
 from playground.session.events import spell
 from playground.session.playback.conditions import example_conditions, read
+from playground.session.schedule import enabled_timers
 from playground.session.session import Session
 from playground.text.commands import RecoverCommand
 from playground.text.errors import BadInput
@@ -34,16 +35,19 @@ def fire_form(session: Session, values: Values) -> Form:
     """Build the form that fires a timer or, if a node must choose, picks one of its options."""
     choosing = pending_options(session.world)
     verb, title = ("choose", "choose for a node") if choosing else ("fire", "fire a timer")
+    enabled = enabled_timers(session.state)
     timers = choosing or naturally(session.world.timers)
     if not timers:
         raise BadInput("no timer is set")
     lines = {}
     for pid, timer in timers:
         command = spell(session.state, Fire(pid, timer))
-        lines[command.removeprefix(f"{verb} ")] = pid
-    own = [line for line, pid in lines.items() if pid == values.get("pid")]
-    start = {"timer": own[0]} if own else {}
-    field = choice_field("timer", "timer", list(lines), {**start, **values})
+        lines[command.removeprefix(f"{verb} ")] = pid, timer
+    # It starts at a timer that can fire, and if possible at one of the selected node.
+    first = max(
+        lines, key=lambda line: (lines[line] in enabled, lines[line][0] == values.get("pid"))
+    )
+    field = choice_field("timer", "timer", list(lines), {"timer": first, **values})
     return Form(title, (field,), lambda v: f"{verb} {v.get('timer', '')}")
 
 

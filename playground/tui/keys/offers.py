@@ -11,7 +11,8 @@ from typing import NamedTuple
 from playground.core import Ask, Elapse, Fire, why_undeliverable
 from playground.core.enabled import why_link_full
 from playground.protocol import Input
-from playground.session.schedule import why_not_deliverable
+from playground.protocol.detector import Oracle
+from playground.session.schedule import enabled_timers, why_not_deliverable
 from playground.session.session import Session
 from playground.session.transitions import is_choice
 from playground.text.styled_text import format_short, make_visible
@@ -87,24 +88,27 @@ def _find_possible(situation: Situation) -> dict[str, bool]:
     moves = selection.due is not None or any(
         why_not_deliverable(state, state.flights[key]) is None for key in selection.passable
     )
+    takes_inputs = any(issubclass(event, Input) for node in up for event in node.handlers)
+    is_report = isinstance(selection.due, Ask) and isinstance(selection.due.input, Oracle)
     return {
         **dict.fromkeys(MESSAGE_KEYS, message),
-        **dict.fromkeys(("step", "until"), moves and not running),
+        # The fair schedule, unlike the live one, leaves the failure detector to the user.
+        **dict.fromkeys(("step", "until"), moves and not (running or is_report)),
         **dict.fromkeys(("faster", "slower"), running),
         "next": situation.script and not running,
         "deliver": not running or selection.node is not None,
         "filter": bool(state.flights),
         "replay": state.numbers > 0,
-        "ask": any(issubclass(event, Input) for node in up for event in node.handlers),
-        "fire": bool(world.timers),
+        "ask": takes_inputs and not world.choosing,
+        "fire": bool(world.choosing or enabled_timers(state)),
         "crash": bool(up),
         "recover": bool(world.down),
         "cut": len(world.nodes) > 1 and not world.cuts,
         "heal": bool(world.cuts),
         "run": moves or running,
         "finish": moves or bool(world.cuts),
-        "tick": timing == "rounds" and not running,
-        "advance": timing == "timed" and not running,
+        "tick": timing == "rounds" and not (running or world.choosing),
+        "advance": timing == "timed" and not (running or world.choosing),
         "search": situation.solvers,
         "show": situation.solvers and bool(session.protocol.showpieces),
         "why": situation.failed,
