@@ -48,6 +48,9 @@ WANTED, EVEN, BACK, FIRST = 2.5, 1.3, 2.0, 1.5
 screen to an empty app's.
 """
 
+SHEET = 5.0
+"""The target ratio of the time until the forging sheet is drawn to that of a step key."""
+
 STARTS = 41
 """The number of start-ups to time."""
 
@@ -277,9 +280,31 @@ def autoplay() -> None:
           f"{1000 * STOPPED:.0f} wanted")  # fmt: skip
 
 
+def forging() -> None:
+    """Compare the time until Raft's forging sheet is drawn, and is filled in, with a step key."""
+    took: dict[str, list[float]] = {"first": [], "drawn": [], "filled": [], "step": []}
+    for _ in range(5):
+        with terminal("-m", "playground", "raft") as screen:
+            screen.shows(b"help")
+            screen.settle(1.5)
+            for n in range(8):
+                pressed = perf_counter() - screen.began
+                screen.send(b"f")
+                took["drawn" if n else "first"].append(1000 * (screen.shows(b"Fields") - pressed))
+                took["filled"].append(1000 * (screen.settle(1) - screen.began - pressed))
+                screen.send(b"\x1b")
+                screen.settle(0.5)
+                screen.press(b"s")
+            took["step"] += screen.took
+    step = median(took.pop("step"))
+    told = ", ".join(f"{k} {median(v):.0f} ms ({median(v) / step:.1f})" for k, v in took.items())
+    print(f"forging sheet: {told}; a step key {step:.0f} ms; {SHEET:.0f} steps wanted until drawn")
+
+
 def main() -> None:
     starts()
     autoplay()
+    forging()
     keys()
 
 
@@ -287,6 +312,8 @@ if __name__ == "__main__":
     match sys.argv[1:]:
         case ["bare"]:
             bare()
+        case ["forging"]:
+            forging()
         case ["raft", flights, events]:
             play_raft(int(flights), int(events))
         case _:

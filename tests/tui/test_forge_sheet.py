@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import pytest
 
+from playground.search.attacks.rows import Draft
 from playground.tui.dialogs.forge_sheet import ForgeSheet
-from tests.tui.driver import Driver, on_screen, playing
+from playground.tui.widgets.forge_lists import AttackList
+from playground.values import replace
+from tests.tui.driver import DUEL, Driver, on_screen, playing
 
 MOST_KEYS = 5
 
@@ -97,6 +100,7 @@ async def test_the_sheet_leaves_the_top_of_any_screen_free() -> None:
             await d.pilot.pause()
             sheet = d.app.screen.query_one("#sheet").region
             assert sheet.bottom == rows and sheet.y >= min(rows // 2, rows - 13)
+            assert "Dueling leaders" in d.text()
             assert all(text in d.text() for text in ("✗ Violates", ":forge ", "enter send"))
 
 
@@ -122,3 +126,51 @@ async def test_a_message_without_fields_is_not_edited() -> None:
     async with playing("commit/two_phase_commit") as d:
         await d.press("e")
         assert d.where == "Play" and "Prepare has no fields" in d.notices()
+
+
+@pytest.mark.parametrize("key", "ef")
+@on_screen
+async def test_typing_a_field_changes_only_that_field(key: str) -> None:
+    async with playing() as d:
+        await d.press("space")
+        real = d.play.selection.flight
+        await d.press(key, "tab", "end", "Z", "enter")
+        forged = d.session.state.in_flight()[-1].envelope
+        assert real and forged.message == replace(real.envelope.message, value="Z")
+        assert (forged.src, forged.dst) == (real.envelope.src, real.envelope.dst)
+
+
+@on_screen
+async def test_the_fields_of_a_chosen_attack_can_be_edited() -> None:
+    async with playing() as d:
+        await d.press("space", "e")
+        assert " was " not in d.pane("parts")
+        await click(d, "Claim a later round")
+        await d.press("tab", "end", "Z", "enter")
+        command = str(d.session.transcript[-1][0])
+        assert " n=" in command and command.endswith(" value=Z")
+
+
+@pytest.fixture
+def stalled(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Keep the search in the background from starting, as if the keys had come first."""
+
+    async def stall(_: ForgeSheet) -> None: ...
+
+    monkeypatch.setattr(ForgeSheet, "_search_in_background", stall)
+
+
+@pytest.mark.usefixtures("stalled")
+@pytest.mark.parametrize("name", ["replication/raft", DUEL])
+@on_screen
+async def test_the_sheet_is_drawn_and_takes_keys_before_any_attack_is_tried(name: str) -> None:
+    async with playing(name) as d:
+        await d.press("f")
+        assert "searching…" in d.text() and "Fields" in d.text()
+        await d.press("escape", "f", "tab")
+        assert "searching…" in d.text() and ":forge " in d.text()
+        await d.press("escape", "f", "down")
+        assert "2 of " in d.pane("attacks")
+        best = d.app.screen.query_one(AttackList).attacks[0].draft
+        await d.press("escape", "f", "enter")
+        assert Draft.of(d.session.state.in_flight()[-1].envelope) == best

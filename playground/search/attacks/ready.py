@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import partial
-from itertools import chain, islice
+from itertools import chain, islice, tee
 from typing import Any, NamedTuple
 
 from playground.catalog.program_names import is_program
@@ -22,6 +22,7 @@ from playground.search.attacks.variants import (
     interleave,
     readdress,
 )
+from playground.session.long_run import LongTask, Slices
 from playground.session.transitions import advance
 from playground.text.elision import elide_line
 from playground.text.english import add_full_stop
@@ -113,7 +114,12 @@ def find_failed_check(forger: Forger, attack: Attack) -> str:
 
 
 def find_attacks(forger: Forger, like: Envelope | None) -> list[Attack]:
-    """Return attacks, the most telling first, and after them some that are impossible.
+    """Return the result of `search_attacks` at once."""
+    return LongTask("attacks", MAX_TRIALS, search_attacks(forger, like)).finish() or []
+
+
+def search_attacks(forger: Forger, like: Envelope | None) -> Slices[list[Attack]]:
+    """Find attacks, the most telling first, and after them some that are impossible.
 
     They are variants of the selected message `like` and, unless that is being edited, of a message
     of each kind. A program gets none, since its deliveries can't be tried.
@@ -134,14 +140,15 @@ def find_attacks(forger: Forger, like: Envelope | None) -> list[Attack]:
         derived = islice(derive_variants(forger, draft), trials // 4)
         moved = () if forger.flight else readdress(forger, draft)
         changed = (v for v in chain(declared.items(), derived) if _differs(forger, v[1], like))
-        own = _try_all(forger, chain(changed, moved))
+        own = yield from _try_all(forger, chain(changed, moved))
     bases = () if forger.flight else _find_bases(forger)
-    fakes = list(islice(interleave([_fake(forger, e, named) for e in bases]), trials - len(own)))
-    tried = own + _try_all(forger, fakes)
+    variants = interleave([_fake(forger, e, named) for e in bases])
+    fakes, again = tee(islice(variants, trials - len(own)))
+    tried = own + (yield from _try_all(forger, fakes))
     is_over = state.world.rules.model.timing == "rounds" and not state.flights
     if is_over and all(attack.outcome in usual for attack in tried):
-        later = ((f"Next round: {name}", replace(d, next_round=True)) for name, d in fakes)
-        tried = own + [attack for attack in _try_all(forger, later) if attack.trial]
+        later = ((f"Next round: {name}", replace(d, next_round=True)) for name, d in again)
+        tried = own + [attack for attack in (yield from _try_all(forger, later)) if attack.trial]
     selected = {attack.draft for attack in own}
     effective = [attack for attack in tried if attack.outcome not in usual]
     effective.sort(key=lambda attack: _rank(forger, attack, selected, named), reverse=True)
@@ -155,13 +162,14 @@ def find_attacks(forger: Forger, like: Envelope | None) -> list[Attack]:
     return [*found, *idle[:spare], *islice(grey.values(), MAX_IMPOSSIBLE)]
 
 
-def _try_all(forger: Forger, variants: Iterable[Variant]) -> list[Attack]:
+def _try_all(forger: Forger, variants: Iterable[Variant]) -> Slices[list[Attack]]:
     """Try each variant once, and leave out those that only duplicate a message in flight."""
-    names: dict[Draft, str] = {}
+    tried: dict[Draft, Attack] = {}
     for name, draft in variants:
-        names.setdefault(draft, name)
-    tried = (try_attack(forger, name, draft) for draft, name in names.items())
-    return [attack for attack in tried if not (attack.trial and _is_duplicate(attack.trial))]
+        if draft not in tried:
+            tried[draft] = try_attack(forger, name, draft)
+            yield len(tried)
+    return [each for each in tried.values() if not (each.trial and _is_duplicate(each.trial))]
 
 
 def _differs(forger: Forger, draft: Draft, original: Envelope) -> bool:

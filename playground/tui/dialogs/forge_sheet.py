@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Callable
 from typing import ClassVar
 
@@ -12,8 +13,9 @@ from textual.containers import Horizontal, Vertical
 
 from playground.catalog.program_names import is_program
 from playground.core import Envelope
+from playground.protocol import Message
 from playground.search.attacks.forger import Forger
-from playground.search.attacks.ready import describe_draft, find_attacks, try_attack
+from playground.search.attacks.ready import Attack, describe_draft, search_attacks, try_attack
 from playground.search.attacks.rows import Draft
 from playground.session.session import Session
 from playground.session.state import InFlightMessage
@@ -31,9 +33,12 @@ OUTCOME_ROWS = 2
 
 
 class ForgeSheet(Modal[None]):
-    """Forges a message similar to `like`, or edits `flight`. The last attack is the user's own."""
+    """Forges a message similar to `like`, or edits `flight`. The last attack is the user's own.
 
-    CSS_PATH = "forge_sheet.tcss"
+    The other attacks are tried after the sheet has been drawn. The best is then highlighted, but
+    the fields keep the real message until the user chooses an attack.
+    """
+
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("enter", "submit", "send", show=False),
         Binding("escape", "dismiss", "cancel", show=False),
@@ -51,15 +56,14 @@ class ForgeSheet(Modal[None]):
         super().__init__()
         self._forger = forger = Forger(session, flight)
         self._submit = submit
-        own = Draft.of(like) if like else forger.start()
-        found = find_attacks(forger, like) if ready_made else []
-        found.append(try_attack(forger, BY_HAND_LABEL, own))
-        self.attacks = AttackList(forger, found)
-        self.parts = PartList(forger, own, compare=like is not None)
-        self.attacks.display = len(found) > 1
-        none = "no ready-made attack has an effect now" if len(found) == 1 else ""
-        none = "" if is_program(session.protocol.name) else none
-        self._remark = none if ready_made else "no ready-made attacks in a challenge"
+        self._like = like and Draft.of(like)
+        self.attacks, self.parts = AttackList(forger, self._finish), PartList(forger, self._like)
+        self.attacks.display = offered = ready_made and not is_program(session.protocol.name)
+        self._search = search_attacks(forger, like) if offered else None
+        self._has_chosen = not offered  # an attack, or to edit the fields
+        self._remark = "" if ready_made else "no ready-made attacks in a challenge"
+        if not any(issubclass(kind, Message) for kind in session.protocol.events.values()):
+            forger.start()  # raises BadInput, unless a layer has sent some
 
     def compose(self) -> ComposeResult:
         with Vertical(id="sheet"):
@@ -71,8 +75,60 @@ class ForgeSheet(Modal[None]):
     def on_mount(self) -> None:
         self.hues = getattr(self.app.screen_stack[-2], "hues", None)  # from the screen below
         self.query_one("#outcome").can_focus = False
-        self.parts.load(self.attacks.chosen.draft)
+        if self._like or not self._search:
+            self._begin()
         (self.attacks if self.attacks.display else self.parts).focus()
+        self.call_after_refresh(self.run_worker, self._search_in_background)
+
+    def _begin(self) -> None:
+        """Show the real message. If none is selected, finding one takes a short run."""
+        if not self.attacks.attacks:
+            own = self._like or self._forger.start()
+            self.attacks.insert([try_attack(self._forger, BY_HAND_LABEL, own)], 0)
+            self.parts.load(own)
+
+    async def _search_in_background(self) -> None:
+        """Let keys be handled between two trials. A browser has no threads."""
+        while self._search and self.is_current:
+            self._try_next()
+            await asyncio.sleep(0)
+
+    def _finish(self) -> None:
+        """Complete the list, so that a key typed ahead acts on the attacks as any other does."""
+        while self._search:
+            self._try_next()
+
+    def _try_next(self) -> None:
+        self._begin()
+        try:
+            next(self._search or iter(()))
+        except StopIteration as end:
+            self._offer(end.value, "no ready-made attack has an effect now")
+        except BadInput as error:
+            self._offer([], error.sentence)
+
+    def _offer(self, found: list[Attack], otherwise: str) -> None:
+        self._search = None
+        self.attacks.is_complete = True
+        self.attacks.insert(found, len(found) if self._has_chosen else 0)
+        if not found:
+            self._remark, self.attacks.display = otherwise, False
+            self.parts.focus()
+        self._show_outcome()
+
+    @property
+    def _draft(self) -> Draft:
+        """What `enter` sends."""
+        return self.parts.draft if self._has_chosen else self.attacks.chosen.draft
+
+    @on(events.DescendantFocus)
+    def _start_by_hand(self) -> None:
+        if self.parts.has_focus and not self._has_chosen:
+            self._has_chosen = True
+            self._begin()
+            self.attacks.place(self.attacks.count() - 1)
+            self.attacks.fit_to_size()
+        self._show_outcome()
 
     @on(PartList.Edited)
     def _keep_edit(self) -> None:
@@ -83,15 +139,21 @@ class ForgeSheet(Modal[None]):
 
     @on(Lines.Moved)
     def _follow_cursor(self, event: Lines.Moved) -> None:
-        if event.control is self.attacks:
-            self.parts.load(self.attacks.chosen.draft)
+        if event.control is self.attacks and not self._search:  # mounting also posts this
+            self._choose()
         self._show_outcome()
 
+    def _choose(self) -> None:
+        self._has_chosen = True
+        self.parts.load(self.attacks.chosen.draft)
+
     @on(events.Resize)
-    @on(events.DescendantFocus)
     def _show_outcome(self, _: object = None, problem: str = "") -> None:
         """Show what each receiver would do, the command, and the keys that apply."""
-        forger, draft, columns = self._forger, self.parts.draft, self.size.width - 2
+        if not self.attacks.attacks:
+            self.query_one(SplitBar).set_content(line((" Forge", "title")), ())
+            return
+        forger, draft, columns = self._forger, self._draft, self.size.width - 2
         src, dsts = forger.endpoints(draft)
         verb = f"Edit {forger.flight.name}" if forger.flight else "Forge"
         title = line((f" {verb} {draft.kind.__name__}", "title"), f"   {src} → {', '.join(dsts)}")
@@ -127,18 +189,21 @@ class ForgeSheet(Modal[None]):
         await self.run_action(event.action)
 
     @on(Lines.Chosen, "#attacks")
-    def _send_on_double_click(self, event: Lines.Chosen) -> None:
+    def _handle_click(self, event: Lines.Chosen) -> None:
         event.stop()
+        self._choose()  # a click on the highlighted attack does not move the cursor
         if event.chain > 1:
             self.action_submit()
 
     def action_submit(self) -> None:
+        if not self._has_chosen:
+            self._finish()
         if self.parts.has_focus and self.parts.row.tree is None:
             self.parts.action_turn(1)
         elif not self.parts.problem:
             try:
-                lines = self._forger.spell(self.parts.draft).splitlines()
-                self._forger.send(self.parts.draft)  # so that no round starts in vain
+                lines = self._forger.spell(self._draft).splitlines()
+                self._forger.send(self._draft)  # so that no round starts in vain
                 wrong = next(filter(None, map(self._submit, lines)), "")
             except BadInput as error:
                 wrong = error.sentence

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from textual import events
 from textual.message import Message
@@ -22,9 +22,22 @@ class AttackList(CursorLines):
 
     HEADED = True
 
-    def __init__(self, forger: Forger, attacks: list[Attack]) -> None:
+    def __init__(self, forger: Forger, finish: Callable[[], None]) -> None:
+        """`finish` completes the search for attacks, which most keys need."""
         super().__init__(id="attacks")
-        self._forger, self.attacks = forger, attacks
+        self._forger, self._finish = forger, finish
+        self.attacks: list[Attack] = []
+        self.is_complete = False
+
+    def insert(self, found: list[Attack], highlighted: int) -> None:
+        self.attacks[:0] = found
+        self.sync()
+        self.place(2 * highlighted)
+        self.fit_to_size()
+
+    def on_key(self, event: events.Key) -> None:
+        if event.key not in ("escape", "tab", "shift+tab"):
+            self._finish()
 
     @property
     def chosen(self) -> Attack:
@@ -40,6 +53,7 @@ class AttackList(CursorLines):
     def head(self) -> Line:
         title = line(("  Attacks", "focus" if self.has_focus else "dim"))
         place = f"{self.cursor // 2 + 1} of {len(self.attacks)}  "
+        place = place if self.is_complete else "searching…  "
         return justify(title, line((place, "dim")), self.columns)
 
     def line(self, index: int) -> Line:
@@ -76,10 +90,13 @@ class PartList(CursorLines):
     class Edited(Message):
         """The user has changed the draft, or has typed text that is not valid."""
 
-    def __init__(self, forger: Forger, original: Draft, compare: bool) -> None:
+    draft: Draft
+    _before: Draft
+
+    def __init__(self, forger: Forger, original: Draft | None) -> None:
+        """The list is empty until `load`. It marks the differences from `original`."""
         super().__init__(id="parts")
-        self._forger, self._original = forger, original if compare else None
-        self.draft = self._before = original
+        self._forger, self._original = forger, original
         self.parts: Sequence[Row] = ()
         self.typed: str | None = None
         self.problem = ""
@@ -151,7 +168,8 @@ class PartList(CursorLines):
 
     def handle_move(self) -> None:
         """Finish typing. Text that is not valid is discarded."""
-        self._show_draft(self.draft)
+        if self.parts:
+            self._show_draft(self.draft)
 
     def _edit(self, draft: Draft) -> None:
         self._show_draft(draft)
