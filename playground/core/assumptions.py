@@ -198,8 +198,11 @@ def may_be_unsent(world: World, envelope: Envelope) -> bool:
 def _timing_breaches(before: World, action: Action, after: World) -> list[Breach]:
     """Return the violations of the model's bounds on message delay and clock drift."""
     match action:
-        case Elapse() if before.rules.model.delay is not None:
-            return [Breach("synchrony", what) for what in _describe_late(before, after)]
+        case Elapse():
+            late = _describe_late(before, after) if before.rules.model.delay is not None else []
+            return [Breach("synchrony", what) for what in late] + _check_clocks(before, after)
+        case SetClock() if before.rules.model.clock_error is not None:
+            return _check_clocks(before, after)
         case Fire(pid, timer) if before.time and not before.time.is_due(pid, timer):
             return [Breach("drift", f"{type(timer.bare).__name__} of {pid} fired early")]
         case SetClock(pid, rate):
@@ -210,6 +213,18 @@ def _timing_breaches(before: World, action: Action, after: World) -> list[Breach
                 found.append(Breach("drift", f"clock of {pid} set by {text(jump)}"))
             return found
     return []
+
+
+def _check_clocks(before: World, after: World) -> list[Breach]:
+    """Report the clocks that the step has taken beyond the model's bound on their error."""
+    bound, old, new = before.rules.model.clock_error, before.time, after.time
+    if bound is None or old is None or new is None:
+        return []
+    return [
+        Breach("drift", f"clock of {pid} more than {text(bound)} from real time")
+        for pid in new.clocks
+        if abs(new.local(pid) - new.now) > max(bound, abs(old.local(pid) - old.now))
+    ]
 
 
 def _describe_late(before: World, after: World) -> list[str]:

@@ -392,7 +392,7 @@ def _run_until_crash(world: World, pid: Pid, event: Event | None, call: LayerCal
         for effect in effects:
             if type(effect) is Write:
                 disk = written(disk, effect, node_step.after)
-        done.append(replace(node_step, after=disk, effects=effects))
+        done.append(replace(node_step, after=disk, effects=effects, interrupted=True))
         left -= len(effects)
         if not left:
             break

@@ -14,6 +14,7 @@ from playground.protocol.observations import outputs
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, System, Verdict, always, at_most_one, eventually
 from playground.protocol.replies import answers
+from playground.protocol.results import each_result
 from playground.protocol.roles import Role
 
 
@@ -50,6 +51,12 @@ def one_leader(system: System) -> Verdict:
 def agreement(system: System) -> Verdict:
     """All processes elect the same leader."""
     return at_most_one("follows", ((pid, result.leader) for pid, result in system.seen(results)))
+
+
+@each_result(Candidate, Elected)
+def results_correct(process: Candidate, result: Elected) -> bool:
+    """A process reports the leader that it follows."""
+    return result.leader == process.leader
 
 
 @eventually("LE.L1", lasting=False, label="Termination")

@@ -118,6 +118,7 @@ def no_gaps(system: System) -> Verdict:
 def fresh(system: System) -> Verdict:
     """A confirmed read index covers every slot that was committed before the request.
     If a request number is reused, its first use counts, since the answer may belong to it.
+    No property can call an index too high, because that only makes the read wait longer.
     """
     newest: Slot = 0
     asked: dict[tuple[str, int], Slot] = {}

@@ -110,6 +110,8 @@ class Model:
                 breaks the assumption "operator"
     offsets     in timed models, how far each node's clock is ahead of real time at the start, as in
                 {"p1": -3}; by default 0
+    clock_error  in timed models, how far a clock may be from real time. If this is set, clocks may
+                jump or run at any rate within it, and exceeding it breaks the assumption "drift"
     """
 
     timing: Timing = "async"
@@ -131,6 +133,7 @@ class Model:
     partitionable: bool = False
     fail_stop: bool = False
     offsets: Mapping[str, Instant] = Map()
+    clock_error: Instant | None = None
 
     def __post_init__(self) -> None:
         for name, kind in (("timing", Timing), ("auth", Auth), ("partitions", Partitions)):
@@ -146,6 +149,8 @@ class Model:
             raise ValueError(f'provides must be a tuple of {known}, as in ("fifo",)')
         if self.offsets and self.timing != "timed":
             raise ValueError('offsets need clocks; add timing="timed"')
+        if self.clock_error is not None and (self.timing != "timed" or self.clock_error < 0):
+            raise ValueError('clock_error must be at least 0, and needs timing="timed"')
         offsets = Map((pid, Instant(offset)) for pid, offset in self.offsets.items())
         object.__setattr__(self, "offsets", offsets)  # a model is hashed
         for name in ("crashes", "byzantine"):
@@ -179,6 +184,7 @@ class Model:
         if {self.timing, below.timing} == {"rounds", "timed"}:
             raise ValueError("cannot combine a layer that uses rounds with one that uses clocks")
         timed = [m for m in (self, below) if m.timing == "timed"]
+        errors = [m.clock_error for m in timed if m.clock_error is not None]
         synchronous = [m.partitionable for m in (self, below) if m.makes("synchrony")]
         links: set[Link] = {*self.links} & {*below.links}
         if self.fifo or below.fifo:
@@ -202,6 +208,7 @@ class Model:
             partitionable=any(synchronous) and all(synchronous),
             fail_stop=self.fail_stop or below.fail_stop,
             offsets={**below.offsets, **self.offsets},
+            clock_error=min(errors, default=None) if len(errors) == len(timed) else None,
         )
 
     def carried(self, transport: Model) -> Model:

@@ -47,6 +47,7 @@ class NodeStep(Record):
     after: Role
     effects: Iterable[Effect]
     restarted: tuple[Timer, ...] = ()  # by `restart_timer`
+    interrupted: bool = False  # by a crash, so `after` holds only what had reached the disk
 
 
 Happening = NodeStep
@@ -185,6 +186,10 @@ class _Ever(Observation[F]):
         ]
 
 
+class OfOutputs(Observation[F]):
+    """The base class for observations that grow only in a step with an output."""
+
+
 class InFlight(Observation[F]):
     """An observation of messages in flight. They are read from the network, so it has no state."""
 
@@ -274,7 +279,7 @@ def is_blind(observation: Observation[Any], event: type[Event]) -> bool:
     kind = type(observation)
     if kind in (_Inputs, Trace, _Traces):
         return not issubclass(event, observation.kind)
-    return kind in (_Outputs, InFlight)
+    return kind in (_Outputs, InFlight) or isinstance(observation, OfOutputs)
 
 
 def decisions(observed: Iterable[Observation[Any]]) -> list[Observation[Any]]:

@@ -91,6 +91,7 @@ class Property:
     each: type[Role] | None = None
     excuses: frozenset[Excuse] = frozenset()  # see `unless`
     label: str = ""
+    background: bool = False  # see `in_background`
 
     def __post_init__(self) -> None:
         """Warn about unknown assumptions, which no action can violate."""
@@ -118,6 +119,12 @@ class Property:
         if not set(excuses) <= set(get_args(Excuse)):
             raise ValueError(f"unless() takes any of: {', '.join(get_args(Excuse))}")
         return replace(self, excuses=frozenset(excuses))
+
+    def in_background(self) -> Property:
+        """Return a copy of this goal for which `finish` does not wait, such as slow maintenance."""
+        if self.kind != "eventually":
+            raise TypeError(f"{self.name} is not a goal; only goals are waited for")
+        return replace(self, background=True)
 
     def __call__(self, *systems: System) -> Verdict:
         # `tampered` is not part of System, which users may implement in their tests.

@@ -67,7 +67,7 @@ class Get(Read):
 
 @answers(Write, text="written")
 class Written(Decision):
-    """The write has completed."""
+    """The write has completed. The value only repeats the request, so no property reads it."""
 
     value: Value
 

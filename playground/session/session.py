@@ -444,8 +444,9 @@ class Session:
         self._last_run = None  # `run live` must not resume a schedule that stops at the goals
 
     def reached(self, state: State) -> bool:
-        """Check whether all goals are reached in this state."""
-        return all(p.name in state.goals for p in self.properties if p.kind == "eventually")
+        """Check whether all goals, except those in the background, are reached in this state."""
+        goals = (p for p in self.properties if p.kind == "eventually" and not p.background)
+        return all(p.name in state.goals for p in goals)
 
     def _correct_oracles(self) -> None:
         """Correct the oracles' reports, and repeat if a node crashes while handling one."""

@@ -244,11 +244,12 @@ class _Enough:
 
     def __init__(self, session: Session, schedule: Schedule) -> None:
         self._schedule = schedule
-        self._goals = {p.name for p in session.properties if p.kind == "eventually"}
+        self._reached = session.reached
+        self._has_goals = any(p.kind == "eventually" for p in session.properties)
         self._left: int | None = None
 
     def next(self, state: State) -> Any:
-        if self._left is None and self._goals and self._goals <= set(state.goals):
+        if self._left is None and self._has_goals and self._reached(state):
             self._left = state.step
         if self._left is not None:
             self._left -= 1

@@ -32,10 +32,11 @@ from collections.abc import Iterable
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
-from playground.protocol import eventually, pids, showpiece, stable, upon
+from playground.protocol import eventually, outputs, pids, showpiece, stable, upon
 from playground.protocol.display import OnDisk, Pane, as_log, as_pairs, describe, label_as
 from playground.protocol.pictures import Table, grid, picture
 from playground.protocol.replies import answers, no_reply
+from playground.protocol.results import each_result
 
 Hour = int
 Stamp = tuple[int, Pid]
@@ -322,6 +323,42 @@ def same_log_same_calendar(system: System) -> Verdict:
     """Servers with the same log have the same calendar."""
     calendars = ((server.log(), server.pid, server.calendar) for server in system.up(Server))
     return at_most_one_per("log", "computes", calendars)
+
+
+@each_result(Server, Booked)
+def results_correct(server: Server, booked: Booked) -> bool:
+    """A server reports the hour that a replay of its log gives to the new booking, and only the
+    primary calls it final.
+    """
+    given: dict[Booking, Hour | None] = {}
+    for booking in server.log():
+        given[booking] = next((hour for hour in booking.hours if hour not in given.values()), None)
+    new = max((booking for booking in given if booking.stamp[1] == server.pid), default=None)
+    return new is not None and booked == Booked(new.who, given[new], server.primary)
+
+
+views = outputs(Shown)
+
+
+@between(sees=[views], label="Valid calendars")
+def calendars_valid(before: System, after: System) -> Verdict:
+    """A client is shown a calendar of the bookings that the reply covers: each entry is one of
+    them, and one is missing only if all its hours are taken.
+    """
+    for pid, (calendar,) in sorted(after.seen(views) - before.seen(views), key=repr):
+        known = next(client.shown for client in after.all(Client) if client.pid == pid)
+        every = {booking for server in after.all(Server) for booking in server.log()}
+        covered = sorted(b for b in every if b.stamp[0] <= known.get(b.stamp[1], 0))
+        for hour, who in calendar.items():
+            if not any(b.who == who and hour in b.hours for b in covered):
+                return Clash(
+                    f"{pid} is shown {who} at {hour}, which is no booking that it has seen"
+                )
+        for b in covered:
+            held = [calendar.get(hour) for hour in b.hours]
+            if None in held and b.who not in held:
+                return Clash(f"{pid} is not shown {b.who}'s booking, although an hour is free")
+    return True
 
 
 @eventually("BY.L1", lasting=False, label="Eventual consistency")

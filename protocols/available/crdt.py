@@ -30,6 +30,7 @@ from playground.protocol import eventually, from_setup, pids, showpiece, stable,
 from playground.protocol.display import OnDisk, Pane, as_list, as_log, as_pairs, label_as
 from playground.protocol.pictures import Cell, Mark, Table, picture
 from playground.protocol.replies import no_reply
+from playground.protocol.results import each_result
 
 Verb = Literal["increment", "decrement", "add", "remove", "assign"]
 Dot = tuple[Pid, int]  # identifies an update by replica and sequence number
@@ -433,6 +434,12 @@ def as_meant(system: System) -> Verdict:
             has, should = said(replica.value()), said(replica.meant())
             return Clash(f"{replica.pid} has {has} instead of {should}")
     return True
+
+
+@each_result(Replica, Answer)
+def results_correct(replica: Replica, answer: Answer) -> bool:
+    """A replica answers with its current value."""
+    return bool(answer.value == replica.value())
 
 
 def said(value: Any) -> str:

@@ -31,6 +31,7 @@ from playground.protocol.display import Pane, as_list, label_as, layer_pane
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import answers
+from playground.protocol.results import each_result
 from playground.protocol.roles import stack
 from protocols.available.crdt import highest
 
@@ -235,6 +236,12 @@ def own_money(system: System) -> Verdict:
             case PaidOut() | Refused():
                 waiting[pid] -= 1
     return True
+
+
+@each_result(Server, Balance)
+def results_correct(server: Server, balance: Balance) -> bool:
+    """A balance read reflects the deposits and withdrawals that its server knows of."""
+    return balance.amount == server.balance()
 
 
 @eventually("MX.L1", lasting=False, label="Termination")

@@ -34,6 +34,7 @@ from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_log, describe, label_as, phrase, tally
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import no_reply
+from playground.protocol.results import each_result
 
 Coin = str  # an unspent transaction output
 MERCHANT = "shop"
@@ -261,6 +262,13 @@ def finality(system: System) -> Verdict:
             if payment not in list_payments(shop.chain):
                 return Clash(f"{shop.pid} accepted {describe(payment)}, which has left its chain")
     return True
+
+
+@each_result(Merchant, Accepted)
+def results_correct(shop: Merchant, result: Accepted) -> bool:
+    """The merchant reports only payments to itself that its chain has confirmed."""
+    confirmed = list_payments(shop.trim_unconfirmed(shop.chain))
+    return result.payment in confirmed and result.payment.payee == shop.pid
 
 
 @eventually("NK.L1", sees=[published], lasting=False, label="Propagation")

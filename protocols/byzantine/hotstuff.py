@@ -441,6 +441,17 @@ def no_hidden_lock(system: System) -> Verdict:
     return True
 
 
+@always(sees=[executions, pbft.results], label="Correct results")
+def true_results(system: System) -> Verdict:
+    """A correct client accepts only results that a correct replica has computed."""
+    loyal, clients = honest(system), {client.pid for client in system.correct(Client)}
+    computed = [e.result for r, e in system.seen(executions) if r in loyal]
+    for client, (result,) in sorted(system.seen(pbft.results), key=repr):
+        if client in clients and result not in computed:
+            return Clash(f"{client} accepts {result}, which no correct replica computed")
+    return True
+
+
 linearizable = pbft.linearizable
 answered = pbft.answered
 

@@ -218,6 +218,7 @@ def model(nodes: Nodes) -> Model:
 workload = pbft.workload
 
 one_order = hotstuff.one_order
+true_results = hotstuff.true_results
 linearizable = pbft.linearizable
 answered = pbft.answered
 

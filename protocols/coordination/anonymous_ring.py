@@ -137,6 +137,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 claims = in_flight(Claim)
 
 one_leader = election.one_leader
+results_correct = election.results_correct
 
 
 @eventually(label="Termination")

@@ -136,6 +136,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 one_leader = election.one_leader.known_as("LE.S1", needs=SYNCHRONY)
+results_correct = election.results_correct
 
 
 @eventually("LE.L1", lasting=False, label="Termination")

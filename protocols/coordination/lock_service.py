@@ -15,7 +15,8 @@ Why      The client measures its term from when it *sent* the KEEPALIVE, and a s
          leader.
 Token    Each grant has a higher number, the fencing token. A holder may pause between checking its
          clock and acting, so it must present the token to the protected resource: see
-         `leases/fencing`.
+         `leases/fencing`. Its value means nothing by itself, so no property can call a token wrong
+         unless another client gets it too.
 Roles    p1, p2, .. are servers over `order`, any replicated log; c1, c2, .. compete for the lock.
 Cost     Each KEEPALIVE takes 2 messages and 2 delays more than a log entry. Chubby's master answers
          them without the log, and needs a lease of its own for that.

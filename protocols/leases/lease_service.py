@@ -15,6 +15,8 @@ Roles    g is the grantor, and h1, h2, .. compete for the lease.  `Acquire` requ
          and `GiveUp` releases it.  With `renew`, the holder renews it halfway through each term.  A
          node that is denied asks again every `retry`.  The holder must check its clock before every
          action, and may still be paused between the check and the action (see fencing).
+Epochs   Only the order of epochs has a meaning, so no property can call an epoch too high until a
+         later holder gets a lower one.
 Cost     Each grant or renewal takes 2 messages and 2 delays.  A grant also takes 1 disk write at g.
 Source   Gray and Cheriton, "Leases" (1989); Chase, "Distributed Systems, Failures, and Consensus"
          (lecture, Duke University).

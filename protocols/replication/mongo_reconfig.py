@@ -39,6 +39,7 @@ from playground.protocol.logs import command_label
 from playground.protocol.model import CrashGroup, Link, minority_of
 from playground.protocol.pictures import Table, of_nodes, picture
 from playground.protocol.replies import answers, carries, no_reply
+from playground.protocol.results import each_result
 
 Term = Annotated[int, ranked]
 
@@ -352,6 +353,13 @@ def leader_completeness(system: System) -> Verdict:
                 lost = f"{command_label(command)}, which {pid} has committed"
                 return Clash(f"{p.pid} is the primary of term {p.term} without {lost}")
     return True
+
+
+@each_result(Server, Committed)
+def results_correct(server: Server, result: Committed) -> bool:
+    """A primary reports only entries of the committed part of its oplog, under its own term."""
+    entries = enumerate(server.log[: server.commit], 1)
+    return any(result == Committed(slot, e.command, server.term) for slot, e in entries)
 
 
 @eventually(lasting=False, label="Members catch up")

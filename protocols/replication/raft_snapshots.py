@@ -15,7 +15,7 @@ Compare  The paper sends a snapshot in chunks, and its reply holds only a term. 
          a snapshot covers, so this log is no layer for state_machine, which needs every command.
 Roles    As in Raft, with or without `prevote`.  A server takes a snapshot when its log holds
          `threshold` applied entries, or on `Compact`.  With `threshold=0` it does so only on
-         `Compact`.
+         `Compact`.  The slot in its answer is only a notice, which no property needs to check.
 Cost     As in Raft.  A snapshot takes 1 disk write and no messages.  Installing one takes 2
          messages and 1 disk write, however many entries it covers.
 Source   Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended

@@ -2,11 +2,13 @@
 
 Promise  The members always form one ring in the order of their identifiers, and every member leads
          to it. Once joins and failures stop, all pointers become correct, and a lookup returns the
-         key's successor: the first member at or after the key. Until then it may return another.
+         key's successor: the first member at or after the key. Until then it may miss a member that
+         has joined, or return one that has failed, so no property can forbid these two answers.
 How      Nodes and keys have m-bit identifiers, which wrap around. A member knows its predecessor
          and a list of r successors, and periodically stabilizes to learn of joins and failures.
          Finger i points to the successor of the identifier 2^(i-1) ahead. Fingers only make
-         lookups fast; correctness rests on the successor lists.
+         lookups fast; correctness rests on the successor lists. `finish` therefore does not
+         wait for the fingers, which `run live` goes on to repair.
 Version  Ring maintenance is Zave's corrected version: a node adopts a successor only together with
          that successor's list. The published one can break the ring for good; see the known bugs.
          Lookups are recursive. Storing and moving the values is left to the application.
@@ -28,6 +30,7 @@ from collections.abc import Collection, Mapping
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, from_setup, upon
 from playground.protocol.demos import Demo
+from playground.protocol import outputs
 from playground.protocol.detector import Accuse
 from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.model import TRUST, Assumption
@@ -353,6 +356,26 @@ def connected_appendages(system: System) -> Verdict:
     return not lost or Clash(f"{lost[0]} has no live successor")
 
 
+joins, results = outputs(Joined), outputs(Located)
+
+
+@always(sees=[joins, results], needs=ASSUMED, label="Valid lookups")
+def lookups_valid(system: System) -> Verdict:
+    """A lookup returns a present or former member, and skips no running member of the initial
+    ring.
+    """
+    joined = {pid for pid, _ in system.seen(joins)}
+    initial = {node.pid for node in system.up(Node) if node.successors} - joined
+    outsiders = {node.pid for node in system.up(Node) if not node.successors}
+    nodes = {node.pid: node for node in system.all(Node)}
+    for pid, (key, found) in sorted(system.seen(results), key=repr):
+        if found not in nodes.keys() - outsiders:
+            return Clash(f"{pid} located key {key} at {found}, which is not a member")
+        if (first := successor_of(key % nodes[pid].size, initial | {found})) != found:
+            return Clash(f"{pid} located key {key} at {found}, but {first} comes first")
+    return True
+
+
 @eventually(lasting=False, label="Ideal ring")
 def ideal(system: System) -> Verdict:
     """Every join has finished, and every member has the correct successor list and predecessor."""
@@ -361,6 +384,20 @@ def ideal(system: System) -> Verdict:
         (node.successors, node.predecessor) == ideal_pointers(pid, members, len(node.base) - 1)
         for pid, node in members.items()
     )
+
+
+@eventually(lasting=False, label="Correct fingers")
+def fingers_correct(system: System) -> Verdict:
+    """Every finger of a member points to the successor of its start."""
+    members = {node.pid: node for node in system.up(Node) if node.successors or node.joining}
+    return all(
+        node.fingers.get(start) == successor_of(start, members)
+        for node in members.values()
+        for start in node.starts
+    )
+
+
+fingers_correct = fingers_correct.in_background()
 
 
 @eventually(lasting=False, label="Lookups answered")

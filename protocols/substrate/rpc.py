@@ -4,8 +4,9 @@ Promise  By default, at most once: if a call returns, the procedure ran exactly 
          the procedure ran once or not at all, and the client cannot tell which.
 Why      A client without a reply cannot distinguish a lost call, a lost result and a crashed
          server. With `maybe` it gives up. With `at_least_once` it retransmits, so the procedure may
-         run again, which is harmless only if it is idempotent. With `at_most_once` the server also
-         keeps each client's last call number and result, and answers a duplicate from this table.
+         run again. Even an idempotent one then does harm if a late copy undoes a later call. With
+         `at_most_once` the server also keeps each client's last call number and result, and answers
+         a duplicate from this table.
 Crashes  The table is lost in a crash. So each call names the incarnation of the server that the
          client is bound to, and a restarted server rejects calls to an earlier one.
 Durable  With `durable`, the server writes the table to disk atomically with the procedure's effect.
@@ -23,6 +24,7 @@ Aliases  remote procedure call, RPC semantics, call semantics, invocation semant
 """
 
 from collections import Counter
+from itertools import accumulate
 from typing import Literal
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
@@ -229,6 +231,22 @@ def exactly_once(system: System) -> Verdict:
     ended |= {(pid, f.seq) for pid, f in system.seen(failures)}
     wrong = sorted(call for call in ended if counts[call] != 1)
     return not wrong or Clash(format_count(wrong[0], counts[wrong[0]]))
+
+
+@always(sees=[returns], label="Correct results")
+def results_correct(system: System) -> Verdict:
+    """A call that was executed returns the balance right after one of its executions."""
+    balances: dict[tuple[Pid, Seq], list[int]] = {}
+    for server in system.all(Server):
+        totals = accumulate(execution.amount for execution in server.ledger)
+        for execution, total in zip(server.ledger, totals, strict=True):
+            balances.setdefault((execution.client, execution.seq), []).append(total)
+    for pid, (seq, balance) in sorted(system.seen(returns), key=repr):
+        if balance not in (right := balances.get((pid, seq), [balance])):
+            return Clash(
+                f"call #{seq} of {pid} returned {balance}, but left a balance of {right[0]}"
+            )
+    return True
 
 
 @eventually(lasting=False, label="Termination")

@@ -3,7 +3,7 @@
 from fractions import Fraction
 
 from playground.protocol import Ask, Clash, Decision, Input, Instant, Nodes, Pid, Role, System
-from playground.protocol import Verdict, always, eventually
+from playground.protocol import Verdict, always, between, eventually, outputs
 from playground.protocol.display import Pane, label_as
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Cell, Table, on_the_clock, picture
@@ -55,9 +55,13 @@ class ClockReader(Role):
 
 
 def list_offsets(nodes: Nodes) -> dict[Pid, Instant]:
-    """Return the initial clock offsets: the server's clock is `behind` ahead of the clients'."""
-    client = next(node for node in nodes if isinstance(node, ClockReader))
-    return {client.server: client.behind}
+    """Return the initial clock offsets: the server's clock is `behind` ahead of the clients'. No
+    clock starts at a negative time.
+    """
+    clients = [node for node in nodes if isinstance(node, ClockReader)]
+    if clients[0].behind < 0:
+        return {client.pid: -client.behind for client in clients}
+    return {clients[0].server: clients[0].behind}
 
 
 def workload(nodes: Nodes) -> list[Ask]:
@@ -80,6 +84,21 @@ def within_bound(system: System) -> Verdict:
         if abs(error) > bound:
             off, claimed = on_the_clock(abs(error)), on_the_clock(bound)
             return Clash(f"{client.pid}'s estimate is off by {off}, but it claims ± {claimed}")
+    return True
+
+
+readings = outputs(Synchronized)
+
+
+@between(sees=[readings], label="Correct results")
+def results_correct(before: System, after: System) -> Verdict:
+    """A client reports the offset and the error bound that it has adopted."""
+    clients = {client.pid: client for client in after.up(ClockReader)}
+    for pid, (offset, bound) in sorted(after.seen(readings) - before.seen(readings), key=repr):
+        client, now = clients.get(pid), after.local_time(pid)
+        if client and (offset != client.offset or bound != client.error_bound(now)):
+            claim = f"{format_offset(offset)} ± {on_the_clock(bound)}"
+            return Clash(f"{pid} reports the offset {claim}, which is not its estimate")
     return True
 
 

@@ -4,8 +4,8 @@ Promise  A client's estimate of the server's clock is within the error bound tha
          Without drift, that is half the round trip, and so at most half of `timeout`. An attempt
          succeeds only if its reply arrives in time, which no asynchronous network guarantees.
 Model    Messages may be lost, delayed, reordered and duplicated. The server's clock starts `behind`
-         ahead of the clients'. Clocks run at a rate between 1 - `rho` and 1 + `rho`. No node
-         crashes.
+         ahead of the clients'; with a negative value, theirs are ahead. Clocks run at a rate
+         between 1 - `rho` and 1 + `rho`. No node crashes.
 Why      The server read the time T at some moment of the round trip 2D. When the reply arrives, its
          clock therefore shows between T and T + 2D. The midpoint T + D is wrong by at most D, and
          is exact if both messages took equally long. Drift widens the interval, and the bound
@@ -101,10 +101,8 @@ def setup(
     rho: Fraction = Fraction(0),
 ) -> Nodes:
     """The clients c1.. and the time server s."""
-    if clients < 1 or behind < 0 or timeout <= 0 or not 0 <= rho < 1:
-        raise ValueError(
-            "clients must be at least 1, behind at least 0, timeout positive, and 0 <= rho < 1"
-        )
+    if clients < 1 or timeout <= 0 or not 0 <= rho < 1:
+        raise ValueError("clients must be at least 1, timeout positive, and 0 <= rho < 1")
     return [*(Client(pid, "s", behind, timeout, rho) for pid in pids("c", clients)), Server("s")]
 
 
@@ -119,6 +117,7 @@ def model(nodes: Nodes) -> Model:
 
 workload = _clock_reading.workload
 within_bound = _clock_reading.within_bound
+results_correct = _clock_reading.results_correct
 synchronized = _clock_reading.synchronized
 estimates = _clock_reading.estimates
 demo = Demo(delays=(3, 1, 1, 2, 1, 1))  # the error is half the difference of the two delays

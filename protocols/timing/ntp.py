@@ -3,7 +3,8 @@
 Promise  A client's estimate of the server's clock is wrong by at most half the round-trip delay of
          the sample that it uses. The time that a request spends in the server does not count.
 Model    Messages may be lost, delayed, reordered and duplicated. The server's clock starts `behind`
-         ahead of the clients', and clocks do not drift. No node crashes.
+         ahead of the clients'; with a negative value, theirs are ahead. Clocks do not drift, and no
+         node crashes.
 Why      A request leaves at T1 and arrives at T2; the reply leaves at T3 and arrives at T4. T1 and
          T4 are on the client's clock, T2 and T3 on the server's. The delay is (T4 - T1) - (T3 - T2)
          and the offset ((T2 - T1) + (T3 - T4)) / 2. The offset is wrong by half the difference
@@ -110,10 +111,8 @@ def setup(
     timeout: Instant = Instant(20),
 ) -> Nodes:
     """The clients c1.. and the server s."""
-    if clients < 1 or behind < 0 or not 0 <= processing < timeout:
-        raise ValueError(
-            "clients must be at least 1, behind at least 0, and 0 <= processing < timeout"
-        )
+    if clients < 1 or not 0 <= processing < timeout:
+        raise ValueError("clients must be at least 1, and 0 <= processing < timeout")
     c = pids("c", clients)
     return [
         *(Client(pid, "s", behind, timeout, rho=Fraction(0)) for pid in c),
@@ -129,6 +128,7 @@ def model(nodes: Nodes) -> Model:
 
 workload = _clock_reading.workload
 within_bound = _clock_reading.within_bound
+results_correct = _clock_reading.results_correct
 synchronized = _clock_reading.synchronized
 estimates = _clock_reading.estimates
 demo = Demo(delays=(3, 1, 1, 2, 1, 1))  # the error is half the difference of the two delays

@@ -3,9 +3,9 @@
 Promise  External consistency: if a write commits before another transaction starts, it has the
          lower timestamp. A read-only transaction takes no locks, and sees exactly the writes up to
          its timestamp.
-Model    No clock is further than `epsilon` from real time. s1's clock is `skew` ahead, s2's is
-         `skew` behind, and the others are exact. Messages may be delayed, reordered and duplicated,
-         but are not lost. No node crashes.
+Model    No clock is further than `epsilon` from real time. s1's clock starts `skew` ahead, s2's
+         `skew` behind, and the others exact; within the bound, any may drift or jump. Messages may
+         be delayed, reordered and duplicated, but are not lost. No node crashes.
 Why      TT.now() returns an interval [earliest, latest] that contains real time. Start: a write's
          timestamp s is at least TT.now().latest, so it is not in the past. Commit wait: the write
          stays invisible until TT.now().earliest > s, so s is in the past before anyone learns of
@@ -28,7 +28,7 @@ from playground.protocol import Ask, Clash, Decision, Input, Instant, Map, Messa
 from playground.protocol import Pid, Record, Role, System, Timer, Verdict, always, eventually
 from playground.protocol import outputs, pids, stable, trace, upon
 from playground.protocol.display import OnDisk, Pane, as_list, as_log, as_pairs, describe, label_as
-from playground.protocol.model import TRUST
+from playground.protocol.model import TRUST, Link
 from playground.protocol.pictures import Bar, Timeline, own_clocks, picture
 from playground.protocol.replies import answers, one_at_a_time
 
@@ -213,7 +213,9 @@ def setup(clients: int = 2, epsilon: Instant = Instant(4), skew: Instant = Insta
 
 def model(nodes: Nodes) -> Model:
     offsets = {node.pid: node.offset for node in nodes if isinstance(node, Shard)}
-    return Model(timing="timed", links=("duplicating", "reordering"), offsets=offsets)
+    epsilon = min(node.epsilon for node in nodes if isinstance(node, TrueTimeNode))
+    links: tuple[Link, ...] = ("duplicating", "reordering")
+    return Model(timing="timed", links=links, offsets=offsets, clock_error=epsilon)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
@@ -289,6 +291,19 @@ def snapshot_reads(system: System) -> Verdict:
             if seen != stored:
                 at = describe(snapshot.timestamp)
                 return Clash(f"{pid} read {shard.key}={seen} at {at}, but {shard.pid} has {stored}")
+    return True
+
+
+@always(sees=[events], label="Correct results")
+def results_correct(system: System) -> Verdict:
+    """A write that is reported as committed is stored with the reported timestamp."""
+    versions = {shard.key: shard.versions for shard in system.all(Shard)}
+    for txn in list_transactions(system):
+        write, result = txn.request, txn.result
+        if not isinstance(write, Write) or result is None:
+            continue
+        if Version(result.timestamp, write.value) not in versions[write.key]:
+            return Clash(f"{SHARDS[write.key]} lacks {txn.client}'s {describe_transaction(txn)}")
     return True
 
 

@@ -8,19 +8,22 @@ from one to another means that the first must come earlier in an equivalent seri
     ww  the second overwrote a version that the first wrote
     rw  the second overwrote a version that the first read
 
-Without a cycle, any topological order is such a serial order.
+Without a cycle, any topological order is such a serial order. With a cycle, an order with the same
+reads and final state may still exist if a write is blind. The graph is built from the database's
+records, so `results_correct` checks that the clients received what these records say.
 """
 
-from collections.abc import Iterable
-from itertools import pairwise
+from collections.abc import Iterable, Iterator
+from itertools import pairwise, takewhile
 
 from playground.protocol import Clash, Map, System, Verdict, always, eventually, inputs, outputs
-from playground.protocol import trace
+from playground.protocol import Pid, trace, traces
+from playground.protocol.events import Crashed, Event
 from playground.protocol.graphs import way
 from playground.protocol.model import TRUST, Assumption
 from playground.protocol.pictures import Cell, Table, picture
 from protocols.transactions._database import INITIAL_VALUE, KEYS, Aborted, BaseDatabase, Client
-from protocols.transactions._database import Commit, Committed
+from protocols.transactions._database import Commit, Committed, Key, find_value
 from protocols.transactions._database import Log, Operation, Read, Returned, Write, Written
 from protocols.transactions._database import format_operation
 
@@ -80,13 +83,13 @@ def get_log(system: System) -> Log:
 
 @always(needs=NO_CRASHES, label="Serializability")
 def serializable(system: System) -> Verdict:
-    """The committed transactions are equivalent to some serial order of them: their serialization
-    graph has no cycle.
+    """The transactions in the database's log are conflict serializable: their serialization graph
+    has no cycle.
     """
     edges = find_dependencies(get_log(system))
     cycle = find_cycle(edges)
     reasons = ", and ".join(edges[edge] for edge in pairwise(cycle))
-    return not cycle or Clash(f"no serial order exists: {reasons}")
+    return not cycle or Clash(f"not conflict serializable: {reasons}")
 
 
 writes, reads = inputs(Write), outputs(Returned)
@@ -100,6 +103,83 @@ def reads_valid(system: System) -> Verdict:
         if value != INITIAL_VALUE and (key, value) not in written:
             return Clash(f"{pid} read {key}={value}, which no client has written")
     return True
+
+
+exchanges = traces(Read, Write, Commit, Returned, Written, Committed, Aborted, Crashed)
+
+
+def pair_results(events: Iterable[Event]) -> Iterator[tuple[Operation | None, Event | None]]:
+    """Pair one client's operations with their results, up to its first crash. An operation that is
+    still pending comes with None.
+    """
+    pending: list[Operation] = []
+    for event in takewhile(lambda event: not isinstance(event, Crashed), events):
+        if isinstance(event, Read | Write | Commit):
+            pending.append(event)
+        else:
+            yield pending.pop(0) if pending else None, event
+    yield from ((operation, None) for operation in pending)
+
+
+@always(sees=[exchanges], needs=NO_CRASHES, label="Correct results")
+def results_correct(system: System) -> Verdict:
+    """Clients receive what the log records. A read returns the transaction's own write or a
+    committed value, and the log holds exactly the reads and writes of the reported commits.
+    """
+    database, told = system.all(BaseDatabase)[0], system.told(exchanges)
+    for client in system.all(Client):
+        events = [event for pid, event in told if pid == client.pid]
+        if problem := find_wrong_result(database, client.pid, events):
+            return Clash(f"{client.pid} {problem}")
+    return True
+
+
+def find_wrong_result(database: BaseDatabase, client: Pid, events: list[Event]) -> str | None:
+    """Describe the first result of a client that contradicts the log."""
+    log = database.log
+    logged = [at for at, txn in enumerate(log) if txn.client == client]
+    received: list[Returned] = []  # in the current transaction, except reads of its own writes
+    written: dict[Key, int] = {}
+    for operation, result in pair_results(events):
+        match operation, result:
+            case Commit(), None:
+                return None  # it may have committed already
+            case _, None:
+                break
+            case _, Aborted():
+                received, written = [], {}
+            case Write(key, value), Written():
+                written[key] = value
+            case Read(key), Returned(returned_key, value) if key == returned_key:
+                if key in written and value != written[key]:
+                    return f"read {key}={value} after writing {key}={written[key]}"
+                if key not in written:
+                    if value not in (INITIAL_VALUE, *(txn.writes.get(key) for txn in log)):
+                        return f"read {key}={value}, which no transaction has committed"
+                    received.append(Returned(key, value))
+            case Commit(), Committed():
+                if not logged or log[logged[0]].writes != Map(written):
+                    return "was told of a commit whose writes are not those in the log"
+                if problem := find_unrecorded_read(database, logged.pop(0), received):
+                    return problem
+                received, written = [], {}
+            case _:
+                return f"received {result} in answer to {operation or 'nothing'}"
+    crashed = any(isinstance(event, Crashed) for event in events)
+    return "has a transaction in the log that did not commit" if logged and not crashed else None
+
+
+def find_unrecorded_read(database: BaseDatabase, at: int, received: list[Returned]) -> str | None:
+    """Compare the values that transaction `at` of the log read with the versions in its record."""
+    log, txn = database.log, database.log[at]
+    for key, value in received:
+        versions = [version for read, version in sorted(txn.reads) if read == key]
+        sources = [log[:version] for version in versions] or [database.visible_log(txn)[:at]]
+        if value not in (values := [find_value(source, key) for source in sources]):
+            return (
+                f"committed after reading {key}={value}, but its version of {key} is {values[-1]}"
+            )
+    return None
 
 
 @eventually(lasting=False, label="Termination")

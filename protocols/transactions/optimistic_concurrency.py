@@ -56,5 +56,6 @@ def model(nodes: Nodes) -> Model:
 workload = _database.workload
 serializable = _serializability.serializable
 reads_valid = _serializability.reads_valid
+results_correct = _serializability.results_correct
 answered = _serializability.answered
 history = _serializability.history

@@ -84,5 +84,6 @@ def no_lost_update(system: System) -> Verdict:
 workload = _database.workload
 serializable = _serializability.serializable
 reads_valid = _serializability.reads_valid
+results_correct = _serializability.results_correct
 answered = _serializability.answered
 history = _serializability.history

@@ -117,3 +117,11 @@ def test_stabilizing_towards_a_crashed_node_is_no_livelock_before_the_crash_is_r
     setup = {"ring": (0, 18, 40, 9), "joining": (), "m": 6}
     refreshes = ["fire n0 FixFingers", "run fifo 9"] * 14
     assert played(NAME, "crash n9", *refreshes, setup=setup).verdicts()["ideal"] == "open"
+
+
+def test_the_fingers_are_a_goal_that_outlasts_the_repair_of_the_ring():
+    run = played(NAME, "ask n6 Join", "finish", setup={"ring": (0, 1, 3), "joining": (6,), "m": 3})
+    assert (run.verdicts()["ideal"], run.verdicts()["fingers_correct"]) == ("reached", "open")
+    run.say("run live 300")
+    assert run.verdicts()["fingers_correct"] == "reached"
+    assert run.world.nodes["n3"].fingers == {4: "n6", 5: "n6", 7: "n0"}

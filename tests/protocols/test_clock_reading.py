@@ -60,3 +60,10 @@ def test_only_a_timed_model_has_clock_offsets():
 def test_an_offset_for_an_unknown_node_is_refused():
     with pytest.raises(NotEnabled, match="unknown node 'p1' in offsets; choose from s"):
         begin([Server("s")], Model(timing="timed", offsets={"p1": 3}))
+
+
+@pytest.mark.parametrize("name", ["cristian", "ntp"])
+def test_a_client_whose_clock_is_ahead_finds_a_negative_offset(name):
+    run = played(name, "ask c1 Sync", "finish", setup={"behind": -50})
+    assert (run.world.nodes["c1"].offset, run.outside()) == (-50, [])
+    assert set(run.verdicts().values()) == {"holds", "reached"}

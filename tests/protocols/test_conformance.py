@@ -50,8 +50,9 @@ def goal_verdicts(session: Session) -> set[str]:
 def test_the_workload_reaches_every_goal_under_the_fair_and_the_live_schedule(name: str) -> None:
     protocol = PROTOCOLS[name]
     verdicts = simulate.run(simulate.Plan(protocol)).verdicts
-    assert {verdicts[p.name] for p in protocol.properties if p.kind == "eventually"} == {"reached"}
-    promised = [p.name for p in protocol.properties if p.name not in MODELS[name].gives_up]
+    awaited = [p for p in protocol.properties if not p.background]
+    assert {verdicts[p.name] for p in awaited if p.kind == "eventually"} == {"reached"}
+    promised = [p.name for p in awaited if p.name not in MODELS[name].gives_up]
     assert {verdicts[each] for each in promised} <= {"holds", "reached"}
 
     session = with_workload(protocol)
@@ -73,8 +74,9 @@ def numeric_parameters(name: str) -> dict[str, type]:
 def test_a_negative_size_is_refused_and_a_tiny_one_runs_or_is_refused_at_once(name: str) -> None:
     protocol = PROTOCOLS[name]
     for key, kind in numeric_parameters(name).items():
-        with pytest.raises(BadInput):
-            protocol.setup({key: -1})
+        if key != "behind":  # a clock's offset has either sign
+            with pytest.raises(BadInput):
+                protocol.setup({key: -1})
         for size in (0, 1) if kind is int else ():
             try:
                 session = Session(protocol, {key: size})

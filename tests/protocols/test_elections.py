@@ -50,7 +50,7 @@ def test_the_bully_costs_least_if_the_highest_begins(n: int) -> None:
     )
     lowest = played(BULLY, *elect(range(1, 2)), "finish", setup={"n": n})
     assert cost(lowest.state)["messages"]["Election"] == n * (n - 1) // 2
-    assert lowest.verdicts() == {"one_leader": "holds", "elected": "reached"}
+    assert set(lowest.verdicts().values()) == {"holds", "reached"}
 
 
 @pytest.mark.parametrize("who", [1, 2, 3])

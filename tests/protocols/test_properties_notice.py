@@ -26,6 +26,7 @@ from playground.text.notation import fields_of, parse_value
 from playground.values import replace
 from protocols.byzantine.pbft import Executed
 from tests.helpers import played
+from tests.protocols.test_wrong_results import list_noticing
 
 RUNS = tomllib.loads(Path(__file__).with_name("failing_runs.toml").read_text("utf-8"))["run"]
 
@@ -196,6 +197,7 @@ UNMET_GOALS = [
     ("ping_ack", "eventual_accuracy", "cut {p1} | {p2,p3}; run live 100"),
     ("ping_ack", "acquaintance", "crash p1; recover p1"),
     *((name, "synchronized", "crash s; ask c1 Sync; run fifo 9") for name in ("cristian", "ntp")),
+    ("chord", "fingers_correct", "ask n5 Join; finish"),
     ("om", "decided", "ask c Command value=ATTACK; tick"),
     ("sm", "decided", "ask c Command value=ATTACK; tick"),
     ("bg_from_c", "decided", "ask p1 Command value=ATTACK; tick"),
@@ -227,11 +229,17 @@ def failing_in_scripts() -> dict[str, set[str]]:
     return found
 
 
+RESULT_CHECKS = {"results_correct", "true_results", "lookups_valid", "calendars_valid"}
+
+
 @pytest.mark.parametrize("name", names())
 def test_every_property_fails_in_some_test(name):
     """A property that cannot fail promises nothing. Add a known bug, or a run to RUNS."""
     protocol = load(name)
     failing = {broken.lower() for bug in protocol.bugs.values() for broken in bug.breaks}
     failing |= failing_in_scripts()[name.split("/")[-1]]
+    failing |= (
+        list_noticing(name) if RESULT_CHECKS & {p.name for p in protocol.properties} else set()
+    )
     known = {p.name: {*map(str.lower, (p.name, *p.ids))} for p in protocol.properties}
     assert [p for p, aliases in known.items() if not aliases & failing] == []

@@ -4,7 +4,7 @@ import pytest
 
 from playground.session.state import cost
 from playground.text.errors import BadInput
-from tests.helpers import played
+from tests.helpers import playback, played
 
 X_THEN_Y = "ask c1 Write key=x value=1 then Write key=y value=2"
 
@@ -51,3 +51,28 @@ def test_a_read_at_the_timestamp_of_a_committing_write_waits_for_it():
 def test_a_skew_beyond_epsilon_is_refused():
     with pytest.raises(BadInput, match="skew <= epsilon"):
         played("truetime", setup={"skew": 5})
+
+
+@pytest.mark.parametrize(
+    ("lines", "inside"),
+    [
+        (["clock c2 offset=-4"], True),
+        (["clock c2 offset=-5"], False),
+        (["clock s1 offset=-7"], True),  # it starts 3 ahead
+        (["clock s1 offset=2"], False),
+        (["clock c1 offset=3", "clock c1 offset=3"], False),
+        (["clock c1 rate=1.1", "advance 40"], True),
+        (["clock c1 rate=1.1", "advance 41"], False),
+    ],
+)
+def test_a_clock_is_inside_the_model_while_it_is_within_epsilon(lines, inside):
+    assert (played("truetime", *lines).outside() == []) == inside
+
+
+def test_a_run_saved_when_any_jump_left_the_model_still_passes():
+    lesson = playback(
+        'title = "t"\nprotocol = "timing/truetime"\n[[step]]\ndo = ["clock c2 offset=-3"]\n'
+        '[end]\noutside = ["drift"]'
+    )
+    list(lesson.play())
+    assert all(each.ok for each in lesson.end()) and lesson.warnings()

@@ -64,10 +64,11 @@ def lists_former_breaches(entries: Sequence[str], session: Session) -> bool:
     Earlier versions had one fixed crash bound, took a Byzantine variant for a correct node, counted
     a message at a partition as late, and reordered a FIFO link when a message was edited or
     dropped. The first one also counted the faults of clients. Later ones still took a node for
-    correct once it had recovered from a crash that counted as Byzantine.
+    correct once it had recovered from a crash that counted as Byzantine, and let no clock jump
+    or drift within a bound on its error.
     """
     history, rules = session.history, session.world.rules
-    model = dataclasses.replace(rules.model, partitionable=False)
+    model = dataclasses.replace(rules.model, partitionable=False, clock_error=None)
     models = dict.fromkeys([model, dataclasses.replace(model, among=None)])
     early = [replace(rules, model=m, traitors=frozenset(), grouped=False) for m in models]
     replays = [(each, _perform_as_formerly) for each in early]

@@ -389,7 +389,10 @@ def model_sentences(model: Model) -> list[str]:
         sentences.append(f"A link holds at most {model.capacity} of each message kind.")
     if model.timing == "timed":
         delay = "any time" if model.delay is None else f"at most {text(model.delay)}"
-        sentences.append(f"A message takes {delay}; clocks drift by at most {text(model.drift)}.")
+        clocks = f"drift by at most {text(model.drift)}"
+        if model.clock_error is not None:
+            clocks = f"are within {text(model.clock_error)} of real time"
+        sentences.append(f"A message takes {delay}; clocks {clocks}.")
     if model.partitionable:
         sentences.append("A partition may hold a message for longer.")
     if model.fail_stop:

@@ -1,0 +1,54 @@
+"""Properties of the results that a node outputs."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+from inspect import cleandoc
+from typing import Any
+
+from playground.protocol.events import Emit, Output, Pid
+from playground.protocol.observations import NodeStep, OfOutputs
+from playground.protocol.properties import Clash, Property, System, Verdict
+from playground.protocol.roles import Role
+from playground.values import text
+
+
+@dataclass(frozen=True)
+class _WrongResults(OfOutputs[Output]):
+    """Records only the outputs that fail a check, so a correct protocol has no more states."""
+
+    role: type[Role] = field(kw_only=True)
+    check: Callable[[Any, Any], bool] = field(kw_only=True)
+
+    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Output]]:
+        node = node_step.after
+        if node_step.interrupted or not isinstance(node, self.role):
+            return ()
+        given = (e.output for e in node_step.effects if type(e) is Emit)
+        return [
+            (node.pid, o) for o in given if isinstance(o, self.kind) and not self.check(node, o)
+        ]
+
+
+def each_result(
+    role: type[Role], kind: type[Output], label: str = "Correct results"
+) -> Callable[[Callable[[Any, Any], bool]], Property]:
+    """Declare a safety property of each output of a kind, given its node's state after the handler.
+
+    Write `@each_result(Replica, Answer)` above `def f(replica, answer)`. A step that a crash cuts
+    short is not checked, because it has no such state.
+    """
+
+    def declare(check: Callable[[Any, Any], bool]) -> Property:
+        wrong = _WrongResults(kind, role=role, check=check)
+
+        def find_wrong(system: System) -> Verdict:
+            facts = system.seen(wrong)
+            clashes = [f"{pid} output {text(o)}, which contradicts its state" for pid, o in facts]
+            return not clashes or Clash(min(clashes))
+
+        doc = cleandoc(check.__doc__ or "")
+        return Property(check.__name__, "always", find_wrong, sees=(wrong,), doc=doc, label=label)
+
+    return declare
