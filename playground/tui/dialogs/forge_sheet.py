@@ -56,7 +56,7 @@ class ForgeSheet(Modal[None]):
         super().__init__()
         self._forger = forger = Forger(session, flight)
         self._submit = submit
-        self._like = like and Draft.of(like)
+        self._like = Draft.of(like) if like else None
         self.attacks, self.parts = AttackList(forger, self._finish), PartList(forger, self._like)
         self.attacks.display = offered = ready_made and not is_program(session.protocol.name)
         self._search = search_attacks(forger, like) if offered else None
