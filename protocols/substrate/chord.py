@@ -30,7 +30,8 @@ from collections.abc import Collection, Mapping
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, from_setup, upon
 from playground.protocol.demos import Demo
-from playground.protocol import outputs
+from playground.protocol import between as between_states
+from playground.protocol import outputs, sent
 from playground.protocol.detector import Accuse
 from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.model import TRUST, Assumption
@@ -384,6 +385,26 @@ def ideal(system: System) -> Verdict:
         (node.successors, node.predecessor) == ideal_pointers(pid, members, len(node.base) - 1)
         for pid, node in members.items()
     )
+
+
+replies = sent(Found)
+
+
+@between_states(sees=[replies, results], needs=ASSUMED, label="Correct lookups")
+def lookups_correct(before: System, after: System) -> Verdict:
+    """An answer that arises while the ring is ideal names the key's successor. One that was
+    sent earlier may be out of date.
+    """
+    old = {(*found,) for _, found in before.seen(replies)}
+    new = after.seen(replies) - before.seen(replies)
+    located = after.seen(results) - before.seen(results)
+    given = [*new, *((pid, result) for pid, result in located if (*result,) not in old)]
+    members = [node for node in before.up(Node) if node.successors]
+    for pid, (key, found) in sorted(given, key=repr) if members else ():
+        right = successor_of(key % members[0].size, [node.pid for node in members])
+        if found != right and ideal(before):
+            return Clash(f"{pid} locates key {key} at {found}, but its successor is {right}")
+    return True
 
 
 @eventually(lasting=False, label="Correct fingers")

@@ -20,8 +20,10 @@ Aliases  SI, MVCC, multiversion concurrency control, first committer wins
 from playground.protocol import pids, Clash, Model, Nodes, System, Verdict, always
 from playground.protocol.display import Pane, as_list
 from protocols.transactions import _database, _serializability
-from protocols.transactions._database import BaseDatabase, Client, Log, Transaction, find_version
-from protocols.transactions._serializability import NO_CRASHES, get_log, name_transactions
+from protocols.transactions._database import Aborted, BaseDatabase, Client, Commit, Log, Transaction
+from protocols.transactions._database import Write, find_version
+from protocols.transactions._serializability import NO_CRASHES, exchanges, get_log
+from protocols.transactions._serializability import name_transactions, pair_results
 
 
 class Database(BaseDatabase):
@@ -78,6 +80,20 @@ def no_lost_update(system: System) -> Verdict:
         for key, version in sorted(txn.reads):
             if key in txn.writes and (last := find_version(log[:at], key)) != version:
                 return Clash(f"{names[at]} overwrote {names[last - 1]}'s {key} without reading it")
+    return True
+
+
+@always(sees=[exchanges], needs=NO_CRASHES, label="Read-only transactions commit")
+def readers_commit(system: System) -> Verdict:
+    """A transaction that has only read is never aborted."""
+    for client in system.all(Client):
+        has_written = False
+        events = (event for pid, event in system.told(exchanges) if pid == client.pid)
+        for operation, result in pair_results(events):
+            has_written |= isinstance(operation, Write)
+            if operation is not None and isinstance(result, Aborted) and not has_written:
+                return Clash(f"{client.pid} was aborted, although it had written nothing")
+            has_written &= not isinstance(operation, Commit)
     return True
 
 

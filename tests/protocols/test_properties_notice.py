@@ -35,12 +35,18 @@ TIMED_DETECTORS = ("eventually_perfect", "fixed_timeout", "heartbeat", "ping_ack
 
 LOST = "ask p1 Broadcast m=a; drop *"
 WITHDRAW = "ask atm Withdraw amount=300"
+SKIPPED_MEMBER = (
+    "ask n5 Join; finish; ask n18 Lookup key=4; forge Found n0>n18 key=4 node=n18; deliver Found *"
+)
+ABORTED_READ = "ask t1 Read key=x; forge Abort db>t1 seq=1 reason=no; deliver Abort *"
 ELECTED = "ask p1 Elect; finish"
 
 SHORT_RUNS = [
     ("atm_bank", "no_free_cash", "violated", f"{WITHDRAW}; edit m1 amount=1; finish"),
     ("atm_bank", "settled_is_paid", "violated", f"{WITHDRAW}; edit m1 amount=900; finish"),
     ("atm_bank", "paid", "blocked", f"{WITHDRAW}; finish; crash bank; {WITHDRAW}"),
+    ("chord", "lookups_correct", "violated", SKIPPED_MEMBER),
+    ("snapshot_isolation", "readers_commit", "violated", ABORTED_READ),
     ("best_effort_broadcast", "validity", "blocked", LOST),
     ("fbcast", "validity", "blocked", LOST),
     ("cbcast", "validity", "blocked", LOST),
