@@ -23,6 +23,7 @@ from playground.session.transitions import SessionAction, Transition
 from playground.session.verdicts import (
     LIVE_STEPS,
     Computation,
+    Continuation,
     FairRun,
     Status,
     look_ahead,
@@ -33,6 +34,9 @@ from playground.session.verdicts import (
 from playground.values import replace
 
 STUCK: frozenset[Status] = frozenset({"blocked", "livelock"})
+
+MAX_PREDICTED_STEPS = 1_500
+"""The steps to look ahead beside a live run. Each costs more as blocked messages pile up."""
 
 
 class Outlook(NamedTuple):
@@ -100,7 +104,13 @@ def _predict_verdicts(
 ) -> Computation[dict[str, Status]]:
     """Return the verdicts that need no history, which a live run changes meanwhile."""
     words = quick_verdicts(state, properties)
-    future = yield from look_ahead(state, properties)
+    looking = look_ahead(state, properties)
+    try:
+        for _ in range(MAX_PREDICTED_STEPS):
+            yield next(looking)
+        return words
+    except StopIteration as stop:
+        future: Continuation = stop.value
     if not required_inputs(future.state.world):  # else it only waits for the user
         open_goals = (p for p in properties if words[p.name] == "open")
         words |= {p.name: future.goal_status(p, cycle=False) for p in open_goals}
