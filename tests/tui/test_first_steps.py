@@ -32,8 +32,13 @@ async def test_the_first_entry_of_the_menu_teaches_each_action(size):
         "f enter",
         "enter",
         "u",
+        "u",
         "p enter",
+        "P enter",
         "c enter",
+        "a enter",
+        "v enter",
+        "r",
     ]
     async with starting(Playground(), size) as d:
         await d.press("enter")
@@ -43,8 +48,13 @@ async def test_the_first_entry_of_the_menu_teaches_each_action(size):
             assert f"Press {keys[0]} to" in d.text() and not read_completed()
             taught.add(keys[0])
             assert {*map(key_of, narrator.taught_actions)} == taught
-            assert bool(d.session.state.broken) == (keys == ["u"])
+            assert f" {keys[0]} " in d.pane("keys")
+            assert bool(d.session.state.broken) == (number == 7)
             await d.press(*keys)
+        await d.until(lambda: "▶ idle" in d.text())
+        world, requests = d.session.world, d.session.state.requests
+        assert not (world.cuts or world.down or d.session.outside()) and "safe so far" in d.text()
+        assert [request.pending for request in requests] == [False, False]
         assert "N to open the next lesson: Paxos" in plain_text(narrator.lines()[-1])
         await d.press("N")
         assert d.play.opened.title == "Paxos: the normal case"
@@ -89,16 +99,16 @@ async def test_the_tutorial_waits_recovers_from_detours_and_resumes():
         await d.press("space")
         assert d.step == 1 and "your turn" in d.notices()
         await d.press("x", "x")
-        assert "1 of 9" in d.text() and "Press B to reset" in d.text()
+        assert "1 of 14" in d.text() and "Press B to reset" in d.text()
         await d.press("B", "enter", "u", "u")
         assert "space starts the script" in d.text()
         await d.press("space", "x")
-        assert "3 of 9" in d.text()
+        assert "3 of 14" in d.text()
     task = resume_latest()
     task.finish()
     resumed = OpenSession.from_journal(task)
     resumed.close()
-    assert narrator_for(resumed).heading == "exercise 3 of 9"
+    assert narrator_for(resumed).heading == "exercise 3 of 14"
 
 
 @on_screen

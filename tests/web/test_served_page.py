@@ -103,3 +103,21 @@ def test_the_browsers_zoom_enlarges_the_letters(chromium: Any, address: str) -> 
             return int(parse_qs(opened.value.url.partition("?")[2])["width"][0])
 
     assert count_columns(1.5) < 0.75 * count_columns(1)
+
+
+def test_on_a_phone_the_offered_keys_are_buttons_of_finger_size(
+    chromium: Any, address: str
+) -> None:
+    phone = {"width": 390, "height": 750}
+    context = chromium.new_context(viewport=phone, has_touch=True, is_mobile=True)
+    tab = Tab(context)
+    tab.page.goto(f"{address}/")
+    for label in ("partition", "apply", "heal"):
+        tab.page.locator("#keys button", has_text=label).tap()
+    tab.page.locator("#keys button", has_text="cancel").tap()
+    tab.page.locator("#keys button", has_text="heal").wait_for()
+    boxes = [button.bounding_box() for button in tab.page.locator("#keys button").all()]
+    assert all(min(box["width"], box["height"]) >= 44 for box in boxes)
+    assert all(box["y"] + box["height"] <= phone["height"] for box in boxes)
+    context.close()
+    assert not tab.errors
