@@ -13,8 +13,10 @@ from typing import Any, TypeVar, get_type_hints
 from warnings import warn_explicit
 
 from playground.catalog import comparisons, courses, scenarios
+from playground.catalog.adopted_pictures import adopt_pictures
 from playground.catalog.arguments import convert_argument
 from playground.catalog.injection import describe_foreign_base, inject_bug
+from playground.catalog.lost_messages import warn_of_lost_messages
 from playground.catalog.modules import (
     import_bundled,
     import_file,
@@ -46,12 +48,19 @@ from playground.protocol import (
     Role,
     Timer,
 )
+from playground.protocol.containment import location
 from playground.protocol.measures import Measure
 from playground.protocol.pictures import Picture
 from playground.protocol.roles import kinds
 from playground.protocol.setups import Below, assumed, with_layers
 from playground.protocol.showpieces import Showpiece
-from playground.text.errors import BadInput, describe_unknown, describe_unlisted, nearest_name
+from playground.text.errors import (
+    BadInput,
+    Place,
+    describe_unknown,
+    describe_unlisted,
+    nearest_name,
+)
 from playground.text.notation import (
     classes_in,
     fields_of,
@@ -205,7 +214,8 @@ class ProtocolFile:
         problems = (sys.modules[name] for name in places if name in sys.modules)
         for module in (self.module, *problems):
             if found := [x for x in vars(module).values() if isinstance(x, Picture)]:
-                return tuple(found)
+                is_own = module is self.module
+                return tuple(found) if is_own else adopt_pictures(found, module, self.properties)
         return ()
 
     @cached_property
@@ -293,12 +303,23 @@ class ProtocolFile:
             try:
                 nodes = self.module.setup(**given)
             except ValueError as error:  # setup() rejects invalid sizes this way
-                raise BadInput(f"{self.name} can't be set up: {error}") from None
+                raise self._refuse_setup(error) from None
         if not _is_sequence_of(Role, nodes):
-            raise BadInput(f"{self.name}: setup() returned {nodes!r}, not a list of nodes")
+            raise self.locate_problem("setup", f"setup() returned {nodes!r}, not a list of nodes")
         if not nodes:
             raise BadInput(f"{self.name} can't be set up: setup() returned no nodes")
         return self._with_bug(nodes, bug) if bug else nodes
+
+    def locate_problem(self, function: str, problem: str) -> BadInput:
+        """Return an error that points at the definition of one of the protocol's functions."""
+        code = getattr(getattr(self.module, function), "__code__", None)
+        line = code.co_firstlineno if code and code.co_filename == self.module.__file__ else None
+        return BadInput(f"{Place(self.name, line)}: {problem}")
+
+    def _refuse_setup(self, error: ValueError) -> BadInput:
+        """A file's author gets the line; the user of an installed protocol has no use for it."""
+        where = f" ({location(error)})" if self.name.endswith(".py") and location(error) else ""
+        return BadInput(f"{self.name} can't be set up: {error}{where}")
 
     def _convert_argument(self, name: str, given: Any, kind: Any) -> Any:
         try:
@@ -328,9 +349,9 @@ class ProtocolFile:
             try:
                 model = assumed(self.module, nodes)
             except ValueError as error:
-                raise BadInput(f"{self.name} can't be set up: {error}") from None
+                raise self._refuse_setup(error) from None
         if not isinstance(model, Model):
-            raise BadInput(f"{self.name}: model() returned {model!r}, not a Model")
+            raise self.locate_problem("model", f"model() returned {model!r}, not a Model")
         return model
 
     def workload(self, nodes: Nodes) -> list[Ask]:
@@ -341,7 +362,7 @@ class ProtocolFile:
             len(a) > 1 and _is_sequence_of(Input, a[1:]) for a in asks
         ):
             like = 'a list of nodes with inputs, such as [("p1", Begin())]'
-            raise BadInput(f"{self.name}: workload() returned {asks!r}, not {like}")
+            raise self.locate_problem("workload", f"workload() returned {asks!r}, not {like}")
         return list(asks)
 
     def source(self, role: type[Role], event: type[Event]) -> str:
@@ -368,6 +389,7 @@ def load(name: str, folder: Path | None = None, again: bool = True) -> ProtocolF
         path = beside if beside.is_file() else Path(name)
         protocol = _validate_module(str(path), import_file(path, again))
         _warn_of_addresses(protocol)
+        warn_of_lost_messages(protocol.module, protocol.roles)
         return protocol
     ours = bundled_files()
     full = name if name in ours else _find_full_name(name, ours)
@@ -397,11 +419,12 @@ def _validate_module(name: str, module: ModuleType) -> ProtocolFile:
     missing = [f for f in ("setup", "model", "workload") if not callable(getattr(module, f, None))]
     if missing:
         raise BadInput(f"{name} is not a protocol file: it defines no {missing[0]}()")
+    protocol = ProtocolFile(name, module)
     for size in inspect.signature(module.setup).parameters.values():
         if inspect.Parameter.empty in (size.default, size.annotation):
-            like = f"as in {size.name}: int = 3"
-            raise BadInput(f"{name}: {size.name} of setup() needs a type and a default, {like}")
-    return ProtocolFile(name, module)
+            problem = f"{size.name} of setup() needs a type and a default, as in {size.name}"
+            raise protocol.locate_problem("setup", f"{problem}: int = 3")
+    return protocol
 
 
 def _warn_of_addresses(protocol: ProtocolFile) -> None:

@@ -18,6 +18,7 @@ from types import CodeType, ModuleType
 from typing import Any, cast
 
 from playground.catalog.set_order import HELPER_NAME, in_order, with_ordered_sets
+from playground.protocol.containment import describe_exception, location, name_exception
 from playground.text.errors import BadInput, Place
 
 ROOT = Path(__file__).parents[2]
@@ -66,7 +67,7 @@ def import_from_package(protocol: str, module: str) -> ModuleType:
     try:
         return importlib.import_module(module)
     except (Exception, SystemExit) as error:
-        wrong = f"{module} can't be imported: {type(error).__name__}: {error}"
+        wrong = f"{module} can't be imported: {describe_exception(error)}"
         raise BadInput(f"{protocol} is broken: {wrong}") from error
 
 
@@ -159,6 +160,14 @@ def reload_edited(protocol: ModuleType) -> Iterator[None]:
         raise
 
 
+def list_sources(protocol: ModuleType) -> list[Path]:
+    """Return the file of a protocol, and those from its folder that have been imported."""
+    if (file := getattr(protocol, "__file__", None)) is None:
+        return []
+    own, others = Path(file).resolve(), map(_source_file, [*sys.modules.values()])
+    return [own, *(other for other in others if other and other.parent == own.parent)]
+
+
 def _is_edited(module: ModuleType) -> bool:
     """Check whether a packaged module's file has changed since the playground started."""
     file = getattr(module, "__file__", None)
@@ -246,4 +255,7 @@ def _locate_error(module: ModuleType, file: str, what: str, error: BaseException
             place = Place(file, frame.lineno)
         elif Path(frame.filename).parent == folder and place.line:
             place = Place(frame.filename, frame.lineno)
-    return BadInput(f"{what} raised {type(error).__name__}: {error}", place)
+    exact, _, line = location(error).rpartition(":")
+    if exact == module.__file__:  # such as a handler that the definition of its class refuses
+        place = Place(file, int(line))
+    return BadInput(f"{what} raised {name_exception(error)}", place)

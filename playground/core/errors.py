@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from playground.protocol import Event, Pid, Role
-from playground.protocol.containment import location
+from playground.protocol.containment import describe_exception
 from playground.values import Record
 
 
@@ -20,7 +20,7 @@ class HandlerFailed(CannotStep):
 
     def __init__(self, pid: Pid, event: Event | None, cause: BaseException) -> None:
         what = "its start" if event is None else repr(event)
-        super().__init__(f"{pid} failed on {what}: {_describe(cause)}{_format_location(cause)}")
+        super().__init__(f"{pid} failed on {what}: {describe_exception(cause)}")
         self.pid = pid
         self.event = event
         self.cause = cause
@@ -46,21 +46,21 @@ class PropertyFailed(CannotStep):
     """A property's check raised the exception in `__cause__`."""
 
     def __init__(self, name: str, cause: Exception) -> None:
-        super().__init__(f"the property {name} failed: {_describe(cause)}{_format_location(cause)}")
+        super().__init__(f"the property {name} failed: {describe_exception(cause)}")
 
 
 class MeasureFailed(CannotStep):
     """A measure raised the exception in `__cause__`."""
 
     def __init__(self, name: str, cause: Exception) -> None:
-        super().__init__(f"the measure {name} failed: {_describe(cause)}{_format_location(cause)}")
+        super().__init__(f"the measure {name} failed: {describe_exception(cause)}")
 
 
 class GroupsFailed(CannotStep):
     """The `groups` function of a model raised the exception in `__cause__`."""
 
     def __init__(self, cause: Exception) -> None:
-        super().__init__(f"the model's groups failed: {_describe(cause)}{_format_location(cause)}")
+        super().__init__(f"the model's groups failed: {describe_exception(cause)}")
 
 
 def nondeterminism_message(pid: Pid, role: Role, event: Event | None) -> str:
@@ -71,12 +71,3 @@ def nondeterminism_message(pid: Pid, role: Role, event: Event | None) -> str:
         f"{type(role).__name__}.{name} is not deterministic: run twice{on} at {pid} in the same "
         "state, it gave different results"
     )
-
-
-def _describe(cause: BaseException) -> str:
-    return f"{type(cause).__name__}: {cause}" if str(cause) else type(cause).__name__
-
-
-def _format_location(cause: BaseException) -> str:
-    where = location(cause)
-    return f" ({where})" if where else ""

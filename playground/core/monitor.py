@@ -76,7 +76,7 @@ class _WatchedProperty:
         try:
             for nodes in changed:
                 if isinstance(nodes[1], role):
-                    verdict = self.property.check(*(nodes if self._between else nodes[1:]))
+                    verdict = self.property.run_check(*(nodes if self._between else nodes[1:]))
                     if not verdict:
                         break
         except Exception as error:  # the check is protocol code

@@ -65,7 +65,7 @@ from playground.protocol import (
     Signed,
 )
 from playground.protocol.channels import said
-from playground.protocol.containment import bounded, in_plain_words
+from playground.protocol.containment import bounded, in_plain_words, point_at
 from playground.protocol.crypto import needed, unproved
 from playground.protocol.events import (
     CancelTimer,
@@ -81,7 +81,7 @@ from playground.protocol.events import Tick as TickEvent
 from playground.protocol.memory import Memory
 from playground.protocol.model import Auth
 from playground.protocol.observations import NodeStep, Observation
-from playground.protocol.roles import erased, taker, written
+from playground.protocol.roles import erased, part_of, taker, written
 from playground.values import Map, Record, replace
 
 
@@ -299,9 +299,9 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
                 if to == pid:
                     continue
                 if to not in world.nodes:
-                    world = _add_standby(world, after, to, node_step.event)
+                    world = _add_standby(world, after, to, node_step)
                 if graph is not None and to not in graph.get(pid, ()):
-                    raise HandlerFailed(pid, node_step.event, ValueError(f"no link {pid}>{to}"))
+                    raise _refuse_effect(node_step, ValueError(f"no link {pid}>{to}"))
                 path = effect.path
                 envelope = Envelope(pid, to, effect.message, at=now, path=path)
                 sent.append(envelope)
@@ -311,7 +311,7 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
                     try:
                         network = network.put(envelope)
                     except TypeError as error:  # the message holds a mutable value
-                        raise HandlerFailed(pid, node_step.event, error) from error
+                        raise _refuse_effect(node_step, error) from error
             elif isinstance(effect, SetTimer):
                 timers |= {(pid, effect.timer)}
                 time = time and time.set(pid, effect)
@@ -320,7 +320,7 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
                 time = time and time.unset(pid, effect.timer)
             elif isinstance(effect, Choose):
                 if layer_options(effect.options[0].path, pid, timers):
-                    raise HandlerFailed(pid, node_step.event, ValueError(ONE_CHOICE_MESSAGE))
+                    raise _refuse_effect(node_step, ValueError(ONE_CHOICE_MESSAGE))
                 choosing |= {pid}
                 timers |= {(pid, option) for option in effect.options}
                 for option in effect.options:
@@ -344,7 +344,16 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
     return Step(world, tuple(node_steps), tuple(sent), tuple(lost))
 
 
-def _add_standby(world: World, sender: Role, pid: Pid, event: Event | None) -> World:
+def _refuse_effect(node_step: NodeStep, error: Exception) -> HandlerFailed:
+    """Return the failure for an invalid effect, located at the handler, which has returned."""
+    node, event = node_step.after, node_step.event
+    if event is not None and (path := taker(node, type(event))) is not None:
+        part = part_of(node, path)
+        point_at(error, getattr(part, part.handlers[type(event)]))
+    return HandlerFailed(node.pid, event, error)
+
+
+def _add_standby(world: World, sender: Role, pid: Pid, node_step: NodeStep) -> World:
     """Add the node that the sender's `__standby__` provides for a receiver that does not exist yet.
 
     Only the services of a real program join like this, since nobody knows in advance which ones it
@@ -352,7 +361,7 @@ def _add_standby(world: World, sender: Role, pid: Pid, event: Event | None) -> W
     """
     provide = getattr(sender, "__standby__", None)
     if (node := provide and provide(pid)) is None:
-        raise HandlerFailed(sender.pid, event, unknown_node_error(world, pid))
+        raise _refuse_effect(node_step, ValueError(unknown_node_error(world, pid)))
     rules = replace(world.rules, pids=(*world.rules.pids, pid))
     return replace(world, rules=rules, nodes=world.nodes | {pid: node})
 

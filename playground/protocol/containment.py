@@ -6,12 +6,14 @@ import re
 import sys
 from collections.abc import Callable
 from functools import lru_cache
+from inspect import unwrap
 from types import FrameType
 from typing import Any, TypeVar
 
-from playground.values import text
+from playground.values import FixedSet, text
 
 T = TypeVar("T")
+E = TypeVar("E", bound=BaseException)
 
 MAX_LINES = 1_000_000
 """Lines of protocol code that one call may execute.  Unlike a timeout, a count is reproducible."""
@@ -93,14 +95,35 @@ def _is_protocol_module(name: str) -> bool:
     return package != "playground" and package not in sys.stdlib_module_names
 
 
+def point_at(error: E, function: Any, line: int = 0) -> E:
+    """Locate an error in a function that is not running: at a line, or else at its definition."""
+    if code := getattr(unwrap(function), "__code__", None):
+        vars(error)["_location"] = f"{code.co_filename}:{line or code.co_firstlineno}"
+    return error
+
+
 def location(error: BaseException) -> str:
     """Return "file:line" of the innermost frame in a protocol's file, or "" if there is none."""
+    if "_location" in vars(error):
+        return str(vars(error)["_location"])
     found, frame = "", error.__traceback__
     while frame is not None:
         if _is_protocol_code(frame.tb_frame):
             found = f"{frame.tb_frame.f_code.co_filename}:{frame.tb_lineno}"
         frame = frame.tb_next
     return found
+
+
+def name_exception(error: BaseException) -> str:
+    """Return an exception's type and message, with types named as a protocol's author does."""
+    message = str(error).replace(FixedSet.__name__, "frozenset")
+    return f"{type(error).__name__}: {message}" if message else type(error).__name__
+
+
+def describe_exception(error: BaseException, circumstances: str = "") -> str:
+    """Describe an exception in protocol code for its author, ending with the line."""
+    where = location(error)
+    return name_exception(error) + circumstances + (f" ({where})" if where else "")
 
 
 def in_plain_words(error: BaseException) -> str:
@@ -120,7 +143,7 @@ def _describe_error(error: BaseException) -> str:
             return "an expected entry is missing"
         case ValueError() if "to unpack" in problem:
             return "a value has the wrong number of parts"
-        case TypeError() | AttributeError():
+        case TypeError() | AttributeError() if not problem.startswith("it returned"):
             return "a value is missing or has the wrong type"
         case ZeroDivisionError():
             return "it would divide by zero"

@@ -6,6 +6,7 @@ from collections.abc import Callable, Collection
 from inspect import signature, unwrap
 from typing import Any, Concatenate, ParamSpec, TypeVar, overload
 
+from playground.protocol.containment import point_at
 from playground.protocol.events import Event, Input, Message, Output, Pid, Tick, Timer
 
 P = ParamSpec("P")
@@ -54,11 +55,14 @@ def own_handlers(role: type[Any], many: Collection[str] = ()) -> dict[Heard, str
         for heard in getattr(handler, "__upon__", ()):
             of, event = heard
             if heard in own:
-                raise TypeError(f"{role.__name__} handles {event.__name__} twice")
+                raise point_at(
+                    TypeError(f"{role.__name__} handles {event.__name__} twice"), handler
+                )
             given = list(signature(unwrap(handler)).parameters)
             expected = _parameters(event, given[1:2] if of in many else [])
             if given != expected:
-                raise TypeError(f"{role.__name__}.{name} must take ({', '.join(expected)})")
+                problem = f"{role.__name__}.{name} must take ({', '.join(expected)})"
+                raise point_at(TypeError(problem), handler)
             own[heard] = name
     return own
 

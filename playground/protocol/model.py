@@ -173,6 +173,11 @@ class Model:
         return self.groups if isinstance(self.groups, Mapping) else {}
 
     @property
+    def declares_crashes(self) -> bool:
+        """Whether the model has a crash bound other than a plain 0."""
+        return bool(self.crashes or self.groups)
+
+    @property
     def fifo(self) -> bool:
         return "fifo" in self.links
 

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+import sys
 from abc import ABC
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from inspect import cleandoc
+from inspect import cleandoc, unwrap
+from types import FrameType
 from typing import Any, Literal, Protocol, TypeVar, get_args
 from warnings import warn
 
-from playground.protocol.containment import bounded, in_plain_words
+from playground.protocol.containment import bounded, in_plain_words, point_at
 from playground.protocol.events import Pid
 from playground.protocol.model import EVERYTHING, TRUST, Assumption
 from playground.protocol.observations import F, InFlight, M, Observation, Trace
@@ -137,11 +139,19 @@ class Property:
 
     def _evaluate(self, systems: Sequence[System]) -> Verdict:
         if self.each is None:
-            return _require_verdict(self.check(*systems))
+            return self.run_check(*systems)
         for nodes in _zip_nodes(self.each, systems):
-            if not (verdict := _require_verdict(self.check(*nodes))):
+            if not (verdict := self.run_check(*nodes)):
                 return verdict
         return True
+
+    def run_check(self, *arguments: Any) -> Verdict:
+        """Call `check`. Raises TypeError for a result that is not the verdict it seems to be."""
+        verdict = self.check(*arguments)
+        if verdict is True or not (what := _describe_non_verdict(verdict)):
+            return verdict
+        error = TypeError(f'it returned {what}; return True, False or a Clash("what is wrong")')
+        raise point_at(error, self.check, _find_return_line(self.check, arguments))
 
     def why(self, verdict: Verdict) -> str:
         """Explain a false verdict by its Clash, or else by the first line of the docstring. The
@@ -177,11 +187,36 @@ def _whole_nodes(system: System) -> Iterator[Role]:
         at += sum(1 for _ in stack(parts[at]))
 
 
-def _require_verdict(verdict: Verdict | None) -> Verdict:
-    """Return the verdict, or raise TypeError if the check returned None."""
-    if verdict is None:
-        raise TypeError("it returned None; return True, False or a Clash")
-    return verdict
+def _describe_non_verdict(result: object) -> str:
+    """Name a result that would be true, or false, whatever the check has found; else return ""."""
+    match result:
+        case None:
+            return "None"
+        case str() if result:
+            return f"the text {result!r}, which counts as true"
+        case Iterator():
+            return "a generator, which counts as true without all() or any() around it"
+        case [bool() | Clash(), _] | [_, bool() | Clash()]:
+            return "a pair, which counts as true"
+    return ""
+
+
+def _find_return_line(check: Callable[..., object], arguments: Sequence[Any]) -> int:
+    """Call a check again, and return the line at which it returns; 0 if that is unknown."""
+    code, line, outer = getattr(unwrap(check), "__code__", None), 0, sys.getprofile()
+
+    def note(frame: FrameType, event: str, _: object) -> None:
+        nonlocal line
+        if event == "return" and frame.f_code is code:
+            line = frame.f_lineno
+
+    if outer is None:  # a thread has only one profiler
+        sys.setprofile(note)
+        try:
+            check(*arguments)
+        finally:
+            sys.setprofile(None)
+    return line
 
 
 def _decorator(

@@ -9,16 +9,22 @@ from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text import commands as c
+from playground.text.errors import BadInput
 from playground.text.grammar import parse
 
 
 def parse_inputs(session: Session, given: Iterable[str] = ()) -> tuple[Ask, ...]:
     """Parse inputs such as "p1 Propose value=A". Without any, return the protocol's workload."""
-    found = []
-    for line in [f"ask {line}" for line in given] or workload(session):
+    found, lines = [], [f"ask {line}" for line in given]
+    for line in lines or workload(session):
         command = parse(line)
         assert isinstance(command, c.AskCommand)
-        found.append(session.resolver.ask(command))
+        try:
+            found.append(session.resolver.ask(command))
+        except BadInput as error:
+            if lines:
+                raise
+            raise session.protocol.locate_problem("workload", f"workload(): {error}") from None
     return tuple(found)
 
 

@@ -201,7 +201,7 @@ def _via_waypoint(
     within WAYPOINT_STATES states.
     """
     piece, bounds = session.protocol.showpieces[request.what], options.bounds
-    if piece.via is None:
+    if (via := piece.via) is None:
         return options
     here = replace(options, bounds=replace(bounds, depth=0))
     if find_path(session, goal(session, request), here).result.violation is not None:
@@ -210,7 +210,7 @@ def _via_waypoint(
         options,
         bounds=replace(bounds, states=min(WAYPOINT_STATES, bounds.states or WAYPOINT_STATES)),
     )
-    before = Property(piece.via.__name__, "always", piece.via, sees=piece.sees)
+    before = Property(via.__name__, "always", lambda system: bool(via(system)), sees=piece.sees)
     found = find_path(session, before, soon, progress)
     if found.result.violation is None:
         return options
@@ -225,7 +225,13 @@ def goal(session: Session, request: SearchRequest) -> Property:
     if request.verb == "way":
         return read_condition(session, request.what).goal()
     piece = session.protocol.showpieces[request.what]
-    return Property(piece.name, "always", piece.check, sees=piece.sees, doc=piece.about)
+    return Property(
+        piece.name,
+        "always",
+        lambda system: bool(piece.check(system)),
+        sees=piece.sees,
+        doc=piece.about,
+    )
 
 
 def goals(session: Session) -> list[str]:

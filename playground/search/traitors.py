@@ -10,6 +10,7 @@ from playground.core import Corrupt, Envelope
 from playground.core.crash_bounds import reliable_nodes
 from playground.core.crash_bounds import require_members as nodes_of
 from playground.protocol import Map, Message, Pid
+from playground.protocol.containment import describe_exception
 from playground.search.forging import derive_forgeries
 from playground.session.session import Session
 from playground.text.errors import BadInput, describe_unknown
@@ -96,8 +97,7 @@ def list_forgeries(session: Session, offer: Callable[..., Any]) -> list[Envelope
     try:
         made = list(islice(offer(session.nodes), MAX_FORGERIES + 1))
     except Exception as error:  # a user's protocol may raise anything
-        problem = f"{type(error).__name__}: {error}"
-        raise BadInput(f"forgeries(nodes) of {name} raised {problem}") from error
+        raise BadInput(f"forgeries(nodes) of {name} raised {describe_exception(error)}") from error
     if len(made) > MAX_FORGERIES:
         raise BadInput(
             f"{name} offers more than {MAX_FORGERIES:,} forgeries; offer a finite set of them"

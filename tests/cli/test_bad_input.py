@@ -283,7 +283,7 @@ def test_a_mistake_in_a_known_bug_is_reported(cli: Cli, echo: Path) -> None:
         cli("explain", echo)
     )
     wrong.write_text(f"{head}class Mute(Server):\n    @upon(Question)\n    def reply(self): pass\n")
-    assert f"{wrong}:3: importing it raised TypeError" in refused(cli("explain", echo))
+    assert f"{wrong}:4: importing it raised TypeError" in refused(cli("explain", echo))
 
 
 def test_what_is_there_is_not_overwritten(cli: Cli, echo: Path) -> None:

@@ -38,6 +38,7 @@ from playground.model_checker.packed.identity import Collisions, Numbering
 from playground.model_checker.packed.networks import Traces
 from playground.protocol import Choice, Event, Instant, Message, Pid, Role, Timer
 from playground.protocol.channels import Arrived, opened
+from playground.protocol.containment import describe_exception
 from playground.protocol.events import Indicate, Request, Send
 from playground.protocol.observations import NodeStep, Observation, Trace
 from playground.protocol.roles import stack
@@ -425,9 +426,10 @@ def _describe_failure(failed: HandlerFailed, role: Role) -> str:
     parts = [part for _, part in stack(role) if type(event) in part.handlers]
     part = parts[0] if parts else role
     name = part.handlers.get(type(event), "recover") if event is not None else "recover"
-    message = f"{type(cause).__name__}: {cause}" if str(cause) else type(cause).__name__
     on = f", on {event!r}" if event is not None else ""
-    return f"{type(part).__name__}.{name} raised {message}{on} at {failed.pid}"
+    return (
+        f"{type(part).__name__}.{name} raised {describe_exception(cause, f'{on} at {failed.pid}')}"
+    )
 
 
 def _event_of(action: Action) -> Event | None:

@@ -13,6 +13,7 @@ from playground.core.system import SystemView
 from playground.model_checker.errors import PropertyRaised
 from playground.model_checker.packed.space import Space
 from playground.protocol import Instant, Pid, Property, Role, Verdict
+from playground.protocol.containment import describe_exception
 from playground.protocol.observations import InFlight, Observation, Trace, granted
 
 R = TypeVar("R", bound=Role)
@@ -140,5 +141,4 @@ def evaluate_property(p: Property, *views: View) -> Verdict:
     try:
         return p(*views)
     except Exception as error:  # the check is protocol code
-        message = f"{type(error).__name__}: {error}"
-        raise PropertyRaised(f"the property {p.name} raised {message}") from error
+        raise PropertyRaised(f"the property {p.name} raised {describe_exception(error)}") from error

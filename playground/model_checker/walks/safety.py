@@ -9,9 +9,10 @@ from typing import Any, NamedTuple, TypeVar
 from playground.core import Envelope
 from playground.core.network import sort_envelopes
 from playground.core.system import SystemView
-from playground.model_checker.errors import SearchError
+from playground.model_checker.errors import PropertyRaised
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.protocol import Instant, Pid, Property, Role
+from playground.protocol.containment import describe_exception
 from playground.protocol.observations import InFlight, Observation, granted
 
 R = TypeVar("R", bound=Role)
@@ -69,8 +70,8 @@ class Check:
             try:
                 verdict = bool(self.property(*[_View(self, state) for state in states]))
             except Exception as error:  # a user's property may raise anything
-                cause = f"{type(error).__name__}: {error}"
-                raise SearchError(f"the property {self.property.name} raised {cause}") from error
+                cause = describe_exception(error)
+                raise PropertyRaised(f"the property {self.property.name} raised {cause}") from error
             if len(self.verdicts) >= MAX_CACHED_VERDICTS:
                 self.verdicts.clear()
             self.verdicts[tuple(map(self._key, states))] = verdict

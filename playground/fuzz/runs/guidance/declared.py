@@ -11,6 +11,7 @@ from playground.core.system import SystemView
 from playground.model_checker.errors import SearchError
 from playground.model_checker.walks.runner import Run
 from playground.protocol import Instant, Pid, Role
+from playground.protocol.containment import describe_exception
 from playground.protocol.observations import InFlight, Observation, granted
 from playground.protocol.projections import Projection
 
@@ -25,10 +26,9 @@ def project_state(projection: Projection, run: Run) -> Hashable:
     except Exception as error:  # a user's function may raise anything
         if run.corrupt:
             return None  # forged data need not have the types that the author expects
-        cause = f"{type(error).__name__}: {error}"
         has_advice = type(error) is LookupError  # about `sees`
         advice = "" if has_advice else "; it needs a value in every state"
-        raise SearchError(f"{named} raised {cause}{advice}") from error
+        raise SearchError(f"{named} raised {describe_exception(error, advice)}") from error
     try:
         hash(value)
     except TypeError as error:
