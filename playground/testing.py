@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from math import inf
 from pathlib import Path
@@ -9,10 +10,12 @@ from typing import Any, NamedTuple
 
 from playground.catalog import catalog, program_names
 from playground.catalog.catalog import ProtocolFile
+from playground.core import CannotStep, NotEnabled, why_undeliverable
 from playground.fuzz import campaign
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
 from playground.protocol import Map, Pid
+from playground.protocol.roles import taker
 from playground.search import Bounds, Faults, Result
 from playground.search import inputs as search_inputs
 from playground.search.library import search
@@ -21,7 +24,9 @@ from playground.session.schedule import Odds
 from playground.session.session import Session
 from playground.session.simulate import Plan, Policy, Summary
 from playground.session.verdicts import Status, bugs
+from playground.text.commands import AskCommand, MessageCommand
 from playground.text.errors import BadInput
+from playground.text.grammar import parse
 
 __all__ = [
     "BadInput",
@@ -39,6 +44,9 @@ __all__ = [
     "simulate",
 ]  # fmt: skip
 
+MAX_ADDED_STEPS = 20
+"""The most deliveries that `replay` inserts before one line of a run that it adapts."""
+
 Word = Status
 """The earlier name of the type of a verdict."""
 
@@ -46,8 +54,7 @@ Word = Status
 def load(name: str, beside: str | Path = "") -> ProtocolFile:
     """Load a protocol from the catalog or from a file. Raises BadInput.
 
-    `load("ring.py", __file__)` loads ring.py from the test's folder. Pass the result's `module` to
-    `search`.
+    `load("ring.py", __file__)` loads ring.py from the test's folder.
     """
     program_names.allow(name, Path(beside).parent)
     return catalog.load(name, Path(beside).parent)
@@ -112,7 +119,7 @@ def fuzz(
 class Replayed(NamedTuple):
     """The result of `replay`.
 
-    refused   why a line was refused, which ended the run; None if all were executed
+    refused   why a line was refused, which ends the run unless `adapt` is set; else None
     verdicts  for each property "holds", "violated", "reached", "blocked", "livelock" or "open"
     bugs      the properties that were violated although all their assumptions held
     outside   the assumptions of the model that the run violated
@@ -127,18 +134,68 @@ class Replayed(NamedTuple):
 
 
 def replay(
-    protocol: ProtocolFile, lines: Iterable[str], setup: Mapping[str, Any] = Map()
+    protocol: ProtocolFile,
+    lines: Iterable[str],
+    setup: Mapping[str, Any] = Map(),
+    *,
+    adapt: bool = False,
 ) -> Replayed:
     """Execute lines of the notation, such as "deliver Prepare p1>a1". Raises BadInput if the
     protocol can't be set up.
+
+    adapt  follow the run as far as a changed protocol allows: skip each step that can no longer
+           happen, such as the delivery of a message that was not sent, and then `finish`. Any
+           other refusal, such as an unknown name or an exception in a handler, raises BadInput
     """
     session = Session(protocol, setup)
-    refused = None
+    refused, lines = None, list(lines)
+    named = set(re.findall(r"\w+", " ".join(lines)))
     for line in lines:
         try:
+            if adapt:
+                _deliver_new_kinds(session, line, named)
             session.say(line)
         except BadInput as error:
-            refused = f"{line}: {error}"
-            break
+            refused = refused or f"{line}: {error}"
+            if not adapt:
+                break
+            if not _is_impossible_now(session, line, error):
+                advice = "if the protocol has changed on purpose, edit or delete that line"
+                raise BadInput(f"can't replay {line!r}: {error}; {advice}") from error
+    if adapt and refused:  # the steps that replace the skipped ones may lead to the same failure
+        session.say("finish")
     broken = [b.property for b in bugs(session.state, session.properties)]
     return Replayed(refused, session.verdicts(), broken, session.outside(), session.world.nodes)
+
+
+def _deliver_new_kinds(session: Session, line: str, named: set[str]) -> None:
+    """While a line's message is missing, deliver kinds that the run does not name. They may be an
+    exchange that the protocol has gained since.
+    """
+    if not isinstance(command := parse(line), MessageCommand) or command.which.id:
+        return
+    for _ in range(MAX_ADDED_STEPS):
+        flights, world = session.state.in_flight(), session.world
+        new = [
+            f.name
+            for f in flights
+            if type(f.envelope.message).__name__ not in named
+            and not (f.held or why_undeliverable(world, f.envelope))
+        ]
+        if not new or any(session.resolver.means(command.which, f.envelope) for f in flights):
+            return
+        session.say(f"deliver {new[0]}")
+
+
+def _is_impossible_now(session: Session, line: str, error: BadInput) -> bool:
+    """Check whether a refused line is valid for this protocol, and only the state rules it out."""
+    try:
+        session.resolver.check(command := parse(line))
+    except BadInput:
+        return False
+    if isinstance(command, AskCommand):  # an input is always possible at a node that accepts it
+        ask = session.resolver.ask(command)
+        if taker(session.world.nodes[ask.pid], type(ask.input)) is None:
+            return False
+    cause = error.__cause__
+    return isinstance(cause, NotEnabled) or not isinstance(cause, CannotStep)

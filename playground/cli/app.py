@@ -17,7 +17,7 @@ from typer.core import TyperCommand, TyperGroup
 
 from playground.catalog.entries import KINDS
 from playground.cli import names
-from playground.cli.interrupts import report_interrupt
+from playground.cli.interrupts import report_exception, report_interrupt
 from playground.cli.out import print_error, print_json
 from playground.cli.table import COMMANDS, COMPLETION_VARIABLE
 from playground.cli.usage import describe_repeats, describe_usage_error
@@ -69,6 +69,10 @@ class PlaygroundCommand(TyperCommand):
             if ctx.params.get("as_json"):
                 print_json(report_interrupt(interrupt))
             raise
+        except BadInput as bad:
+            if ctx.params.get("as_json") and _is_from_protocol(bad):
+                print_json(report_exception(bad))
+            raise
 
     @property
     def _first_argument(self) -> Any:
@@ -77,6 +81,16 @@ class PlaygroundCommand(TyperCommand):
     def collect_usage_pieces(self, ctx: Any) -> list[str]:
         """Show required arguments without braces, as man pages do."""
         return [piece.strip("{}") for piece in super().collect_usage_pieces(ctx)]
+
+
+def _is_from_protocol(error: BaseException | None) -> bool:
+    """Check whether an error stems from an exception in a handler or a property."""
+    from playground.core.errors import HandlerFailed, PropertyFailed
+    from playground.model_checker.errors import PropertyRaised
+
+    while error and not isinstance(error, HandlerFailed | PropertyFailed | PropertyRaised):
+        error = error.__cause__ or error.__context__
+    return error is not None
 
 
 class OpenCommand(PlaygroundCommand):

@@ -122,6 +122,7 @@ def command(
         consistency_models,
     )  # fmt: skip
     words, load = [*filter(None, [bin_, target]), *(arguments or ())], None
+    is_save_given = save is not None
     if not words:
         raise BadInput("missing argument 'SCENARIO|PROTOCOL'; try playground fuzz --help")
     if workload or nodes is not None or given != maelstrom.MaelstromOptions():
@@ -144,8 +145,9 @@ def command(
             scope = Scope(asked, not ask, tuple(property_ or ()), seed)
             result = fuzz(session, scope, budget, progress, load)
     except FailingRun as failing:
-        return shared.print_exception(failing, save, verbose)
+        return shared.print_exception(failing, save, verbose, as_json)
     saved = not result.violation or shared.try_saving(result.save, save)
+    shared.warn_if_unsaved(save, force, bool(result.violation or not is_save_given))
     if as_json:
         with redirect_stdout(sys.stderr):
             report = result.report()
@@ -195,6 +197,11 @@ def _print_result(result: FuzzResult, save: Path | None, verbose: bool) -> None:
     shared.print_sentences(describe_verdict(result))
     found = result.violation
     if found is None:
+        if outside := result.outside:
+            print_text()
+            for sentence in outside.describe():
+                print_text(sentence, "warn", hang=2)
+            print_counterexample("The run outside the model", outside.run, verbose)
         return
     for hint in found.hints():
         print_text(hint, hang=2)

@@ -1,8 +1,8 @@
-"""What a command reports when Ctrl-C ends it early."""
+"""What a command reports when Ctrl-C or an exception in a protocol ends it early."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 
@@ -23,3 +23,8 @@ def report_interrupt(interrupt: KeyboardInterrupt) -> dict[str, Any]:
         "verdict": "interrupted" if verdict == "pass" else verdict,
         "stopped": "interrupt",
     }
+
+
+def report_exception(error: Exception, trace: Sequence[str] | None = None) -> dict[str, Any]:
+    """Return the JSON of a command that protocol code ended. `trace` leads to the exception."""
+    return {"verdict": "error", "error": str(error), "trace": trace and list(trace)}

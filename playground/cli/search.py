@@ -46,6 +46,7 @@ def command(
     """Explore every run within the bounds, and show the shortest one that violates a property.
 
     If --property names a goal, look for states from which it is unreachable, and for livelocks.
+    With --auto, or if there are only goals, look for dead ends within each goal's assumptions.
     Exits with 0 if no violation is found, with 1 if one is, and with 2 on bad input.
     """
     from playground.search.auto import run_search
@@ -70,9 +71,10 @@ def command(
         ):  # keep a protocol's print() calls out of the report
             found = run_search(session, options, progress, spent)
     except FailingRun as failing:
-        return shared.print_exception(failing, save, verbose)
+        return shared.print_exception(failing, save, verbose, as_json)
     saving = partial(save_counterexample, found)
     saved = not found.result.violation or shared.try_saving(saving, save)
+    shared.warn_if_unsaved(save, force, found.result.violation is not None)
     again = _spell_command(ctx, found)
     if as_json:
         with redirect_stdout(sys.stderr):
@@ -116,6 +118,8 @@ def _spell_command(ctx: typer.Context, found: SearchOutcome) -> str:
                 text = f"{each:g}" if isinstance(each, float) else str(each)
                 words += [flag.opts[0]] if each is True else [flag.opts[0], text]
     words += [word for option in reported.spell("--{} {}") for word in option.split(" ", 1)]
+    if found.options.only_owed and (broken := found.result.violation):
+        words += ["--property", broken.property.name]
     for ask in found.options.asks if fewer else ():
         words += ["--ask", spell_action(found.session, ask).removeprefix("ask ")]
     return " ".join(map(quote, words))

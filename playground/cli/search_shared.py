@@ -12,7 +12,8 @@ from time import monotonic
 from typing import TYPE_CHECKING, TypeVar
 
 from playground.catalog.settings import parse_settings
-from playground.cli.out import is_terminal, print_error, print_text
+from playground.cli.interrupts import report_exception
+from playground.cli.out import is_terminal, print_error, print_json, print_text
 from playground.text.errors import BadInput
 from playground.text.shell import quote
 from playground.text.writing import refuse_overwrite
@@ -137,18 +138,19 @@ def print_sentences(sentences: Iterable[Sentence]) -> None:
         print_text(text, tone, indent, hang=2)
 
 
-def print_exception(failing: FailingRun, save: Path | None, verbose: bool) -> int:
+def print_exception(failing: FailingRun, save: Path | None, verbose: bool, as_json: bool) -> int:
     """Report a handler's exception with the run that leads to it, and return the exit status."""
     from playground.cli.counterexample_text import print_trace
     from playground.search.save_run import save_failing_run
 
     status = print_error(str(failing), 2)
+    if as_json:
+        print_json(report_exception(failing, failing.trace))
     with redirect_stdout(sys.stderr):
         print_text("The run that leads to the exception:")
         print_trace(failing.run, verbose)
         print_text(f"Step {failing.run.steps.stop} raises it: {failing.trace[-1]}")
-        if save is not None:
-            save_failing_run(failing, save)
+        if save is not None and try_saving(lambda path: save_failing_run(failing, path), save):
             print_text(
                 f"Saved as {save}, without the last step; playground {quote(str(save))} opens it."
             )
@@ -168,6 +170,13 @@ def try_saving(save: Callable[[Path], None], path: Path | None) -> bool:
         print_error(str(bad), 2)
         return False
     return True
+
+
+def warn_if_unsaved(save: Path | None, force: bool, has_run: bool) -> None:
+    if save is not None and not has_run:
+        print_error(f"warning: --save has no effect: there is no violation to write to {save}", 0)
+    if force and save is None:
+        print_error("warning: --force has no effect without --save", 0)
 
 
 def print_saved(save: Path | None) -> None:

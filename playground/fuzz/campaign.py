@@ -12,12 +12,14 @@ from playground.fuzz.batches import ProtocolSampler
 from playground.fuzz.coverage import summarize_reach
 from playground.fuzz.finding import Finding
 from playground.fuzz.planning import Scope, list_fault_kinds
-from playground.fuzz.result import FuzzResult
+from playground.fuzz.result import FuzzResult, OutsideFailure
 from playground.fuzz.workers import open_workers
 from playground.model_checker.alarm import Alarm
 from playground.model_checker.exhaustive.breadth_first import pause_gc
 from playground.model_checker.walks.campaign import Budget, Campaign, Status
+from playground.model_checker.walks.tally import Effort
 from playground.search.counterexample import copy_session
+from playground.search.failing_run import FailingRun
 from playground.search.find import convert_errors
 from playground.search.outcome import is_large
 from playground.session.session import Session
@@ -29,6 +31,9 @@ if TYPE_CHECKING:
 __all__ = ["Budget", "FuzzProgress", "fuzz"]
 
 FuzzProgress = Status
+
+LEAST_SHARE = 0.1
+"""The share of the budget that remains in any case after a failure outside the model."""
 
 
 def fuzz(
@@ -45,11 +50,49 @@ def fuzz(
     if session.world.cuts:  # runs make their own partitions, and goals need this one to end
         start.history.do(Heal())
     if not is_program(session.protocol.name):
-        return _fuzz_protocol(session, start, scope, budget, progress)
+        return _fuzz_within_model(session, start, scope, budget, progress)
     from playground.fuzz.programs.campaign import fuzz_program
     from playground.fuzz.programs.subject import Subject
 
     return fuzz_program(Subject(session, start, scope), budget, load, progress)
+
+
+def _fuzz_within_model(
+    session: Session,
+    start: Session,
+    scope: Scope,
+    budget: Budget,
+    progress: Callable[[Status], None],
+) -> FuzzResult:
+    """Fuzz a protocol. If the failure needs a crash that the model does not declare, set it aside,
+    and spend the rest of the budget without such crashes: it must not hide a bug.
+    """
+    began, effort = budget.clock(), Effort()
+    try:
+        result = _fuzz_protocol(session, start, scope, budget, progress)
+        found, effort = result.violation, result.effort
+        if not (found and _has_undeclared_crash(found.session, found.first)):
+            return result
+        aside = OutsideFailure(found.property.name, found.headline(), found.fold(may_pad=False))
+    except FailingRun as failing:
+        if not _has_undeclared_crash(failing.run.session, failing.run.first):
+            raise
+        aside = OutsideFailure(None, f"Then {failing.trace[-1]} fails: {failing}.", failing.run)
+    spent = budget.clock() - began
+    rest = replace(
+        budget,
+        seconds=max(budget.seconds - spent, budget.seconds * LEAST_SHARE),
+        steps=max(budget.steps - effort.size, budget.steps * LEAST_SHARE),
+    )
+    result = _fuzz_protocol(session, start, replace(scope, reboots=False), rest, progress)
+    return replace(
+        result, outside=aside, effort=effort + result.effort, seconds=spent + result.seconds
+    )
+
+
+def _has_undeclared_crash(session: Session, first: int) -> bool:
+    breaches = (each.breach.assumption for each in session.state.outside if each.step > first)
+    return not session.world.rules.model.declares_crashes and "crash bound" in breaches
 
 
 def _fuzz_protocol(

@@ -5,21 +5,23 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, reduce
+from itertools import chain
 from typing import Literal
 
 from playground.catalog.program_names import is_program
-from playground.core import Action, CannotStep
+from playground.core import Action, CannotStep, step
 from playground.core.assumptions import describe_breaches
-from playground.fuzz.liveness import Line, is_dead_end, run_live
+from playground.fuzz.liveness import Line, run_live
 from playground.fuzz.runs.convergence import Stall
-from playground.fuzz.runs.fuzzer import Fuzzer
+from playground.fuzz.runs.fuzzer import Fuzzer, StallKind
 from playground.fuzz.runs.honest_run import find_honest_run
 from playground.fuzz.runs.shrinker import Shrinker
 from playground.model_checker.errors import CoreMismatch, SearchError, Stopped
+from playground.model_checker.liveness.dead_ends import is_dead_end
 from playground.model_checker.traces.causality import reorder
 from playground.model_checker.walks.tally import Failure
-from playground.protocol import Property
+from playground.protocol import Clash, Property
 from playground.search.counterexample import (
     copy_session,
     hint_at_recovery,
@@ -28,7 +30,7 @@ from playground.search.counterexample import (
 )
 from playground.search.folding import Counterexample, ScriptLine, fold_run
 from playground.session.session import Session
-from playground.session.verdicts import Blame, blame, is_guaranteed
+from playground.session.verdicts import FAILURES, Blame, blame, is_guaranteed
 from playground.text.commands import RunCommand
 from playground.text.english import join_words
 from playground.text.grammar import parse
@@ -36,6 +38,9 @@ from playground.text.property_names import full_titles, verdict_phrase
 
 SHRINK_STEPS = 300_000
 """The step budget for shrinking a failure."""
+
+PROOF_COST = 500
+"""The steps charged for an attempt to prove a dead end."""
 
 
 @dataclass(frozen=True)
@@ -49,6 +54,7 @@ class Finding:
     varied     the failure follows inputs beyond the workload
     doubt      why a replay has not confirmed it, which can only happen with a program
     timeline   the faults and operations of the timed run that it comes from
+    sequel     the commands that confirmed a dead end, if the run is in it without them
     """
 
     kind: Literal["safety", "dead_end", "no_progress"]
@@ -63,6 +69,7 @@ class Finding:
     replayable: bool = True
     doubt: str = ""
     timeline: tuple[str, ...] = ()
+    sequel: tuple[str, ...] = ()
 
     @cached_property
     def is_shown(self) -> bool:
@@ -115,7 +122,7 @@ class Finding:
             hints.append("The run has inputs beyond the workload; --ask restricts the inputs.")
         if self.blame.bug and not is_program(self.session.protocol.name):
             steps = self.session.past(range(self.first + 1, self.session.state.step + 1))
-            hints += hint_at_recovery(self.session.world, (step.done for step in steps))
+            hints += hint_at_recovery(self.session.world, (each.done for each in steps))
         titles = full_titles(self.session.properties)
         broken = (titles[b.property] for b in self.session.state.broken if b.step > self.first)
         if self.kind != "safety" and (names := [*dict.fromkeys(broken)]):
@@ -129,11 +136,13 @@ class Finding:
         return hints
 
 
-def confirm_stall(session: Session, stall: Stall) -> bool:
-    """Check whether the live schedule also misses the goal."""
+def confirm_stall(session: Session, stall: Stall) -> StallKind | None:
+    """Check whether the live schedule also misses the goal, and whether it ends in a dead end."""
     session = copy_session(session)
     replay_actions(session, stall.faulty)
-    return run_live(session, stall) is not None
+    if run_live(session, stall) is None:
+        return None
+    return "dead_end" if is_dead_end(session.world, stall.goal) else "no_progress"
 
 
 class Reduction:
@@ -166,12 +175,35 @@ class Reduction:
             self._best, self._raised = simpler, shrinker.raised
             self._stalls.append(shrinker.stall)
             yield len(simpler)
+        if self._failure.kind == "liveness":
+            yield from self._shrink_to_dead_end()
         if self._failure.kind != "safety":
             return
         found = find_honest_run(self._fuzzer.plan, self._failure.name, self._best, poll)
         if honest := found and shrinker.find_failing_prefix(found):
             *_, self._best = honest, *shrinker.shrink(honest)
             yield len(self._best)
+
+    def _shrink_to_dead_end(self) -> Iterator[int]:
+        """If the live schedule leads into a dead end, its steps are part of the cause. So add them
+        to the run, and keep those that the dead end needs.
+        """
+        stall, runner = self._stalls[-1], self._fuzzer.runner
+        found = stall and _build_stall_finding(self._session, stall, False)
+        if not (stall and found and found.kind == "dead_end" and found.ending):
+            return
+        live = found.session.history.skim(found.ending[0].steps.start, found.session.state.step)
+        whole = (*stall.faulty, *(result.action for _, result in live if result.action))
+
+        def is_dead(shorter: Stall) -> bool:
+            runner.steps += PROOF_COST
+            return is_dead_end(reduce(step, shorter.faulty, runner.start), shorter.goal)
+
+        shrinker = Shrinker(self._fuzzer, self._failure._replace(actions=whole), is_dead)
+        if failing := shrinker.find_failing_prefix(whole):
+            for simpler in chain([failing], shrinker.shrink(failing)):
+                self._stalls.append(shrinker.stall)
+                yield len(simpler)
 
     def confirm(self, minimal: bool) -> Finding:
         """Confirm the simplest run so far by replay. For an exception in a handler, raise Raised
@@ -213,6 +245,7 @@ def _confirm_violation(
 def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Finding | None:
     session = copy_session(session)
     steps = replay_actions(session, stall.faulty)
+    stopped = copy_session(session)
     # The retries have ruled out a lost request; a counterexample reads better without them.
     retried = run_live(copy_session(session), stall)
     live = retried and run_live(session, stall._replace(requests=stall.requests[:1]))
@@ -221,25 +254,31 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
     goal, world = stall.goal, session.world
     breaches = (o.breach for o in session.state.outside)
     left = tuple(describe_breaches(b for b in breaches if b.assumption in goal.needs))
-    dead_end = is_dead_end(world, goal)
+    dead_end, ending, sequel = is_dead_end(world, goal), live.lines, list[Line]()
+    if dead_end and is_dead_end(stopped.world, goal) and stopped.verdicts()[goal.name] in FAILURES:
+        session, ending, sequel = stopped, [], ending
+    why = f"no progress in {live.steps:,} steps after the faults stopped"
+    if dead_end:
+        why = "the faults have stopped, and no order of messages and timeouts leads to it"
+    if isinstance(verdict := goal(session.world), Clash):
+        why = f"{verdict}; {why}"
     return Finding(
         "dead_end" if dead_end else "no_progress",
         goal,
-        "the faults have stopped, and no order of messages and timeouts leads to it"
-        if dead_end
-        else f"no progress in {live.steps:,} steps after the faults stopped",
+        why,
         Blame(is_guaranteed(world.rules.model, goal) and not left, left),
         steps.start - 1,
         minimal,
         session,
-        tuple(_number_lines(live.lines, steps.stop)),
+        tuple(_number_lines(ending, steps.stop)),
+        sequel=tuple(line.command for line in sequel),
     )
 
 
-def _number_lines(lines: Iterable[Line], step: int) -> Iterator[ScriptLine]:
+def _number_lines(lines: Iterable[Line], first: int) -> Iterator[ScriptLine]:
     """Yield the lines of a live run that begins at this step, with the steps that each takes."""
     for command, sentence in lines:
         run = parse(command)
         count, summary = (run.steps, sentence) if isinstance(run, RunCommand) else (1, "")
-        yield ScriptLine(command, range(step, step + count), summary)
-        step += count
+        yield ScriptLine(command, range(first, first + count), summary)
+        first += count

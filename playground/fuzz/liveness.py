@@ -1,17 +1,13 @@
-"""Confirms a stall with the live schedule, and tries to prove that it is a dead end."""
+"""Confirms a stall with the live schedule."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from playground.core import Ask, World
+from playground.core import Ask
 from playground.core.client_programs import required_inputs
-from playground.core.world import in_flight_indices
 from playground.fuzz.runs.convergence import Stall
-from playground.model_checker.engine import run
-from playground.model_checker.faults import Faults
-from playground.model_checker.result import Bounds
 from playground.protocol import Property
 from playground.search.counterexample import spell_action
 from playground.session.live import LiveSchedule, SteadyStateDetector
@@ -23,8 +19,6 @@ MAX_LIVE_STEPS = 1_000
 
 OWED_PER_NODE = 3
 """The rounds of owed inputs, such as unlocks, per node after each round of requests."""
-
-PROOF_BOUNDS = Bounds(states=3_000)
 
 
 class Line(NamedTuple):
@@ -93,13 +87,3 @@ def _settle(session: Session, goal: Property) -> tuple[int, bool]:
         # Where traffic never ends, the goal may hold only now and then.
         reached |= steps > MAX_LIVE_STEPS // 2 and goal.name in session.state.goals
     return steps, reached or goal.name in session.state.goals
-
-
-def is_dead_end(world: World, goal: Property) -> bool:
-    """Check by exhaustive search that no order of messages and timers reaches the goal."""
-    never = Property(goal.name, "always", lambda system: not goal(system), sees=goal.sees)
-    model = world.rules.model
-    # Unlimited duplicates only add runs, and they make retransmissions finite.
-    counts_messages = model.fifo or model.capacity or in_flight_indices(goal.sees)
-    copies = bool(world.timers) and model.timing == "async" and not counts_messages
-    return run(world, [never], Faults(), PROOF_BOUNDS, copies=copies).complete

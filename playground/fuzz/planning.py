@@ -34,12 +34,14 @@ class Scope:
     asks        inputs that may each come once; None for the protocol's workload
     vary        also repeat and vary the inputs
     properties  names; by default all that the model promises
+    reboots     see `Plan`
     """
 
     asks: tuple[Ask, ...] | None = None
     vary: bool = True
     properties: tuple[str, ...] = ()
     seed: int = 0
+    reboots: bool = True
 
 
 def make_plan(session: Session, scope: Scope) -> Plan:
@@ -75,7 +77,16 @@ def make_plan(session: Session, scope: Scope) -> Plan:
     declared = vars(session.protocol.module).values()
     projections = tuple(each for each in declared if isinstance(each, Projection))
     start = _observe_also(start, world, [o for each in projections for o in each.sees])
-    made = Plan(start, properties, inputs, perfect, traitors, forgeries, projections=projections)
+    made = Plan(
+        start,
+        properties,
+        inputs,
+        perfect,
+        traitors,
+        forgeries,
+        projections=projections,
+        reboots=scope.reboots,
+    )
     return with_workload_goals(made) if scope.vary and not scope.properties else made
 
 
@@ -114,9 +125,10 @@ def _stability_property(goal: Property) -> Property:
 
 
 def list_fault_kinds(limits: Limits) -> list[str]:
-    """Name the kinds of fault that runs may have."""
+    """Name the kinds of fault that the model allows."""
     model = limits.model
-    crashes = bool(limits.crashable)
+    declared = limits if model.declares_crashes else Limits(replace(limits.plan, reboots=False))
+    crashes = bool(declared.crashable)
     kinds = {
         "delays": model.timing != "rounds",
         "reordering": not model.fifo,

@@ -60,6 +60,9 @@ def fuzz_report(
     head, *rest = describe_verdict(result)
     grounds = (*rest, Sentence(result.summary()), *warn_of_repeats(request))
     found = result.violation
+    if found is None and (outside := result.outside):
+        grounds = (*map(Sentence, outside.describe()), *grounds)
+        return SearchReport("outside-the-model", head.text, grounds).with_run(outside.run)
     if found is None:
         return SearchReport("", head.text, grounds)
     if found.doubt:

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from playground.catalog.program_names import is_program
 from playground.fuzz.coverage import Reached
 from playground.fuzz.finding import Finding
 from playground.model_checker.walks.campaign import Reason
 from playground.model_checker.walks.tally import Effort
+from playground.search.folding import Counterexample
 from playground.search.save_run import HOLDS_ASSERTION, NO_BUG_ASSERTION, regression_test
 from playground.search.saved_scenario import build_scenario
 from playground.session.playback.save import write
@@ -27,6 +28,24 @@ if TYPE_CHECKING:
 _REACHED_ASSERTION = 'run.verdicts[{name!r}] == "reached"'
 
 
+class OutsideFailure(NamedTuple):
+    """A failure that needs a crash, in a model without any. `name` is None for an exception."""
+
+    name: str | None
+    headline: str
+    run: Counterexample
+
+    def describe(self) -> list[str]:
+        return [
+            f"Outside the model, with a crash: {self.headline}",
+            "Not a bug: the model declares no crash. If nodes may crash, add crashes=1 to it.",
+        ]
+
+    def report(self) -> dict[str, Any]:
+        run = {"outside": self.run.session.outside(), "trace": list(self.run.trace)}
+        return {"property": self.name, "why": self.headline, "bug": False, **run}
+
+
 @dataclass(frozen=True)
 class FuzzResult:
     """The result of a fuzzing campaign.
@@ -38,6 +57,7 @@ class FuzzResult:
     faults   the kinds of fault that the model allows
     checked  the properties checked; `workload_goals` only in runs without further inputs
     reached  the values that the runs reached and the lines they missed, if nothing was found
+    outside  a failure that is no violation, because it needs a fault that the model lacks
 
     Only for programs:
 
@@ -67,6 +87,7 @@ class FuzzResult:
     at_once: int = 1
     timed: TimedReport | None = None
     is_timed_run_undecided: bool = False
+    outside: OutsideFailure | None = None
 
     @property
     def verdict(self) -> str:
@@ -98,7 +119,9 @@ class FuzzResult:
     def __str__(self) -> str:
         if self.violation is None:
             head = "No violation found." if self.verdict == "bounded" else self.headline()
-            return f"{head} {self.summary()}"
+            return "\n".join(
+                [f"{head} {self.summary()}", *(self.outside.describe() if self.outside else ())]
+            )
         found = self.violation
         steps = found.counterexample.format_lines() if found.is_shown else found.timeline
         return "\n".join(
@@ -184,6 +207,7 @@ class FuzzResult:
                 **found.counterexample.report("1-minimal" if found.minimal else "long"),
             },
             "why": found.counterexample.report_why() if found else None,
+            "outside_model": self.outside and self.outside.report(),
         }
 
     def _report_checks(self) -> dict[str, Any]:
@@ -203,7 +227,7 @@ class FuzzResult:
         if path.suffix.lower() == ".py":
             trace, claim = found.trace, NO_BUG_ASSERTION if found.blame.bug else HOLDS_ASSERTION
             if found.kind != "safety":  # a fixed protocol may need more steps than this one took
-                trace, claim = (*trace, "finish"), _REACHED_ASSERTION
+                trace, claim = (*trace, *found.sequel, "finish"), _REACHED_ASSERTION
             write_text(
                 regression_test(self.session, trace, name, found.why, claim, path, "fuzz"), path
             )

@@ -32,8 +32,6 @@ def describe_untried(
         found += _describe_detector_bounds(start, faults, liveness)
     inputs = sum(1 + len(ask.then) for ask in asks if not isinstance(ask.input, Oracle))
     found.append(_format_count(inputs, "input") + (" at the start" if liveness and inputs else ""))
-    if liveness:
-        found.append("only a short search for livelocks")
     return tuple(found)
 
 

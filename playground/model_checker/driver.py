@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from playground.core import Action, Forge, World
 from playground.model_checker.caveats import describe_untried, sets_timers, unchecked_assumptions
 from playground.model_checker.engine import run
-from playground.model_checker.errors import PropertyRaised, Raised
+from playground.model_checker.errors import PropertyRaised, Raised, SearchError
 from playground.model_checker.faults import ALL_CRASH_POINTS, TIME_HORIZON, Faults
 from playground.model_checker.liveness.goals import find_liveness_violation
 from playground.model_checker.liveness.lost_goals import find_lost_goal
@@ -111,23 +111,35 @@ class Driver:
         properties: tuple[Property, ...],
         liveness: bool,
         required: Callable[[Property], bool] = lambda _: True,
+        only_owed: bool = False,
     ) -> Finding:
         """Check the properties, and state the limits of a result without a violation.
 
         liveness  also search for dead ends and livelocks of the goals among them
         required  if any other property breaks, the search notes that and continues without it
+        only_owed  of those, report only dead ends within the goal's own assumptions
+
+        If there are only goals, they are searched in that way even without `liveness`, because
+        nothing else could fail.
         """
         goals = tuple(p for p in properties if p.kind == "eventually")
-        liveness = liveness and bool(goals) and not self.walks
-        safety = not (liveness and goals == properties)
-        found = self._check_required(properties, required) if safety else None
+        only_goals = bool(goals) and goals == properties
+        if only_goals and self.walks:
+            raise SearchError("walks can't check a goal, and there is no other property; use fuzz")
+        named = liveness and bool(goals) and not (self.walks or only_owed)
+        safety = not (liveness and only_goals)
+        liveness = only_goals or (liveness and bool(goals) and not self.walks)
+        first = self
+        if only_goals and (seconds := self.bounds.seconds):  # this pass only finds exceptions
+            first = replace(self, bounds=replace(self.bounds, seconds=min(seconds, seconds / 2)))
+        found = first._check_required(properties, required) if safety else None
         try:
             if found is None or (liveness and not _is_final(found.result)):
-                found = self._check_liveness(goals, found.result if found else None)
+                found = self._check_liveness(goals, found.result if found else None, not named)
             if found.result.complete:
                 missed = found.result.never_reached
                 lasting = [g for g in goals if g.lasting and g.name not in missed]
-                found = self._check_lasting([*filter(required, lasting)], found.result, liveness)
+                found = self._check_lasting([*filter(required, lasting)], found.result, named)
         except KeyboardInterrupt:
             found = Finding(mark_interrupted(found.result if found else None))
         result = found.result
@@ -136,10 +148,13 @@ class Driver:
         world, faults, *_ = next(self._starts())
         if world.corrupt and result.complete:  # a traitor's inputs come in the runs with others
             faults = replace(faults, extra=max((s.faults.extra for s in self.starts()), key=len))
-        faults = faults if safety else replace(faults, timers=None)
+        faults = replace(faults, timers=None) if only_goals else faults
         gaps = describe_untried(world, faults, self.copies, result, liveness)
+        if liveness:
+            gaps += ("only a short search for livelocks" if named else "livelocks not checked",)
+        gaps += () if properties else ("properties not checked",)
         gaps += ("liveness not checked",) if goals and not liveness else ()
-        gaps += () if safety else ("safety not checked",)
+        gaps += () if safety or not named else ("safety not checked",)
         assumed = unchecked_assumptions(result, self.symmetry)
         return Finding(replace(result, untried=(*result.untried, *gaps), assumed=assumed))
 
@@ -190,20 +205,26 @@ class Driver:
         again = finer.check_safety(properties)
         return again if _is_final(again.result) else found
 
-    def _check_liveness(self, goals: tuple[Property, ...], result: Result | None) -> Finding:
-        missed = dict[str, None]()
+    def _check_liveness(
+        self, goals: tuple[Property, ...], result: Result | None, only_owed: bool
+    ) -> Finding:
+        missed, gaps = dict[str, None](), dict[str, None]()
         for start in self._starts():
             faults = replace(start.faults, timers=None)
             for goal in goals:
                 with _prefix_traces(start):
                     part = find_liveness_violation(
                         start.world, goal, faults, self._remaining_bounds(), copies=self.copies,
-                        progress=self.progress,
+                        progress=self.progress, only_owed=only_owed,
                     )  # fmt: skip
                 missed |= dict.fromkeys(part.never_reached)
+                gaps |= dict.fromkeys(part.untried)
+                result = merge_results(result, _note_coverage(part, start))
+                excused = {each.property.name: each for each in reversed(result.not_promised)}
                 result = replace(
-                    merge_results(result, _note_coverage(part, start)), never_reached=(*missed,)
-                )
+                    result, never_reached=(*missed,), untried=(*gaps,),
+                    not_promised=(*excused.values(),),
+                )  # fmt: skip
                 if _is_final(part):
                     return Finding(result, start.prefix)
             if part.stopped == "seconds":
@@ -233,7 +254,7 @@ class Driver:
                 notes["only short runs checked for a goal that is lost again"] = None
             if part.stopped == "seconds":
                 break
-        return Finding(replace(result, untried=tuple(notes)))
+        return Finding(replace(result, untried=(*result.untried, *notes)))
 
     def _launch(self, start: Start, properties: tuple[Property, ...]) -> Callable[[], Result]:
         """Prepare a search. On a cluster it starts now, otherwise when its result is requested."""

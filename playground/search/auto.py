@@ -11,12 +11,16 @@ The next search is the one with the lowest limit, weighted by its steps above th
 most bugs need few faults, and by its steps above the completed searches, because it then has less
 chance to get deep. The order depends on numbers of states alone, so only the point at which time
 runs out differs between machines.
+
+The goals have a series of their own, because their states are often infinite. The two take turns,
+and if neither has completed the plain search in time, that gets the last part without a limit.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import replace
+from functools import partial
 from math import inf
 from operator import le
 from time import monotonic
@@ -24,7 +28,7 @@ from time import monotonic
 from playground.core import Corrupt
 from playground.core.crash_bounds import total_crashes
 from playground.model_checker.caveats import sets_timers
-from playground.model_checker.result import Bound, Progress
+from playground.model_checker.result import Bound, Progress, Violation
 from playground.search.auto_bounds import list_ladders
 from playground.search.auto_report import Attempt, AutoReport
 from playground.search.find import find_violation
@@ -48,6 +52,14 @@ STEP_WEIGHT, INPUT_WEIGHT, TIME_WEIGHT = 3, 2, 0.5
 inputs, and for a step to fewer timeouts or a nearer horizon, which keeps most bugs within reach.
 """
 
+GOALS_FROM, GOALS_AT_LATEST, GOAL_SHARE, PLAIN_FROM = 0.2, 0.48, 0.1, 0.58
+"""Shares of the time: when the goals' first turn is due, when it interrupts a search, how long it
+lasts, and when the plain search starts, which leaves that more than a third.
+"""
+
+NOMINAL_SECONDS = 20
+"""The time of which these are shares if there is no limit."""
+
 Point = tuple[int, ...]
 """A position on each ladder."""
 
@@ -68,7 +80,45 @@ def run_search(
     if options.walks or options.cluster:
         other = "walks" if options.walks else "cluster"
         raise BadInput(f"auto can't be combined with {other}; leave out one of them, or use fuzz")
-    return _Series(session, options, progress, spent).run()
+    series = partial(_Series, session, progress=progress, began=monotonic() - spent)
+    main, goals = series(options), None
+    names = [p.name for p in session.properties if p.kind == "eventually"]
+    promised = [name for name in names if name not in session.world.rules.model.gives_up]
+    if promised and not options.properties and len(names) < len(session.properties):
+        goals = series(replace(options, properties=promised, only_owed=True, symmetry=""))
+    _take_turns(main, goals)
+    if goals and goals.violation and not main.violation:
+        return goals.conclude()
+    found = main.conclude()
+    if not (goals and goals.best and found.auto) or main.violation:
+        return found
+    covered = goals.conclude()
+    gaps = (gap for gap in found.result.untried if gap != "liveness not checked")
+    result = replace(
+        found.result,
+        untried=(*gaps, "livelocks not checked") if goals.completed else found.result.untried,
+        not_promised=(*found.result.not_promised, *goals.excused.values()),
+    )
+    return replace(found, result=result, auto=found.auto._replace(goals=covered.auto))
+
+
+def _take_turns(main: _Series, goals: _Series | None) -> None:
+    """Run both series. A safety violation comes first, as a dead end is often its symptom."""
+    if goals:
+        main.run(until=GOALS_AT_LATEST, start_until=GOALS_FROM)
+        if not main.is_final:
+            goals.run(until=goals.share_used + GOAL_SHARE)
+    if goals and goals.stopped == "interrupt":
+        main.stopped = "interrupt"
+    if not (main.covers_plain or (goals and goals.violation)):
+        main.run(until=PLAIN_FROM if main.options.bounds.seconds is not None else None)
+    if not main.covers_plain:
+        main.run_plain()
+    for each in (main, goals):
+        if each and not (main.is_final or (goals and goals.violation)):
+            each.run()
+    if goals and goals.stopped == "interrupt":
+        main.stopped = "interrupt"
 
 
 class _Series:
@@ -77,11 +127,12 @@ class _Series:
         session: Session,
         options: SearchOptions,
         progress: Callable[[Progress], None],
-        spent: float,
+        began: float,
     ) -> None:
-        self.session, self.options, self.progress = session, options, progress
-        self.began = monotonic() - spent
+        self.session, self.options, self.progress, self.began = session, options, progress, began
         kinds = {session.protocol.property(name).kind for name in options.properties}
+        if not kinds and all(p.kind == "eventually" for p in session.properties):
+            kinds = {p.kind for p in session.properties}
         ladders = list_ladders(session.world, options, "eventually" in kinds)
         # A search for dead ends fires timers without limit.
         self.ladders = [x for x in ladders if x.name != "timers" or kinds != {"eventually"}]
@@ -95,30 +146,62 @@ class _Series:
         self.rank = False, -inf, 0
         self.searches = 0
         self.can_forge: bool | None = None
+        self.violation: SearchOutcome | None = None
+        self.stopped: Bound | None = None
+        self.excused: dict[str, Violation] = {}
 
-    def run(self) -> SearchOutcome:
-        stopped: Bound | None = None
+    @property
+    def is_final(self) -> bool:
+        return self.violation is not None or self.stopped == "interrupt"
+
+    @property
+    def share_used(self) -> float:
+        return (monotonic() - self.began) / (self.options.bounds.seconds or NOMINAL_SECONDS)
+
+    @property
+    def covers_plain(self) -> bool:
+        """Whether the plain search would find nothing more. With clocks or forgeries it has a
+        second pass, which the limit on states may have cut short.
+        """
+        has_second_pass = self.session.world.time or self.options.forgeries != 0
+        return not has_second_pass and any(_is_within(self.origin, p) for p in self.completed)
+
+    def run(self, until: float | None = None, start_until: float = inf) -> None:
+        """Continue the series up to a share of the time, and start no search after another."""
+        while self.queue and not self.is_final and self.stopped != "seconds":
+            if self.searches and self.share_used >= min(start_until, until or inf):
+                return
+            point = min(self.queue, key=self._estimate_cost)
+            limit = self.queue.pop(point)
+            self.known.add(point)
+            covered = any(_is_within(point, done) for done in self.completed)
+            if not (covered or any(_is_within(each, point) for each in self.excluded)):
+                self._attempt(point, limit, until)
+
+    def run_plain(self) -> None:
+        if not self.is_final and self.stopped != "seconds":
+            self.queue.pop(self.origin, None)
+            self._attempt(self.origin, None, None)
+
+    def _attempt(self, point: Point, limit: int | None, until: float | None) -> None:
         try:
-            while self.queue and stopped not in ("seconds", "interrupt"):
-                point = min(self.queue, key=self._estimate_cost)
-                limit = self.queue.pop(point)
-                self.known.add(point)
-                covered = any(_is_within(point, done) for done in self.completed)
-                if covered or any(_is_within(each, point) for each in self.excluded):
-                    continue
-                found = self._search(point, limit)
-                if found.result.violation is None:
-                    stopped = self._record(point, limit, found) or stopped
-                elif self._has_too_many_down(found):
-                    self.excluded[point] = self._summarize(found)
-                else:
-                    return self._conclude(found, None)
+            found = self._search(point, limit, until)
         except KeyboardInterrupt:
-            if self.best is None:
+            if self.best is None and not self.options.only_owed:
                 raise
-            stopped, self.unfinished = "interrupt", None
-        assert self.best is not None
-        return self._conclude(self.best, stopped)
+            self.stopped, self.unfinished = "interrupt", None
+            return
+        self.excused = {each.property.name: each for each in found.given_up} | self.excused
+        if found.result.violation is None:
+            stopped = self._record(point, limit, found)
+            if stopped == "seconds" and until is not None and limit:  # only this turn is over
+                self.queue.setdefault(point, limit)
+            else:
+                self.stopped = stopped or self.stopped
+        elif self._has_too_many_down(found):
+            self.excluded[point] = self._summarize(found)
+        else:
+            self.violation = found
 
     def _estimate_cost(self, point: Point) -> float:
         """Return a queued search's limit on states, weighted by how unpromising the search is."""
@@ -130,13 +213,17 @@ class _Series:
             weight *= factor ** max(0, ladder.start - n)
         return self.queue[point] * weight
 
-    def _search(self, point: Point, limit: int) -> SearchOutcome:
+    def _search(self, point: Point, limit: int | None, until: float | None) -> SearchOutcome:
         values = {x.name: x.values[n] for n, x in zip(point, self.ladders, strict=True)}
         options, world = replace(self.options, **values), self.session.world
         if world.down and world.rules.model.recovery and "recoveries" not in options.given:
             options = replace(options, recoveries=total_crashes(options.crashes) + len(world.down))
-        bounds = replace(options.bounds, states=min(limit, options.bounds.states or limit))
-        limited = replace(options, bounds=bounds, proof_work=PROOF_WORK * limit)
+        bounds = options.bounds
+        if limit:
+            bounds = replace(bounds, states=min(limit, bounds.states or limit))
+        if until is not None and bounds.seconds:
+            bounds = replace(bounds, seconds=bounds.seconds * min(1, until))
+        limited = replace(options, bounds=bounds, proof_work=limit and PROOF_WORK * limit)
         self.searches += 1
         spent = monotonic() - self.began
         found = find_violation(self.session, limited, self.progress, spent)
@@ -154,7 +241,7 @@ class _Series:
         new = set(found.outside).difference(self.session.outside())
         return any("crash" in breach for breach in new)
 
-    def _record(self, point: Point, limit: int, found: SearchOutcome) -> Bound | None:
+    def _record(self, point: Point, limit: int | None, found: SearchOutcome) -> Bound | None:
         """Note a search without a violation, and queue the next ones. Return the user's limit that
         stopped it, if any.
         """
@@ -166,7 +253,7 @@ class _Series:
         if complete:
             self.completed[point] = self._summarize(found)
             limit = max(FIRST_STATES, GROWTH * result.states)
-        elif result.stopped == "states" and limit < (self.options.bounds.states or limit + 1):
+        elif result.stopped == "states" and limit and limit < (self.options.bounds.states or inf):
             self.queue[point] = GROWTH * limit
         else:
             self.unfinished = self._summarize(found)
@@ -221,7 +308,11 @@ class _Series:
                 bounds["forgeries"] = 0
         return Attempt(bounds, len(found.options.asks), found.result.states, found.result.depth)
 
-    def _conclude(self, found: SearchOutcome, stopped: Bound | None) -> SearchOutcome:
+    def conclude(self) -> SearchOutcome:
+        found, stopped = (self.violation, None) if self.violation else (self.best, self.stopped)
+        assert found is not None
+        if self.queue and not (self.violation or stopped):  # its last turn has never come
+            stopped = "seconds"
         done = self.completed
         largest = [done[p] for p in done if not any(p != q and _is_within(p, q) for q in done)]
         largest.sort(key=lambda attempt: (-attempt.inputs, -attempt.states))
@@ -231,6 +322,8 @@ class _Series:
             monotonic() - self.began,
         )  # fmt: skip
         result = found.result
+        if not self.violation:
+            result = replace(result, not_promised=(*self.excused.values(),))
         if stopped and result.stopped == "states":  # the series' own limit, not the user's
             result = replace(result, stopped=stopped)
         return replace(found, result=result, auto=report)

@@ -52,6 +52,7 @@ class AutoReport(NamedTuple):
     excluded    searches that ended at a violation with more nodes down than the model allows
     stopped     that limit; None if the series ran to its end or found a violation
     inputs      the number of all inputs
+    goals       the series that has searched for dead ends beside this one
     """
 
     reported: Attempt
@@ -62,6 +63,7 @@ class AutoReport(NamedTuple):
     inputs: int
     searches: int
     seconds: float
+    goals: AutoReport | None = None
 
     def to_json(self) -> dict[str, Any]:
         return {
@@ -72,4 +74,5 @@ class AutoReport(NamedTuple):
             "stopped": self.stopped,
             "searches": self.searches,
             "seconds": round(self.seconds, 3),
+            **({"goals": self.goals.to_json()} if self.goals else {}),
         }

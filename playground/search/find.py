@@ -16,6 +16,8 @@ from playground.model_checker.driver import Driver, Finding, Start
 from playground.model_checker.errors import Raised, SearchError
 from playground.model_checker.exhaustive.coverage import find_unforged_kinds
 from playground.model_checker.faults import Faults
+from playground.model_checker.liveness.dead_ends import is_owed
+from playground.model_checker.liveness.goals import BLOCKED_VERDICT
 from playground.model_checker.result import Bounds, Progress, Result, Violation
 from playground.model_checker.valency import Valence, find_valence
 from playground.protocol import Property
@@ -60,11 +62,15 @@ def find_violation(
     if options.properties and all(p.kind == "eventually" for p in properties):
         _refuse_for_goals(options)
     named, model = bool(options.properties), session.world.rules.model
+
+    def is_required(p: Property) -> bool:
+        return (named and not options.only_owed) or is_guaranteed(model, p)
+
     with _open_driver(session, properties, deduct_time(options, spent), progress) as driver:
         found = _search_within_limits(
             session,
             driver,
-            lambda d: d.verify(properties, named, lambda p: named or is_guaranteed(model, p)),
+            lambda d: d.verify(properties, named, is_required, options.only_owed),
         )
     if options.walks and not options.first:
         found = shrink_traitors(session.world, found)
@@ -72,8 +78,19 @@ def find_violation(
         replace(_build_outcome(session, found), options=options),
         found.result.behaviour,
     )
+    if (missed := found.result.violation) and _is_owed_dead_end(outcome, missed):
+        outcome = replace(outcome, blame=Blame(True))
     unforged = find_unforged_kinds(behaviour) if outcome.forging and behaviour else ()
     return replace(outcome, unforged=unforged)
+
+
+def _is_owed_dead_end(found: SearchOutcome, missed: Violation) -> bool:
+    if not str(missed.verdict).startswith(BLOCKED_VERDICT):
+        return False
+    left = {each.breach.assumption for each in found.session.state.outside}
+    return not left & missed.property.needs and is_owed(
+        found.result.start, missed, found.options.asks
+    )
 
 
 def find_path(

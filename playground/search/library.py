@@ -12,6 +12,8 @@ from types import ModuleType
 from typing import Any
 
 from playground.catalog.catalog import ProtocolFile
+from playground.catalog.lost_messages import warn_of_lost_messages
+from playground.catalog.program_names import is_program
 from playground.core import World, begin
 from playground.core.client_programs import start_client
 from playground.model_checker.driver import Driver, Finding, Start
@@ -32,7 +34,7 @@ __all__ = ["Bounds", "Faults", "Progress", "Result", "SearchError", "search"]
 
 
 def search(
-    start: World | ModuleType,
+    start: World | ModuleType | ProtocolFile,
     properties: Iterable[Property] | None = None,
     faults: Faults | None = None,
     bounds: Bounds = Bounds(seconds=60),
@@ -57,9 +59,11 @@ def search(
         def test_paxos() -> None:
             search(paxos, faults=Faults(crashes=1, timers=1), setup={"acceptors": 2}).check()
 
-    start       a protocol's module, or a world that observes what the properties see
+    start       a protocol as `load` returns it, its module, or a world that observes what the
+                properties see
     properties  by default all of the module's.  Goals that are selected explicitly are searched
-                for dead ends and livelocks, as with `--property`
+                for dead ends and livelocks, as with `--property`. If the module has only goals,
+                they are searched for dead ends within their own assumptions
     faults      by default one timeout and no other fault; crashes also happen in the middle of a
                 step, unless `crash_points` is set
     setup       arguments of the module's setup(), and `bug`; for layers, the module that supplies
@@ -78,6 +82,14 @@ def search(
 
     Raises SearchError for invalid arguments, and Raised, with the run, if a handler raises.
     """
+    if isinstance(start, ProtocolFile):
+        if is_program(start.name):
+            raise SearchError("a program is too slow for an exhaustive search; use fuzz")
+        start = start.module
+    elif not isinstance(start, World | ModuleType):
+        raise SearchError(f"search takes a protocol as load() returns it, not {start!r}")
+    if isinstance(start, ModuleType) and not start.__name__.startswith("protocols."):
+        warn_of_lost_messages(start, ProtocolFile(start.__name__, start).roles)
     if auto:
         options = SearchOptions(
             duplicates=None if copies else 0, bounds=bounds, exact=exact, symmetry=symmetry,
@@ -103,7 +115,7 @@ def search(
         except BadInput as error:
             raise SearchError(str(error)) from error
     else:
-        world = start
+        world, liveness = start, not walks and all(p.kind == "eventually" for p in checked)
     extra = tuple(start_client(*ask) for ask in asks or ())
     first = Start(world, replace(faults, extra=(*faults.extra, *extra)))
     options = SearchOptions(

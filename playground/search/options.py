@@ -25,6 +25,7 @@ class SearchOptions:
     recoveries  None: as many as crashes, if the model allows recovery
     proof_work  a limit on the units of work that go into a proof
     given       the options that the user has set, which `auto` leaves as they are
+    only_owed   of the goals in `properties`, only dead ends within their own assumptions count
     """
 
     properties: Sequence[str] = ()
@@ -50,6 +51,7 @@ class SearchOptions:
     reports: int | None = 0
     proof_work: int | None = None
     given: frozenset[str] = frozenset()
+    only_owed: bool = False
 
     @classmethod
     def of(cls, values: Mapping[str, Any], **fields: Any) -> SearchOptions:

@@ -14,6 +14,7 @@ from playground.model_checker.result import Result, Violation
 from playground.search.auto_report import AutoReport
 from playground.search.counterexample import copy_session, replay_actions
 from playground.search.folding import Counterexample, fold_run
+from playground.search.idle_options import list_idle_options
 from playground.search.options import SearchOptions
 from playground.search.saved_scenario import build_scenario
 from playground.session.session import Session
@@ -101,6 +102,7 @@ class SearchOutcome:
     def report(self) -> dict[str, Any]:
         """Return the output of `playground search --json`."""
         result, broken = self.result, self.result.violation
+        idle = list_idle_options(self.session, self.options, result)
         return {
             "verdict": result.outcome,
             "states": result.states,
@@ -126,6 +128,7 @@ class SearchOutcome:
             "never_judged": list(result.unseen),
             "untried": list(result.untried),
             "assumed": list(result.assumed),
+            **({"no_effect": idle} if idle else {}),
             **({"auto": self.auto.to_json()} if self.auto else {}),
             **({"cycle": result.cycle} if result.cycle else {}),
             **({"never_forged": list(self.unforged)} if self.forging else {}),

@@ -21,8 +21,8 @@ RUN = {run}
 
 
 def test_{name}_survives_this_run() -> None:
-    run = replay(load({protocol!r}, __file__), RUN, {setup!r})
-    assert run.refused or {claim}  # refused: the run is no longer possible
+    run = replay(load({protocol!r}, __file__), RUN, {setup!r}, adapt=True)
+    assert {claim}
 '''
 
 NO_BUG_ASSERTION = "{name!r} not in run.bugs"

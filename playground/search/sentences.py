@@ -5,11 +5,18 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
-from playground.core import Crash, World, crash_bounds
+from playground.core import Crash, Drop, Duplicate, World, crash_bounds
 from playground.model_checker.exhaustive.coverage import Line
-from playground.model_checker.result import LOST_GOAL_VERDICT, Bound, Bounds, Violation
+from playground.model_checker.result import (
+    LOST_GOAL_VERDICT,
+    Bound,
+    Bounds,
+    Violation,
+    format_action,
+)
 from playground.search.auto_report import Attempt
 from playground.search.counterexample import hint_at_recovery
+from playground.search.idle_options import list_idle_options
 from playground.search.outcome import SearchOutcome
 from playground.text.english import capitalise, format_count, join_words
 from playground.text.property_names import full_title, full_titles, verdict_phrase
@@ -32,7 +39,8 @@ class Sentence(NamedTuple):
 def describe_scope(found: SearchOutcome) -> str:
     """Describe the bounds, as in "all runs with at most 1 timer and at most 2 crashes"."""
     options = found.options
-    kinds = {found.session.protocol.property(p).kind for p in options.properties}
+    checked = [*map(found.session.protocol.property, options.properties)]
+    kinds = {p.kind for p in checked or found.session.properties}
     timing = found.session.world.rules.model.timing
     corrupt = options.corrupt
     budgets = {
@@ -86,7 +94,14 @@ def describe_verdict(
     For `name_first`, see `verdict_phrase`.
     """
     unpromised = [_describe_unpromised(broken) for broken in found.given_up]
-    series = [*_describe_series(found, spelling)]
+    idle = list_idle_options(found.session, found.options, found.result).items()
+    series = [
+        *(
+            Sentence(f"{spelling.format(name, '').strip('= ')} has no effect: {why}.", "warn")
+            for name, why in idle
+        ),
+        *_describe_series(found, spelling),
+    ]
     if broken := found.result.violation:
         return [*_describe_violation(found, broken, name_first), *unpromised, *series]
     if not found.session.properties:
@@ -128,6 +143,12 @@ def _describe_series(found: SearchOutcome, spelling: str) -> Iterator[Sentence]:
     for attempt in series.excluded[:1]:
         why = "it finds a violation, but with more nodes down than the model allows"
         yield Sentence(f"Not raised beyond {describe(attempt)}: {why}.", "warn")
+    if goals := series.goals:
+        done = "; ".join(map(describe, goals.completed[:MAX_COMPLETED_BOUNDS]))
+        if done:
+            yield Sentence(f"The goals have no dead end within their assumptions: {done}.")
+        else:
+            yield Sentence("No search of the goals was complete; none found a dead end.", "warn")
     if series.stopped is None:
         yield Sentence("It raises no bound further.")
         return
@@ -198,6 +219,11 @@ def _describe_ignored_inputs(found: SearchOutcome, end: World) -> Iterator[Sente
 def _describe_unpromised(broken: Violation) -> Sentence:
     name = full_title(broken.property.name, broken.property.label)
     steps = format_count(len(broken.trace), "step")
+    if broken.property.kind == "eventually":
+        faults = [format_action(a) for a in broken.trace if isinstance(a, Crash | Drop | Duplicate)]
+        run = f"{steps} with {join_words(faults)}" if faults else steps
+        why = "its assumptions exclude that run, or a recovery or a new request unblocks it"
+        return Sentence(f"{name} is blocked after {run}. Not a bug: {why}.")
     return Sentence(
         f"{name} is not guaranteed here, and is violated after {steps}: {broken.why()}."
     )

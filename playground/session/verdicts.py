@@ -179,12 +179,14 @@ class Blame(NamedTuple):
     left     the run's earlier actions that violated its assumptions
     missing  assumptions that it needs but the model does not make
     lost     the property is a goal that was reached and then became false again
+    despite  for a bug, the violated assumptions of the model that the property does not need
     """
 
     bug: bool
     left: tuple[str, ...] = ()
     missing: tuple[Assumption, ...] = ()
     lost: bool = False
+    despite: tuple[str, ...] = ()
 
     def clause(self) -> str:
         """Say whether the violation is a bug, and why. Every report uses these words."""
@@ -200,7 +202,12 @@ class Blame(NamedTuple):
         return "not a bug: this model does not promise it"
 
     def sentence(self) -> str:
-        return f"{capitalise(self.clause())}."
+        beyond = (
+            f" It is promised even beyond the model, with {join_words(self.despite)}."
+            if self.despite
+            else ""
+        )
+        return f"{capitalise(self.clause())}.{beyond}"
 
 
 def _describe_breach(breach: str) -> str:
@@ -221,17 +228,19 @@ def is_guaranteed(model: Model, p: Property) -> bool:
 def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
     """Classify a violation. Every report of a violation uses this function.
 
-    The model's assumptions about links and its fixed crash groups count for safety too, even if the
-    property does not name them.
+    The model's assumptions about links, its fixed crash groups and its lack of any crash count for
+    safety too, even if the property does not name them.
     """
     model = state.world.rules.model
     needed = p.needs | {a for a in CARRIED.values() if model.makes(a)}
-    if state.world.rules.groups:
+    if state.world.rules.groups or not model.declares_crashes:
         needed |= {"crash bound"}
     steps = [o for o in state.outside if o.step <= broken.step and o.breach.assumption in needed]
     left = tuple(describe_breaches(o.breach for o in steps))
     missing = tuple(a for a in sorted(p.needs) if not model.makes(a))
-    return Blame(is_guaranteed(model, p) and not left, left, missing, p.kind == "eventually")
+    bug = is_guaranteed(model, p) and not left
+    others = describe_breaches(o.breach for o in state.outside if bug and o.step <= broken.step)
+    return Blame(bug, left, missing, p.kind == "eventually", tuple(others))
 
 
 def bugs(state: State, properties: tuple[Property, ...]) -> list[BrokenProperty]:

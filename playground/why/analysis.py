@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Generator
+from dataclasses import replace
 
-from playground.protocol import Property
+from playground.protocol import Clash, Property
 from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.session.verdicts import FAILURES, Status, blame, run_to_end
@@ -92,6 +93,9 @@ def _replay(
         found.stalled = stalled
         verdict = failed(stalled.last.world)
         found.message = verdict if isinstance(verdict, str) else ""
+        is_lasting = isinstance(verdict, Clash) and verdict == failed(found.run.last.world)
+        if is_lasting and found.step:  # the goal's complaint is about this run, and it stays
+            found.facts = yield from find_facts(found.run, replace(failed, kind="always"))
     found.bug = yield from find_decisive(session, replayer)
     needed = found.needed = yield from find_needed(replayer, found.faults)
     if stalled:

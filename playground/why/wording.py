@@ -240,7 +240,11 @@ def _describe_stall(found: Explanation, stalled: Outcome) -> Iterator[Row]:
 
 def _describe_standstill(stalled: Outcome) -> str:
     """Say what the nodes still do in the fair continuation."""
-    late = stalled.steps[len(stalled.steps) // 2 :]
+    steps = stalled.steps
+    changes = (
+        n for n, t in enumerate(steps, 1) if t.before.world.nodes != t.result.state.world.nodes
+    )
+    late = steps[max(len(steps) // 2, *changes, 0) :] or steps[len(steps) // 2 :]
     kinds = {type(e.message).__name__ for taken in late for e in taken.result.step.sent}
     if stalled.repeats and kinds:
         return f"In a fair continuation, the nodes keep sending {join_words(sorted(kinds))}."

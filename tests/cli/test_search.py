@@ -42,7 +42,7 @@ def test_the_flag_fast_is_accepted_and_changes_nothing(cli: Cli) -> None:
     tiny = ("search", "paxos", "--set", "acceptors=1", "--json")
     plain, fast = (cli(*tiny, *flag).json for flag in ((), ("--fast",)))
     timed = {"seconds": 0, "states_per_s": 0}
-    assert fast.pop("odds_of_a_miss") == 0
+    assert fast.pop("odds_of_a_miss") == 0 and list(fast.pop("no_effect")) == ["fast"]
     assert fast | timed == plain | timed and fast["complete"]
 
 

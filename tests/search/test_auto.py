@@ -1,11 +1,12 @@
 """A series of searches with rising bounds, on the command line, the screen and in the library."""
 
 import shlex
+from dataclasses import replace
 
 import pytest
 
 from playground.catalog.catalog import names
-from playground.search import Bounds, Faults, SearchError, search
+from playground.search import Bounds, Faults, SearchError, auto, search
 from playground.search.auto import run_search
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
@@ -157,3 +158,25 @@ def test_the_screen_spells_the_limit_that_stopped_the_series_as_it_is_typed(tmp_
     request = read(session, "search --auto states=1")
     report = answer(session, request, run_request(session, request, parse_inputs(session)))
     assert any(each.text.startswith("states=1 stopped it") for each in report.grounds)
+
+
+def test_the_plain_search_gets_a_third_of_the_time(tmp_path, monkeypatch):
+    """The clock of the series advances by a second with each search, whatever the machine."""
+    session = Session(load(counter(tmp_path, "n.alarms > 20", "crashes=1")))
+    searches, search_once = [], auto.find_violation
+
+    def note(session, options, progress, spent):
+        searches.append(spent)
+        return search_once(
+            session, replace(options, bounds=Bounds(options.bounds.states)), progress
+        )
+
+    monkeypatch.setattr(auto, "find_violation", note)
+    monkeypatch.setattr(auto, "monotonic", lambda: len(searches))
+    monkeypatch.setattr(auto, "FIRST_STATES", 1)
+    monkeypatch.setattr(auto, "GROWTH", 2)
+    options = SearchOptions(
+        asks=parse_inputs(session), timers=30, given=frozenset({"timers"}), auto=True,
+        bounds=Bounds(seconds=5),
+    )  # fmt: skip
+    assert run_search(session, options).result.violation and searches[-1] <= 5 * 2 / 3

@@ -20,7 +20,7 @@ def test_a_lost_answer_leaves_the_client_waiting() -> None:
 
 
 def test_no_run_with_two_faults_breaks_anything() -> None:
-    search(PROTOCOL.module, faults=Faults(drops=1, duplicates=1, timers=2)).check()
+    search(PROTOCOL, faults=Faults(drops=1, duplicates=1, timers=2)).check()
 
 
 def test_fuzzing_finds_no_bug() -> None:

@@ -47,10 +47,11 @@ from collections.abc import Iterator
 from random import Random
 from typing import NamedTuple
 
-from playground.core import Action, Ask, Crash, Deliver, Drop
+from playground.core import Action, Ask, Crash, Deliver
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.inputs import Request
 from playground.fuzz.runs.limits import Limits
+from playground.model_checker.liveness.dead_ends import list_excuses
 from playground.model_checker.walks.runner import Run
 from playground.model_checker.walks.safety import Check
 from playground.protocol import Input, Property
@@ -157,15 +158,7 @@ def _submit_requests(adversary: Adversary, stuck: bool, last: bool) -> tuple[Ask
 
 
 def _excuses(run: Run) -> set[Excuse]:
-    kinds = {type(action.input if isinstance(action, Ask) else action) for action in run.log}
-    happened: dict[Excuse, object] = {
-        "crash": Crash in kinds or run.runner.start.down,
-        "permanent crash": run.down,
-        "loss": Drop in kinds,
-        "suspicion": Accuse in kinds,
-        "traitor": run.corrupt,
-    }
-    return {excuse for excuse, found in happened.items() if found}
+    return list_excuses(run.log, run.runner.start.down, run.down, run.corrupt)
 
 
 def _expects_progress(adversary: Adversary) -> bool:

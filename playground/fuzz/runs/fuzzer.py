@@ -64,18 +64,24 @@ CHECK_COST = 10
 CACHE_STEPS = 25_000
 """The number of steps after which the caches are emptied, to bound memory."""
 
+STEPS_AFTER_DEAD_END = 10_000
+"""The steps spent on finding a safety violation behind a proven dead end."""
+
+StallKind = Literal["dead_end", "no_progress"]
+
 RunKind = Literal["fresh", "liveness", "resumed"]
 
 
 class Fuzzer:
-    """Runs batches.  `confirm` decides whether a stall counts as a failure."""
+    """Runs batches.  `confirm` says what kind of failure a stall is, if any."""
 
-    def __init__(self, plan: Plan, confirm: Callable[[Stall], bool]) -> None:
+    def __init__(self, plan: Plan, confirm: Callable[[Stall], StallKind | None]) -> None:
         self.plan = plan
         self.limits = Limits(plan)
         self.meter = Meter(plan.start)
         self._confirm = confirm
         self._stalled = False
+        self._size = 0
         self._empty_caches(0, lambda: None)
 
     def _empty_caches(self, steps: int, poll: Callable[[], None]) -> None:
@@ -94,13 +100,13 @@ class Fuzzer:
 
         self._empty_caches(0, report)
         guide, emptied = Guide(self.plan, self.runner, random), 0
-        size, liveness = LATER_BATCHES if number else FIRST_BATCH
+        self._size, liveness = LATER_BATCHES if number else FIRST_BATCH
         fresh = FRESH_SHARES[bool(number)]
         shares: dict[RunKind, float] = {"fresh": fresh, "liveness": liveness}
         shares["resumed"] = 1 - fresh - liveness
         spent = {kind: 0 for kind in shares if kind != "liveness" or self._checker.goals}
         # Runs count too, as they may have no steps.
-        while effort.size < size and not tally.has_found("safety"):
+        while effort.size < self._size and not tally.has_found("safety"):
             report()
             if effort.steps >= emptied + CACHE_STEPS:
                 self._empty_caches(emptied := effort.steps, report)
@@ -217,9 +223,14 @@ class Fuzzer:
         actions = tuple(run.log)
         found = stall(run, self.limits)
         run.check()
-        if found and not self._stalled and self._confirm(found):
+        if found and not self._stalled and (kind := self._confirm(found)):
             self._stalled = True  # only the first is reported, and confirming is slow
             tally.note(Failure("liveness", found.goal.name, actions))
+            goals = {goal.property.name for goal in self._checker.goals}
+            has_safety = any(p.name not in goals for p in self.plan.properties)
+            if kind == "dead_end" or not has_safety:
+                tally.settled = True
+                self._size = self.runner.steps + (STEPS_AFTER_DEAD_END if has_safety else 0)
 
 
 def _describe_failure(error: Violated | Raised, run: Run) -> Failure:

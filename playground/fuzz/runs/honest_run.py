@@ -37,7 +37,7 @@ def find_honest_run(
     if in_rounds or len(shrunk) < MIN_LENGTH or not cost_of(shrunk).traitors:
         return None
     properties = tuple(p for p in plan.properties if p.name == name)
-    fuzzer = Fuzzer(replace(plan, traitors={}, properties=properties), lambda _: False)
+    fuzzer = Fuzzer(replace(plan, traitors={}, properties=properties), lambda _: None)
     left, batch = BUDGET_PER_STEP * len(shrunk), 0
 
     def poll_within_budget() -> None:

@@ -40,7 +40,7 @@ def _is_reboot_safe(plan: Plan) -> bool:
     Paxos with two acceptors tolerates no crash, but only its progress depends on that.
     """
     model = plan.start.rules.model
-    if model.byzantine or plan.start.rules.groups or not model.recovery:
+    if model.byzantine or plan.start.rules.groups or not (model.recovery and plan.reboots):
         return False
     goals = {p.name for p in plan.properties if p.kind == "eventually"}
     if any("crash bound" in p.needs for p in plan.properties if p.name not in goals):

@@ -20,6 +20,7 @@ class Plan:
     forgeries         returns the prepared forgeries for a set of traitors
     workload_goals    names of the goals that are expected only in runs without further inputs
     projections       the views of the state that the protocol declares
+    reboots           a node with stable fields may crash even if the model's bound is 0
     """
 
     start: World
@@ -30,3 +31,4 @@ class Plan:
     forgeries: Callable[[frozenset[Pid]], Sequence[Envelope]]
     workload_goals: frozenset[str] = frozenset()
     projections: tuple[Projection, ...] = ()
+    reboots: bool = True

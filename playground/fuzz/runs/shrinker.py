@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from copy import copy
 
 from playground.core import Action, Ask, Envelope, Fire, Tick
@@ -18,9 +18,15 @@ from playground.protocol import Pid
 
 
 class Shrinker:
-    """Replays parts of a failed run. `stall` and `raised` describe the latest failed replay."""
+    """Replays parts of a failed run. `stall` and `raised` describe the latest failed replay.
 
-    def __init__(self, fuzzer: Fuzzer, failure: Failure) -> None:
+    `accept` may demand more of a stall than that it misses the same goal.
+    """
+
+    def __init__(
+        self, fuzzer: Fuzzer, failure: Failure, accept: Callable[[Stall], bool] = lambda _: True
+    ) -> None:
+        self.accept = accept
         self._runner, self.limits, self.failure = fuzzer.runner, fuzzer.limits, failure
         liveness = failure.kind == "liveness"
         properties = [
@@ -88,7 +94,7 @@ class _Attempt:
             found = stall(self._run.fork(), self._shrinker.limits)
         except Raised:
             return None
-        if found is None or found.goal.name != failure.name:
+        if found is None or found.goal.name != failure.name or not self._shrinker.accept(found):
             return None
         self._shrinker.stall = found
         return tuple(self._run.log)

@@ -105,6 +105,9 @@ class HistoryNetwork:
     def contents(self, world: int) -> Iterator[Envelope]:
         return self.below.contents(world)
 
+    def has_equal_messages(self, world: int) -> bool:
+        return self.below.has_equal_messages(world)
+
     def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         count, history = 0, self.history.mask
         apply = add if type(self.below) is PackedBag else self.below.after

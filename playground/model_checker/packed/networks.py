@@ -123,6 +123,7 @@ class PackedBag:
         self._by_bit: dict[int, _Slot] = {}
         self._sent: dict[Pid, int] = {}
         self._of: list[list[_Slot]] = [[] for _ in pids]
+        self._several = 0  # the bits of the counters above their lowest
 
     @property
     def kinds(self) -> int:
@@ -161,6 +162,9 @@ class PackedBag:
                 for _ in range((world & slot.mask) // slot.one):
                     yield slot.envelope
 
+    def has_equal_messages(self, world: int) -> bool:
+        return bool(world & self._several)
+
     def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         """Expand these worlds, append unvisited successors to `new`, and count the transitions."""
         count = 0
@@ -198,6 +202,7 @@ class PackedBag:
             self.inbox[i] |= slot.mask
             self._sent[envelope.src] = self.sent_by(envelope.src) | slot.mask
             self.guard |= 1 << at + width
+            self._several |= slot.mask - slot.one
         return slot
 
     def _counter_width(self, envelope: Envelope) -> int:
@@ -357,6 +362,10 @@ class PackedFifo:
                         seen[after] = world
                         new.append(after)
         return count
+
+    def has_equal_messages(self, world: int) -> bool:
+        queues = (link.queues[(world & link.mask) >> link.at] for link in self._links.values())
+        return any(len(queue) > 1 and len(set(queue)) < len(queue) for queue in queues)
 
     def sent_by(self, pid: Pid) -> int:
         """Return the mask of the links on which a node sends."""

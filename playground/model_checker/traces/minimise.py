@@ -136,7 +136,9 @@ def shrink_trace(start: World, actions: Sequence[Action], broken: Property) -> I
     No trace violates an assumption that the original respects, or has more timeouts. Nothing is
     yielded if the original does not violate the property. Raises Stopped after MAX_CORE_STEPS.
     """
-    rules = _Rules(broken, _violated_assumptions(start, actions), sum(map(_is_timeout, actions)))
+    rules = _Rules(
+        broken, list_violated_assumptions(start, actions), sum(map(_is_timeout, actions))
+    )
     run = _replay_exactly(start, actions, rules)
     if run is not None:
         yield run
@@ -224,7 +226,7 @@ def _is_timeout(action: Action) -> bool:
     return isinstance(action, Fire) and not isinstance(action.timer.bare, Choice)
 
 
-def _violated_assumptions(start: World, actions: Iterable[Action]) -> set[Assumption]:
+def list_violated_assumptions(start: World, actions: Iterable[Action]) -> set[Assumption]:
     """Return the assumptions that a trace violates."""
     world, left = start, set[Assumption]()
     for action in actions:

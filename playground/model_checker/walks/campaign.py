@@ -238,13 +238,17 @@ class Campaign(Generic[R_co]):
     def _record(self, report: Report) -> None:
         """Keep a batch's tally. A safety violation is decisive, as is an exception in the first
         batch. A stall or a rare exception is often a symptom of a safety bug, whose counterexample
-        is more useful.
+        is more useful, unless the sampler says that the matter is settled.
         """
         number, tally, done = report
         self._tallies[number] = tally
         if done:
             self._running.discard(number)
-        if tally.has_found("safety") or (number == 0 and tally.has_found("exception")):
+        if (
+            tally.has_found("safety")
+            or tally.settled
+            or (number == 0 and tally.has_found("exception"))
+        ):
             self._decisive = min(self._decisive, number)
         self._others = self.tally
 

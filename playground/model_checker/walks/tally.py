@@ -45,6 +45,7 @@ class Tally:
     effort: Effort = field(default_factory=Effort)
     failure: Failure | None = None
     reach: Reach | None = None
+    settled: bool = False  # no later batch is needed, although the failure is not one of safety
 
     def note(self, failure: Failure | None) -> None:
         found = filter(None, (self.failure, failure))

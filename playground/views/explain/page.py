@@ -378,10 +378,13 @@ def model_sentences(model: Model) -> list[str]:
         bound = f"{_describe_groups(model)} Crashed nodes {back}."
     elif model.groups and (grouped := inspect.getdoc(model.groups)):
         bound = f"{' '.join(grouped.split())} Crashed nodes {back}."
+    elif not model.crashes:
+        only_others = f"No {node} crashes, but any number of other nodes may; they {back}."
+        bound = else_down or (only_others if model.among else "No node crashes.")
     sentences = [
         _TIMING_SENTENCES[model.timing],
         f"Links are {links}; messages {order}.",
-        bound if model.crashes or model.groups else else_down or "No node crashes.",
+        bound,
         f"At most {byzantine} Byzantine{others}." if model.byzantine else "No node is Byzantine.",
         _AUTH_SENTENCES[model.auth],
     ]

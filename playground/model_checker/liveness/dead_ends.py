@@ -1,0 +1,163 @@
+"""Decides whether one world is a dead end for a goal, and whether that is the protocol's fault."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from functools import reduce
+from random import Random
+from time import monotonic
+
+from playground import values
+from playground.core import (
+    Action,
+    Ask,
+    CannotStep,
+    Crash,
+    Deliver,
+    Drop,
+    Recover,
+    World,
+    enabled_actions,
+    perform,
+    step,
+)
+from playground.core.assumptions import find_excess_faults
+from playground.core.client_programs import required_inputs
+from playground.core.network import Bag
+from playground.core.perfect_detector import oracle_reports
+from playground.core.world import in_flight_indices
+from playground.model_checker.errors import Raised
+from playground.model_checker.exhaustive.breadth_first import Search
+from playground.model_checker.faults import Faults
+from playground.model_checker.liveness.goal_space import GoalSpace
+from playground.model_checker.packed.behaviour import Behaviour
+from playground.model_checker.packed.networks import Overflow, Widths
+from playground.model_checker.properties.checks import PackedViolation
+from playground.model_checker.result import Bounds, Violation
+from playground.model_checker.start import narrow_observations
+from playground.model_checker.traces.minimise import list_violated_assumptions
+from playground.protocol import Property
+from playground.protocol.detector import Accuse
+from playground.protocol.events import Emit
+from playground.protocol.membership import NewView
+from playground.protocol.properties import Excuse
+from playground.protocol.replies import reply_rule
+from playground.protocol.roles import taker
+
+PROOF_BOUNDS = Bounds(states=3_000)
+
+RETRIES, RETRY_STEPS = 3, 300
+"""How often clients repeat their requests after a fault, and the steps that follow each time."""
+
+
+def is_dead_end(world: World, goal: Property, recoveries: int = 0) -> bool:
+    """Check by exhaustive search that no order of messages and timers reaches the goal."""
+    world = narrow_observations(world, (goal,))
+    model = world.rules.model
+    counts_messages = model.capacity or in_flight_indices(goal.sees)
+    if world.timers and model.timing == "async" and not counts_messages:
+        # Links that duplicate and reorder only add runs, and they make retransmissions finite.
+        rules = values.replace(world.rules, model=replace(model, links=()))
+        loose = values.replace(world, rules=rules, network=reduce(Bag.put, world.network, Bag()))
+        try:
+            if _is_unreachable(loose, goal, recoveries, copies=True):
+                return True
+        except Raised:  # in a run that the model may exclude
+            pass
+    return _is_unreachable(world, goal, recoveries, copies=False)
+
+
+def _is_unreachable(world: World, goal: Property, recoveries: int, copies: bool) -> bool:
+    behaviour, faults, widths = Behaviour(world), Faults(recoveries=recoveries), Widths()
+    while True:
+        try:
+            space = GoalSpace(behaviour, faults, copies, widths, len(world.nodes))
+            search = _SearchForGoal(space, (goal,), PROOF_BOUNDS, lambda _: None, monotonic(), None)
+            search.explore()
+            return not (search.stopped or search.checks.reached)
+        except Overflow as overflow:
+            widths = widths.widen(str(overflow))
+
+
+class _SearchForGoal(Search):
+    def check(self, expanded: list[int], new: list[int]) -> PackedViolation | None:
+        super().check(expanded, new)
+        if self.checks.reached:
+            self.stopped = "proof"
+        return None
+
+
+def list_excuses(
+    actions: Iterable[Action], began_down: object, down: object, corrupt: object
+) -> set[Excuse]:
+    """Name the faults of a run as `Property.unless` does, given who is down and who is corrupt."""
+    kinds = {type(action.input if isinstance(action, Ask) else action) for action in actions}
+    happened: dict[Excuse, object] = {
+        "crash": Crash in kinds or began_down,
+        "permanent crash": down,
+        "loss": Drop in kinds,
+        "suspicion": Accuse in kinds,
+        "traitor": corrupt,
+    }
+    return {excuse for excuse, found in happened.items() if found}
+
+
+def is_owed(start: World, missed: Violation, inputs: Sequence[Action]) -> bool:
+    """Check whether a dead end lies within the goal's own assumptions.
+
+    Progress is due only once crashed nodes have recovered, if they can, oracles have reported the
+    others, and clients have repeated a request that was refused, or that a failed node had.
+    """
+    goal, end, model = missed.property, missed.world, start.rules.model
+    left = list_violated_assumptions(start, missed.trace)
+    left |= {breach.assumption for breach in [find_excess_faults(start)] if breach}
+    faults = list_excuses(missed.trace, start.down, end.down, end.corrupt)
+    if left & goal.needs or faults & goal.excuses or goal.name in model.gives_up:
+        return False
+    asks = [action for action in inputs if isinstance(action, Ask)]
+    gone = end.corrupt if model.recovery else end.corrupt | end.down
+    if asks and all(ask.pid in gone for ask in asks):
+        return False
+    if not (faults & {"crash", "traitor"} or _has_refusal(start, missed.trace)):
+        return True
+    try:
+        return not _is_reached_by_retries(end, goal, asks)
+    except CannotStep:  # a handler need not accept a request twice
+        return True
+
+
+def _has_refusal(world: World, trace: Iterable[Action]) -> bool:
+    """Check whether a request is refused in this run, or by the messages in flight at its end."""
+    actions = list(trace)
+    for n in range(len(actions) + RETRY_STEPS):
+        action = actions[n] if n < len(actions) else next(enabled_actions(world), None)
+        if action is None:
+            break
+        done = perform(world, action)
+        outputs = (e.output for each in done.node_steps for e in each.effects if type(e) is Emit)
+        if any(rule and rule.refusal for rule in map(reply_rule, outputs)):
+            return True
+        world = done.world
+    return False
+
+
+def _is_reached_by_retries(world: World, goal: Property, asks: Sequence[Ask]) -> bool:
+    random = Random(0)
+    for pid in sorted(world.down) if world.rules.model.recovery else ():
+        world = step(world, Recover(pid))
+    up = [pid for pid in world.rules.pids if pid not in world.down]
+    members = tuple(pid for pid in up if taker(world.nodes[pid], NewView) is not None)
+    views = [Ask(pid, NewView(members)) for pid in members[:1] if world.down]
+    for requests in (views, *[asks] * RETRIES):
+        for ask in (*oracle_reports(world), *requests):
+            if ask.pid not in world.down | world.corrupt | world.choosing:
+                world = step(world, ask)
+        for _ in range(RETRY_STEPS):
+            if goal(world):
+                return True
+            if not (actions := [*enabled_actions(world), *required_inputs(world)]):
+                break
+            deliveries = [action for action in actions if isinstance(action, Deliver)]
+            world = step(world, random.choice(deliveries or actions))
+    return False
