@@ -124,3 +124,16 @@ async def test_a_run_that_stopped_replaying_returns_once_the_code_is_fixed(sourc
         assert resume_latest().finish().session.state.step == 3
         await d.press("escape", "u", "f5")
         assert d.session.world.nodes["c1"].answer == "HELLO C1"
+
+
+@on_screen
+async def test_the_footer_offers_to_reload_while_the_file_is_newer_than_the_run(source):
+    def is_offered():
+        return "E reload" in d.text().splitlines()[-1]
+
+    async with playing(str(source), size=(80, 24)) as d:
+        assert not is_offered()
+        edit(source, REPLY, "self.send(Answer(text.upper()), to=src)")
+        await d.until(is_offered)
+        await d.press("E")
+        assert not is_offered()

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from textual.message import Message
 
+from playground.catalog.modules import list_sources
 from playground.text.errors import BadInput
+from playground.tui import host
 from playground.tui.gestures.part import Part
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
@@ -25,6 +28,16 @@ else:
 
 EARLIER_RUN_NOTE = "stays in the menu, under earlier runs"
 
+WATCH_SECONDS = 1.0
+
+
+def _read_stamp(file: Path) -> tuple[int, int] | None:
+    try:
+        status = file.stat()
+    except OSError:
+        return None
+    return status.st_mtime_ns, status.st_size
+
 
 class Restarted(Message):
     """Asks the app to show another session, with a notice; `details` make the notice a page."""
@@ -41,6 +54,24 @@ class RestartGestures(Part):
 
     The old session's journal is kept unless the new journal contains all its commands.
     """
+
+    has_edits = False
+    """Whether the files of the run have changed since they were loaded."""
+
+    def watch_files(self, announce: Callable[[], None]) -> None:
+        """Call `announce` once the protocol or the scenario has been edited."""
+        opened = self.play.opened
+        files = list_sources(opened.session.protocol.module)
+        files += [Path(opened.playback.file.path)] if opened.playback else []
+        loaded = [*map(_read_stamp, files)]
+
+        def check() -> None:
+            if not self.has_edits and loaded != [*map(_read_stamp, files)]:
+                self.has_edits = True
+                announce()
+
+        if "reload" not in host.current.hidden:
+            self.screen.set_interval(WATCH_SECONDS, check)
 
     def action_again(self) -> None:
         """Go back to step 0. In free play, submit the workload again, with the late request."""

@@ -41,6 +41,7 @@ class Situation(NamedTuple):
     failed    whether there is a failure to explain
     solvers   whether searches are allowed
     taught    the only actions to offer, in a tutorial, most relevant first
+    edited    whether the protocol or the scenario has changed on disk
     """
 
     session: Session
@@ -52,6 +53,7 @@ class Situation(NamedTuple):
     failed: bool = False
     solvers: bool = True
     taught: tuple[str, ...] | None = None
+    edited: bool = False
 
 
 def offer_actions(situation: Situation) -> list[UserAction]:
@@ -62,6 +64,8 @@ def offer_actions(situation: Situation) -> list[UserAction]:
     if model.byzantine:
         priorities["corrupt"] = 85 if free else 86
     priorities |= {"tick": 60, "advance": 60, "faster": 47, "slower": 46}
+    if situation.edited:
+        priorities["reload"] = 97
     if taught is not None:
         priorities |= {id: 100 - taught.index(id) for id in taught}
     labels = {"corrupt": "traitor", "run": "pause" if situation.running else "run"}

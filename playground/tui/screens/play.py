@@ -100,6 +100,7 @@ class Play(QuizScreen):
         self.panes.resize(self.app.size)
         self.sync(self.opened.began)
         self.gestures.commands.report_journal_error()
+        self.gestures.restart.watch_files(self._show_focus)
         self.call_after_refresh(self.mount_inputs)
 
     async def on_unmount(self) -> None:
@@ -303,6 +304,7 @@ class Play(QuizScreen):
             failed=self.gestures.why.has_answer((self.lecture or self).verdicts.list_rows()),
             solvers=opened.solvers_allowed,
             taught=narrator.taught_actions,
+            edited=self.gestures.restart.has_edits,
         )
         return offer_actions(situation)
 
