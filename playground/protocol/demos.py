@@ -19,9 +19,9 @@ class Demo(Record):
     speed      the initial speed in steps per second, rounded up to one that the screen offers
     delays     in a model with clocks, how long the messages take, in turn; by default no time
     recurring  returns the inputs of which one is drawn whenever the nodes are idle
-    cues       commands to execute after these steps, such as {12: "crash p3"}, if the set-up is the
-               default and the user has only let the protocol run
-    requests   what the request form proposes, each once, before it repeats the workload
+    cues       commands of one step each, to execute after these steps, such as {12: "crash p3"}, if
+               the set-up is the default and the user has only let the protocol run
+    requests   what the request form proposes, each once, in the default set-up
     """
 
     speed: int = 5

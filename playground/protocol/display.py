@@ -72,9 +72,11 @@ label_as(OnDisk, "{value}")
 
 
 def tally(votes: Sized | int, needed: int) -> str:
-    """Format progress towards a quorum: "2/3", or "3/3 ✓" once it is reached."""
+    """Format progress towards a quorum: "2/3", "3/3 ✓" once it is reached, and then "4 ✓"."""
     count = votes if isinstance(votes, int) else len(votes)
-    return f"{count}/{needed}{' ✓' * (count >= needed)}"
+    if count > needed:
+        return f"{count} ✓"
+    return f"{count}/{needed} ✓" if count == needed else f"{count}/{needed}"
 
 
 def expiry_label(expiry: Instant | None, now: Instant) -> str:

@@ -16,6 +16,9 @@ Judge = Callable[[History], LinearizabilityResult]
 RECENT = 4
 """The number of operations listed in the note about a possible linearization."""
 
+FETCHES = frozenset({"read", "r", "get", "pop", "dequeue"})
+"""The operations whose result None means that there was no value. The others just return none."""
+
 
 def over_time(history: History, judge: Judge, excused: Container[int] = ()) -> Timeline:
     """Return a timeline of each client's operations. It marks the first operation that cannot be
@@ -88,6 +91,8 @@ def _format_briefly(op: Operation) -> str:
     """Format an operation, as in "write A", "read → A" or "transfer (a, b, 5) → true"."""
     given = "=".join(_format_plain(value) for value in (op.key, op.value) if value is not None)
     answer = "" if op.result is UNKNOWN else f" → {_format_plain(op.result)}"
+    if op.result is None:
+        answer = " → empty" if op.f in FETCHES else ""
     return f"{op.f} {given}".rstrip() + answer
 
 

@@ -32,6 +32,9 @@ INLINE_ITEMS = 7
 MAX_DEPTH = 3
 """Values nested deeper than this are only counted or named."""
 
+_EMPTY_PART = re.compile(r"(?<= )-(?= ·|$)")
+"""The notation's dash for a missing value, at the end of a part of a label."""
+
 
 @dataclass(frozen=True)
 class _Pairs:
@@ -184,7 +187,10 @@ def _describe(value: Any, depth: int) -> str:
     if isinstance(value, Signed):
         return _describe_signed(value, depth)
     if (fields := parts_of(value)) is not None:
-        return _describe_record(value, fields, depth)
+        label = _describe_record(value, fields, depth)
+        return _EMPTY_PART.sub("none", label) if isinstance(value, Event) else label
+    if type(value) is tuple and value == (0, ""):  # the usual first timestamp or ballot
+        return "(0,none)"
     if not _is_collection(value):
         return text(round(value, 2) if isinstance(value, Fraction) else value)
     if value and depth > MAX_DEPTH:

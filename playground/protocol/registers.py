@@ -24,7 +24,7 @@ from typing import Any
 from playground.protocol.consistency import causality, history, orders, registers
 from playground.protocol.consistency.history import CheckResult, History
 from playground.protocol.consistency.objects import Register
-from playground.protocol.display import label_as
+from playground.protocol.display import describe, label_as
 from playground.protocol.events import Crashed, Decision, Event, Input, Pid
 from playground.protocol.history_picture import over_time
 from playground.protocol.observations import Told, Trace
@@ -77,6 +77,9 @@ class Returned(Decision):
     """The result of a read; None if nothing has been written yet."""
 
     value: Value | None
+
+
+label_as(Returned, lambda read: "nothing" if read.value is None else describe(read.value))
 
 
 class _Operations(Trace[Any]):

@@ -71,6 +71,7 @@ def result_label(result: Value) -> str:
 
 
 label_as(Call, lambda call: call_label(call.f, call.value))
+label_as(Returned, lambda reply: "" if reply.result is None else describe(reply.result))
 label_as(Executed, "#{slot} · request {number} of {client}")
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from random import Random
 
 from playground.core.enabled import time_until_due
@@ -12,7 +11,6 @@ from playground.session.schedule import enabled_timers
 from playground.session.session import Session
 from playground.session.transitions import MessageAction, SessionAction
 from playground.text import commands as c
-from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.notation import name_text
 
@@ -23,17 +21,15 @@ def demo_of(session: Session) -> Demo:
     return demo if isinstance(demo, Demo) else Demo()
 
 
-def find_cue(session: Session, demo: Demo) -> c.Command | None:
-    """Return the cue for this step, unless the user has intervened or it does not apply."""
+def find_cue(session: Session, demo: Demo) -> str | None:
+    """Return the cue for this step, unless the user has intervened."""
     if session.setup or not (cue := demo.cues.get(session.state.step)):
         return None
-    with suppress(BadInput):  # a protocol may have imported the demo of another
-        own = [parse(line) for line in demo.cues.values()]
-        played = session.transcript[len(session.protocol.workload(session.nodes)) :]
-        others = (entry.command for entry in played if entry.command not in own)
-        if all(isinstance(each, c.RunCommand | c.AdvanceCommand) for each in others):
-            return None if session.refusal(cue) else parse(cue)
-    return None
+    for command, end, _ in session.transcript[len(session.protocol.workload(session.nodes)) :]:
+        is_cue = end.step - 1 in demo.cues and parse(demo.cues[end.step - 1]) == command
+        if not (is_cue or isinstance(command, c.RunCommand | c.AdvanceCommand)):
+            return None
+    return cue
 
 
 def find_addition(session: Session, demo: Demo, action: SessionAction | None) -> c.Command | None:

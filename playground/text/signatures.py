@@ -5,6 +5,7 @@ This form is for display only. In the full notation, a certificate would fill th
 
 from __future__ import annotations
 
+import re
 from itertools import takewhile
 from typing import Any
 
@@ -21,6 +22,11 @@ def format_abridged(value: object) -> str:
 def format_compact(value: object) -> str:
     """Format a value like `format_abridged`, without optional spaces."""
     return squeeze(format_abridged(value)).replace(",signed ", ", signed ")
+
+
+def drop_lone_commas(notation: str) -> str:
+    """Write a tuple of one value as "(A)". Only the parser needs the comma in "(A,)"."""
+    return re.sub(r'("(?:\\.|[^"\\])*")|,(?=\))', lambda found: found[1] or "", notation)
 
 
 class _Verbatim:

@@ -10,9 +10,11 @@ from typing import Any, NamedTuple
 
 from playground.core import Ask, World, perform
 from playground.protocol import Input, Output, Pid, Role
+from playground.protocol.history_picture import FETCHES
 from playground.protocol.labels import describe
 from playground.protocol.replies import expects_reply, payload_field, reply_rule
 from playground.protocol.roles import variables
+from playground.protocol.services import Call, Returned
 from playground.session.requests import ClientRequest
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import State
@@ -125,6 +127,9 @@ def _explain_ignored(world: World, pid: Pid, asked: Input) -> str:
 @lru_cache(maxsize=128)
 def _format_replies(request: ClientRequest) -> str:
     """Format each distinct reply to a request, with the nodes that gave it."""
+    asked = request.input
+    if isinstance(asked, Call) and asked.f not in FETCHES and request.reply == Returned(None):
+        return "completed"
     nodes: dict[Output, list[Pid]] = {}
     for pid in naturally(request.replies):
         nodes.setdefault(request.replies[pid], []).append(pid)

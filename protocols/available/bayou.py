@@ -33,6 +33,7 @@ from collections.abc import Iterable
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
 from playground.protocol import eventually, outputs, pids, showpiece, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_log, as_pairs, describe, label_as
 from playground.protocol.pictures import Table, grid, picture
 from playground.protocol.replies import answers, no_reply
@@ -263,6 +264,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     """Every server receives a booking for ten o'clock."""
     servers = [node.pid for node in nodes if isinstance(node, Server)]
     return [(pid, Book(f"guest{i}", (10, 11, 12))) for i, pid in enumerate(servers, start=1)]
+
+
+demo = Demo(requests=[("s2", Book("guest3", (10, 11, 12))), ("s1", Book("guest4", (10, 11, 12)))])
 
 
 @always("BY.S1", label="Prefix property")

@@ -36,6 +36,7 @@ Aliases  causal consistency, causal memory, COPS
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, at_most_one_per, eventually, monotone, pids
 from playground.protocol import registers, showpiece, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_pairs, describe, label_as
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
 from playground.protocol.replies import no_reply
@@ -317,6 +318,16 @@ def workload(nodes: Nodes) -> list[Ask]:
     asks: list[Ask] = [("p1", Put("A", "x")), ("p2", Get("x"), Put("B", "y"))]
     asks += [("p3", Get("y"), Get("x"))]
     return [ask for ask in asks if ask[0] in replicas]
+
+
+demo = Demo(  # y=D depends on x=C, overtakes it, and is held back
+    speed=2,
+    cues={
+        9: "ask p1 Put key=x value=C",
+        10: "ask p1 Put key=y value=D",
+        11: "deliver Update p1>p3 key=y",
+    },
+)
 
 
 causal = registers.causal.known_as("CS.S1")

@@ -27,6 +27,7 @@ from typing import Any, Literal
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
 from playground.protocol import eventually, from_setup, pids, showpiece, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_list, as_log, as_pairs, label_as
 from playground.protocol.pictures import Cell, Mark, Table, picture
 from playground.protocol.replies import no_reply
@@ -394,6 +395,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     elif isinstance(nodes[0], LwwRegister | MvRegister):
         verb = "assign"
     return [(node.pid, Update(verb, value)) for node, value in zip(nodes, two, strict=False)]
+
+
+demo = Demo(requests=[("p2", Update("remove", "milk")), ("p1", Update("add", "rice"))])
 
 
 @always("CT.S1", label="Commutative, idempotent merge")

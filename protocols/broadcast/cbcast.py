@@ -20,6 +20,7 @@ Aliases  causal order, causal multicast, causal order broadcast, causally ordere
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import broadcast, eventually, pids, showpiece, upon
+from playground.protocol.demos import Demo
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
 from playground.protocol.display import Pane, as_list, label_as
 from protocols.broadcast import best_effort_broadcast
@@ -75,7 +76,7 @@ class Process(Role):
         )
 
 
-label_as(CB, "{m} · vt {vt} · from {sender}")
+label_as(CB, "{m} · vt {vt} · by {sender}")
 
 
 def setup(n: int = 3) -> Nodes:
@@ -98,6 +99,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     last = nodes[:2][-1].pid
     return [("p1", Broadcast("a")), ("p1", Broadcast("b")), (last, Broadcast("c"))]
+
+
+demo = Demo(speed=1, cues={3: "deliver m4"})  # b overtakes a, and is held back
 
 
 integrity = broadcast.integrity

@@ -17,6 +17,7 @@ Aliases  FIFO order, FIFO multicast, FIFO order broadcast
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import broadcast, pids, showpiece, upon
+from playground.protocol.demos import Demo
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
 from playground.protocol.display import Pane, as_list, as_pairs, describe, label_as, subscript
 from protocols.broadcast import best_effort_broadcast
@@ -82,6 +83,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     last = nodes[:2][-1].pid
     return [("p1", Broadcast("a")), ("p1", Broadcast("b")), (last, Broadcast("c"))]
+
+
+demo = Demo(speed=1, cues={3: "deliver m4"})  # b overtakes a, and is held back
 
 
 integrity = broadcast.integrity

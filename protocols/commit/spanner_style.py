@@ -26,6 +26,7 @@ Aliases  Spanner, Google Spanner, 2PC over Paxos, sharded transactions
 
 from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import commit, consensus, layers, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.commit import Begin, Decided, Granted, Lock, Outcome, Refuse, Voted
 from playground.protocol.consensus import Propose
 from playground.protocol.display import Pane, tally
@@ -156,6 +157,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Begin())]
+
+
+demo = Demo(speed=10)
 
 
 agreement = commit.agreement

@@ -34,6 +34,7 @@ from playground.protocol import Ask, Clash, Deadline, Decision, Input, Instant, 
 from playground.protocol import Model, Moment, Nodes, Output, Pid, Record, Role, System, Timer
 from playground.protocol import Verdict, always, eventually, layer, outputs, pids, ranked, stable
 from playground.protocol import upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Appoint
 from playground.protocol.display import Pane, as_list, expiry_label, label_as, layer_pane, phrase
 from playground.protocol.logs import Command, Committed, Slot, Submit
@@ -278,6 +279,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [*((pid, Appoint(told[0])) for pid in told), *((pid, Lock()) for pid in clients)]
 
 
+demo = Demo(speed=10, cues={25: "ask c1 Unlock"}, requests=[("c2", Unlock())])
+
+
 grants = outputs(Locked)
 
 
@@ -312,7 +316,7 @@ def views(system: System) -> Table:
     for client in system.all(Client):
         held = f"itself until {on_the_clock(client.expiry or Instant(0))}, token {client.token}"
         shared = Cell(f"{held} ✗", "bad") if len(now) > 1 else Cell(held, "good")
-        rows.append((client.pid, shared if client.pid in now else Cell("not itself", "dim")))
+        rows.append((client.pid, shared if client.pid in now else Cell("does not hold it", "dim")))
     nobody = Cell("none", "dim")
     rows += [(s.pid, s.holder[0] if s.holder else nobody) for s in system.all(Server)]
     clocks = own_clocks(system, [client.pid for client in system.all(Client)])

@@ -24,6 +24,7 @@ from typing import Annotated
 from playground.protocol import Ask, Clash, Input, Instant, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Record, Role, System, Verdict
 from playground.protocol import always, eventually, outputs, pids, ranked, showpiece, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_pairs, label_as
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Table, picture
@@ -121,6 +122,13 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Tell("p2")), (nodes[-1].pid, Act())]
+
+
+demo = Demo(
+    speed=1,
+    cues={3: "ask p2 Tell to=p3", 5: "ask p1 Act", 6: "ask p3 Tell to=p1"},
+    requests=[("p2", Act())],
+)
 
 
 events = outputs(Happened)

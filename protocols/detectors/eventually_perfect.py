@@ -23,6 +23,7 @@ Aliases  diamond P, eventually perfect detector, EPFD, increasing timeout
 
 from playground.protocol import Ask, Clash, Instant, Map, Message, Model, Nodes, Pid, System, Timer
 from playground.protocol import Verdict, between, detector, pids, showpiece, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
 from playground.protocol.display import Pane, as_pairs, label_as
 
@@ -130,6 +131,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     """A failure detector needs no requests."""
     return []
+
+
+demo = Demo(cues={6: "crash p3"})
 
 
 accuracy = detector.accuracy

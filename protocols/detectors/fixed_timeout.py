@@ -22,6 +22,7 @@ Aliases  timeout, timeout failure detector
 
 from playground.protocol import Ask, Instant, Map, Message, Model, Moment, Nodes, Pid, Timer
 from playground.protocol import System, Verdict, detector, outputs, pids, showpiece, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
 from playground.protocol.display import Pane, as_pairs, label_as
 
@@ -172,6 +173,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     """A failure detector needs no requests."""
     return []
+
+
+demo = Demo(cues={6: "crash p3"})
 
 
 withdrawals = outputs(Trust)

@@ -24,6 +24,7 @@ from itertools import permutations
 
 from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Pid, Timer
 from playground.protocol import detector, pids, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.model import Link
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
 from playground.protocol.display import Pane, as_pairs, label_as
@@ -132,6 +133,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     """A failure detector needs no requests."""
     return []
+
+
+demo = Demo(cues={6: "crash p3"})
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

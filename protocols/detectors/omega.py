@@ -27,6 +27,7 @@ from typing import Literal
 from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Pid, Timer
 from playground.protocol import Clash, System, Verdict, always
 from playground.protocol import detector, pids, showpiece, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Leader, Seq, Sign
 from playground.protocol.display import Pane, as_pairs, label_as
 
@@ -185,6 +186,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     """A failure detector needs no requests."""
     return []
+
+
+demo = Demo(cues={6: "crash p1"})
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

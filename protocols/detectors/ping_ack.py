@@ -17,6 +17,7 @@ Aliases  ping, ping failure detector
 
 from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Pid, Timer
 from playground.protocol import detector, pids, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Seq, Sign, Suspect, Trust
 from playground.protocol.display import Pane, as_pairs, label_as
 from playground.protocol.model import Link
@@ -123,6 +124,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     """A failure detector needs no requests."""
     return []
+
+
+demo = Demo(cues={12: "crash p3"})
 
 
 accuracy = detector.accuracy

@@ -20,6 +20,7 @@ from itertools import permutations
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid
 from playground.protocol import System, Verdict, detector, pids, showpiece, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Recovered, Sign
 from playground.protocol.display import Pane, as_pairs, label_as
 from playground.protocol.model import TRUST
@@ -81,6 +82,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     """A failure detector needs no requests."""
     return []
+
+
+demo = Demo(speed=1, cues={0: "crash p3", 1: "recover p3"})
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:

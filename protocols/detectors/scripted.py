@@ -20,6 +20,7 @@ Aliases  oracle, failure detector oracle
 
 from playground.protocol import Ask, Model, Nodes, Pid, System, Verdict
 from playground.protocol import detector, pids, showpiece, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Accuse, Appoint, Clear, Detector, Leader, Suspect, Trust
 from playground.protocol.display import Pane
 
@@ -78,6 +79,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     """Every process follows p1."""
     return [(node.pid, Appoint("p1")) for node in nodes]
+
+
+demo = Demo(speed=1, cues={3: "crash p1"}, requests=[("p2", Accuse("p3"))])
 
 
 accuracy = detector.accuracy

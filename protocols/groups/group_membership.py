@@ -33,6 +33,7 @@ from typing import Annotated, Any, Literal
 from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Role, System
 from playground.protocol import Timer, Verdict, groups, layer, majority, pids, ranked, showpiece
 from playground.protocol import upon
+from playground.protocol.demos import Demo
 from playground.protocol.detector import Accuse, Suspect, Trust
 from playground.protocol.display import Pane, as_list, describe, label_as, phrase, tally
 from playground.protocol.groups import Excluded, Installed, Join, Leave, Vid
@@ -397,6 +398,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     """Every process that is not a member asks to join."""
     members = [node for node in nodes if isinstance(node, Member)]
     return [(node.pid, Join()) for node in members if node.pid not in node.first]
+
+
+demo = Demo(requests=[("p2", Leave())])
 
 
 same_members = groups.same_members

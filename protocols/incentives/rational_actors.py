@@ -44,6 +44,7 @@ from typing import Literal
 from playground.protocol import Ask, Clash, Input, Map, Message, Model, Nodes, Output, Pid, Role
 from playground.protocol import Signed, System, Tick, Verdict, always, eventually, from_setup
 from playground.protocol import measure, outputs, pids, sent, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, label_as, phrase
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import no_reply
@@ -182,6 +183,9 @@ def model(nodes: Nodes) -> Model:
 def workload(nodes: Nodes) -> list[Ask]:
     """The actors need no requests."""
     return []
+
+
+demo = Demo(requests=[("p1", Deviate("selfish"))])
 
 
 fines = outputs(Fined)

@@ -31,6 +31,7 @@ from playground.protocol import Moment, Nodes, Pid, Record, Role, System, Timer,
 from playground.protocol import eventually, majority, pids, projection, ranked, stable, upon
 from playground.protocol.display import Pane, expiry_label, label_as, tally
 from playground.protocol.model import TRUST, Link
+from playground.protocol.pictures import Cell, Table, grid, on_the_clock, picture
 from playground.protocol.replies import answers, no_reply
 
 Count = Annotated[int, ranked]
@@ -241,6 +242,20 @@ def one_holder(system: System) -> Verdict:
 def served(system: System) -> Verdict:
     """No running client is waiting for the lock."""
     return not any(client.wanted for client in system.up(Client))
+
+
+@picture()
+def keys_by_master(system: System) -> Table:
+    """Which masters have each client's key, and whether the client believes it holds the lock."""
+    cells: dict[tuple[Pid, str], object] = {}
+    for master in system.up(Master):
+        if master.key and master.expiry and system.local_time(master.pid) < master.expiry:
+            cells[master.key.client, master.pid] = f"until {on_the_clock(master.expiry)}"
+    holders = [c.pid for c in system.up(Client) if c.holds_at(system.local_time(c.pid))]
+    held = Cell("holds", "good") if len(holders) == 1 else Cell("holds ✗", "bad")
+    cells |= {(pid, "lock"): held for pid in holders}
+    clients, masters = ([node.pid for node in system.all(role)] for role in (Client, Master))
+    return grid("key of", clients, [*masters, "lock"], cells)
 
 
 @projection()

@@ -25,6 +25,7 @@ from fractions import Fraction
 
 from playground.protocol import Ask, Clash, Deadline, Instant, Layers, Map, Message, Model, Moment
 from playground.protocol import Nodes, Pid, System, Timer, Verdict, always, logs, majority, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, expiry_label, label_as
 from playground.protocol.logs import Confirm, Confirmed, Slot
 from playground.protocol.model import TRUST
@@ -145,6 +146,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [*multi_paxos.workload(nodes), ("p1", Confirm(1))]
+
+
+demo = Demo(cues={30: "ask p1 Confirm number=2"})  # a read while the lease is held
 
 
 same_log = multi_paxos.same_log

@@ -128,6 +128,8 @@ def log_matching(system: System) -> Verdict:
         for index in range(1, max(same, default=0) + 1):
             if one.log[index] != other.log[index]:
                 where = f"slot {index}, but match in slot {max(same)}"
+                if index in same:
+                    where = f"slot {index}, although both entries have term {one.term_at(index)}"
                 return Clash(f"the logs of {one.pid} and {other.pid} differ in {where}")
     return True
 

@@ -30,6 +30,7 @@ from dataclasses import field, replace
 
 from playground.protocol import Ask, Clash, Input, Message, Model, Nodes, Output, Pid, System
 from playground.protocol import Verdict, always, eventually, majority, pids, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, label_as, tally
 from playground.protocol.logs import Submit
 from playground.protocol.model import CrashGroup, minority_of
@@ -227,6 +228,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     """Commit a command, and replace the first servers with the spare ones."""
     n = next(len(node.founders) for node in nodes if isinstance(node, Server))
     return [("p1", Submit("A")), ("p1", ChangeMembers(frozenset(s.pid for s in nodes[-n:])))]
+
+
+demo = Demo(speed=10)
 
 
 same_log = raft.same_log

@@ -26,6 +26,7 @@ from itertools import permutations
 
 from playground.protocol import Ask, Clash, Deadline, Instant, Map, Message, Model, Moment
 from playground.protocol import Nodes, Pid, System, Verdict, always, logs, pids, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, expiry_label, label_as
 from playground.protocol.logs import Confirm, Confirmed, Slot, Submit
 from playground.protocol.model import TRUST
@@ -174,6 +175,10 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Submit("A")), ("p1", Confirm(1))]
+
+
+# The first read earns the lease, and the second needs no message.
+demo = Demo(cues={24: "ask p1 Confirm number=2", 40: "ask p1 Confirm number=3"})
 
 
 same_log = raft.same_log

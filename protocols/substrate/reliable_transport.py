@@ -31,6 +31,7 @@ from typing import Any
 
 from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Output, Pid, Role, Timer
 from playground.protocol import pids, stable, transports, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_list, as_pairs, label_as
 from playground.protocol.model import TRUST
 from playground.protocol.transports import Arrived, Transmit
@@ -202,6 +203,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Transmit("p2", "a")), ("p1", Transmit("p2", "b")), ("p1", Transmit("p2", "c"))]
+
+
+demo = Demo(speed=2, cues={3: "drop m1"})
 
 
 no_creation = links.no_creation.known_as("RT.S1")

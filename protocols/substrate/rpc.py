@@ -30,6 +30,7 @@ from typing import Literal
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Record, Role, System, Timer, Verdict, always, eventually, outputs
 from playground.protocol import pids, stable, upon
+from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_log, as_pairs, label_as
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import answers, one_at_a_time
@@ -192,6 +193,9 @@ def model(nodes: Nodes) -> Model:
 
 def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Deposit(10), Deposit(5)) for node in nodes if isinstance(node, Client)]
+
+
+demo = Demo(speed=2, cues={2: "drop m2"})  # the retry must not deposit again
 
 
 returns = outputs(Returned)

@@ -29,3 +29,4 @@ workload = c_from_ic.workload
 agreed = c_from_ic.agreed
 unanimity = c_from_ic.unanimity
 decided = c_from_ic.decided
+proposed_and_decided = c_from_ic.proposed_and_decided

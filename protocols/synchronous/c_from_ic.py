@@ -16,11 +16,13 @@ Aliases  consensus from interactive consistency
 from collections.abc import Mapping
 from typing import get_args
 
-from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Role, agreement, layer, upon
+from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Role, System, agreement
+from playground.protocol import layer, upon
 from playground.protocol.agreement import Learned
 from playground.protocol.byzantine import RETREAT, Value
 from playground.protocol.consensus import Decided, Propose
 from playground.protocol.display import Pane, layer_pane
+from playground.protocol.pictures import Cell, Table, grid, picture
 
 
 class Process(Role):
@@ -67,3 +69,15 @@ def workload(nodes: Nodes) -> list[Ask]:
 agreed = agreement.agreement
 unanimity = agreement.unanimity
 decided = agreement.decided
+
+
+@picture(sees=[agreement.decisions])
+def proposed_and_decided(system: System) -> Table:
+    """The proposal and the decision of each loyal process."""
+    pids = dict.fromkeys(node.pid for node in system.all(Role))
+    cells: dict[tuple[str, Pid], object] = {
+        ("decided", pid): d.value for pid, d in sorted(system.seen(agreement.decisions), key=repr)
+    }
+    cells |= {("proposed", pid): value for pid, value in agreement.proposed(system).items()}
+    cells |= {("decided", p): Cell("faulty", "dim") for p in pids.keys() - agreement.loyal(system)}
+    return grid("", ["proposed", "decided"], pids, cells)

@@ -14,6 +14,7 @@ Aliases  IC from consensus
 """
 
 from playground.protocol import Layers
+from playground.protocol.demos import Demo
 from protocols.synchronous import bg_from_c, ic_from_bg
 from protocols.synchronous.ic_from_bg import General
 
@@ -31,3 +32,5 @@ one_vector = ic_from_bg.one_vector
 truth = ic_from_bg.truth
 learned = ic_from_bg.learned
 knowledge = ic_from_bg.knowledge
+
+demo = Demo(speed=20)

@@ -16,6 +16,7 @@ from playground.session.session import Session
 from playground.session.state import cost
 from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
 from playground.text.property_names import literature_ids
+from playground.text.signatures import drop_lone_commas
 from playground.text.styled_text import line, make_visible, style_prose, width
 from playground.text.terms import TERMS, explain_term
 from playground.tui.dialogs.pick_screen import Item
@@ -285,9 +286,7 @@ def _variable_items(row: VariableRow, value: object, before: object, names: int)
     """Show a variable on one line, or as a tree with its new parts marked."""
     tree = [
         Item(
-            line(
-                " " * (names + 2), ("▸" if new else " ", "now"), (make_visible(text), "now" * new)
-            ),
+            line(" " * (names + 2), ("▸" if new else " ", "now"), (_tidy(text), "now" * new)),
             "",
             names + 7,
         )
@@ -298,9 +297,13 @@ def _variable_items(row: VariableRow, value: object, before: object, names: int)
     return [_field_item(head, "■" if row.stable else " ", names), *tree]
 
 
+def _tidy(notation: str) -> str:
+    return make_visible(drop_lone_commas(notation))
+
+
 def _field_item(row: VariableRow, mark: str, names: int) -> Item:
     changed = row.was is not None
     head = line((mark, "dim"), ("▸" if changed else " ", "now"), (f"{row.name:<{names}} ", "dim"))
     was = f" {row.news}" if row.news else f" ← {row.was}" if changed else ""
-    value = (make_visible(row.now), "now" if changed else "")
-    return Item(line(*head, value, (make_visible(was), "old")), "", names + 3)
+    value = (_tidy(row.now), "now" if changed else "")
+    return Item(line(*head, value, (_tidy(was), "old")), "", names + 3)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import TypeVar
 
-from playground.core.client_programs import required_inputs
 from playground.protocol import Event, Input, Pid
 from playground.session.session import Session
 from playground.text.commands import ReplayCommand
@@ -18,7 +17,7 @@ from playground.tui.forms.form import (
     format_assignments,
     text_field,
 )
-from playground.tui.forms.request_defaults import default_request, with_unused_value
+from playground.tui.forms.request_defaults import default_node, default_request, with_unused_value
 
 E = TypeVar("E", bound=Event)
 
@@ -35,15 +34,16 @@ def ask_form(session: Session, values: Values) -> Form:
     able = [p for p in able if p not in session.world.down]
     if not able:
         raise BadInput("every node that accepts requests is down; recover one first")
-    due = next((each.pid for each in required_inputs(session.world)), "")
+    due = values.get("pid") or default_node(session, able)
     pid = choice_field("pid", "node", able, {"pid": due, **values}, steers=True)
     known = _accepted_inputs(session, pid.value)
     usual = default_request(session, pid.value)
     start = {"input": type(usual).__name__} if usual else {}
     kind = choice_field("input", "input", list(known), {**start, **values}, steers=True)
     like = usual if usual is not None and type(usual).__name__ == kind.value else None
-    own = event_fields(known[kind.value], session, values, like)
-    own = [field if field.key in values else with_unused_value(session, field) for field in own]
+    event = known[kind.value]
+    own = event_fields(event, session, values, like)
+    own = [f if f.key in values else with_unused_value(session, event, f) for f in own]
 
     def spell(v: Values) -> str:
         return f"ask {name_text(v.get('pid', ''))} {v.get('input', '')}{format_assignments(v, own)}"

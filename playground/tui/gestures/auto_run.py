@@ -15,9 +15,11 @@ from playground.session.state import State
 from playground.session.transitions import SessionAction
 from playground.session.waiting import Remedy, why_idle
 from playground.text import commands as c
+from playground.text.english import format_count
 from playground.tui.gestures.part import Part
 from playground.tui.keys.actions import key_of
 from playground.tui.textual_internals import count_unsent_writes
+from playground.values import replace
 
 if TYPE_CHECKING:
     from playground.tui.gestures.gestures import Gestures
@@ -67,7 +69,7 @@ class AutoRun(Part):
         """The speed indicator, such as "▶ 5 steps/s", or "" while paused."""
         if self._ticking is None:
             return ""
-        return f"▶ {SPEEDS[self._speed]} steps/s" if self.moving else "▶ idle"
+        return f"▶ {format_count(SPEEDS[self._speed], 'step')}/s" if self.moving else "▶ idle"
 
     @property
     def moving(self) -> bool:
@@ -81,7 +83,7 @@ class AutoRun(Part):
         elif wrong := self._execute(command):
             self.play.notice(wrong)
 
-    def _next_command(self, action: SessionAction | None, steps: int) -> c.Command | None:
+    def _next_command(self, action: SessionAction | None, steps: int) -> c.Command | str | None:
         """Return what the demo adds before `action`, or else a run of at most `steps` steps."""
         session, demo = self.play.opened.session, self._demo
         if added := find_cue(session, demo) or find_addition(session, demo, action):
@@ -90,11 +92,15 @@ class AutoRun(Part):
         steps = 1 if demo.delays else min([steps, *gaps])
         return None if action is None else c.RunCommand("live", steps)
 
-    def _execute(self, command: c.Command, continues: bool = False) -> str | None:
-        """Execute a command. A cue is announced, since nobody asked for it."""
-        if command == find_cue(self.play.opened.session, self._demo):
-            self.play.notice(f"the demo adds `{command}`", wrong=False)
-        return self.gestures.commands.do(command, continues)
+    def _execute(self, command: c.Command | str, continues: bool = False) -> str | None:
+        """Execute a command or a cue. A cue is announced, since nobody asked for it."""
+        wrong = self.gestures.commands.do(command, continues)
+        if not isinstance(command, str):
+            return wrong
+        if wrong:  # as in an edited copy of the protocol; the run goes on without cues
+            self._demo = replace(self._demo, cues={})
+        self.play.notice(f"the demo {'skips' if wrong else 'adds'} `{command}`", wrong=False)
+        return None
 
     def explain_idle(self) -> None:
         self.play.notice(self.why_idle(), wrong=False)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from playground.core import Ask, Elapse, Fire
-from playground.protocol.detector import Oracle
+from playground.protocol.detector import Accuse, Appoint, Clear, Oracle
 from playground.protocol.labels import SEPARATOR
 from playground.session.events import StepRecord
 from playground.session.session import Session
@@ -32,6 +32,8 @@ FAULT_VERBS = {
 
 NODE_VERBS = {"crash": "crashed", "recover": "recovered", "corrupt": "turned traitor"}
 
+ORACLE_VERBS = {Accuse: "suspect", Clear: "trust", Appoint: "follow"}
+
 NETWORK_SENTENCES = {"tick": "The round ended", "advance": "Time passed"}
 
 
@@ -43,6 +45,9 @@ def describe_step(step: StepRecord) -> Line:
         cells = line((step.dst or "", "name"), " received ", what, f" from {step.src}")
     elif step.action in FAULT_VERBS and step.what:
         cells = line(what, f" from {step.src} to {step.dst} {FAULT_VERBS[step.action]}")
+    elif isinstance(step.what, Oracle) and type(step.what) in ORACLE_VERBS:
+        verb = ORACLE_VERBS[type(step.what)]
+        cells = line("The failure detector told ", node, f" to {verb} {step.what.who}")
     elif step.action == "ask":
         cells = line(node, " got the request ", what)
     elif step.action == "fire":
