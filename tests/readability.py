@@ -22,12 +22,14 @@ from playground.text.styled_text import plain_text
 from playground.tui.widgets.queue import AGE_COLUMNS, queue_line
 from playground.values import parts_of
 from playground.views.hues import Hues
+from playground.views.pictures import drawings, stack_pictures
+from playground.views.requests import request_lines
 from playground.views.selection import Selection
 from playground.views.stage.cards import count_rows, draw_body, draw_header
 from playground.views.stage.chips import ChipMaker
 from playground.views.stage.layout import StageLayout
 from playground.views.stage.scene import Look, Scene
-from playground.views.view import node_view, queue_row
+from playground.views.view import event_text, node_view, queue_row
 from tests.helpers import allowed_faults, with_workload
 
 CARD, CHIP, QUEUE = 21, 23, 68  # at 120x40 with five nodes; a chip has two lines if it needs them
@@ -35,6 +37,13 @@ MAX_ROWS = 5
 STEPS = 120
 
 RAW = re.compile(r"[({][^)}]*[({]|\b[A-Z]\w+\(|frozenset|\bNone\b|\('")
+NOTATION = re.compile(
+    r'""|,\)'  # an empty name, or a tuple of one
+    r"|[A-Z]\w+ -( ·|$)|· \w+ -( ·|$)"  # the dash for None, in a label
+    r"|→ nothing|(write|push) \w+ +completed, returned nothing"  # a result of an operation that has none
+    r"|slot (\d+), but match in slot \4\b"
+)
+TALLY = re.compile(r"\b(\d+)/(\d+) ✓")
 WORD = re.compile(r"(?<![+\w])\w+")
 COUNTS = re.compile(r"\d+ (entries|entry|more)")
 
@@ -100,6 +109,23 @@ def text_problems(lines, unabridged):
             yield f"raw value: {line}"
         if not words.issuperset(WORD.findall(COUNTS.sub("", line))):
             yield f"cut mid-word: {line}"
+
+
+def notation_problems(lines):
+    """Notation that is exact but reads as a mistake, and tallies beyond their quorum."""
+    for line in lines:
+        if NOTATION.search(line.rstrip()) or any(int(a) > int(b) for a, b in TALLY.findall(line)):
+            yield line
+
+
+def visible_lines(session, state):
+    """The cards, messages, requests, pictures and violations of a state, at unlimited width."""
+    scene = make_scene(state)
+    yield from (row for view in scene.views for row in card(scene, view, 200))
+    yield from (event_text(flight.envelope.message) for flight in state.in_flight()[-20:])
+    yield from (plain_text(cells) for _, cells in request_lines(state, 200, 9))
+    yield from map(plain_text, stack_pictures(drawings(session, state, state), 200))
+    yield from (broken.why for broken in state.broken)
 
 
 def check_labels(value):

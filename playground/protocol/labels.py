@@ -162,6 +162,8 @@ def listing_of(value: Any, depth: int = 0) -> Listing | None:
         return value
     if not _is_collection(value) or _is_certificate(value):
         return None
+    if value == (0, ""):  # the usual first timestamp or ballot, which no node has chosen
+        return Listing(("0", "none"), 2, False, ",", "()")
     is_map = isinstance(value, Mapping)
     # Sequences and maps keyed by slot number are usually logs.
     keep_end = isinstance(value, tuple | list) or (is_map and type(next(iter(value), "")) is int)
@@ -189,8 +191,6 @@ def _describe(value: Any, depth: int) -> str:
     if (fields := parts_of(value)) is not None:
         label = _describe_record(value, fields, depth)
         return _EMPTY_PART.sub("none", label) if isinstance(value, Event) else label
-    if type(value) is tuple and value == (0, ""):  # the usual first timestamp or ballot
-        return "(0,none)"
     if not _is_collection(value):
         return text(round(value, 2) if isinstance(value, Fraction) else value)
     if value and depth > MAX_DEPTH:

@@ -178,7 +178,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 # The first read earns the lease, and the second needs no message.
-demo = Demo(cues={24: "ask p1 Confirm number=2", 40: "ask p1 Confirm number=3"})
+demo = Demo(cues={24: "ask p1 Confirm number=2", 33: "ask p1 Confirm number=3"})
 
 
 same_log = raft.same_log

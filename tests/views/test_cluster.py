@@ -41,7 +41,7 @@ def outcomes(session):
         (
             "pbft",
             [WRITE, RUN, "ask c1 Call f=read", RUN],
-            ["completed, returned nothing", "completed, returned X"],
+            ["completed", "completed, returned X"],
         ),
         ("pbft", [WRITE, "crash c1"], ["outcome unknown: c1 crashed"]),
         ("pbft", [WRITE, WRITE], ["outcome unknown: c1 started another request", "pending"]),
