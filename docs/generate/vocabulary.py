@@ -28,7 +28,7 @@ PROBLEMS = (
 )  # fmt: skip
 TOOLS = (
     "display", "pictures", "diaries", "replies", "model", "graphs", "nodes", "roles", "aliases",
-    "results",
+    "results", "demos",
 )  # fmt: skip
 
 GROUPS = {

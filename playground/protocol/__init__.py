@@ -9,6 +9,7 @@ the order in which messages flow, and these definitions:
     properties       functions under `@always`, `@eventually` or `@between`, or imported from a
                      problem module (`playground.protocol.consensus`, for example)
     showpieces       optional functions under `@showpiece`: states worth demonstrating
+    demo             an optional `demos.Demo`: what the screen adds to a run in free play
     measures         optional functions under `@measure`: metrics of a run
     attacks          optional functions under `@attack`: named forgeries for the screen
     projections      optional functions under `@projection`: views of the state for the fuzzer

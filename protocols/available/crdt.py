@@ -25,7 +25,7 @@ from collections.abc import Iterable
 from typing import Any, Literal
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
-from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
+from playground.protocol import Role, System, Timer, Verdict, always, between
 from playground.protocol import eventually, from_setup, pids, showpiece, stable, upon
 from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_list, as_log, as_pairs, label_as
@@ -426,8 +426,12 @@ def grows(before: System, after: System) -> Verdict:
 @always("CT.S3", label="Strong convergence")
 def convergent(system: System) -> Verdict:
     """Replicas that have received the same updates are in the same state."""
-    states = ((replica.log, replica.pid, replica.state) for replica in system.all(Replica))
-    return at_most_one_per("updates", "holds", states)
+    first: dict[frozenset[Done], Replica] = {}
+    for replica in system.all(Replica):
+        if (other := first.setdefault(replica.log, replica)).state != replica.state:
+            updates = as_list(replica.log) if replica.log else "no update"
+            return Clash(f"{other.pid} and {replica.pid} are in different states after {updates}")
+    return True
 
 
 @always("CT.S4", label="Data type specification")

@@ -146,7 +146,7 @@ def test_a_preview_shows_the_change_and_marks_the_lines_that_would_run() -> None
     assert found.title == "a1 · Acceptor.promise"
     assert found.effects == (
         "promised: (0,none) → (1,p1)",
-        "sends Promise (1,p1) · accepted - to p1",
+        "sends Promise (1,p1) · accepted none to p1",
     )
     ran = [code.strip() for code, runs, _ in found.code if runs]
     assert ran == [
