@@ -40,7 +40,7 @@ RAW = re.compile(r"[({][^)}]*[({]|\b[A-Z]\w+\(|frozenset|\bNone\b|\('")
 NOTATION = re.compile(
     r'""|,\)'  # an empty name, or a tuple of one
     r"|[A-Z]\w+ -( ·|$)|· \w+ -( ·|$)"  # the dash for None, in a label
-    r"|→ nothing|(write|push) \w+ +completed, returned nothing"  # a result of an operation that has none
+    r"|→ nothing|(write|push) \w+ +completed, returned nothing"  # the result of a write
     r"|slot (\d+), but match in slot \4\b"
 )
 TALLY = re.compile(r"\b(\d+)/(\d+) ✓")
