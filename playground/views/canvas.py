@@ -196,7 +196,9 @@ class Canvas:
             self.put(b, head, tag)
             self.put(b - 1 if right else b + 1, "▶" if right else "◀", tag)
         room = high - low - 3 - lost
-        label = _label_arrow(message, room)
+        # A broadcast reads the same on all its arrows, unless the shortest has no room for a value.
+        label = _label_arrow(message, self.lanes.pitch - 3 - lost)
+        label = label if " " in label and "…" not in label else _label_arrow(message, room)
         gap = 2 + lost + (len(label) < room - 1)
         self.put(b - gap - len(label) if right else b + gap, label, tag)
 

@@ -23,7 +23,7 @@ Parts = tuple[str, ...]
 MIN_NAME_COLUMNS = 6
 """The width to which a message's name may shrink for its value, or for what sets it apart."""
 
-_VALUE = re.compile(r"(?:\w+=)?[A-Z]\S*")
+_VALUE = re.compile(r"(?:\w+=)?[A-Z](?![a-z])\S*")
 """A word that holds a value, such as ATTACK, C₁ or x=A."""
 
 _BALLOT = re.compile(r"\(\S+\)")

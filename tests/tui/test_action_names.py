@@ -5,9 +5,13 @@ from pathlib import Path
 
 import pytest
 
+from playground.catalog.catalog import load
 from playground.config import Config
+from playground.session.session import Session
 from playground.tui.keys import actions
 from playground.tui.keys.keymap import keymap
+from playground.tui.keys.offers import Situation, offer_actions
+from playground.views.selection import Selection
 
 RELEASED = tomllib.loads(Path(__file__).with_name("released_keys.toml").read_text("utf-8"))
 
@@ -21,7 +25,8 @@ def test_released_actions_keep_their_names_and_keys_and_later_ones_yield(screen)
 
 def test_a_relabelled_action_keeps_the_users_key(monkeypatch):
     monkeypatch.setitem(actions.REMAPPED_KEYS, "node.corrupt", "f7")
-    relabelled = actions.prioritise_actions("async", scripted=False, byzantine=True)
+    session = Session(load("om"), {})
+    relabelled = offer_actions(Situation(session, Selection(session.state)))
     assert [a.key for a in relabelled if a.label == "traitor"] == ["f7"]
 
 

@@ -70,13 +70,15 @@ async def test_each_side_of_a_partition_shows_availability_and_consistency(
         unnamed = [
             re.sub(r"(?<=[⊘↻] ).*: |(?<=✗ )[A-Z].* (?=violated)", "", row) for row in verdicts(d)
         ]
-        assert unnamed == [
+        table = [
             "available, consistent? before side 1 side 2 properties",
-            "▶ 1 ABD (CP) ✓ both ✗ unavailable ✓ both ⊘ blocked",
+            "▶ 1 ABD (CP) ✓ both ✗ unavailable ✓ both ⊘ blocked for w1,r1",
             "2 Causal store (AP) ✓ both ✗ inconsistent ✓ both ✗ violated",
             "3 Read one, write all (CA) ✓ both ✗ inconsistent ✓ both ✗ violated",
-            "4 Paxos (CP) ✓ both ✗ unavailable ✓ both ↻ livelock",
+            "4 Paxos (CP) ✓ both ✗ unavailable ✓ both ↻ livelock for c1,c2",
         ]
+        narrow = [re.sub(r" before|(?<=\)) ✓ both", "", row) for row in table]
+        assert unnamed == (table if size[0] > 80 else narrow)
         one, two = d.pane("lane-1").split("partition  ↑ side 1  ↓ side 2")
         assert "w1, r1 wait" in one and "… Write B waits" in one and "… Read waits" in one
         assert "✓ Written C" in two and "wait" not in two

@@ -60,14 +60,14 @@ async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None
     async with starting(Playground(lanes=SideBySide(find("cap_tour"))), (80, 24)) as d:
         await d.press("L", "space", "space")
         await d.press("space", "down", "tab")
-        seen = d.text()
+        seen = d.text().partition("\n")[2]  # only the lecturer's heading offers to leave
         assert "▶ 3 Read one" in d.pane("lane-3")
     async with starting(Playground(first=Audience), (80, 24)) as d:
         await d.until(lambda: d.where == "WatchedComparison")
-        assert "2 of 8" in seen and "✓  two" in seen
-        await d.until(lambda: d.text() == seen)
+        assert "✓  two" in seen
+        await d.until(lambda: d.text().endswith(seen) and "2 of 8 \n" in d.text())
         await d.press("space", "q", "down", "ctrl+p")  # they can only watch
-        assert d.where == "WatchedComparison" and d.text() == seen
+        assert d.where == "WatchedComparison" and d.text().endswith(seen)
         publish(LecturePlace(str(scenarios.find("px_duel")), 1))
         await d.until(lambda: "Dueling leaders" in d.text() and "1 of 11" in d.text())
     publish(LecturePlace(str(find("cap_tour")), 2))

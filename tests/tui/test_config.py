@@ -57,13 +57,12 @@ async def test_hints_name_the_remapped_keys() -> None:
     async with starting(Playground(opened=OpenSession.open(DUEL, 0), config=config)) as d:
         for words in (
             "N starts the script.",
-            "N continues the script",
-            "J submits",
-            "E undo",
+            "N continues it",
+            "J ask",
         ):
             assert words in d.text()
         await d.press("N", "N", "N")
-        assert "N shows the answer" in d.text()
+        assert "N shows the answer" in d.text() and "E undo" in d.text()
     REMAPPED_KEYS.clear()
 
 

@@ -74,10 +74,12 @@ def check_panes_agree(session, scene):
     state, views = session.state, {view.pid: view for view in scene.views}
     for picture in session.protocol.pictures:
         table = drawing_of(picture, state.world)
-        for name in (str(row[0]) for row in table.rows if row) if isinstance(table, Table) else ():
-            view = views.get(name.split(" ")[0])
-            if view and name.endswith((LEADS, DOWN)):
-                assert view.leads if name.endswith(LEADS) else not view.up, (picture.name, name)
+        names = [str(row[0]) for row in table.rows if row] if isinstance(table, Table) else []
+        marks_leaders = any(name.endswith(LEADS) for name in names)
+        for name in names:
+            if view := views.get(name.split(" ")[0]):
+                assert not marks_leaders or view.leads == name.endswith(LEADS), (picture.name, name)
+                assert not (name.endswith(DOWN) and view.up), (picture.name, name)
     for pid, request in scene.requests.items():
         sign, text, _ = request_outcome(request, state)
         card = [plain_text(entry.cells) for entry in list_extras(scene, views[pid], 500)]

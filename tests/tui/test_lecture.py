@@ -174,7 +174,15 @@ async def test_a_large_screen_has_large_letters_but_not_for_the_title(
     async with playing(size=size) as d:
         await d.press("L", "space", "space", "space")
         assert written_large(d, "Which value can still be chosen?")
-        assert d.text().splitlines()[0].split() == ["Dueling", "leaders", "3", "of", "11"]
+        assert d.text().splitlines()[0].split() == [
+            "Dueling",
+            "leaders",
+            "3",
+            "of",
+            "11",
+            "esc",
+            "leave",
+        ]
         assert "a3 acceptor" in d.text() and "Prepare (1,p2)" in d.text()
         await d.press("Z")
         assert not written_large(d, "3 of 11") and "3 of 11" in d.text()

@@ -144,7 +144,10 @@ async def test_a_click_on_the_heading_of_a_lecture_offers_its_actions() -> None:
         await d.pilot.pause()
         assert d.where == "HelpScreen" and d.step == 0
         await d.press(*"leav")  # the list is longer than the screen
-        await click_word(d, "leave", d.app.screen)
+        await d.click("Leave the lecture")
+        assert d.where == "Play"
+        await d.press("L")
+        await d.click("esc leave")
         assert d.where == "Play"
 
 

@@ -141,16 +141,16 @@ async def test_a_right_click_offers_the_actions_of_a_node() -> None:
 
 
 @on_screen
-async def test_an_empty_queue_lists_the_possible_actions() -> None:
+async def test_an_empty_queue_names_the_step_that_is_due() -> None:
     for name, words in [
-        ("synchronous/om", "i ends the round"),
-        ("detectors/fixed_timeout", "n advances time"),
-        ("impossibility/two_generals", "t fires a timer: A Deadline, B Deadline"),
+        ("synchronous/om", "would begin round"),
+        ("detectors/fixed_timeout", "to the next timer"),
+        ("impossibility/two_generals", "A ◷ Deadline"),
     ]:
         async with playing(name) as d:
             for flight in d.session.state.in_flight():
                 await d.command(f"drop {flight.name}")
-            assert "Nothing is in flight." in d.text() and words.partition(":")[0] in d.text()
+            assert "nothing is in flight" in d.text() and words in d.text()
             await d.press("tab")
             assert words in d.prose("effect")
             await d.press("tab")
@@ -159,7 +159,7 @@ async def test_an_empty_queue_lists_the_possible_actions() -> None:
 @on_screen
 async def test_a_repeated_notification_is_shown_once() -> None:
     async with playing() as d:
-        await d.press("enter", "enter", "x")
+        await d.press("x", "x", "d")
         assert d.notices().splitlines() == ["nothing is in flight"]
 
 

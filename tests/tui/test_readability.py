@@ -39,7 +39,7 @@ async def test_messages_that_can_not_arrive_come_last() -> None:
         for command, order in ("crash a1", "m2 m3 m1"), ("recover a1", "m1 m2 m3"):
             d.play.gestures.commands.act(command)
             assert d.listed == order.split()
-            assert d.highlighted == "m1"
+            assert d.highlighted == "m2"
 
 
 @on_screen

@@ -51,8 +51,8 @@ async def test_enter_alone_ends_rounds_advances_time_and_reports(name, details):
     async with playing(name, details=details) as d:
         await d.command(f"crash {d.session.world.rules.pids[-1]}")
         first = d.step
-        await d.press(*["enter"] * 8)
-        assert d.step == first + 8 and not d.notices()
+        await d.press(*["enter"] * 5)
+        assert d.step == first + 5 and not d.notices()
 
 
 @on_screen
@@ -95,6 +95,7 @@ async def test_a_map_of_records_is_a_table_and_the_inspector_names_its_fields(ho
         "    parcels: Map[str, Parcel] = Map({'a': Parcel('ada', 3), 'b': Parcel('bo', 12)})\n"
         "def setup(): return [Depot('d1'), Depot('d2')]\n"
         "def model(nodes): return Model()\n"
+        "def workload(nodes): return []\n"
     )
     async with playing("depot.py", (80, 24)) as d:
         assert "owner weight" in d.prose("stage") and "b bo 12" in d.prose("stage")

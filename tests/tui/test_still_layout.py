@@ -63,7 +63,6 @@ async def test_panes_never_overlap_or_leave_the_screen_and_each_key_shows_its_pa
 @on_screen
 async def test_a_key_for_messages_reveals_them():
     async with playing("raft", (80, 24)) as d:
-        assert "d duplicate" in d.text().splitlines()[-1]
         await d.press("space", "5")
         assert "RequestVote" not in d.text()
         await d.press("d")

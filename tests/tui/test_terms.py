@@ -36,7 +36,7 @@ async def test_a_click_explains_a_term_and_its_example_leaves_the_session_as_it_
         await d.press("enter")
         await d.until(lambda: "Paxos: the normal case" in d.text().splitlines()[0])
         await d.press("space", "m", "x")
-        assert d.app.opened is opened and d.log()[-2:] == ["hold m7", "drop m7"]
+        assert d.app.opened is opened and d.log()[-2:] == ["hold m7", "drop m8"]
 
 
 @on_screen

@@ -75,6 +75,11 @@ class AutoRun(Part):
     def moving(self) -> bool:
         return self._ticking is not None and self.play.opened.session.state is not self._idle
 
+    @property
+    def has_recurring_input(self) -> bool:
+        """Whether the demo would give idle nodes an input, such as the next block to mine."""
+        return find_addition(self.play.opened.session, self._demo, None) is not None
+
     def step(self) -> None:
         """Take one step of the live schedule, or report why none is possible."""
         command = self._next_command(self._next_action(), 1)

@@ -38,6 +38,7 @@ class Situation(NamedTuple):
     focus     the id of the focused pane
     script    whether a script, a question, a course or a search result can be continued
     challenge whether the user is solving a challenge
+    demo      whether the protocol's demo would add a step
     failed    whether there is a failure to explain
     solvers   whether searches are allowed
     taught    the only actions to offer, in a tutorial, most relevant first
@@ -50,6 +51,7 @@ class Situation(NamedTuple):
     script: bool = False
     challenge: bool = False
     running: bool = False
+    demo: bool = False
     failed: bool = False
     solvers: bool = True
     taught: tuple[str, ...] | None = None
@@ -93,6 +95,7 @@ def _find_possible(situation: Situation) -> dict[str, bool]:
         why_not_deliverable(state, state.flights[key]) is None for key in selection.passable
     )
     takes_inputs = any(issubclass(event, Input) for node in up for event in node.handlers)
+    faulty = world.cuts or world.down
     is_report = isinstance(selection.due, Ask) and isinstance(selection.due.input, Oracle)
     return {
         **dict.fromkeys(MESSAGE_KEYS, message),
@@ -109,7 +112,7 @@ def _find_possible(situation: Situation) -> dict[str, bool]:
         "recover": bool(world.down),
         "cut": len(world.nodes) > 1 and not world.cuts,
         "heal": bool(world.cuts),
-        "run": moves or running,
+        "run": moves or running or situation.demo,
         "finish": moves or bool(world.cuts),
         "tick": timing == "rounds" and not (running or world.choosing),
         "advance": timing == "timed" and not (running or world.choosing),
@@ -118,7 +121,7 @@ def _find_possible(situation: Situation) -> dict[str, bool]:
         "why": situation.failed,
         "undo": state.step > 0,
         "redo": session.history.branch.tip > state.step,
-        "again": state.step > 0 and not (moves or situation.script or world.cuts or world.down),
+        "again": state.step > 0 and not (moves or situation.script or faulty),
         "picture": bool(session.protocol.pictures),
         "app.following": situation.taught is not None,
     }

@@ -301,6 +301,7 @@ class Play(QuizScreen):
             script=opened.scripted or narrator.open or narrator.found_more or in_course,
             challenge=opened.attempt is not None,
             running=bool(self.gestures.auto.running),
+            demo=self.gestures.auto.has_recurring_input,
             failed=self.gestures.why.has_answer((self.lecture or self).verdicts.list_rows()),
             solvers=opened.solvers_allowed,
             taught=narrator.taught_actions,

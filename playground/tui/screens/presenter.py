@@ -234,7 +234,9 @@ class Presenter(PacedScreen, CommandScreen):
         elif event.button == 3:
             self.call_later(self.run_action, "back")
         elif event.widget is self.query_one(Heading):
-            self.action_help()
+            hint = f"{key_of('leave', LECTURE_ACTIONS)} leave "
+            leaves = self.BORROWED and event.screen_x >= self.app.size.width - len(hint)
+            self.call_later(self.run_action, "leave" if leaves else "help")
         elif number:
             self.action_vote(number)
         elif event.button == 1:

@@ -119,8 +119,8 @@ def draw_body(scene: Scene, view: NodeView, rest: str, columns: int, rows: int) 
             below = unfold_field(row, columns, spare // (len(long) - long.index(row)))
             spare -= len(below)
         if below:
-            assert row.listing is not None
-            count = replace(row, now=row.listing.shortened(0), listing=None, was=row.was and "")
+            head = row.listing.shortened(0) if row.listing else row.now.partition(SEPARATOR)[0]
+            count = replace(row, now=head, listing=None, was=row.was and "")
             cells = _draw_field(count, view.up, scene.look.detailed, names, columns)
         below = below if view.up else [*map(dim, below)]
         entries += [Entry(scene.hues.paint(each), rank) for each in (cells, *below)]

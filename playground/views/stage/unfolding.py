@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from playground.protocol.labels import SEPARATOR, Listing
 from playground.text.elision import elide, elide_line
 from playground.text.styled_text import Line, line, make_visible, pad, width
 from playground.views.node_rows import VariableRow
@@ -12,33 +13,39 @@ INDENT, GAP = " ", "  "
 
 
 def is_folded(row: VariableRow, columns: int) -> bool:
-    """Return whether one row of `columns` would hide part of a collection."""
-    if row.listing is None or not row.listing.total:
+    """Return whether one row of `columns` would hide part of a collection or a record."""
+    if not _list_entries(row).total:
         return False
-    whole = row.listing.shortened(row.listing.total)
+    whole = row.listing.shortened(row.listing.total) if row.listing else row.now
     return bool(row.table) or width(f"{row.name} {whole}") >= columns
+
+
+def _list_entries(row: VariableRow) -> Listing:
+    """Return a collection's entries, or a record's fields after the first, which stays in place."""
+    parts = tuple(row.now.split(SEPARATOR)[1:])
+    return row.listing or Listing(parts, len(parts), separator=SEPARATOR)
 
 
 def unfold_field(row: VariableRow, columns: int, rows: int) -> list[Line]:
     """Return at most `rows` lines to put below a field's name, or [] if they would show no more."""
-    if row.listing is None or not is_folded(row, columns):
+    if not is_folded(row, columns):
         return []
-    columns -= len(INDENT)
+    listing, columns = _list_entries(row), columns - len(INDENT)
     if row.table:
         head, *body = _align(row.table, columns)
         heads, counts = [line(INDENT, (head, "dim"))], [1] * len(body)
     else:
-        groups = _wrap_entries(row.listing.items, row.listing.separator, columns)
+        groups = _wrap_entries(listing.items, listing.separator, columns)
         heads, counts = [], [len(group) for group in groups]
-        body = [elide(make_visible(row.listing.separator.join(each)), columns) for each in groups]
+        body = [elide(make_visible(listing.separator.join(each)), columns) for each in groups]
     fit = rows - len(heads)
-    fit -= fit < len(body) or sum(counts) < row.listing.total
+    fit -= fit < len(body) or sum(counts) < listing.total
     if fit < min(len(body), 1 if row.table else 2):
         return []
-    keep_end = bool(row.table) or row.listing.keep_end
+    keep_end = bool(row.table) or listing.keep_end
     kept = slice(-fit, None) if keep_end else slice(fit)
     lines = [elide_line(line(INDENT, text), columns + len(INDENT)) for text in body[kept]]
-    hidden = row.listing.total - sum(counts[kept])
+    hidden = listing.total - sum(counts[kept])
     more = [line(INDENT, (f"+{hidden}", "dim"))] if hidden else []
     return [*heads, *more, *lines] if keep_end else [*lines, *more]
 
