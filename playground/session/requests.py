@@ -6,12 +6,20 @@ step costs the same in a long run.
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Collection, Iterable
+from functools import lru_cache
 
 from playground.core import Ask, Step, World
 from playground.core.persistent import PersistentMap
-from playground.protocol import Decision, Input, Output, Pid
-from playground.protocol.replies import ReplyRule, expects_reply, is_one_at_a_time, reply_rule
+from playground.protocol import Decision, Input, Output, Pid, Role
+from playground.protocol.replies import (
+    ReplyRule,
+    declared_reply,
+    expects_reply,
+    is_one_at_a_time,
+    reply_rule,
+)
 from playground.values import Record, replace
 
 MAX_REQUESTS = 50
@@ -76,6 +84,20 @@ def make_request(
         apart=_find_unreachable(world, pid),
         displaced=world.programs[pid].inputs if ask.then and pid in world.programs else (),
     )
+
+
+def can_be_answered(request: ClientRequest, world: World) -> bool:
+    """Return False if the input has no declared reply and its node's files have no Decision."""
+    node = world.nodes[request.pid]
+    return bool(declared_reply(request.input) or node.layers) or _knows_decisions(type(node))
+
+
+@lru_cache(maxsize=64)
+def _knows_decisions(role: type[Role]) -> bool:
+    modules = [sys.modules.get(base.__module__) for base in role.__mro__]
+    named = (value for module in modules if module for value in vars(module).values())
+    kinds = (value for value in named if isinstance(value, type) and value is not Decision)
+    return None in modules or any(Decision in kind.__mro__ for kind in kinds)
 
 
 def record_input(requests: Requests, new: ClientRequest) -> Requests:

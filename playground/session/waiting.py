@@ -12,7 +12,7 @@ from playground.protocol.replies import expects_reply
 from playground.protocol.roles import stack
 from playground.session.events import spell_event
 from playground.session.live import LiveSchedule
-from playground.session.requests import ClientRequest
+from playground.session.requests import ClientRequest, can_be_answered
 from playground.session.state import InFlightMessage, State
 from playground.text.errors import BadInput
 from playground.values import naturally
@@ -124,7 +124,8 @@ def _explain_unobstructed(state: State) -> tuple[str, Remedy]:
             f"{_format_subject({ask.pid for ask in due})} waiting for {kinds}: `?` submits it",
             "ask",
         )
-    clients = {r.pid for r in state.requests if r.pending} - world.down
+    clients = {r.pid for r in state.requests if r.pending and can_be_answered(r, world)}
+    clients -= world.down
     inputs = _accepted_inputs(state)
     unanswered = (
         f"{_format_subject(clients)} waiting for a result" if clients else "the nodes are idle"

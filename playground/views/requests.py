@@ -15,7 +15,7 @@ from playground.protocol.labels import describe
 from playground.protocol.replies import expects_reply, payload_field, reply_rule
 from playground.protocol.roles import variables
 from playground.protocol.services import Call, Returned
-from playground.session.requests import ClientRequest
+from playground.session.requests import ClientRequest, can_be_answered
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import State
 from playground.text.elision import elide, elide_line
@@ -59,6 +59,8 @@ def request_outcome(request: ClientRequest, state: State, again_key: str = "") -
         return Outcome("–", f"too late: {earlier}{offer}", "warn")
     if not expects_reply(request.input):
         return Outcome("·", "no reply expected", "dim")
+    if not can_be_answered(request, state.world):
+        return Outcome("·", "submitted; this protocol outputs no Decision as a reply", "dim")
     if request.abandoned:
         why = f"{pid} crashed" if request.crashed else f"{pid} started another request"
         return Outcome("?", f"outcome unknown: {why}", "warn")
@@ -73,7 +75,8 @@ def request_outcome(request: ClientRequest, state: State, again_key: str = "") -
         return Outcome("…", f"pending: {pid} cannot reach {node_list(peers)}", "warn")
     if earlier:
         return Outcome("…", f"pending: {earlier} elsewhere", "warn")
-    return Outcome("…", "pending", "warn")
+    idle = not (state.flights or state.world.timers or state.world.rules.model.timing == "rounds")
+    return Outcome("…", "pending, and nothing is under way" if idle else "pending", "warn")
 
 
 def _is_over(request: ClientRequest, state: State) -> bool:

@@ -363,4 +363,4 @@ def partition(system: System) -> Table:
             cells[b.pid, str(offset)] = committed if offset < b.hw else tentative
     offsets = map(str, range(max(1, *(len(b.log) for b in brokers))))
     table = grid("offset", [b.pid for b in brokers], offsets, cells)
-    return of_nodes(system, table, [find_leader(system).pid])
+    return of_nodes(system, table, [b.pid for b in brokers if b.leads(b.epoch)])

@@ -176,7 +176,8 @@ class AutoRun(Part):
             if self._script_is_next:  # otherwise the script's key would only end this run
                 self.pause()
             self.play.sync(self.play.since)
-            self.explain_idle()
+            if self._idle.flights:  # otherwise the sentence below the stage says it
+                self.explain_idle()
             return
         if self._idle is not None:
             self._idle = None

@@ -31,6 +31,7 @@ class Lecture(LectureView):
         super().__init__(play.opened, play.narrator, play.since, play.selection)
         self.play, self._gestures = play, play.gestures
         self.stage_panes.diagram.find_mark = play.gestures.why.find_mark
+        self.stage_panes.stage.describe_idle = play.gestures.auto.why_idle
         play.selection.select(None)
         play.view_actions.clear_filter()
         self.narrator.lectured = True
