@@ -66,7 +66,8 @@ async def test_enter_delivers_the_highlighted_message_and_the_next_is_highlighte
 async def test_messages_are_dropped_duplicated_and_held_by_key() -> None:
     async with playing() as d:
         await d.press("space", "x", "d", "h")
-        assert d.log()[-3:] == ["drop m7", "duplicate m8", "hold m8"]
+        assert d.log()[-3:] == ["drop m7", "duplicate m8", "hold m8"] and d.highlighted == "m9"
+        await d.press("k")
         assert "‖ Accept" in d.text() and "‶ Accept" in d.text() and "(held)" in d.text()
         await d.press("tab")
         assert "‖ held" in d.text() and " ‶ copy of m8 " in d.text()
@@ -100,6 +101,7 @@ async def test_an_undeliverable_message_stays_with_its_reason() -> None:
     async with playing(details=True) as d:
         await d.press("space")
         await d.command("crash a1")
+        await d.press("end")
         text = d.text()
         assert re.search(r"Accept \(1,p1\) A +✖ a1 is down", text)
         assert "cannot be delivered: a1 is down since step 8" in d.prose("effect")
@@ -107,7 +109,7 @@ async def test_an_undeliverable_message_stays_with_its_reason() -> None:
         await d.press("tab")
         assert "⊘ Accept (1,p1) A" in d.text() and "It cannot arrive: a1 is down." in d.text()
         await d.press("enter")
-        assert "a1 is down" in d.notices()
+        assert "cannot reach a1, which is down" in d.notices()
 
 
 # ---- everything can be undone
@@ -184,7 +186,7 @@ async def test_an_impossible_action_shows_a_notification() -> None:
         notices = d.notices()
         assert "no node is down" in notices
         assert "no link is cut" in notices
-        assert "nothing is in flight" in notices
+        assert "waiting for the script" in notices
         assert d.step == 0
 
 

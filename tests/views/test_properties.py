@@ -10,7 +10,7 @@ from playground.tui.dialogs.pages import verdict_page
 from playground.tui.forms.search_form import search_form, search_preview
 from playground.tui.widgets.bars import PropertyBar
 from playground.values import replace
-from playground.views.view import PropertyRow
+from playground.views.view import PropertyRow, property_rows
 from tests.helpers import played
 
 COMPLETE = PropertyRow("has_all", (), False, "holds", "", label="Leader Completeness")
@@ -52,7 +52,10 @@ def test_a_negative_title_is_quoted_in_a_violation() -> None:
 
 def test_the_verdict_page_and_the_search_form_give_the_label_and_the_name() -> None:
     session = played("consensus/paxos")
-    page = [plain_text(item.text) for item in verdict_page(session, session.verdicts())]
+    page = [
+        plain_text(item.text)
+        for item in verdict_page(session, property_rows(session, session.verdicts()))
+    ]
     assert any("Termination (decided)" in row for row in page)
     form = search_form(session, {"kind": "a path to a goal", "what": "decided"})
     [note] = search_preview(session, form, form.values())

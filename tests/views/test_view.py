@@ -230,8 +230,8 @@ def test_the_diagram_draws_arrivals_losses_crashes_and_cuts() -> None:
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     drawn = [plain_text(diagram_line(lanes, step_log[n], 5)) for n in range(1, 6)]
     assert drawn[0].split() == ["1", "●", "Propose", "A", *"││││", "sends", "m1", "m2", "m3"]
-    assert "├─────────────┼───Prepare──▶●" in drawn[1] and drawn[1].endswith("sends m4")
-    assert "Prepare──× │" in drawn[2]
+    assert "├──────────Prepare (1,p1)──▶●" in drawn[1] and drawn[1].endswith("sends m4")
+    assert "Prepare (1,p1)──× │" in drawn[2]
     assert "✖ crash" in drawn[3]
     assert "═╪═" in drawn[4] and "◀ now" in drawn[4]
 
@@ -256,7 +256,7 @@ def test_message_actions_keep_the_lane_of_a_crashed_node_dashed() -> None:
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     hold, drop = (plain_text(diagram_line(lanes, step_log[n], 0)) for n in (4, 5))
     assert hold.split()[1:4] == ["┊", "hold", "│"] and "m1" in hold
-    assert drop.split()[1].startswith("├") and "Prepare──× ┊" in drop
+    assert drop.split()[1].startswith("├") and "Prepare (1,p1)──× ┊" in drop
 
 
 def test_a_crash_during_a_step_is_drawn_where_it_happens() -> None:
@@ -265,7 +265,7 @@ def test_a_crash_during_a_step_is_drawn_where_it_happens() -> None:
     planned, _, crashed = (plain_text(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3))
     assert "✂ crash" in planned and "✖" not in planned
     assert summarize_step(step_log[1].event) == "a1 will crash during its next step"
-    assert "Prepare──▶✖" in crashed and "a1 crashed in the middle of this step" in crashed
+    assert "Prepare (1,p1)──▶✖" in crashed and "a1 crashed in the middle of this step" in crashed
 
 
 def test_a_step_that_is_cut_short_afterwards_is_not_reported_twice() -> None:
