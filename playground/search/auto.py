@@ -156,7 +156,9 @@ class _Series:
 
     @property
     def share_used(self) -> float:
-        return (monotonic() - self.began) / (self.options.bounds.seconds or NOMINAL_SECONDS)
+        if (seconds := self.options.bounds.seconds) == 0:
+            return inf
+        return (monotonic() - self.began) / (seconds or NOMINAL_SECONDS)
 
     @property
     def covers_plain(self) -> bool:
@@ -169,7 +171,7 @@ class _Series:
     def run(self, until: float | None = None, start_until: float = inf) -> None:
         """Continue the series up to a share of the time, and start no search after another."""
         while self.queue and not self.is_final and self.stopped != "seconds":
-            if self.searches and self.share_used >= min(start_until, until or inf):
+            if self.searches and until and self.share_used >= min(start_until, until):
                 return
             point = min(self.queue, key=self._estimate_cost)
             limit = self.queue.pop(point)

@@ -109,6 +109,7 @@ def test_a_limit_ends_the_series_with_what_was_completed(cli, tmp_path):
     assert ran.status == 0 and "--states 100 stopped it while trying --timers" in ran.out
     report = cli("search", path, "--auto", "--time", "0", "--json").json
     assert (report["verdict"], report["auto"]["stopped"]) == ("bounded", "seconds")
+    assert report["auto"]["searches"] <= 2
     assert search(load(path).module, bounds=Bounds(states=100), auto=True).check().untried
 
 
