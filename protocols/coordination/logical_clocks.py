@@ -185,6 +185,9 @@ def caused(system: System) -> Verdict:
     )
 
 
+caused = caused.unless("loss")  # nothing is retransmitted
+
+
 @picture(sees=[events])
 def clocks(system: System) -> Table:
     """Each event with its Lamport timestamp and vector clock V, ordered by (time, process)."""
