@@ -296,7 +296,7 @@ async def test_slow_verdicts_appear_automatically() -> None:
     async with playing() as d:
         while d.play.opened.scripted:
             d.play.action_next()
-        await d.until(lambda: "↻ Value chosen: livelock" in d.text())
+        await d.until(lambda: "↻ Value chosen, Termination: livelock" in d.text())
 
 
 @on_screen
@@ -389,10 +389,10 @@ async def test_the_log_opens_at_its_end() -> None:
 
 
 @on_screen
-async def test_an_empty_queue_lists_the_timers_as_the_cards_do() -> None:
+async def test_an_empty_queue_leaves_the_next_step_to_the_script() -> None:
     async with playing("detectors/fd_partition", details=True) as d:
         await d.press("space")
-        assert "fires a timer: p1 Beat at 10, p1 Check p2 at 12," in d.prose("effect")
+        assert "waiting for the script" in d.prose("effect") and "enter" not in d.pane("keys")
 
 
 @on_screen
