@@ -146,7 +146,7 @@ async def test_states_are_not_shown_by_colour_alone() -> None:
         ("synchronous/om1_n4_commander", (120, 40), ("i tick", "C traitor", "f forge")),
         ("synchronous/om1_n4_commander", (80, 24), ("i tick", "C traitor")),
         ("synchronous/flood_chain", (120, 40), ("i tick", "p partition")),
-        ("leases/lease_drift", (80, 24), ("n advance", "x drop")),
+        ("leases/lease_drift", (80, 24), ("n advance", "space next")),
     ],
 )
 async def test_the_keys_that_a_model_needs_most_are_visible(

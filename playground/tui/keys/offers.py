@@ -26,8 +26,10 @@ FREE_PLAY_PRIORITIES = {
 }  # fmt: skip
 """The priorities that differ without a script, which otherwise brings the requests and faults."""
 
-SITUATION_PRIORITIES = {"why": 96, "heal": 95, "recover": 94, "again": 85}
-"""The priorities of the keys that only a failure, a fault or the end of the run brings up."""
+SITUATION_PRIORITIES = {
+    "reload": 97, "why": 96, "heal": 95, "recover": 94, "again": 85, "faster": 47, "slower": 46,
+}  # fmt: skip
+"""The priorities of the keys that only an edit, a failure, a fault or a run brings up."""
 
 MESSAGE_KEYS = ("drop", "duplicate", "hold", "edit")
 
@@ -65,9 +67,8 @@ def offer_actions(situation: Situation) -> list[UserAction]:
     priorities = SITUATION_PRIORITIES | (FREE_PLAY_PRIORITIES if free else {})
     if model.byzantine:
         priorities["corrupt"] = 85 if free else 86
-    priorities |= {"tick": 60, "advance": 60, "faster": 47, "slower": 46}
-    if situation.edited:
-        priorities["reload"] = 97
+    # In free play, `enter` ends the round or advances time once nothing else can happen.
+    priorities |= dict.fromkeys(("tick", "advance"), 60 if free else 87)
     if taught is not None:
         priorities |= {id: 100 - taught.index(id) for id in taught}
     labels = {"corrupt": "traitor", "run": "pause" if situation.running else "run"}
@@ -119,6 +120,7 @@ def _find_possible(situation: Situation) -> dict[str, bool]:
         "search": situation.solvers,
         "show": situation.solvers and bool(session.protocol.showpieces),
         "why": situation.failed,
+        "reload": situation.edited,
         "undo": state.step > 0,
         "redo": session.history.branch.tip > state.step,
         "again": state.step > 0 and not (moves or situation.script or faulty),
