@@ -63,7 +63,7 @@ class Booked(Decision):            who: str; hour: Hour | None; final: bool
 class Look(Input):                 pass
 @no_reply
 class Move(Input):                 to: Pid
-@answers(Look)
+@answers(Look, Book)
 class Shown(Decision):             calendar: Calendar
 class Request(Message):            number: int; who: str; hours: tuple[Hour, ...]; seen: Known
 class Reply(Message):              number: int; calendar: Calendar; known: Known

@@ -21,6 +21,13 @@ from tests.protocols.test_conformance import PROTOCOLS
 
 MAX_STEPS = 400
 
+SETUPS = {"available/bayou": {"clients": 1}}
+"""Set-ups with the roles that take requests and are absent by default."""
+
+
+def start(name: str) -> Session:
+    return Session(PROTOCOLS[name], SETUPS.get(name, {}))
+
 
 def list_pairs(run: Session) -> list[tuple[Pid, Input, Input]]:
     """Return every pair of kinds of input, at the first node of each role that accepts any."""
@@ -41,7 +48,7 @@ def list_pairs(run: Session) -> list[tuple[Pid, Input, Input]]:
 
 def run_pair(name: str, pid: Pid, first: Input, second: Input) -> Session:
     """Run the pair in place of the node's workload, until the second input is submitted."""
-    run = Session(PROTOCOLS[name])
+    run = start(name)
     for ask in run.protocol.workload(run.nodes):
         if ask[0] != pid or isinstance(ask[1], Oracle):
             run.history.do(start_client(*ask))
@@ -62,7 +69,7 @@ STALLS = {
 @pytest.mark.sampled
 @pytest.mark.parametrize("name", PROTOCOLS)
 def test_every_pair_of_inputs_is_submitted_once_and_in_turn_or_the_run_says_why(name: str) -> None:
-    for pid, first, second in list_pairs(Session(PROTOCOLS[name])):
+    for pid, first, second in list_pairs(start(name)):
         run = run_pair(name, pid, first, second)
         requests = [request for request in run.state.requests if request.pid == pid]
         if pid in run.world.programs:

@@ -15,14 +15,11 @@ from playground.core.step import Step, observe
 from playground.protocol import Decision, Instant, Map, Output, Property
 from playground.protocol.events import Emit
 from playground.protocol.replies import reply_rule
-from playground.session.session import Session
 from playground.text.notation import fields_of
 from playground.values import Record, replace
 from tests.helpers import played
 from tests.protocols.test_conformance import PROTOCOLS
-from tests.protocols.test_sequences import list_pairs
-
-SETUPS = {"available/bayou": {"clients": 1}}
+from tests.protocols.test_sequences import list_pairs, start
 
 ECHOES = {"Written.value", "Stored.value", "Aborted.reason"}
 """Fields that only repeat the request, or describe a refusal in words."""
@@ -62,7 +59,7 @@ def falsify(value: Any, kind: Any, pids: tuple[str, ...]) -> Any:
 
 def run_requests(name: str) -> list[Step]:
     """Return the steps of the workload, followed by one input of each other kind."""
-    run = Session(PROTOCOLS[name], SETUPS.get(name, {}))
+    run = start(name)
     pairs = list_pairs(run)
     for ask in run.protocol.workload(run.nodes):
         run.history.do(start_client(*ask))
