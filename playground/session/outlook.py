@@ -7,8 +7,9 @@ ahead once more, with the live schedule, before it calls a run stuck.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
-from typing import NamedTuple
+from collections.abc import Callable, Collection, Mapping
+from functools import partial
+from typing import NamedTuple, TypeVar
 
 from playground.core import Ask, CannotStep, World
 from playground.core.client_programs import required_inputs
@@ -21,11 +22,12 @@ from playground.session.requests import ClientRequest
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition
 from playground.session.verdicts import (
+    FAIR_STEPS,
     LIVE_STEPS,
     Computation,
-    Continuation,
     FairRun,
     Status,
+    Watcher,
     look_ahead,
     quick_verdicts,
     release_held,
@@ -33,10 +35,15 @@ from playground.session.verdicts import (
 )
 from playground.values import replace
 
+T = TypeVar("T")
+
 STUCK: frozenset[Status] = frozenset({"blocked", "livelock"})
 
-MAX_PREDICTED_STEPS = 1_500
-"""The steps to look ahead beside a live run. Each costs more as blocked messages pile up."""
+MAX_WORK, STEP_WORK = 150_000, 100
+"""The limit of one lookahead, in messages in flight summed over its steps, and a step's own cost.
+
+Behind a partition, retransmissions can pile up without end, and each step then costs more.
+"""
 
 
 class Outlook(NamedTuple):
@@ -63,7 +70,7 @@ def foresee(
     if words is None:
         words = yield from _predict_verdicts(state, properties)
     stuck = {name for name, word in words.items() if word in STUCK}
-    if not stuck:
+    if not (stuck or has_requests_at_risk(state)):
         return Outlook(words)
     monitor = Monitor([p for p in properties if p.name in stuck], state.world.rules.observed)
     steady, reported = SteadyStateDetector(lambda world: canonical_key(world)[0]), False
@@ -71,17 +78,21 @@ def foresee(
     def is_settled(now: State) -> bool:
         return stuck <= set(now.goals) and not any(each.pending for each in now.requests)
 
+    def is_over(now: State) -> bool:
+        return is_settled(now) or (now.world.time is None and steady(now))
+
     def watch(_: State, action: SessionAction, __: Transition) -> None:
         nonlocal reported
         reported |= isinstance(action, Ask) and isinstance(action.input, Oracle)
 
-    live = LiveSchedule(properties, enough=lambda now: is_settled(now) or steady(now))
+    live = LiveSchedule(properties, enough=is_over)
     end = yield from run_schedule(live, release_held(state, monitor), monitor, LIVE_STEPS, watch)
     if end.step - state.step >= LIVE_STEPS:  # as with clocks; a repeated state settles it
         fair = FairRun(is_settled)
-        end = yield from run_schedule(fair, end, monitor, LIVE_STEPS, None)
-        if fair.period is None:
+        last = yield from _limit_work(partial(run_schedule, fair, end, monitor, FAIR_STEPS))
+        if last is None or fair.period is None:
             return Outlook(words)
+        end = last
     waiting = [(each.pid, each.input) for each in end.requests if each.pending]
     return Outlook(
         words,
@@ -89,6 +100,10 @@ def foresee(
         frozenset(stuck.intersection(end.goals) if reported else ()),
         frozenset(_list_reached_without(cut_off, end.world, monitor) if cut_off else ()),
     )
+
+
+def has_requests_at_risk(state: State) -> bool:
+    return bool(state.world.down or state.world.cuts) and any(r.pending for r in state.requests)
 
 
 def _list_reached_without(pids: Collection[Pid], world: World, monitor: Monitor) -> list[str]:
@@ -104,14 +119,28 @@ def _predict_verdicts(
 ) -> Computation[dict[str, Status]]:
     """Return the verdicts that need no history, which a live run changes meanwhile."""
     words = quick_verdicts(state, properties)
-    looking = look_ahead(state, properties)
-    try:
-        for _ in range(MAX_PREDICTED_STEPS):
-            yield next(looking)
+    if "open" not in words.values():
         return words
-    except StopIteration as stop:
-        future: Continuation = stop.value
-    if not required_inputs(future.state.world):  # else it only waits for the user
+    future = yield from _limit_work(partial(look_ahead, state, properties))
+    if future and not required_inputs(future.state.world):  # else it only waits for the user
         open_goals = (p for p in properties if words[p.name] == "open")
         words |= {p.name: future.goal_status(p, cycle=False) for p in open_goals}
     return words
+
+
+def _limit_work(start: Callable[[Watcher], Computation[T]]) -> Computation[T | None]:
+    """Run a lookahead, and return its result, or None once it exceeds MAX_WORK."""
+    work = 0
+
+    def count(before: State, _: SessionAction, __: Transition) -> None:
+        nonlocal work
+        work += STEP_WORK + len(before.flights)
+
+    running = start(count)
+    while work < MAX_WORK:
+        try:
+            yield next(running)
+        except StopIteration as stop:
+            found: T = stop.value
+            return found
+    return None

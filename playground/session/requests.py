@@ -12,7 +12,7 @@ from functools import lru_cache
 
 from playground.core import Ask, Step, World
 from playground.core.persistent import PersistentMap
-from playground.protocol import Decision, Input, Output, Pid, Role
+from playground.protocol import Decision, Input, Output, Pid
 from playground.protocol.replies import (
     ReplyRule,
     declared_reply,
@@ -89,12 +89,14 @@ def make_request(
 def can_be_answered(request: ClientRequest, world: World) -> bool:
     """Return False if the input has no declared reply and its node's files have no Decision."""
     node = world.nodes[request.pid]
-    return bool(declared_reply(request.input) or node.layers) or _knows_decisions(type(node))
+    return bool(declared_reply(request.input) or node.layers) or _knows_decisions(
+        type(node).__mro__
+    )
 
 
 @lru_cache(maxsize=64)
-def _knows_decisions(role: type[Role]) -> bool:
-    modules = [sys.modules.get(base.__module__) for base in role.__mro__]
+def _knows_decisions(bases: tuple[type, ...]) -> bool:
+    modules = [sys.modules.get(base.__module__) for base in bases]
     named = (value for module in modules if module for value in vars(module).values())
     kinds = (value for value in named if isinstance(value, type) and value is not Decision)
     return None in modules or any(Decision in kind.__mro__ for kind in kinds)

@@ -195,7 +195,7 @@ class Blame(NamedTuple):
         if self.bug:
             return "BUG: the property's assumptions held"
         if self.left:
-            return f"not a bug: the model excludes {', '.join(map(_describe_breach, self.left))}"
+            return f"not a bug: the model excludes {', '.join(map(describe_breach, self.left))}"
         if self.missing:
             lacking = join_words(ASSUMPTION_PHRASES.get(each, each) for each in self.missing)
             return f"not a bug: this model lacks {lacking}"
@@ -210,7 +210,7 @@ class Blame(NamedTuple):
         return f"{capitalise(self.clause())}.{beyond}"
 
 
-def _describe_breach(breach: str) -> str:
+def describe_breach(breach: str) -> str:
     """Put a broken bound such as "2 traitors > 1" into words."""
     faults, _, bound = breach.rpartition(" > ")
     if not (faults[:1].isdigit() and bound.isdigit()):

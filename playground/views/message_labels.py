@@ -26,7 +26,7 @@ MIN_NAME_COLUMNS = 6
 _VALUE = re.compile(r"(?:\w+=)?[A-Z](?![a-z])\S*")
 """A word that holds a value, such as ATTACK, C₁ or x=A."""
 
-_BALLOT = re.compile(r"\(\S+\)")
+_BALLOT = re.compile(r"^\(\S+\)")
 
 
 class Content(NamedTuple):
@@ -42,6 +42,10 @@ def split_label(message: Event) -> tuple[str, Parts]:
     """Return a message's name and the parts of its label."""
     name, _, rest = event_text(message).partition(" ")
     return name, tuple(rest.split(SEPARATOR)) if rest else ()
+
+
+def _is_value(word: str, message: Event) -> bool:
+    return bool(_VALUE.fullmatch(word)) and not (word[1:] and word.lower() in message.names())
 
 
 def fit_message(message: Event, columns: int, others: Sequence[Parts] = ()) -> tuple[str, str]:
@@ -62,7 +66,7 @@ def fit_content(message: Event, columns: int, others: Sequence[Parts] = ()) -> C
     others = [other for other in others if other != parts]
     payloads = {getattr(message, name) for name in PAYLOAD_FIELDS if name in message.names()}
     payloads = {each for each in payloads if isinstance(each, str) and not each.isdigit()}
-    values = {p: [w for w in p.split() if _VALUE.fullmatch(w) or w in payloads] for p in parts}
+    values = {p: [w for w in p.split() if _is_value(w, message) or w in payloads] for p in parts}
     kept: dict[str, str] = {}
 
     def join(chosen: dict[str, str]) -> str:

@@ -38,8 +38,7 @@ def qualify_rows(rows: Iterable[PropertyRow], state: State, outlook: Outlook) ->
 
 def _qualify_goal(state: State, outlook: Outlook, name: str, word: str) -> Cell:
     if waiting := list_unanswerable(state, outlook):
-        first, more = waiting[0], f" and {len(waiting) - 1} more" if waiting[1:] else ""
-        return f"{word} for {first.pid}'s {event_text(first.input)}{more}", "bad"
+        return f"{word} for {_name_requests(waiting)}", "bad"
     if name in outlook.partial and name not in outlook.detected:
         return f"waits only for {node_list(list_cut_off(state))} (cut off)", "warn"
     if name in outlook.detected:
@@ -49,15 +48,32 @@ def _qualify_goal(state: State, outlook: Outlook, name: str, word: str) -> Cell:
     return word, "bad"
 
 
+def _name_requests(requests: Sequence[ClientRequest]) -> str:
+    first, more = requests[0], f" and {len(requests) - 1} more" if requests[1:] else ""
+    return f"{first.pid}'s {event_text(first.input)}{more}"
+
+
 def list_unanswerable(state: State, outlook: Outlook) -> list[ClientRequest]:
-    """Return the requests that wait in vain, without those that an earlier fault has ended."""
+    """Return the requests that wait in vain, without those that an earlier fault has ended.
+
+    Unless a goal is stuck, a fault must be in a request's way: it may only wait for its turn.
+    """
     waiting = [(each.pid, each.input) for each in outlook.unanswered]
-    return [
-        each
-        for each in state.requests
-        if each.pending and (each.pid, each.input) in waiting
-        if each.pid in state.world.down or request_outcome(each, state).sign == "…"
-    ]
+    stuck, found = not STUCK.isdisjoint(outlook.words.values()), []
+    for each in state.requests:
+        if each.pending and (each.pid, each.input) in waiting:
+            outcome = request_outcome(each, state)
+            waits = outcome.sign == "…" or (outcome.sign == "?" and each.pid in state.world.down)
+            found += [each] if waits and (stuck or outcome.obstructed) else []
+    return found
+
+
+def list_notes(state: State, outlook: Outlook) -> list[Cell]:
+    """Return what the goals do not tell: who waits in vain, and which side is served."""
+    notes = []
+    if STUCK.isdisjoint(outlook.words.values()) and (waiting := list_unanswerable(state, outlook)):
+        notes.append((f"⊘ {_name_requests(waiting)} cannot be answered", "bad"))
+    return [*notes, (service, "warn")] if (service := describe_service(state)) else notes
 
 
 def _describe_faults(state: State) -> str:
@@ -111,11 +127,12 @@ def describe_service(state: State) -> str:
 
 def _find_proof(state: State, side: Sequence[Pid]) -> ClientRequest | None:
     """Return a request that a side has answered by itself, unless it may since have lost that
-    ability: a node is down there, or a later request has failed.
+    ability: a node is down or a link is cut there, or a later request has failed.
     """
     beyond = {pid for other in partition_of(state.world).sides for pid in other} - {*side}
     own = (r for r in state.requests[::-1] if r.pid in side and r.apart == beyond and r.reply)
     last = next(own, None)
-    if last is None or not state.world.down.isdisjoint(side):
+    inner_cut = any(src in side and dst in side for src, dst in state.world.cuts)
+    if last is None or inner_cut or not state.world.down.isdisjoint(side):
         return None
     return last if request_outcome(last, state).sign == "✓" else None

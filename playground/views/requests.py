@@ -34,6 +34,7 @@ class Outcome(NamedTuple):
     sign: str
     text: str
     tag: str
+    obstructed: bool = False  # a crash or a partition is in its way
 
 
 def request_outcome(request: ClientRequest, state: State, again_key: str = "") -> Outcome:
@@ -70,9 +71,9 @@ def request_outcome(request: ClientRequest, state: State, again_key: str = "") -
     if request.crashed and not field:
         return Outcome("?", f"no reply: {pid} crashed", "warn")
     if why := _unreachable_nodes(state).get(pid, ""):
-        return Outcome("…", f"pending: {pid} is {why}", "warn")
+        return Outcome("…", f"pending: {pid} is {why}", "warn", True)
     if not field and (peers := _unreachable_receivers(pid, state)):
-        return Outcome("…", f"pending: {pid} cannot reach {node_list(peers)}", "warn")
+        return Outcome("…", f"pending: {pid} cannot reach {node_list(peers)}", "warn", True)
     if earlier:
         return Outcome("…", f"pending: {earlier} elsewhere", "warn")
     idle = not (state.flights or state.world.timers or state.world.rules.model.timing == "rounds")
@@ -106,7 +107,7 @@ def request_lines(
     widest = max(map(width, names), default=0)
     lines = []
     for request, name in zip(shown, names, strict=True):
-        sign, text, tag = request_outcome(request, state, again_key)
+        sign, text, tag, _ = request_outcome(request, state, again_key)
         cells = line((f"{sign} ", tag), pad(name, widest + 2), (text, tag))
         lines.append((request.pid, elide_line(cells, columns)))
     return lines
@@ -177,7 +178,7 @@ def _stuck_outcome(payload: Any, state: State) -> Outcome | None:
             holders.append(pid)
     if holders:
         why = " or ".join(sorted({unreachable[pid] for pid in holders}))
-        return Outcome("…", f"pending: only at {node_list(holders)} ({why})", "warn")
+        return Outcome("…", f"pending: only at {node_list(holders)} ({why})", "warn", True)
     if len(state.flights) > MAX_SCANNED_MESSAGES or any(
         _contains(t, payload) for _, t in world.timers
     ):
@@ -188,7 +189,8 @@ def _stuck_outcome(payload: Any, state: State) -> Outcome | None:
     reasons = [why_not_deliverable(state, flight) for flight in carriers]
     if not all(reasons):
         return Outcome("…", "pending: only in messages in flight", "warn")
-    return Outcome("…", f"pending: stuck in {carriers[0].name}, {reasons[0]}", "warn")
+    kind = type(carriers[0].envelope.message).__name__
+    return Outcome("…", f"pending: stuck in {kind}, {reasons[0]}", "warn", True)
 
 
 def _holds_payload(node: Role, payload: Any) -> bool:

@@ -15,6 +15,7 @@ from playground.session.events import spell
 from playground.session.live import LiveSchedule
 from playground.session.outlook import foresee
 from playground.session.verdicts import run_to_end
+from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
 from playground.tui.forms import fault_forms, message_forms
 from playground.tui.keys.offers import Situation, name_enter, offer_actions
@@ -81,7 +82,7 @@ def check_panes_agree(session, scene):
                 assert not marks_leaders or view.leads == name.endswith(LEADS), (picture.name, name)
                 assert not (name.endswith(DOWN) and view.up), (picture.name, name)
     for pid, request in scene.requests.items():
-        sign, text, _ = request_outcome(request, state)
+        sign, text, *_ = request_outcome(request, state)
         card = [plain_text(entry.cells) for entry in list_extras(scene, views[pid], 500)]
         assert sign == "…" or not any(row.endswith(" waits") for row in card), (text, card)
         for named in re.findall(r"(\w+) is (cut off|down)", text):
@@ -133,7 +134,12 @@ def play_at_random(name, seed, presses):
         keys += ["hold"] if "drop" in keys else []
         [key] = random.choices(keys, [WEIGHTS.get(key, 1) for key in keys])
         before = session.state
-        session.say(command_for(key, session, selection, random.choice(views).pid))
+        try:
+            session.say(command_for(key, session, selection, random.choice(views).pid))
+        except BadInput as error:  # another request in the same form may fit the link
+            if key == "ask" and str(error).endswith("is full"):
+                continue
+            raise
         assert session.state is not before, key
     return session
 

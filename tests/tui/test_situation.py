@@ -119,3 +119,30 @@ async def test_heartbeats_that_a_partition_held_up_are_counted_on_one_wire():
         for command in (*ELECTED, "cut {p1} | {p2,p3}", *["fire p1 Beat"] * 6, "heal"):
             await d.command(command)
         assert d.pane("stage").count("6× AppendEntries") == 2
+
+
+@on_screen
+async def test_a_request_behind_a_partition_is_red_although_no_goal_is_stuck():
+    async with playing("raft", (80, 24)) as d:
+        for command in (*ELECTED, "cut {p3} | {p1,p2}", "ask p3 Submit command=C"):
+            await d.command(command)
+        await settle(d)
+        assert d.prose("verdicts") == "⊘ p3's Submit C cannot be answered"
+        for command in ("ask p1 Submit command=D", "run live 12", "ask p1 Submit command=E"):
+            await d.command(command)
+        assert "the majority commits" in d.prose("verdicts") and "lists all" in d.pane("requests")
+        await d.command("cut p1>p2")
+        assert "commits" not in d.prose("verdicts")
+        await d.press("o", "end")
+        assert "p2 Submit B" in d.text()
+
+
+@on_screen
+async def test_the_tutorial_names_the_key_that_undoes_a_whole_detour():
+    async with playing("tutorial", (80, 24), until=None) as d:
+        await d.command("run live 6")
+        assert "U undoes your detour" in d.text()
+        await d.press("u")
+        assert "U undoes your detour" in d.text()
+        await d.press("U")
+        assert "detour" not in d.text() and d.step == 1

@@ -65,7 +65,7 @@ def test_a_command_at_an_isolated_leader_is_pending_then_lost_and_undo_restores_
 
 def test_a_command_forwarded_to_a_crashed_leader_names_its_message():
     [text] = outcomes(played("raft", RUN, "crash p1", "ask p2 Submit command=X"))
-    assert text.startswith("pending: stuck in m") and text.endswith("p1 is down")
+    assert text.startswith("pending: stuck in Forward") and text.endswith("p1 is down")
 
 
 class Square(Input):

@@ -12,6 +12,7 @@ from textual.widget import Widget
 from playground.catalog import scenarios
 from playground.protocol import Pid
 from playground.protocol.roles import variables
+from playground.session.requests import MAX_REQUESTS
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.text.command_help import NOTATION_HELP, SCREEN_HELP
@@ -27,6 +28,7 @@ from playground.tui.widgets.prose import NarrationPane
 from playground.values import replace
 from playground.views.moments import branch_lines, compare_steps
 from playground.views.node_rows import VariableRow, pane_error
+from playground.views.requests import request_lines
 from playground.views.tree import format_named, summary, tree_lines
 from playground.views.view import PropertyRow, describe_assumptions, node_view
 
@@ -71,6 +73,9 @@ SYMBOL_HELP = (
     ("P S ◇P ◇S Ω", "failure detectors: (eventually) perfect or strong, Omega; ✓ still possible"),
 )
 
+
+REQUEST_COLUMNS = 200
+"""The length at which a request is cut. A page wraps what is wider than itself."""
 
 KEY_COLUMNS = 13
 """The minimum width of the key column on a help page."""
@@ -192,6 +197,8 @@ def verdict_page(session: Session, rows: Sequence[PropertyRow]) -> list[Item]:
             verdict = f"    {row.blame.clause()}; enter goes to step {row.step}"
             items.append(Item(line((verdict, "dim")), value))
         items.append(Item(line("    ", *style_prose(row.doc)), value))
+    if requests := request_lines(session.state, REQUEST_COLUMNS, MAX_REQUESTS):
+        items += [Item(line(("Requests", "strong"))), *(Item(cells) for _, cells in requests)]
     allowed = describe_assumptions(session.world, session.state.rebooted)
     items.append(Item(line(("Model ", "strong"), allowed)))
     items.append(Item(line(("Broken assumptions ", "strong"), ", ".join(outside) or "none")))

@@ -176,7 +176,7 @@ class AutoRun(Part):
             if self._script_is_next:  # otherwise the script's key would only end this run
                 self.pause()
             self.play.sync(self.play.since)
-            if self._idle.flights:  # otherwise the sentence below the stage says it
+            if self._idle.flights or not self.running:  # else the stage's caption says why
                 self.explain_idle()
             return
         if self._idle is not None:

@@ -7,9 +7,10 @@ from typing import TYPE_CHECKING
 from playground.session.events import StepRecord, spell
 from playground.session.state import InFlightMessage
 from playground.tui.gestures.part import Part
-from playground.tui.keys.offers import explain_refusal
+from playground.tui.keys.offers import explain_obstacle, explain_refusal
 from playground.tui.lazy import lazy_import
 from playground.views.diagram import StepLog
+from playground.views.selection import is_blocked
 
 if TYPE_CHECKING:
     from playground.tui.forms import message_forms as messages
@@ -46,6 +47,10 @@ class MessageGestures(Part):
         elif action is not None:
             self.gestures.commands.act(spell(state, action))
         else:
+            flights = (state.flights[key] for key in sorted(selection.marks))
+            if stuck := [each for each in flights if each.held or is_blocked(state, each)]:
+                selection.marks -= {each.key for each in stuck}
+                self.play.notice(explain_obstacle(state, stuck[0]))
             self._apply_to_messages("deliver")
 
     def action_drop(self) -> None:

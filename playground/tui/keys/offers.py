@@ -9,11 +9,11 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from playground.core import Ask, Elapse, Fire, why_undeliverable
-from playground.core.enabled import why_link_full
+from playground.core.enabled import next_inputs, why_link_full
 from playground.protocol import Input
-from playground.protocol.detector import Oracle
 from playground.session.schedule import enabled_timers, why_not_deliverable
 from playground.session.session import Session
+from playground.session.state import InFlightMessage, State
 from playground.session.transitions import is_choice
 from playground.text.styled_text import format_short, make_visible
 from playground.tui.keys.actions import PLAY_ACTIONS, UserAction, key_of
@@ -97,7 +97,7 @@ def _find_possible(situation: Situation) -> dict[str, bool]:
     )
     takes_inputs = any(issubclass(event, Input) for node in up for event in node.handlers)
     faulty = world.cuts or world.down
-    is_report = isinstance(selection.due, Ask) and isinstance(selection.due.input, Oracle)
+    is_report = isinstance(selection.due, Ask) and not next_inputs(world)
     return {
         **dict.fromkeys(MESSAGE_KEYS, message),
         # The fair schedule, unlike the live one, leaves the failure detector to the user.
@@ -149,7 +149,7 @@ def name_enter(selection: Selection, focus: str = "") -> tuple[str, str]:
 
 def explain_refusal(selection: Selection) -> str:
     """Say why `enter` cannot deliver or fire what is selected, and which key helps; or ""."""
-    world, action, flight = selection.state.world, selection.action, selection.flight
+    world, action = selection.state.world, selection.action
     if isinstance(action, Fire) and not is_choice(action):
         name = f"{type(action.timer.bare).__name__} at {action.pid}"
         if world.time is not None and not world.time.is_due(action.pid, action.timer):
@@ -157,8 +157,13 @@ def explain_refusal(selection: Selection) -> str:
             return f"{name} is not due until {due}. {key_of('advance')} advances time."
         full = world.rules.model.capacity and why_link_full(world, action)
         return make_visible(f"{name} cannot fire: {full}.") if full else ""
-    if action is not None or flight is None or selection.marks:
-        return ""
+    refusals = [explain_obstacle(selection.state, flight) for flight in selection.marked()]
+    return refusals[0] if action is None and refusals and all(refusals) else ""
+
+
+def explain_obstacle(state: State, flight: InFlightMessage) -> str:
+    """Say why a message cannot be delivered, and which key helps; or ""."""
+    world = state.world
     src, dst = flight.envelope.src, flight.envelope.dst
     subject = f"{type(flight.envelope.message).__name__} from {src} cannot reach {dst}"
     if flight.held:

@@ -93,7 +93,9 @@ class LectureView(Presenter):
 
     def show_verdicts(self) -> None:
         rows, outside = self.verdicts.list_rows(), self.opened.session.outside()
-        self.query_one(PropertyBar).set_content(rows, outside, True, service=self.verdicts.service)
+        self.query_one(PropertyBar).set_content(
+            rows, outside, True, notes=self.verdicts.list_notes()
+        )
         self.redraw()  # a violation takes more rows
 
     def redraw(self) -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, ClassVar
 
@@ -35,7 +34,7 @@ from playground.tui.widgets.spacetime import SpaceTime
 from playground.tui.widgets.stage import Stage
 from playground.tui.widgets.stage_panes import StagePanes
 from playground.views.stage.captions import describe_step
-from playground.views.view import PropertyRow, detector_badges, summarize_step
+from playground.views.view import detector_badges, summarize_step
 
 if TYPE_CHECKING:
     from textual.widgets import Input
@@ -71,7 +70,7 @@ class Play(QuizScreen):
         self.verdicts = IdleVerdicts(self, opened, self.show_verdicts)
         self._log = CommandLog(opened, self.panes.log, self.stage_panes.diagram.step_log)
         self._trace = TracePane(opened, self.panes, self.stage_panes)
-        self._rows: Sequence[PropertyRow] = ()
+        self._verdicts_shown: object = None
         self._turn = self.narrator.place, self.narrator.open
         self._witness = DetectorChecker(opened.session.history)
         self._typing: AwaitMount | None = None
@@ -206,15 +205,13 @@ class Play(QuizScreen):
         if not self.panes.size or self.gestures.gone:
             return
         session, details = self.opened.session, self.panes.details
-        rows = self._rows = self.verdicts.list_rows()
+        rows, notes = self._verdicts_shown = self.verdicts.list_rows(), self.verdicts.list_notes()
         outside = session.outside()
         possible = self._witness.classes() if self._witness.needed else None
         # The valence might give away the answer to an open question.
         valence = "" if self.narrator.open else self.gestures.valence.words
         badges = detector_badges(possible) if possible is not None else ()
-        self.panes.verdicts.set_content(
-            rows, outside, details, valence, badges, self.verdicts.service
-        )
+        self.panes.verdicts.set_content(rows, outside, details, valence, badges, notes)
         status: list[Cell] = [(self.gestures.searching.status, "now")]
         status += [summarize_verdicts(rows, outside), (self.gestures.auto.running, "now")]
         place, columns = self.narrator.heading, self.panes.size.width
@@ -227,7 +224,7 @@ class Play(QuizScreen):
         self.sync(self.since)
 
     def show_verdicts(self) -> None:
-        if self.verdicts.list_rows() != self._rows:
+        if (self.verdicts.list_rows(), self.verdicts.list_notes()) != self._verdicts_shown:
             rows = self.panes.verdicts.count()
             self.show_status()
             self._show_focus()

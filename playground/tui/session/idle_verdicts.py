@@ -9,11 +9,12 @@ from time import perf_counter
 from textual.screen import Screen
 from textual.timer import Timer
 
-from playground.session.outlook import STUCK, Outlook, foresee
+from playground.session.outlook import STUCK, Outlook, foresee, has_requests_at_risk
 from playground.session.state import State
 from playground.session.verdicts import Computation, quick_verdicts, run_to_end
+from playground.text.styled_text import Cell
 from playground.tui.session.open_session import OpenSession
-from playground.views.progress import describe_service, list_cut_off, qualify_rows
+from playground.views.progress import list_cut_off, list_notes, qualify_rows
 from playground.views.view import PropertyRow, property_rows
 
 IDLE_SECONDS = 0.15
@@ -32,8 +33,9 @@ class IdleVerdicts:
         self._state = opened.session.state
         self._outlook = Outlook({})
         self._situation: object = None
-        self.service = ""
-        """Which side of a partition is served."""
+
+    def list_notes(self) -> list[Cell]:
+        return list_notes(self._state, self._outlook)
 
     def list_rows(self) -> list[PropertyRow]:
         words = quick_verdicts(self._state, self._session.properties)
@@ -50,13 +52,14 @@ class IdleVerdicts:
         pending = [(each.pid, each.input) for each in state.requests if each.pending]
         situation = world.down, world.cuts, state.asks, pending, set(state.goals)
         same = situation == self._situation and (moving or state is self._state)
-        self._state, self._situation, self.service = state, situation, describe_service(state)
+        self._state, self._situation = state, situation
         faulty = bool(world.down or world.cuts)
         if same and moving and faulty and (self._timer or self._outlook.words):
             return
         self.cancel()
         self._outlook = self._outlook if same and faulty else Outlook({})
-        if state is session.state and "open" in quick_verdicts(state, session.properties).values():
+        is_open = "open" in quick_verdicts(state, session.properties).values()
+        if state is session.state and (is_open or has_requests_at_risk(state)):
             if not moving:
                 self._start(IDLE_SECONDS, self._judge(), state)
             elif faulty:

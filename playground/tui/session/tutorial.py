@@ -65,7 +65,7 @@ class TutorialNarrator(ScriptNarrator):
         self._exercises = playback.scenario.exercise
         self._read = sum(len(step.do) for step in playback.scenario.step)  # of the transcript
         self._completed = 0
-        self._strayed = False
+        self._home = 0  # the step at which the current exercise began
 
     @property
     def _waiting(self) -> Exercise | None:
@@ -78,7 +78,8 @@ class TutorialNarrator(ScriptNarrator):
             self._read += 1
             done = action == self._exercises[self._completed].action
             self._completed += done
-            self._strayed = not (done or back)
+            start = entries[self._read - 2].end.step if self._read > 1 else 0
+            self._home = end.step if done else min(self._home or start, end.step)
             if self._completed == len(self._exercises):
                 record_completed(self._playback.file.path)
         return self._exercises[self._completed] if self._completed < len(self._exercises) else None
@@ -158,7 +159,9 @@ class TutorialNarrator(ScriptNarrator):
             return _key_prompt("crash", f"{INSTRUCTIONS['crash']} again: no node is down")
         if action == "run" and self._is_idle:
             return _key_prompt("return", "reset the run: nothing can happen in this one")
-        back = f" ({key_of('undo')} undoes your detour)" * (self._strayed and action != "undo")
+        detour = state.step - self._home if self._home and action != "undo" else 0
+        undo = key_of("undo" if detour == 1 else "undo_all")
+        back = f" ({undo} undoes your detour)" if detour > 0 else ""
         return _key_prompt(action, INSTRUCTIONS[action] + back)
 
     @property

@@ -33,10 +33,10 @@ from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import Prose
 
 if TYPE_CHECKING:
-    from playground.views import view
+    from playground.session import verdicts
     from playground.views.view import PropertyRow
 else:
-    view = lazy_import("playground.views.view")
+    verdicts = lazy_import("playground.session.verdicts")
 
 MIN_SIZE = (60, 16)
 
@@ -245,7 +245,7 @@ class PropertyBar(Bar):
         self._outside: Sequence[str] = ()
         self._valence, self._complete = "", False
         self._badges: Line = ()
-        self._service = ""
+        self._notes: Sequence[Cell] = ()
         self._content: object = None
 
     def set_content(
@@ -255,14 +255,14 @@ class PropertyBar(Bar):
         complete: bool = False,
         valence: str = "",
         badges: Line = (),
-        service: str = "",
+        notes: Sequence[Cell] = (),
     ) -> None:
-        """Show verdicts, broken assumptions, the valence, a failure detector's classes, and which
-        side of a partition is served.
+        """Show verdicts, broken assumptions, the valence, a failure detector's classes, and notes
+        on who is served.
         """
         self._rows, self._outside, self._complete = rows, outside, complete
-        self._valence, self._badges, self._service = valence, badges, service
-        if (content := (rows, outside, complete, valence, badges, service)) != self._content:
+        self._valence, self._badges, self._notes = valence, badges, notes
+        if (content := (rows, outside, complete, valence, badges, notes)) != self._content:
             self._content = content
             self.redraw()
 
@@ -283,18 +283,18 @@ class PropertyBar(Bar):
     def draw(self, columns: int) -> Sequence[Line]:
         lines = self._draw_violation(columns) if self.violated else []
         if self._complete and not lines:
-            verdicts = (cell for each in self._draw_verdicts(columns - 1) for cell in (*each, GAP))
+            cells = (cell for each in self._draw_verdicts(columns - 1) for cell in (*each, GAP))
             none = (" this protocol declares no properties", "dim")
-            lines = [clip_line(line(" ", *verdicts) if self._rows else line(none), columns)]
+            lines = [clip_line(line(" ", *cells) if self._rows else line(none), columns)]
         trouble = self._list_stuck_goals() if self.violated or not self._complete else []
-        trouble += [(f" {make_visible(self._service)} ", "warn")] if self._service else []
+        trouble += [(f" {make_visible(text)} ", tag) for text, tag in self._notes]
         explained = self.violated and not self.violated[0].blame.bug  # it names what was broken
         if self._outside and not explained:
-            broken = make_visible(", ".join(self._outside))
+            broken = make_visible(", ".join(map(verdicts.describe_breach, self._outside)))
             trouble += [(f" ! outside the model: {broken}", "warn")]
         if trouble or self._badges:
-            room = max(columns - line_width(self._badges) - 1, 0)
-            lines.append(justify(elide_line(tuple(trouble), room), self._badges, columns))
+            badges = self._badges if line_width((*trouble, *self._badges)) < columns else ()
+            lines.append(justify(elide_line(tuple(trouble), columns - 1), badges, columns))
         return lines
 
     def _list_stuck_goals(self) -> list[Cell]:

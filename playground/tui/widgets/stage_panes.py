@@ -7,7 +7,8 @@ from textual.geometry import Region
 
 from playground.session.session import Session
 from playground.session.state import State
-from playground.text.styled_text import line
+from playground.text.elision import elide_line
+from playground.text.styled_text import justify, line, line_width
 from playground.tui.keys.actions import key_of
 from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
 from playground.tui.widgets.picture import PicturePane
@@ -49,7 +50,14 @@ class RequestPane(Lines, can_focus=False):
             listed = request_lines(
                 self._selection.state, self.columns - 2, self.rows, key_of("again")
             )
-            self.show([line(" ", *cells) for _, cells in listed])
+            lines = [line(" ", *cells) for _, cells in listed]
+            if lines and (hidden := len(self._selection.state.requests) - len(lines)):
+                more = line(
+                    (f"+{hidden}: ", "dim"), (key_of("properties"), "key"), (" lists all ", "dim")
+                )
+                first = elide_line(lines[0], self.columns - line_width(more) - 1)
+                lines[0] = justify(first, more, self.columns)
+            self.show(lines)
 
 
 class StagePanes:

@@ -206,7 +206,7 @@ def _draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
     """Draw the request that a node is working on, or else its last decision or reply."""
     request = scene.requests.get(view.pid)
     if request is not None and request.pending and view.up:
-        sign, _, tag = request_outcome(request, scene.state)  # as in the list of requests
+        sign, _, tag, _ = request_outcome(request, scene.state)  # as in the list of requests
         asked, fate = event_text(request.input), {"…": "waits", "✗": "is lost"}.get(sign)
         if fate:
             whole = f"{sign} {asked} {fate}"
@@ -219,7 +219,7 @@ def _draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
         tag = view.outcome_tag if view.up and not view.corrupt else "dim"
         return line((_shorten(sign, view.decision, columns), tag))
     if request is not None and view.pid in request.replies:  # not what only other nodes know
-        sign, _, tag = request_outcome(request, scene.state)
+        sign, _, tag, _ = request_outcome(request, scene.state)
         reply = event_text(request.replies[view.pid])
         return line((_shorten(sign, reply, columns), tag if view.up else "dim"))
     return ()
