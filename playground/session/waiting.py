@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from typing import Literal, NamedTuple
 
+from playground.core import World
 from playground.core.client_programs import required_inputs
 from playground.protocol import Input, Pid, Property
 from playground.protocol.detector import Oracle
@@ -52,7 +53,7 @@ def list_unanswered(state: State) -> list[Unanswered]:
         why = "a later sequence replaced it"
         found += [Unanswered(pid, spell_event(lost), False, why) for lost in request.displaced]
         if request.reply is None and expects_reply(request.input):
-            why = _explain_unanswered(request)
+            why = _explain_unanswered(request, world)
             found.append(Unanswered(pid, spell_event(request.input), True, why))
     for pid, program in world.programs.items():
         why = f"{pid} is down" if pid in world.down else "the run stops before its turn"
@@ -78,7 +79,7 @@ def summarize_unanswered(notes: Iterable[tuple[Unanswered, str]]) -> list[str]:
     return sentences
 
 
-def _explain_unanswered(request: ClientRequest) -> str:
+def _explain_unanswered(request: ClientRequest, world: World) -> str:
     """Return why no answer is to be expected, or "" if the request is simply pending."""
     if request.discarded:
         return f"{request.pid} cannot handle it"
@@ -86,6 +87,8 @@ def _explain_unanswered(request: ClientRequest) -> str:
         return "it came after the decision"
     if request.ignored is not None:
         return f"it changed nothing at {request.pid}"
+    if not can_be_answered(request, world):
+        return "this protocol outputs no Decision"
     if request.crashed:
         return f"{request.pid} crashed"
     return f"{request.pid} started another request" if request.abandoned else ""
