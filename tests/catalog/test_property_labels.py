@@ -26,6 +26,7 @@ from playground.text.styled_text import plain_text
 from playground.tui.dialogs.pages import verdict_page
 from playground.views.explain import page
 from playground.views.explain.page_text import render_markdown
+from playground.views.view import property_rows
 
 DOCS = Path(__file__).parents[2] / "docs"
 PROSE_KEYS = {"title", "lesson", "say", "notes", "question", "choices", "why", "hints"}
@@ -38,7 +39,8 @@ def test_a_protocols_page_and_verdicts_lead_with_labels(name, monkeypatch):
     protocol = load(name)
     text = render_markdown(page.build_page(protocol)).partition("\n## Code\n")[0]
     words = {p.name: "open" for p in protocol.properties}
-    rows = [plain_text(item.text) for item in verdict_page(Session(protocol), words)]
+    session = Session(protocol)
+    rows = [plain_text(i.text) for i in verdict_page(session, property_rows(session, words))]
     assert not CODE_PATTERN.findall("\n".join([text, *rows]))
     for p in protocol.properties:
         assert f"\n- **{p.label}**" in text

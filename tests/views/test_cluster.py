@@ -47,7 +47,11 @@ def outcomes(session):
         ("pbft", [WRITE, WRITE], ["outcome unknown: c1 started another request", "pending"]),
         ("abd_mwmr", ["ask w1 Write value=X", RUN, "ask r1 Read", RUN], ["written", "returned X"]),
         ("best_effort_broadcast", [ISOLATE, "ask p2 Broadcast m=X", RUN], ["delivered at p2,p3"]),
-        ("ricart_agrawala", ["ask p1 Enter", "ask p2 Enter", RUN], ["entered", "pending"]),
+        (
+            "ricart_agrawala",
+            ["ask p1 Enter", "ask p2 Enter", RUN],
+            ["entered", "pending, and nothing is under way"],
+        ),
         ("dynamo", ["crash n1", "ask w1 Put value=X key=x"], ["pending: w1 cannot reach n1"]),
         ("logical_clocks", ["ask p1 Act"], ["no reply expected"]),
     ],

@@ -29,7 +29,7 @@ def test_the_text_is_the_diagram_of_the_screen_without_colours() -> None:
     rows = diagram.splitlines()
     assert rows[0].split() == ["p1", "p2", "a1", "a2", "a3"]
     assert len(rows) == 5 and not any(row != row.rstrip() for row in rows)
-    assert "Prepare──▶●" in rows[2] and " m1 " in rows[2]
+    assert "Prepare (1,p1)──▶●" in rows[2] and " m1 " in rows[2]
     assert "×" in rows[3] and "✖ crash" in rows[4]
     assert not any("◀ now" in row for row in rows)
 
