@@ -86,6 +86,7 @@ class ForgeSheet(Modal[None]):
             own = self._like or self._forger.start()
             self.attacks.insert([try_attack(self._forger, BY_HAND_LABEL, own)], 0)
             self.parts.load(own)
+            self._show_outcome()
 
     async def _search_in_background(self) -> None:
         """Let keys be handled between two trials. A browser has no threads."""
