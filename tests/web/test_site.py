@@ -68,6 +68,8 @@ def test_a_student_meddles_searches_reloads_and_shares_the_run(site: Site, new_t
     tab.has_done("drop m")
     tab.press("f")
     tab.sees("Attacks")
+    tab.sees("searching…", present=False)
+    tab.sees("Fake ")
     tab.press("Escape")
     tab.sees("Attacks", present=False)
     tab.command("forge Accept p1>a2 n=(9, p1) value=X")
