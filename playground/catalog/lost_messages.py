@@ -10,16 +10,21 @@ from warnings import warn_explicit
 
 from playground.protocol import Message, Role
 
+WAIVER = b"# no handler"
+"""The comment on the first line that sends a message which its receiver ignores on purpose."""
+
 
 def warn_of_lost_messages(module: ModuleType, roles: Iterable[type[Role]]) -> None:
     """Warn of handlers that a namesake replaces, and of sent messages that no role handles."""
     try:
-        nodes = list(ast.walk(ast.parse(Path(str(module.__file__)).read_bytes())))
+        source = Path(str(module.__file__)).read_bytes()
+        nodes, lines = list(ast.walk(ast.parse(source))), source.splitlines()
     except (OSError, SyntaxError):  # a module without a source file
         return
     shown = vars(module).setdefault("__warningregistry__", {})
     for line, message in (*_find_replaced(nodes), *_find_unhandled(module, roles, nodes)):
-        warn_explicit(message, UserWarning, str(module.__file__), line, registry=shown)
+        if WAIVER not in lines[line - 1]:
+            warn_explicit(message, UserWarning, str(module.__file__), line, registry=shown)
 
 
 def _find_replaced(nodes: list[ast.AST]) -> Iterator[tuple[int, str]]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import signal
 import sys
 from collections.abc import Iterator
@@ -78,7 +79,8 @@ class _Processes:
         context = get_context("spawn")
         here, there = context.Pipe()
         process = context.Process(target=_serve_pipe, args=(self._job, there), daemon=True)
-        process.start()
+        with _safe_path():
+            process.start()
         there.close()
         return _Process(process, here)
 
@@ -98,6 +100,18 @@ class _Processes:
     def close(self) -> None:
         for worker in (*self._busy.values(), *self._idle):
             worker.kill()
+
+
+@contextmanager
+def _safe_path() -> Iterator[None]:
+    """Keep a new interpreter from taking a file in the working directory for a standard module."""
+    is_set = "PYTHONSAFEPATH" in os.environ
+    os.environ.setdefault("PYTHONSAFEPATH", "1")
+    try:
+        yield
+    finally:
+        if not is_set:
+            del os.environ["PYTHONSAFEPATH"]
 
 
 def _receive(worker: _Process) -> Report | None:

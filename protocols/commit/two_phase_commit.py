@@ -169,7 +169,7 @@ class Participant(BasicParticipant, _ParticipantOptions):
         elif "ABORTED" in self.log:
             self.send(Decision("abort"), to=src)
         else:
-            self.send(Status("uncertain"), to=src)
+            self.send(Status("uncertain"), to=src)  # no handler: the asker keeps waiting
 
     # ---- read-only votes
 

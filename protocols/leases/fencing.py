@@ -246,7 +246,7 @@ class Grantor(Role):
             return
         lent = self.expiry is not None and self.local_time() < self.expiry
         if lent and src != self.holder:
-            self.send(Deny(nonce), to=src)
+            self.send(Deny(nonce), to=src)  # no handler needed
         else:
             self.lend(src, nonce)
 

@@ -4,6 +4,8 @@ import runpy
 
 import pytest
 
+from playground.catalog.catalog import names
+from playground.catalog.lost_messages import warn_of_lost_messages
 from playground.search import SearchError
 from playground.testing import BadInput, fuzz, load, search
 
@@ -206,6 +208,11 @@ def test_a_saved_test_passes_only_once_the_bug_is_fixed(cli, feed, tmp_path):
 def test_messages_that_would_be_lost_get_a_warning(feed, edit, warning):
     with pytest.warns(UserWarning, match=warning):
         load(str(feed(edit)))
+
+
+def test_no_copy_of_an_included_protocol_gets_a_warning():
+    for protocol in map(load, names()):
+        warn_of_lost_messages(protocol.module, protocol.roles)  # pytest raises warnings
 
 
 @pytest.mark.parametrize("command", ["search", "fuzz", "simulate"])
