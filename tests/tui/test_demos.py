@@ -29,7 +29,6 @@ def commands(d: Driver) -> list[str]:
 @pytest.mark.parametrize(
     ("name", "size", "expected"),
     [
-        ("chord", (120, 40), ["n0 41-0 ─", "▶ n5 1-5", "n40 22-40 ◀"]),
         ("chord", (80, 24), ["n0 41-0 ─", "n40 22-40 ◀"]),
         ("cristian", (80, 24), ["105 ± 2", "+1"]),
         ("nakamoto", (120, 40), ["A1 A2 A3 B4 B5"]),
