@@ -210,9 +210,10 @@ def test_messages_that_would_be_lost_get_a_warning(feed, edit, warning):
         load(str(feed(edit)))
 
 
+@pytest.mark.filterwarnings("error")
 def test_no_copy_of_an_included_protocol_gets_a_warning():
     for protocol in map(load, names()):
-        warn_of_lost_messages(protocol.module, protocol.roles)  # pytest raises warnings
+        warn_of_lost_messages(protocol.module, protocol.roles)
 
 
 @pytest.mark.parametrize("command", ["search", "fuzz", "simulate"])
