@@ -69,6 +69,7 @@ def draw_header(scene: Scene, deck: Deck, columns: int) -> Header:
         )
     elif view.leads:
         sign, fill, tag = "★ ", "isolated" if view.cut == CUT_OFF_LABEL else "leader", ""
+    parts = [] if parts == [name] else parts  # as in "bank bank"
     parts += [bug] * bool(bug and view.up)
     room = columns - width(name) - 1 - len(sign)
     text, used = _fit_status(parts, room, is_role=not (view.status or sign))
@@ -85,7 +86,7 @@ def _fit_status(parts: list[str], columns: int, is_role: bool) -> tuple[str, int
         for gap in (SEPARATOR, " "):
             if width(text := gap.join(parts[:count])) <= columns:
                 return text, count
-    last = parts[0].rpartition(" ")[2]  # "reader" for "remembering reader"
+    last = "".join(parts[:1]).rpartition(" ")[2]  # "reader" for "remembering reader"
     return (last, 1) if is_role and width(last) <= columns else ("", 0)
 
 
