@@ -18,8 +18,12 @@ from playground.fuzz.runs.fuzzer import Fuzzer, StallKind
 from playground.fuzz.runs.honest_run import find_honest_run
 from playground.fuzz.runs.shrinker import Shrinker
 from playground.model_checker.errors import CoreMismatch, SearchError, Stopped
+from playground.model_checker.faults import Faults
 from playground.model_checker.liveness.dead_ends import is_dead_end
+from playground.model_checker.liveness.goals import find_dead_end
+from playground.model_checker.result import Bounds
 from playground.model_checker.traces.causality import reorder
+from playground.model_checker.traces.simplify import Fault
 from playground.model_checker.walks.tally import Failure
 from playground.protocol import Clash, Property
 from playground.search.counterexample import (
@@ -38,6 +42,9 @@ from playground.text.property_names import full_titles, verdict_phrase
 
 SHRINK_STEPS = 300_000
 """The step budget for shrinking a failure."""
+
+SEARCH_STATES = 30_000
+"""The limit of the search for a shorter run into a dead end."""
 
 PROOF_COST = 500
 """The steps charged for an attempt to prove a dead end."""
@@ -200,10 +207,30 @@ class Reduction:
             return is_dead_end(reduce(step, shorter.faulty, runner.start), shorter.goal)
 
         shrinker = Shrinker(self._fuzzer, self._failure._replace(actions=whole), is_dead)
-        if failing := shrinker.find_failing_prefix(whole):
+        searched = self._search_dead_end(stall)
+        if failing := (
+            searched and shrinker.find_failing_prefix(searched)
+        ) or shrinker.find_failing_prefix(whole):
             for simpler in chain([failing], shrinker.shrink(failing)):
                 self._stalls.append(shrinker.stall)
                 yield len(simpler)
+
+    def _search_dead_end(self, stall: Stall) -> tuple[Action, ...]:
+        """Return a shortest dead end of the workload alone, if the stall has needed no fault.
+        Shrinking rarely finds it, as it cannot replace the run's other inputs by the workload's.
+        """
+        plan = self._fuzzer.plan
+        if plan.start.rules.model.timing != "async" or any(
+            isinstance(a, Fault) for a in stall.faulty
+        ):
+            return ()
+        faults, bounds = Faults(extra=plan.inputs.workload), Bounds(SEARCH_STATES)
+        with suppress(SearchError, CannotStep):
+            result = find_dead_end(
+                plan.start, stall.goal, faults, bounds, only_owed=True, single=True
+            )
+            return result.violation.trace if result.violation else ()
+        return ()
 
     def confirm(self, minimal: bool) -> Finding:
         """Confirm the simplest run so far by replay. For an exception in a handler, raise Raised
