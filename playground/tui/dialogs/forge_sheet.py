@@ -155,7 +155,8 @@ class ForgeSheet(Modal[None]):
             self.query_one(SplitBar).set_content(line((" Forge", "title")), ())
             return
         forger, draft, columns = self._forger, self._draft, self.size.width - 2
-        self.parts.set_title("Fields" if self._has_chosen else "Fields of the real message")
+        self.parts.heading = "Fields" if self._has_chosen else "Fields of the real message"
+        self.parts.mark_stale()
         src, dsts = forger.endpoints(draft)
         verb = f"Edit {forger.flight.name}" if forger.flight else "Forge"
         title = line((f" {verb} {draft.kind.__name__}", "title"), f"   {src} → {', '.join(dsts)}")

@@ -95,7 +95,8 @@ class PartList(CursorLines):
 
     def __init__(self, forger: Forger, original: Draft | None) -> None:
         """The list is empty until `load`. It marks the differences from `original`."""
-        super().__init__(id="parts", title="Fields")
+        super().__init__(id="parts")
+        self.heading = "Fields"
         self._forger, self._original = forger, original
         self.parts: Sequence[Row] = ()
         self.typed: str | None = None
@@ -132,7 +133,7 @@ class PartList(CursorLines):
 
     def head(self) -> Line:
         more = "↓ more " if self.scroll_offset.y + self.rows < self.count() else ""
-        title = line((f"  {self._title}", "focus" if self.has_focus else "dim"))
+        title = line((f"  {self.heading}", "focus" if self.has_focus else "dim"))
         return justify(title, line((more, "dim")), self.columns)
 
     def line(self, index: int) -> Line:
