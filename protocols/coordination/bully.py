@@ -21,7 +21,7 @@ from playground.protocol.display import Pane
 from playground.protocol.election import Elect, Elected
 from playground.protocol.model import TRUST, Assumption
 
-SYNCHRONY: set[Assumption] = {*TRUST, "synchrony", "reliable links"}
+SYNCHRONY: set[Assumption] = {*TRUST, "synchrony", "drift", "reliable links"}
 
 
 # fmt: off

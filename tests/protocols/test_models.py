@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from pathlib import Path
+from random import Random
 
 import pytest
 
 from playground.catalog.catalog import load, names
+from playground.core import Fire
+from playground.session.events import spell
 from playground.session.schedule import FairSchedule
 from playground.session.session import Session
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
+from playground.values import naturally
 from tests.helpers import played, with_workload
 
 each_protocol = pytest.mark.parametrize("name", names())
@@ -196,3 +201,16 @@ def test_groups_that_raise_are_reported_with_their_line(tmp_path: Path) -> None:
     )
     with pytest.raises(BadInput, match=r"groups failed: ZeroDivisionError.*mine\.py"):
         Session(load(str(tmp_path / "mine.py")))
+
+
+@each_protocol
+def test_a_violation_that_needs_an_early_timer_is_no_bug(name: str) -> None:
+    for seed in range(6 if with_workload(load(name)).world.time else 0):
+        session, random = with_workload(load(name)), Random(seed)
+        for _ in range(25):
+            timers = naturally(session.world.timers) if random.random() < 0.3 else []
+            with suppress(BadInput):  # the run is over
+                session.say(
+                    spell(session.state, Fire(*random.choice(timers))) if timers else "step"
+                )
+        assert not bugs(session.state, session.properties)
