@@ -78,7 +78,7 @@ def fit_content(message: Event, columns: int, others: Sequence[Parts] = ()) -> C
 
     def rate(part: str) -> tuple[bool, int, bool]:
         told_apart = sum(part not in other for other in list_alike())
-        return bool(values[part]), told_apart, not any(map(str.isdigit, part))
+        return bool(values[part]), told_apart, part.isalpha()
 
     rest = [*parts]
     while rest:

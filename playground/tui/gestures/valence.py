@@ -92,6 +92,8 @@ class Valence(Part):
 
     def _schedule_computation(self) -> None:
         """Start the computation, but not during a long command, whose states are not on screen."""
+        if self._computing:  # a timer that was stopped may already have queued this call
+            return
         if any(isinstance(s, long_run_screen.LongRunScreen) for s in self.screen.app.screen_stack):
             self._resting = self.screen.set_timer(IDLE_SECONDS, self._schedule_computation)
             return

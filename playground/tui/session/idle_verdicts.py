@@ -32,6 +32,7 @@ class IdleVerdicts:
         self._timer: Timer | None = None
         self._state = opened.session.state
         self._outlook = Outlook({})
+        self._work: Computation[Outlook] | None = None
         self._situation: object = None
 
     def list_notes(self) -> list[Cell]:
@@ -74,6 +75,7 @@ class IdleVerdicts:
         self._show()
 
     def cancel(self) -> None:
+        self._work = None
         if self._timer is not None:
             self._timer.stop()
             self._timer = None
@@ -84,10 +86,13 @@ class IdleVerdicts:
         return (yield from foresee(state, properties, list_cut_off(state), words))
 
     def _start(self, delay: float, work: Computation[Outlook], state: State | None) -> None:
+        self._work = work
         self._timer = self._screen.set_timer(delay, partial(self._compute, work, state))
 
     def _compute(self, work: Computation[Outlook], state: State | None) -> None:
         """Compute for one time slice and schedule the next, unless the session has left `state`."""
+        if work is not self._work:  # a timer that was stopped may already have queued this call
+            return
         self._timer = None
         until = perf_counter() + SLICE_SECONDS
         while state is None or self._session.state is state:

@@ -25,7 +25,7 @@ Plan = dict[str, Region]
 MIN_PICTURE_ROWS, MIN_DIAGRAM_ROWS = 6, 6
 """The heights below which an abridged picture and the diagram are left out."""
 
-LANE_COLUMNS, DIAGRAM_MARGINS = 7, 11
+LANE_COLUMNS, DIAGRAM_MARGINS = 9, 11
 """The columns that the diagram needs for each node, and for its frame and step numbers."""
 
 SPARE_WIRE_ROWS = 4
@@ -128,8 +128,9 @@ def share_rows(
     lower = max(rows - needs.usual, picture_rows)
     split = -(-(picture_columns + FRAME_COLUMNS) // COLUMN_STEP) * COLUMN_STEP
     # Rather than leave rows or columns blank, the diagram takes closer lanes or the wires' rows.
-    if area.width - split < diagram_columns:
-        split = picture_columns + FRAME_COLUMNS
+    if area.width - split < diagram_columns and lower - picture_rows < MIN_DIAGRAM_ROWS:
+        split, diagram_columns = picture_columns + FRAME_COLUMNS, diagram_columns * 5 // 6
+        lower = max(min(lower, rows - needs.wired), picture_rows)
     beside = picture_rows and area.width - split >= diagram_columns
     needed = max(picture_rows, MIN_DIAGRAM_ROWS) if beside else picture_rows + MIN_DIAGRAM_ROWS
     if needed <= max(lower, rows - max(needs.wired, needs.usual - SPARE_WIRE_ROWS)):
