@@ -18,6 +18,7 @@ from rich.style import Style
 
 from docs.generate.pictures import DUEL, FONT, HERE, opened
 from playground.tui.app import Playground
+from playground.tui.dialogs.forge_sheet import ForgeSheet
 from playground.tui.widgets.stage import Stage
 from playground.views.stage.motion import Motion
 
@@ -78,6 +79,8 @@ async def frames() -> list[Frame]:
                 old, before = stage.drawing, stage.selection.state
                 await pilot.press(*moment.key.split())
                 await pilot.pause()
+                while isinstance(app.screen, ForgeSheet) and not app.screen.attacks.is_complete:
+                    await pilot.pause()
                 still = rows(app)
                 assert moment.shows in "".join(text for row in still for _, text, _ in row), moment
                 if stage.selection.state is not before and old and stage.drawing and app.opened:

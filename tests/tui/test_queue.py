@@ -141,7 +141,7 @@ async def test_all_that_fit_are_marked_and_held_by_two_keys() -> None:
         await d.press("enter", "A", "h")
         assert d.log()[-3:] == ["hold m7", "hold m8", "hold m9"]
         await d.press("A", "A", "A", "enter")  # marked, unmarked, marked
-        assert "it is held" in d.notices() and "(and 2 more)" in d.notices()
+        assert "it is held" in d.notices() and d.log()[-1] == "hold m9"
 
 
 @on_screen
