@@ -29,7 +29,7 @@ from playground.protocol.events import Crashed, Decision, Event, Input, Pid
 from playground.protocol.history_picture import over_time
 from playground.protocol.observations import Told, Trace
 from playground.protocol.pictures import Timeline, picture
-from playground.protocol.properties import Clash, System, Verdict, always, eventually
+from playground.protocol.properties import Clash, Property, System, Verdict, always, eventually
 from playground.protocol.records import Record
 from playground.protocol.replies import answers, one_at_a_time
 from playground.protocol.roles import Role
@@ -157,6 +157,26 @@ def monotonic_writes(system: System) -> Verdict:
 def writes_follow_reads(system: System) -> Verdict:
     """A client that sees a write also sees the writes that the writer had read before."""
     return _check(causality.writes_follow_reads, system)
+
+
+def validity(unpack: Callable[[Any], Iterable[Value]] = lambda value: (value,)) -> Property:
+    """Return the property that remains if a store gives up consistency: it invents no value.
+
+    `unpack` lists the values in a result, if that can hold several.
+    """
+
+    @always(sees=[operations], label="Validity")
+    def reads_valid(system: System) -> Verdict:
+        """A read returns only what a client has written, or nothing."""
+        known: set[Value | None] = {None}
+        for pid, event in system.told(operations):
+            if isinstance(event, Write):
+                known.add(event.value)
+            elif isinstance(event, Returned) and not known.issuperset(unpack(event.value)):
+                return Clash(f"{pid} read {describe(event.value)}, which no client has written")
+        return True
+
+    return reads_valid
 
 
 @eventually(sees=[operations], lasting=False, label="Termination")

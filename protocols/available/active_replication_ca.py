@@ -27,7 +27,7 @@ Aliases  CATOCS, CA system
 from typing import Any
 
 from playground.protocol import Ask, Layers, Model, Nodes, Pid, Record, Role, System, Verdict
-from playground.protocol import always, at_most_one_per, initially, layer, services, upon
+from playground.protocol import Clash, always, at_most_one_per, initially, layer, services, upon
 from playground.protocol.broadcast import Broadcast, Delivered, all_uniform
 from playground.protocol.display import Pane, describe, label_as, layer_pane
 from playground.protocol.services import OBJECTS, Call, Kind, Returned, Value, applied
@@ -121,3 +121,17 @@ def same_state(system: System) -> Verdict:
     """Running replicas that have applied the same number of updates are in the same state."""
     states = ((replica.updates, replica.pid, replica.state) for replica in system.up(Replica))
     return at_most_one_per("update", "holds", states)
+
+
+@always(sees=[services.operations], label="Validity")
+def results_valid(system: System) -> Verdict:
+    """A stack or a queue returns only a value that a client has given it, or nothing."""
+    if system.all(Replica)[0].object not in ("stack", "queue"):
+        return True
+    known: set[Value] = {None}
+    for pid, event in system.told(services.operations):
+        if isinstance(event, Call):
+            known.add(event.value)
+        elif event.result not in known:
+            return Clash(f"{pid} got {describe(event.result)}, which no client has submitted")
+    return True

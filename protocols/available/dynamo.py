@@ -469,6 +469,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 regular = registers.regular.known_as("DY.S3")
+reads_valid = registers.validity(lambda v: v.values if isinstance(v, Siblings) else (v,))
 answered = registers.answered
 acknowledged = ever(Client, "acknowledged")
 

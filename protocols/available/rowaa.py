@@ -460,6 +460,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 regular = registers.regular.known_as("RW.S1")
 atomic = registers.atomic.known_as("RW.S2")
+reads_valid = registers.validity()
 
 
 APART = "cut {c1, S1} | {c2, S2, S3}"

@@ -236,6 +236,7 @@ def failing_in_scripts() -> dict[str, set[str]]:
 
 
 RESULT_CHECKS = {"results_correct", "true_results", "lookups_valid", "calendars_valid"}
+RESULT_CHECKS |= {"reads_valid", "results_valid"}
 
 
 @pytest.mark.parametrize("name", names())

@@ -15,6 +15,7 @@ from playground.core.step import Step, observe
 from playground.protocol import Decision, Instant, Map, Output, Property
 from playground.protocol.events import Emit
 from playground.protocol.replies import reply_rule
+from playground.session.verdicts import is_guaranteed
 from playground.text.notation import fields_of
 from playground.values import Record, replace
 from tests.helpers import played
@@ -132,7 +133,9 @@ def test_a_property_notices_each_wrong_result_or_the_page_says_why_none_can(name
     protocol = PROTOCOLS[name]
     page = " ".join(" ".join([protocol.doc, *(p.doc for p in protocol.properties)]).split())
     explained = {field for field, words in EXPLAINED.items() if words in page}
-    unnoticed = {field for field, failed in falsify_results(name) if not failed}
+    model = protocol.model(start(name).nodes)
+    promised = {p.name for p in protocol.properties if is_guaranteed(model, p)}
+    unnoticed = {field for field, failed in falsify_results(name) if not failed & promised}
     assert unnoticed - ECHOES - explained == set()
 
 
