@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from playground.catalog import catalog, program_names
 from playground.catalog.catalog import ProtocolFile
-from playground.core import CannotStep, NotEnabled, why_undeliverable
+from playground.core import CannotStep, Fire, NotEnabled, why_undeliverable
 from playground.fuzz import campaign
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
@@ -20,7 +20,8 @@ from playground.search import Bounds, Faults, Result
 from playground.search import inputs as search_inputs
 from playground.search.library import search
 from playground.session import simulate as simulation
-from playground.session.schedule import Odds
+from playground.session.events import spell
+from playground.session.schedule import Odds, enabled_timers
 from playground.session.session import Session
 from playground.session.simulate import Plan, Policy, Summary
 from playground.session.verdicts import Status, bugs
@@ -45,7 +46,7 @@ __all__ = [
 ]  # fmt: skip
 
 MAX_ADDED_STEPS = 20
-"""The most deliveries that `replay` inserts before one line of a run that it adapts."""
+"""The most steps that `replay` inserts before one line of a run that it adapts."""
 
 Word = Status
 """The earlier name of the type of a verdict."""
@@ -153,7 +154,7 @@ def replay(
     for line in lines:
         try:
             if adapt:
-                _deliver_new_kinds(session, line, named)
+                _add_new_steps(session, line, named)
             session.say(line)
         except BadInput as error:
             refused = refused or f"{line}: {error}"
@@ -168,23 +169,34 @@ def replay(
     return Replayed(refused, session.verdicts(), broken, session.outside(), session.world.nodes)
 
 
-def _deliver_new_kinds(session: Session, line: str, named: set[str]) -> None:
-    """While a line's message is missing, deliver kinds that the run does not name. They may be an
-    exchange that the protocol has gained since.
+def _add_new_steps(session: Session, line: str, named: set[str]) -> None:
+    """While a line's message is missing, deliver and fire the kinds that the run does not name,
+    since the protocol may have gained them. A timer that does not help is taken back.
     """
     if not isinstance(command := parse(line), MessageCommand) or command.which.id:
         return
-    for _ in range(MAX_ADDED_STEPS):
-        flights, world = session.state.in_flight(), session.world
-        new = [
-            f.name
-            for f in flights
-            if type(f.envelope.message).__name__ not in named
-            and not (f.held or why_undeliverable(world, f.envelope))
-        ]
-        if not new or any(session.resolver.means(command.which, f.envelope) for f in flights):
-            return
-        session.say(f"deliver {new[0]}")
+
+    def deliver_new() -> bool:
+        for _ in range(MAX_ADDED_STEPS):
+            flights, world = session.state.in_flight(), session.world
+            if any(session.resolver.means(command.which, f.envelope) for f in flights):
+                return True
+            new = (f for f in flights if type(f.envelope.message).__name__ not in named)
+            free = (f for f in new if not (f.held or why_undeliverable(world, f.envelope)))
+            if (flight := next(free, None)) is None:
+                break
+            session.say(f"deliver {flight.name}")
+        return False
+
+    if deliver_new():
+        return
+    start = session.state
+    for pid, timer in enabled_timers(start):
+        if type(timer.bare).__name__ not in named:
+            session.say(spell(start, Fire(pid, timer)))
+            if deliver_new():
+                return
+            session.say(f"undo {session.state.step - start.step}")
 
 
 def _is_impossible_now(session: Session, line: str, error: BadInput) -> bool:

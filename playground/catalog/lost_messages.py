@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from types import ModuleType
@@ -48,8 +49,15 @@ def _find_unhandled(
     handled = {kind.__name__ for role in roles for kind in role.handlers}
     handled |= {ast.unparse(a) for c in calls if _name_callee(c) == "upon" for a in c.args}
     sent = {_name_callee(a) for c in calls if _name_callee(c) == "send" for a in c.args[:1]}
-    callees = {call.func for call in calls}
-    mentioned = {n.id for n in nodes if isinstance(n, ast.Name) and n not in callees}
+    hints = (getattr(n, field, None) for n in nodes for field in ("annotation", "returns"))
+    plain = {call.func for call in calls} | {n for hint in hints if hint for n in ast.walk(hint)}
+    mentioned = {n.id for n in nodes if isinstance(n, ast.Name) and n not in plain}
+    for call in calls:
+        if isinstance(vars(module).get(_name_callee(call)), type):  # it may carry a message
+            mentioned |= {_name_callee(n) for n in ast.walk(call) if n is not call}
+    for kind in vars(module).values():
+        fields = vars(kind).get("__annotations__", {}) if isinstance(kind, type) else {}
+        mentioned |= set(re.findall(r"\w+", str([*fields.values()])))
     is_layered = any(role.layers for role in roles)
     for call in sorted(calls, key=lambda call: call.lineno):
         kind = vars(module).get(name := _name_callee(call))

@@ -225,7 +225,8 @@ class FuzzResult:
             raise BadInput("the fuzzer found no run to save")
         name = found.property.name
         if path.suffix.lower() == ".py":
-            trace, claim = found.trace, NO_BUG_ASSERTION if found.blame.bug else HOLDS_ASSERTION
+            trace = found.counterexample.unfold()
+            claim = NO_BUG_ASSERTION if found.blame.bug else HOLDS_ASSERTION
             if found.kind != "safety":  # a fixed protocol may need more steps than this one took
                 trace, claim = (*trace, *found.sequel, "finish"), _REACHED_ASSERTION
             write_text(

@@ -40,7 +40,7 @@ MAX_COVERAGE_SEARCHES = 4
 LOST_GOAL_VERDICT = Clash("it was reached and then became false again")
 
 Outcome = Literal["complete", "bounded", "violation"]
-Bound = Literal["states", "depth", "seconds", "memory", "walks", "interrupt", "proof"]
+Bound = Literal["states", "depth", "seconds", "memory", "walks", "interrupt", "proof", "dead ends"]
 Minimality = Literal["shortest", "1-minimal", "circle", "long"]
 
 HEADINGS: dict[Minimality, str] = {

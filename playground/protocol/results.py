@@ -15,20 +15,29 @@ from playground.values import text
 
 
 @dataclass(frozen=True)
-class _WrongResults(OfOutputs[Output]):
-    """Records only the outputs that fail a check, so a correct protocol has no more states."""
+class _WrongResults(OfOutputs[Any]):
+    """Records only the outputs that fail a check, so a correct protocol has no more states.
+
+    If the check raises, it records the arguments instead, and the property repeats that call.
+    """
 
     role: type[Role] = field(kw_only=True)
     check: Callable[[Any, Any], bool] = field(kw_only=True)
 
-    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Output]]:
-        node = node_step.after
+    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Any]]:
+        node, found = node_step.after, list[Any]()
         if node_step.interrupted or not isinstance(node, self.role):
             return ()
-        given = (e.output for e in node_step.effects if type(e) is Emit)
-        return [
-            (node.pid, o) for o in given if isinstance(o, self.kind) and not self.check(node, o)
-        ]
+        for output in (e.output for e in node_step.effects if type(e) is Emit):
+            try:
+                if isinstance(output, self.kind) and not self.run_check(node, output):
+                    found.append(output)
+            except Exception:  # noqa: BLE001 - the check is protocol code
+                found.append((node, output))
+        return [(node.pid, fact) for fact in found]
+
+    def run_check(self, node: Role, output: Output) -> Verdict:
+        return Property(self.check.__name__, "always", self.check).run_check(node, output)
 
 
 def each_result(
@@ -45,6 +54,9 @@ def each_result(
 
         def find_wrong(system: System) -> Verdict:
             facts = system.seen(wrong)
+            for _, fact in facts:
+                if type(fact) is tuple:
+                    wrong.run_check(*fact)
             clashes = [f"{pid} output {text(o)}, which contradicts its state" for pid, o in facts]
             return not clashes or Clash(min(clashes))
 

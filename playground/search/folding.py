@@ -86,6 +86,16 @@ class Counterexample:
     def trace(self) -> tuple[str, ...]:
         return tuple(line.command for line in self.script)
 
+    def unfold(self) -> tuple[str, ...]:
+        """Return a command for each step before the ending, for a test: one more step in a changed
+        protocol would shift the end of a fold.
+        """
+        if is_program(self.session.protocol.name):
+            return self.trace
+        ending = self.script[len(self.script) - self.ending :]
+        body = range(self.steps.start, ending[0].steps.start if ending else self.steps.stop)
+        return (*trace_lines(self.session, body), *(line.command for line in ending))
+
     @cached_property
     def cited(self) -> tuple[int, ...]:
         """The steps that the explanation cites. If a program's run is too long to explain, they are

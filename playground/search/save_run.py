@@ -25,7 +25,7 @@ def test_{name}_survives_this_run() -> None:
     assert {claim}
 '''
 
-NO_BUG_ASSERTION = "{name!r} not in run.bugs"
+NO_BUG_ASSERTION = "{name!r} in run.verdicts and {name!r} not in run.bugs"
 """The assertion for a bug. A fixed protocol may send more messages, which arrive too late in this
 run, so a violation outside the model is allowed.
 """
@@ -47,7 +47,7 @@ def as_test(found: SearchOutcome, path: Path) -> str:
     claim = NO_BUG_ASSERTION if found.bug else HOLDS_ASSERTION
     if broken.property.kind == "eventually":
         claim = _REACHABLE_ASSERTION
-    trace = found.counterexample.trace
+    trace = found.counterexample.unfold()
     return regression_test(found.session, trace, name, broken.why(), claim, path, "search")
 
 

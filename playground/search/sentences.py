@@ -177,6 +177,8 @@ def _describe_limit(stopped: Bound | None, bounds: Bounds, spelling: str) -> str
     match stopped:
         case "interrupt":
             return "it was interrupted"
+        case "dead ends":
+            return "too many dead ends had to be examined; try fewer faults"
         case "memory":
             option = spelling.format("memory", (bounds.memory or 0) // 1_000_000)
         case "seconds":

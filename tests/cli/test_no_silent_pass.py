@@ -241,3 +241,83 @@ def test_an_error_names_the_line_of_its_cause(cli, feed, old, new, where):
     for command in ("search", "fuzz"):
         ran = cli(command, path)
         assert ran.status == 2 and line_of(path, where) in ran.err
+
+
+RELAY = '''"""Relay: a long exchange, and then two messages that must arrive in order."""
+from playground.protocol import *
+from playground.protocol.results import each_result
+
+class Go(Input): pass
+class Ball(Message): n: int
+class Last(Message): n: int
+class Wait(Timer): pass
+class Got(Output): n: int
+
+class Player(Role):
+    count: int = 0
+    last: int = 0
+
+    @upon(Go)
+    def go(self): self.serve()
+
+    @upon(Wait)
+    def serve(self): self.send(Ball(1), to="b")
+
+    @upon(Ball)
+    def hit(self, src, n):
+        self.count = n
+        for message in [Ball(n + 1)] if n < 30 else [Last(1), Last(2)]:
+            self.send(message, to=src)
+
+    @upon(Last)
+    def end(self, src, n):
+        self.last = n
+        self.output(Got(n))
+
+def setup(): return [Player("a"), Player("b")]
+def model(nodes): return Model()
+def workload(nodes): return [("a", Go())]
+'''
+ENDS = (
+    "@eventually(lasting=False)\ndef ends(s): return any(p.last == GOAL for p in s.all(Player))\n"
+)
+STICKS = ("self.last = n", "self.last = self.last or n")
+
+
+def write_relay(tmp_path, more, *edits):
+    source = RELAY + more
+    for old, new in edits:
+        source = source.replace(old, new)
+    (tmp_path / "relay.py").write_text(source)
+    return tmp_path / "relay.py"
+
+
+def test_many_excused_dead_ends_hide_no_bug(cli, tmp_path):
+    path = write_relay(tmp_path, ENDS, ("GOAL", "1"), STICKS)
+    assert cli("search", path, "--drops", "1").status == 1
+
+
+def test_a_dead_end_after_an_undeclared_crash_is_mentioned(cli, tmp_path):
+    path = write_relay(tmp_path, ENDS, ("== GOAL", "> 0"))
+    ran = cli("search", path, "--crashes", "1")
+    assert ran.status == 0 and "Not a bug" in ran.out
+    assert "and crashes" not in " ".join(cli("explain", path).out.split())
+
+
+def test_a_check_of_each_result_is_neither_vacuous_nor_a_text(cli, tmp_path):
+    check = "@each_result(Player, Got)\ndef small(p, got): return got.n < 3 and RESULT\n"
+    ran = cli("search", write_relay(tmp_path, check, ("RESULT", "True")))
+    assert ran.status == 0 and "Vacuous" not in ran.out
+    ran = cli("search", write_relay(tmp_path, check, ("RESULT", '"it is small"')))
+    assert ran.status == 2 and "Clash" in ran.err and "relay.py:" in ran.err
+
+
+@pytest.mark.parametrize(
+    "edit", [("def ordered", "def in_order"), ("self.serve()", "self.set_timer(Wait())")]
+)
+def test_a_saved_test_still_fails_after_a_renaming_or_a_new_timer(cli, tmp_path, edit):
+    check = "@between(each=Player)\ndef ordered(old, new): return new.last >= old.last\n"
+    cli("search", write_relay(tmp_path, check), "--save", tmp_path / "test_relay.py")
+    write_relay(tmp_path, check, edit)
+    with pytest.raises(AssertionError):
+        runpy.run_path(str(tmp_path / "test_relay.py"))["test_ordered_survives_this_run"]()

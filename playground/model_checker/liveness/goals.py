@@ -42,6 +42,9 @@ message, if that was complete.
 MAX_SUSPECTS = 12
 """How many possible dead ends one search examines: the nearest, and as many of the quietest."""
 
+MAX_CERTAIN = 500
+"""How many certain dead ends one search examines for one that is within the goal's assumptions."""
+
 BLOCKED_VERDICT = Clash("blocked: it is unreachable from here")
 
 
@@ -131,8 +134,16 @@ def find_dead_end(
     down = len(start.down.intersection(counted_nodes(start)))
     if total_crashes(faults.crashes) + down > allowed >= down:
         inside = search(allowed)
-        if inside.violation or inside.stopped or (only_owed and "crash bound" in goal.needs):
+        if inside.violation or inside.stopped:
             return inside
+        if only_owed and "crash bound" in goal.needs:  # more crashes can only add a mention
+            shallow = replace(bounds, states=SHALLOW_STATES)
+            beyond = _search_dead_end(
+                behaviour, goal, faults, shallow, copies, progress, time.monotonic(), False, single,
+                len(start.nodes),
+            ).violation  # fmt: skip
+            mention = (beyond,) if beyond and not is_owed(start, beyond, faults.extra) else ()
+            return replace(inside, not_promised=inside.not_promised or mention)
     return search(len(start.nodes))
 
 
@@ -215,7 +226,7 @@ class _Search(Search):
         else:
             known = set(dead)
             dead = [world for world in dead if self.seen[world] not in known]
-            suspects = dead[: 2 * MAX_SUSPECTS]
+            suspects = dead[:MAX_CERTAIN]
         for world in suspects:
             broken = PackedViolation(self.goal, BLOCKED_VERDICT, world)
             if not (self.skipped or self.only_owed):
@@ -229,7 +240,7 @@ class _Search(Search):
             else:
                 return broken
         if len(suspects) < len(dead):
-            self.gaps[f"{len(suspects)} dead ends examined"] = None
+            self.stopped = self.stopped or "dead ends"
         return None
 
     def _expand(self, level: list[int]) -> int:

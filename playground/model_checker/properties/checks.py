@@ -10,7 +10,7 @@ from playground.model_checker.packed.networks import Move, StepCache, Steps, Tab
 from playground.model_checker.packed.space import Space
 from playground.model_checker.properties.read_sets import VerdictCache
 from playground.protocol import Property, Verdict
-from playground.protocol.observations import F, InFlight, Observation, Trace
+from playground.protocol.observations import F, InFlight, Observation, OfOutputs, Trace
 
 MIN_BATCH_SIZE = 16
 """The number of worlds below which checking them one by one is faster."""
@@ -201,10 +201,15 @@ class Checks:
 
 
 def find_vacuous(space: Space, properties: Iterable[Property]) -> tuple[str, ...]:
-    """Return the safety properties that hold vacuously because their observations stayed empty."""
+    """Return the safety properties that hold vacuously because their observations stayed empty.
+
+    An observation of wrong results stays empty precisely if its property holds.
+    """
     observed = space.start.rules.observed
     empty = {
-        o for o in observed if not (isinstance(o, InFlight) or any(_observed_values(space, o)))
+        o
+        for o in observed
+        if not (isinstance(o, InFlight | OfOutputs) or any(_observed_values(space, o)))
     }
     safe = (p for p in properties if p.kind != "eventually")
     return tuple(p.name for p in safe if p.sees and empty.issuperset(p.sees))

@@ -143,7 +143,7 @@ def _format_fields(kind: EventPage) -> str:
 _KIND_PHRASES = {"always": "always", "between": "from step to step", "eventually": "eventually"}
 
 _DEFAULT_NEEDS_TEXT = """\
-Safety properties (*always*, *from step to step*) hold under any link faults and crashes, provided
+Safety properties (*always*, *from step to step*) hold under any link faults{crashes}, provided
 that no message is forged, no more nodes are Byzantine than the model allows, and disks keep their
 data. Further assumptions are listed. Goals (*eventually*) need all of the model's assumptions."""
 
@@ -157,7 +157,8 @@ def _render_properties(page: ProtocolPage) -> Iterator[str]:
         needs = _describe_needs(p, page.model)
         lines.append(f"- {title}, {_KIND_PHRASES[p.kind]}: {_fold(p.doc)}{needs}")
     if lines:
-        yield " ".join(_DEFAULT_NEEDS_TEXT.split())
+        crashes = " and crashes" if page.model.declares_crashes else ""
+        yield " ".join(_DEFAULT_NEEDS_TEXT.format(crashes=crashes).split())
         yield "\n".join(lines)
 
 
