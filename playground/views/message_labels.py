@@ -93,4 +93,8 @@ def fit_content(message: Event, columns: int, others: Sequence[Parts] = ()) -> C
         text = elide(parts[0], columns)
     elif not distinct and width(text) < columns:
         text += "…"
+    elif not distinct and text:  # the mark is worth a part, but not the value
+        shorter = fit_content(message, columns - 1, others)
+        if shorter.valued:
+            return shorter._replace(text=f"{shorter.text.removesuffix('…')}…", distinct=False)
     return Content(text, valued or not any(values.values()), distinct)
