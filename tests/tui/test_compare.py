@@ -53,6 +53,7 @@ def check_board(d: Driver, lanes: SideBySide) -> None:
         assert ("violated" in row) == ("violated" in session.verdicts().values()), d.text()
         if stage := d.pane(f"lane-{number}"):
             shown += 1
+            stage = re.sub(r"\d ║", "", stage)  # the diagram's margin marks any cut link
             walled = "║" in stage or "══ partition" in stage
             assert walled == partition_of(session.world).split, d.text()
             assert "more nodes" not in stage, d.text()

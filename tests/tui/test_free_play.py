@@ -136,8 +136,8 @@ def play_at_random(name, seed, presses):
         before = session.state
         try:
             session.say(command_for(key, session, selection, random.choice(views).pid))
-        except BadInput as error:  # another request in the same form may fit the link
-            if key == "ask" and str(error).endswith("is full"):
+        except BadInput as error:  # the form says why, and another choice in it may work
+            if key in ("ask", "replay") and str(error).endswith(("is full", "can't be replayed")):
                 continue
             raise
         assert session.state is not before, key
