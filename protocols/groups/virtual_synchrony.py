@@ -138,7 +138,7 @@ class Process(Member):
         if self.members:
             self.deliver(plan[1])
         else:
-            self.have = frozenset(complete(plan[1]))
+            self.have = frozenset(complete(plan[1] or frozenset()))  # the first view has none
 
     def begin(self) -> None:
         """Start the new view: deliver its buffered messages, and send deferred broadcasts."""
