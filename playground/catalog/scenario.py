@@ -112,6 +112,9 @@ class Challenge(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     solvers: Annotated[
         bool, msgspec.Meta(description="allow search and ready-made attacks before it is solved")
     ] = False
+    inputs: Annotated[
+        list[str], msgspec.Meta(description="the player's own inputs, such as 'p3 Get key=x'")
+    ] = []
 
 
 class Exercise(msgspec.Struct, forbid_unknown_fields=True):

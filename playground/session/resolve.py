@@ -77,7 +77,7 @@ class Resolver:
             case c.AskCommand():
                 self.ask(command)
             case c.FireCommand(pid, timer, fields):
-                self._event_patterns(_event_base(command), timer.split(".")[-1], fields)
+                self.event_patterns(_event_base(command), timer.split(".")[-1], fields)
                 self._check_nodes(pid)
             case c.CutCommand():
                 self.cut(command)
@@ -100,13 +100,13 @@ class Resolver:
         if selector.id:
             return None
         any_kind = selector.kind == "*"
-        wanted = None if any_kind else self._event_patterns(Message, selector.kind, selector.fields)
+        wanted = None if any_kind else self.event_patterns(Message, selector.kind, selector.fields)
         self._check_nodes(*map(self._sender, selector.srcs), *selector.dsts)
         if selector.fields and any_kind:
             raise BadInput("selecting by fields needs one kind of message, not *")
         return wanted
 
-    def _event_patterns(self, base: type[Event], name: str, fields: c.Fields) -> EventPatterns:
+    def event_patterns(self, base: type[Event], name: str, fields: c.Fields) -> EventPatterns:
         """Return the event classes with this name and these fields. Each layer may have its own."""
         found: EventPatterns = {}
         wrong: list[BadInput] = []
@@ -200,7 +200,7 @@ class Resolver:
         layer.
         """
         path, _, name = command.timer.rpartition(".")
-        wanted = self._event_patterns(_event_base(command), name, command.fields)
+        wanted = self.event_patterns(_event_base(command), name, command.fields)
         if command.pid != ANY_NODE:
             self.node(command.pid)
         found = [
@@ -274,7 +274,7 @@ class Resolver:
     def build(self, base: type[E], name: str, fields: c.Fields) -> E:
         """Build an event from its name and fields. Raises BadInput if a field is missing."""
         kind: Any
-        kind, values = next(iter(self._event_patterns(base, name, fields).items()))
+        kind, values = next(iter(self.event_patterns(base, name, fields).items()))
         optional = len(kind.__struct_defaults__)
         required = kind.names()[: len(kind.names()) - optional]
         if missing := [f for f in required if f not in values]:

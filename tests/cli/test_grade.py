@@ -44,8 +44,18 @@ def test_a_search_solves_each_challenge_in_as_many_moves_as_its_par(cli: Cli) ->
         ([*BEGIN[::-1], *WIN], "it does not start from the challenge's initial state"),
         ([*BEGIN, "forge Reply p2>p1 time=1", *WIN], "it uses 2 forgeries, and the limit is 1"),
         ([*BEGIN, "edit m2 time=1", *WIN], "it uses 2 forgeries, and the limit is 1"),
-        ([*BEGIN, "crash p2", "recover p2", *WIN], "not allowed: crash p2"),
-        ([*BEGIN, "ask p2 Leave", *WIN], "additional inputs are not allowed"),
+        (
+            [*BEGIN, "crash p2", "recover p2", *WIN],
+            "not allowed: crash p2; this challenge allows no crashes",
+        ),
+        (
+            [*BEGIN, "ask p2 Leave", *WIN],
+            "additional inputs are not allowed: ask p2 Leave; this challenge allows no inputs",
+        ),
+        (
+            [*BEGIN, "cut p1>p2", "heal", *WIN],
+            "not allowed: cut p1>p2; this challenge allows no partitions",
+        ),
     ],
 )
 def test_a_solution_is_replayed_and_must_keep_to_the_rules(lines, why):

@@ -16,6 +16,8 @@ from itertools import chain
 from typing import NamedTuple
 
 from playground.catalog.scenario import Challenge, ScenarioFile
+from playground.core import Ask, Drop
+from playground.core.assumptions import may_be_unsent
 from playground.core.enabled import next_inputs
 from playground.core.step import Step, perform
 from playground.search.counterexample import replay_actions
@@ -28,10 +30,12 @@ from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
+from playground.teaching.grading.own_inputs import InputRule
 from playground.teaching.grading.strategy_forgeries import count_forgeries
 from playground.text.commands import RunCommand
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
+from playground.text.notation import name_text
 from playground.text.property_names import short_titles
 from playground.values import Map, replace
 
@@ -54,6 +58,7 @@ BUDGET_OF_VERB = {
 """The search bound that limits each command."""
 
 ANY_VIOLATION = "a property is violated"
+NOT_REACHED = "the goal is not reached"
 
 BUDGETED_ASSUMPTIONS = {
     "reliable links",
@@ -75,6 +80,11 @@ class Grade(NamedTuple):
     wrong: str = ""
     reached: bool = False
 
+    @property
+    def breaks_rule(self) -> bool:
+        """Whether the run would not count, even if it went on to reach the goal."""
+        return bool(self.wrong) and not self.wrong.startswith(NOT_REACHED)
+
 
 class Task:
     """A loaded challenge. Raises BadInput if it is invalid."""
@@ -94,6 +104,12 @@ class Task:
         except BadInput as error:
             raise error.at(file.place("challenge", "goal")) from None
         self.limits = default_limits(begun, self.request) | self.request.given
+        self._inputs: list[InputRule] = []
+        for at, entry in enumerate(self.challenge.inputs):
+            try:
+                self._inputs.append(InputRule(begun, entry))
+            except BadInput as error:
+                raise error.at(file.place("challenge", "inputs", at)) from None
 
     @property
     def goal(self) -> str:
@@ -112,12 +128,24 @@ class Task:
 
     @property
     def means(self) -> str:
-        """The allowed faults and their limits, in words."""
+        """The allowed moves, faults and inputs, with their limits, in words."""
+        model = self.start.world.rules.model
+        moves = ["FIFO deliveries" if "fifo" in model.links else "deliveries"]
+        moves += ["ticks"] if model.timing == "rounds" else []
         names = (option.screen_name for option in BUDGETS)
         known = [name for name in names if self.limits.get(name, 0) != 0]
         if not (self.limits["crashes"] or self.start.world.down):
             known = [name for name in known if name != "recoveries"]
-        return ", ".join(f"{name} {format_limit(self.limits[name])}" for name in known) or "nothing"
+        moves += [f"{name} {format_limit(self.limits[name])}" for name in known]
+        return f"{', '.join(moves)}; {self._describe_inputs()}"
+
+    def _describe_inputs(self) -> str:
+        waiting = [
+            f"{pid} {' then '.join(type(each).__name__ for each in program.inputs)}"
+            for pid, program in self.start.world.programs.items()
+        ]
+        allowed = [*(f"{each} (in turn)" for each in waiting), *map(str, self._inputs)]
+        return f"inputs {', '.join(allowed)}" if allowed else "no inputs"
 
     def grade(self, lines: Sequence[str], max_steps: int = sys.maxsize) -> Grade:
         """Replay lines from the initial state until they reach the goal; the rest is ignored.
@@ -163,23 +191,25 @@ class Task:
             return Grade(0, par, "the goal already holds before the first move", reached=True)
         done = script_lines(session)[first:reached]
         moves = sum(map(_is_move, done)) + _count_late_crashes(session, first, first + len(done))
-        asked = {n + 1 for n, line in enumerate(done, start=first) if line.startswith("ask ")}
         forged = count_forgeries(session.history, first, first + len(done))
-        wrong = next(self._check_budgets(done, forged), "") or next(
+        unsent = {} if self.limits["drops"] else _find_unsent(session, first, first + len(done))
+        moves -= sum(f"crash {name_text(pid)}" in done for pid in {*unsent.values()})
+        faults = [line for step, line in enumerate(done, first + 1) if step not in unsent]
+        wrong = next(self._check_budgets(faults, forged), "") or next(
             self._check_rules(session, reached), ""
         )
-        if not all(_is_due(session, step) for step in asked):
-            wrong = "additional inputs are not allowed"
+        wrong = next(self._check_inputs(session, done), wrong)
         if self._exceeds_horizon(session, reached):
-            wrong = f"it takes longer than {self.limits['horizon']}"
+            wrong = f"it takes longer than {self.limits['horizon']}, the challenge's horizon"
         if reached is None:
-            wrong = wrong or f"the goal is not reached: {self.goal}"
+            wrong = wrong or f"{NOT_REACHED}: {self.goal}"
         return Grade(moves, par, wrong, reached is not None)
 
     def prove(self) -> Grade | None:
         """Search for a shortest solution and return its grade, or None if the search finds none."""
         session = _open_session(self.file)
-        found = run_request(session, self.request)
+        asks = [ask for rule in self._inputs for ask in rule.examples()]
+        found = run_request(session, self.request, asks)
         if found.result.violation is None:
             return None
         replay_actions(session, found.actions)
@@ -225,6 +255,23 @@ class Task:
             return False
         return bool(end.now - begun.now > horizon)
 
+    def _check_inputs(self, session: Session, lines: Sequence[str]) -> Iterator[str]:
+        """Yield a reason for each input that the challenge neither scripts nor allows."""
+        for step, line in enumerate(lines, start=self.start.step + 1):
+            if line.startswith("ask ") and not self._may_ask(session, step):
+                rule = f"this challenge allows {self._describe_inputs()}"
+                yield f"additional inputs are not allowed: {line}; {rule}"
+
+    def _may_ask(self, session: Session, step: int) -> bool:
+        """Check whether a step submits allowed inputs, or the next one of a client's sequence."""
+        ask = session.history.action(step)
+        if ask in next_inputs(session.history.at(step - 1).world):
+            return True
+        return isinstance(ask, Ask) and all(
+            any(rule.allows(ask.pid, each) for rule in self._inputs)
+            for each in (ask.input, *ask.then)
+        )
+
     def _check_budgets(self, lines: Sequence[str], forged: int) -> Iterator[str]:
         """Yield a reason for each fault that is not allowed or exceeds its limit."""
         faults = [line for line in lines if line.split()[0] not in FREE_VERBS]
@@ -233,7 +280,9 @@ class Task:
         for line, budget in zip(faults, budgets, strict=True):
             limit = self.limits.get(budget, 0)
             if limit == 0:
-                yield f"not allowed: {line}"
+                verb = line.split()[0]
+                kind = budget or ("partitions" if verb == "cut" else f"`{verb}`")
+                yield f"not allowed: {line}; this challenge allows no {kind}"
             elif limit is not None and used[budget] > limit:
                 yield f"it uses {used[budget]} {budget}, and the limit is {limit}"
         if forged > (limit := self.limits["forgeries"] or 0):
@@ -250,7 +299,8 @@ class Task:
         last = session.state.step if reached is None else reached
         for left in session.state.outside:
             if self.start.step < left.step <= last and left.breach.assumption not in allowed:
-                yield f"step {left.step} is outside the model: {left.breach.what}"
+                rule = f"breaks the assumption '{left.breach.assumption}'"
+                yield f"step {left.step} {rule}, so it is outside the model: {left.breach.what}"
 
 
 def _open_session(file: ScenarioFile, script: bool = True) -> Session:
@@ -284,6 +334,19 @@ def _is_move(line: str) -> bool:
     return line.split()[0] in MOVE_VERBS and not (line.startswith("crash") and " after=" in line)
 
 
+def _find_unsent(session: Session, first: int, last: int) -> dict[int, str]:
+    """Return the steps that drop a message of a node that has crashed in a round, with that node.
+
+    Such a loss is part of the crash, which then counts like one in the middle of a step.
+    """
+    return {
+        step: result.action.envelope.src
+        for step, result in session.history.walk(first + 1, last)
+        if isinstance(result.action, Drop)
+        and may_be_unsent(result.state.world, result.action.envelope)
+    }
+
+
 def _count_late_crashes(session: Session, first: int, last: int) -> int:
     """Count the mid-step crashes after step `first` that let the handler perform all its effects.
 
@@ -304,8 +367,3 @@ def _count_late_crashes(session: Session, first: int, last: int) -> int:
 
 def _count_effects(step: Step) -> int:
     return sum(1 for each in step.node_steps for _ in each.effects)
-
-
-def _is_due(session: Session, step: int) -> bool:
-    """Check whether a step submits the next input in a client's sequence from the challenge."""
-    return session.history.action(step) in next_inputs(session.history.at(step - 1).world)

@@ -1,0 +1,60 @@
+"""The inputs that a challenge lets its player give, such as `p3 Get` or `* Put key=x`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+
+from playground.core import Ask
+from playground.protocol import Input
+from playground.protocol.roles import stack
+from playground.session.session import Session
+from playground.text.commands import AskCommand
+from playground.text.errors import BadInput
+from playground.text.grammar import parse
+from playground.text.notation import ANY_NODE
+from playground.values import replace
+
+
+class InputRule:
+    """An entry of a challenge's `inputs`. The player chooses the fields that it leaves out."""
+
+    def __init__(self, session: Session, entry: str) -> None:
+        """Raises BadInput if no node can take such an input."""
+        command = parse(f"ask {entry.strip().removeprefix('ask ')}")
+        assert isinstance(command, AskCommand)
+        if command.then:
+            raise BadInput("an entry of inputs allows one input; write an entry for each")
+        self._session, self._command = session, command
+        self._kinds = session.resolver.event_patterns(Input, command.input, command.fields)
+        named = command.pid == ANY_NODE or session.resolver.node(command.pid)
+        self._pids = [
+            pid
+            for pid, node in session.world.nodes.items()
+            if named in (True, pid)
+            and any(kind in part.handlers for _, part in stack(node) for kind in self._kinds)
+        ]
+        if not self._pids:
+            who = "no node takes" if named is True else f"{named} does not take"
+            raise BadInput(
+                f"{who} the input {command.input}; `playground explain` lists the inputs"
+            )
+
+    def __str__(self) -> str:
+        return str(self._command).removeprefix("ask ")
+
+    def allows(self, pid: str, asked: Input) -> bool:
+        fields = self._kinds.get(type(asked))
+        fits = fields is not None and all(getattr(asked, n) == v for n, v in fields.items())
+        return fits and pid in self._pids
+
+    def examples(self) -> Iterator[Ask]:
+        """Yield the inputs that the search for the par tries. Fields that the entry leaves out get
+        their defaults, and the values of the protocol's workload.
+        """
+        session = self._session
+        usual = [each for _, *asks in session.protocol.workload(session.nodes) for each in asks]
+        found = [replace(i, **self._kinds[type(i)]) for i in usual if type(i) in self._kinds]
+        with suppress(BadInput):
+            found.append(session.resolver.build(Input, self._command.input, self._command.fields))
+        return (Ask(pid, asked) for pid in self._pids for asked in found)
