@@ -43,7 +43,7 @@ MAX_NAMED_KINDS = 4
 """The most kinds of message that the description of a fold counts one by one."""
 
 MAX_NARRATED_STEPS = 4
-"""The most steps of a program's `finish` that are narrated, besides a stale answer."""
+"""The most steps of a program's `finish` that are narrated, besides a possible cause."""
 
 
 class ScriptLine(NamedTuple):
@@ -109,20 +109,23 @@ class Counterexample:
         notable = [s.n for s in steps if s.action == "ask" or s.told or is_choice(s.done)]
         return tuple(notable[-MAX_NARRATED_STEPS:])
 
+    @property
+    def _causes(self) -> dict[int, str]:
+        return self.explanation.stale | self.explanation.suspects if self.explanation else {}
+
     def narrate_fold(self, fold: ScriptLine) -> str:
         """Return the summary of a fold. That of a program's `finish` tells what went wrong."""
         if not is_program(self.session.protocol.name):
             return fold.summary
-        stale = self.explanation.stale if self.explanation else {}
         inside = [n for n in self.cited if n in fold.steps]
-        told = {*inside[-MAX_NARRATED_STEPS:], *[n for n in inside if n in stale][-1:]}
+        told = {*inside[-MAX_NARRATED_STEPS:], *[n for n in inside if n in self._causes][-1:]}
         steps = (next(self.session.past(range(n, n + 1))) for n in sorted(told))
         return " ".join([fold.summary, *map(self.narrate_step, steps)])
 
     def narrate_step(self, step: StepRecord) -> str:
         """Narrate a step without its changes and sends, which playback shows anyway."""
-        if self.explanation and step.n in self.explanation.stale:
-            return f"{self.explanation.stale[step.n]}."
+        if step.n in self._causes:
+            return f"{self._causes[step.n]}."
         outputs = (f"{pid} outputs {text(output)}." for pid, output in step.told)
         broken = (f"This violates {name}: {why}." for name, why in step.broken)
         # The input with which `finish` makes a client's last request final is only bookkeeping.

@@ -67,9 +67,13 @@ def _explain(session: Session, name: str | None) -> Generator[int | None, None, 
         found.message, found.blame = broken.why, blame(session.state, failed, broken)
         found.facts = (yield from find_facts(run, failed)) if last else []
     if any(session.protocol.hosts_program(session.world, pid) for pid in session.world.nodes):
-        from playground.maelstrom.stale_answers import describe_stale_answer  # slow to import
+        from playground.maelstrom import causes, clients  # slow to import
 
-        texts = {m.step: describe_stale_answer(m.before.world, m.result.action) for m in run.moves}
+        # GiveUp only makes a client's last request its final one.
+        found.facts = [fact for fact in found.facts if not isinstance(fact.value, clients.GiveUp)]
+        steps = [(move.step, move.before.world, move.result.action) for move in run.moves]
+        found.suspects = causes.find_suspects(steps, failed.name)
+        texts = {n: causes.describe_stale_answer(world, action) for n, world, action in steps}
         found.stale = {step: text for step, text in texts.items() if text}
         found.limit = "The steps of a real program are not replayed with changes."
         return found

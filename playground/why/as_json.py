@@ -51,6 +51,7 @@ def to_json(found: Explanation) -> dict[str, Any]:
         "stuck": found.stuck,
         "unanswered": [{"node": r.pid, "request": text(r.input)} for r in requests if r.pending],
         "stale_answers": [{"step": step, "text": line} for step, line in found.stale.items()],
+        "suspects": [{"step": step, "text": line} for step, line in found.suspects.items()],
         "also_failed": found.others,
         "limit": found.limit or None,
         "lines": found.lines,

@@ -35,6 +35,7 @@ class Explanation:
     stalled  the fair continuation that does not reach the goal
     escapes  the length of a fair continuation that does reach it
     stale    the stale answers of a real program's services, by step
+    suspects likewise, its writes over an unread value, or the messages of its storm
     limit    why the explanation is incomplete, or ""
     """
 
@@ -55,6 +56,7 @@ class Explanation:
     stalled: Outcome | None = None
     escapes: int | None = None
     stale: dict[int, str] = field(default_factory=dict)
+    suspects: dict[int, str] = field(default_factory=dict)
     limit: str = ""
 
     @property
@@ -66,7 +68,7 @@ class Explanation:
     @property
     def steps(self) -> tuple[int, ...]:
         """All steps of the run that the explanation cites."""
-        steps = {*self.decisive, *self.stale, *(fact.step for fact in self.facts)}
+        steps = {*self.decisive, *self.stale, *self.suspects, *(fact.step for fact in self.facts)}
         steps.update(fault.move.step for fault in self.needed or ())
         steps.update([self.step] if self.verdict == "violated" else [])
         return tuple(sorted(steps - {0}))

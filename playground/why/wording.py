@@ -83,9 +83,13 @@ def describe_causes(found: Explanation) -> Iterator[Row]:
         yield from _describe_stall(found, found.stalled)
     if found.bug:
         yield from _describe_bug(found, found.bug, moves)
-    if found.stale:
-        yield _heading("The services may answer from an earlier state, and did:")
-        yield from _limit([_cite(n, (text, "warn")) for n, text in found.stale.items()], MAX_FAULTS)
+    for heading, texts in (
+        ("The services may answer from an earlier state, and did:", found.stale),
+        ("What may have caused it:", found.suspects),
+    ):
+        if texts:
+            yield _heading(heading)
+            yield from _limit([_cite(n, (text, "warn")) for n, text in texts.items()], MAX_FAULTS)
     yield from _describe_faults(found)
     if found.lost:
         outcome = "The goal is reached" if found.stalled else "This schedule does not violate it"

@@ -8,7 +8,7 @@ import pytest
 
 from playground.why import analysis
 from tests.cli.conftest import Cli
-from tests.maelstrom.conftest import EXAMPLES, echo_program
+from tests.maelstrom.conftest import EXAMPLES, echo_program, opened
 
 STALE_READ = "fuzz", EXAMPLES / "counter_stale_read.py", "-wg-counter", "--nodes=2", "--save=a.toml"
 
@@ -34,3 +34,45 @@ def test_an_exit_inside_finish_is_narrated(cli: Cli) -> None:
     assert cli("fuzz", "node.py", "-wecho", "--nodes=1", "--save=a.toml").status == 1
     narration = Path("a.toml").read_text().partition("[[step]]")[2]
     assert "n0 exited with status 1: KeyError: 'no row'" in narration
+
+
+LOST_UPDATE = """
+if body["type"] in ("add", "read"):
+    send("lin-kv", type="read", key="sum", msg_id=[src, body])
+elif (asked := body["in_reply_to"][1])["type"] == "read":
+    total = body.get("value", 0)
+    send(body["in_reply_to"][0], type="read_ok", in_reply_to=asked["msg_id"], value=total)
+elif body["type"] == "write_ok":
+    send(body["in_reply_to"][0], type="add_ok", in_reply_to=asked["msg_id"])
+else:
+    total = body.get("value", 0) + asked["delta"]
+    send("lin-kv", type="write", key="sum", value=total, msg_id=body["in_reply_to"])
+"""
+
+
+def test_why_names_the_write_that_loses_an_update_and_not_the_end_of_the_test() -> None:
+    lines = "ask c0 add delta=1", "ask c1 add delta=2", "finish"
+    found = analysis.explain(opened(echo_program(LOST_UPDATE), "g-counter", *lines, nodes=2))
+    assert found is not None
+    [(step, text)] = found.suspects.items()
+    assert text == "n1's write key sum value 2 at lin-kv overwrites 1, which it had not read"
+    assert step in found.steps and "GiveUp" not in " ".join(found.lines)
+
+
+def test_a_write_after_a_current_read_is_no_suspect() -> None:
+    program = echo_program(LOST_UPDATE.replace('+ asked["delta"]', "+ 7"))
+    lines = "ask c0 add delta=1", "run fifo 6", "ask c1 add delta=2", "finish"
+    found = analysis.explain(opened(program, "g-counter", *lines, nodes=2))
+    assert found is not None and found.suspects == {}
+
+
+def test_the_report_of_a_storm_names_the_messages_that_go_round(cli: Cli) -> None:
+    echo_program("""
+        if body["type"] == "echo":
+            send("n1", type="hello")
+        else:
+            send(src, type="tick" if body["type"] == "tock" else "tock")
+    """)
+    report = cli("fuzz", "node.py", "-wecho", "--nodes=2", "--save=a.toml").out
+    assert "tick keeps being sent" in report and "tock keeps being sent" in report
+    assert "hello keeps" not in report and "keeps being sent" in Path("a.toml").read_text()
