@@ -23,7 +23,7 @@ import msgspec
 from msgspec.structs import replace
 
 from playground.catalog import comparisons, scenario
-from playground.catalog.scenario import Assumptions, Question
+from playground.catalog.scenario import Assumptions, Conclusion, Continues, Question, Stop, Summary
 from playground.catalog.scenarios import LANE_PATTERN
 from playground.text.encodings import read_text
 from playground.text.errors import BadInput, Place
@@ -51,13 +51,16 @@ class ComparisonStep(msgspec.Struct, forbid_unknown_fields=True):
     ask: Question | None = None
     notes: Annotated[str, msgspec.Meta(description="private notes for the lecturer")] = ""
     expect: dict[str, dict[str, Any]] = {}  # by the name of the lane
+    continues: Continues = False
+    summary: Summary = False
+    stop: Stop = False
 
 
 class Comparison(msgspec.Struct, forbid_unknown_fields=True):
     title: str
     lane: Annotated[list[Lane], msgspec.Meta(min_length=2)]
     step: list[ComparisonStep]
-    lesson: str = ""
+    lesson: Conclusion = ""
     seeds: list[str] = []
     start: Annotated[int, msgspec.Meta(ge=0, description="the screen opens after this step")] = 0
     recap: Annotated[str, msgspec.Meta(description="what happened before the start")] = ""
@@ -144,5 +147,8 @@ def _convert_scenario(source: str, path: Path, protocols: Sequence[str]) -> Comp
         else Lane(name, name)
         for name in protocols
     ]
-    steps = [ComparisonStep(step.say, step.do) for step in parsed.step]
+    steps = [
+        ComparisonStep(s.say, s.do, continues=s.continues, summary=s.summary, stop=s.stop)
+        for s in parsed.step
+    ]
     return Comparison(parsed.title, lanes, steps, parsed.lesson, parsed.seeds)

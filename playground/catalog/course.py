@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Annotated
 import msgspec
 
 from playground.catalog import comparisons, courses, scenarios
+from playground.catalog.parts import Numbering
 from playground.text.encodings import read_text
 from playground.text.english import add_full_stop, format_count
 from playground.text.errors import BadInput, Place
@@ -149,7 +150,11 @@ def load(path: Path) -> CourseFile:
         if problem := _find_problem(part, found.is_index):
             raise BadInput(problem, found.place("part", number))
         script = found.script(number)
-        if script and part.start and part.start > (steps := len(load_script(script).step)):
+        if (
+            script
+            and part.start
+            and part.start > (steps := Numbering(load_script(script).step).steps)
+        ):
             problem = f"{part.play} has only {format_count(steps, 'step')}; lower start"
             raise BadInput(problem, found.place("part", number, "start"))
     return found

@@ -25,6 +25,11 @@ Span = int | float | str
 
 Count = Annotated[int, msgspec.Meta(ge=0)]
 
+Continues = Annotated[bool, msgspec.Meta(description="a further part of the previous step")]
+Summary = Annotated[bool, msgspec.Meta(description="many events, shown only by their result")]
+Stop = Annotated[bool, msgspec.Meta(description="the lesson ends here, before the later steps")]
+Conclusion = Annotated[str, msgspec.Meta(description="the conclusion, shown after the last step")]
+
 
 class Question(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     """A question to the audience."""
@@ -33,17 +38,20 @@ class Question(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     choices: Annotated[list[str], msgspec.Meta(min_length=1)]
     answer: str
     proof: Annotated[str, msgspec.Meta(description="an earlier command that shows the answer")] = ""
-    why: Annotated[str, msgspec.Meta(description="the explanation for a wrong answer")] = ""
+    why: Annotated[str, msgspec.Meta(description="the explanation of the answer")] = ""
 
 
 class ScenarioStep(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
-    """One step of a script: its narration, commands and expectations."""
+    """One step of a script, or one part of it: its narration, commands and expectations."""
 
     say: Annotated[str, msgspec.Meta(description="narration, in Markdown")] = ""
     do: Annotated[list[str], msgspec.Meta(description="lines of the notation")] = []
     expect: dict[str, Any] = {}
     ask: Question | None = None
     notes: Annotated[str, msgspec.Meta(description="private notes for the lecturer")] = ""
+    continues: Continues = False
+    summary: Summary = False
+    stop: Stop = False
 
 
 class Assumptions(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
@@ -132,7 +140,7 @@ class Exercise(msgspec.Struct, forbid_unknown_fields=True):
 class Scenario(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     title: str
     protocol: str
-    lesson: str = ""
+    lesson: Conclusion = ""
     seeds: Annotated[
         list[str], msgspec.Meta(description="source references; not used in play")
     ] = []

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import asdict
-from itertools import islice
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
 from playground.catalog import protocol_index
+from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.interrupts import PartialResult
 from playground.cli.listing import JSON
@@ -81,7 +81,7 @@ def _require_script(words: list[str]) -> list[str]:
 def print_comparison(
     side_by_side: SideBySide,
     speed: float | None = None,
-    until: int | None = None,
+    until: Until | None = None,
     verbose: bool = False,
 ) -> int:
     """Print a comparison as text and return the exit status."""
@@ -91,15 +91,19 @@ def print_comparison(
 
 
 def comparison_json(
-    script: str, side_by_side: SideBySide, until: int | None = None
+    script: str, side_by_side: SideBySide, until: Until | None = None
 ) -> dict[str, Any]:
     """Return the runs, or their first `until` steps, as one JSON object."""
     steps: list[dict[str, Any]] = []
     try:
-        steps.extend(map(_row_json, islice(side_by_side.play(), until)))
+        for row in side_by_side.play(until):
+            step = _row_json(row) | {"step": side_by_side.numbering.number(row.number)}
+            if steps and steps[-1]["step"] == step["step"]:  # a further part of that step
+                step["expectations"][:0] = steps.pop()["expectations"]
+            steps.append(step)
         ended = side_by_side.end() if side_by_side.done == side_by_side.total else []
     except KeyboardInterrupt:
-        sentence = f"Interrupted at step {len(steps)} of {side_by_side.total}."
+        sentence = f"Interrupted at step {side_by_side.place}."
         raise PartialResult(sentence, _report(script, side_by_side, steps, [])) from None
     end = [{"lane": name, **_expectation_json(e)} for name, e in ended]
     return _report(script, side_by_side, steps, end)

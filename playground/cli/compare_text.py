@@ -3,9 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import islice
 
-from playground.cli.narrate import count_expectations, print_expectation, print_question
+from playground.catalog.parts import Until
+from playground.cli.narrate import (
+    count_expectations,
+    describe_tail,
+    print_conclusion,
+    print_expectation,
+    print_question,
+)
 from playground.cli.out import print_table
 from playground.cli.styled_out import StyledPrinter
 from playground.cli.trace_text import pause
@@ -39,26 +45,34 @@ class ComparisonPrinter:
         self._verbose = verbose
         self._out = StyledPrinter(Hues(side_by_side.list_commands()))
 
-    def play(self, until: int | None = None) -> int:
-        """Play to the end, or to step `until` of the script, and return the exit status."""
+    def play(self, until: Until | None = None) -> int:
+        """Play to the lesson's end, or to step `until`, and return the exit status."""
         lanes = self._lanes
         title = add_full_stop(lanes.comparison.title)
         self._out.print_line(line((f"{title} Side by side: {', '.join(lanes.sessions)}.", "bold")))
-        self._out.print_prose(lanes.comparison.lesson)
+        numbering = lanes.numbering
+        printed = numbering.last if until is None else numbering.count(until)
         try:
-            for row in islice(lanes.play(), until):
+            for row in lanes.play(numbering.until(printed)):
                 self._print_row(row)
                 pause(self._speed)
+            if lanes.over:
+                print_conclusion(self._out, lanes.comparison.lesson)
+            _print_phases(lanes.rows)
+            tail = [each for row in lanes.play(until) for each in row.expectations]
             end = lanes.end() if lanes.done == lanes.total else []
         except KeyboardInterrupt:
-            raise KeyboardInterrupt(f"Interrupted at step {lanes.done} of {lanes.total}.") from None
-        return self._print_ending(end)
-
-    def _print_ending(self, end: list[tuple[str, Expectation]]) -> int:
-        rows, out = self._lanes.rows, self._out
-        _print_phases(rows)
+            raise KeyboardInterrupt(f"Interrupted at step {lanes.place}.") from None
         print()
-        if listed := [(name, e) for name, e in end if self._verbose or not e.ok]:
+        if lanes.done > printed:
+            self._out.print_sentence(describe_tail(numbering), "dim")
+        return self._print_ending(tail, end)
+
+    def _print_ending(
+        self, tail: list[tuple[str, Expectation]], end: list[tuple[str, Expectation]]
+    ) -> int:
+        rows, out = self._lanes.rows, self._out
+        if listed := [(name, e) for name, e in (*tail, *end) if self._verbose or not e.ok]:
             out.print_prose("", "At the end:")
         for name, expectation in listed:
             print_expectation(out, expectation, self._verbose, name)
@@ -71,7 +85,7 @@ class ComparisonPrinter:
     def _print_row(self, row: ComparisonRow) -> None:
         step, out = self._lanes.comparison.step[row.number - 1], self._out
         print()
-        heading = f"Step {row.number} of {self._lanes.total}."
+        heading = f"Step {self._lanes.place}."
         if row.say.strip():
             out.print_prose(row.say, heading, "bold")
         else:

@@ -7,13 +7,13 @@ import sys
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cached_property
-from itertools import islice
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
 import typer
 
 from playground.catalog import comparisons, courses
+from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.out import is_terminal, print_error, print_text
 from playground.cli.play import UntilOption, open_playback, scenario_json
@@ -32,7 +32,7 @@ class ExportSubject:
     """The subject of an export: a scenario or comparison, optionally up to a given step."""
 
     name: str
-    until: int | None = None
+    until: Until | None = None
     output: Path | None = None
 
     @cached_property
@@ -63,7 +63,7 @@ class ExportSubject:
     def lanes(self) -> SideBySide:
         """The comparison, played up to `until` or to its end."""
         side_by_side = self.side_by_side()
-        for _ in islice(side_by_side.play(), self.until):
+        for _ in side_by_side.play(self.until):
             pass
         return side_by_side
 
@@ -252,7 +252,6 @@ def command(
     """Export a scenario's run as slides, a diagram, a recording, or a trace for other tools."""
     if to not in FORMAT_NAMES:
         raise BadInput(describe_unknown("format", to, FORMAT_NAMES))
-    until = until and min(until, sys.maxsize)
     wanted = ExportSubject(scenario, until, output)
     if to == "slides":
         return export_slides(wanted, force)

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Question
 from playground.cli.styled_out import StyledPrinter
 from playground.session.playback.expectations import Expectation
-from playground.text.english import join_words
+from playground.text.english import add_full_stop, join_words
 from playground.text.styled_text import line, plain_text, style_prose
 from playground.views.event_trace import VIOLATION_MARK
 from playground.views.narration import spell_out
@@ -41,11 +42,23 @@ def count_expectations(compared: Sequence[Expectation]) -> tuple[str, str]:
 
 
 def print_question(out: StyledPrinter, asked: Question, proof: int | None = None) -> None:
-    """Print a question and its answer. `proof` is the number of the event that shows the answer."""
+    """Print a question, its answer and why. `proof` is the event that shows the answer."""
     out.print_line(line(("Question:", "heading"), f" {plain_text(style_prose(asked.question))}"))
     out.print_sentence(f"Possible answers: {'; '.join(asked.choices)}.", indent=2)
     shown = f" See event {proof}." if proof else ""
-    out.print_sentence(f"Answer: {asked.answer}.{shown}", indent=2)
+    why = f" {add_full_stop(plain_text(style_prose(asked.why)))}" if asked.why else ""
+    out.print_sentence(f"Answer: {asked.answer}.{why}{shown}", indent=2)
+
+
+def print_conclusion(out: StyledPrinter, lesson: str) -> None:
+    if lesson.strip():
+        print()
+        out.print_prose(lesson, "Conclusion.", "bold")
+
+
+def describe_tail(numbering: Numbering) -> str:
+    """Say that a script goes on after its lesson, and how to see that."""
+    return f"The script goes on after the lesson; --until {numbering.steps} prints all of it."
 
 
 def _describe_expected(e: Expectation) -> str:

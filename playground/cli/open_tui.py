@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import Annotated, Any
 
 import typer
 
 from playground.catalog.settings import parse_settings
 from playground.cli import names, opening
+from playground.cli.until import until_option
 
 SetOptions = Annotated[
     list[str] | None,
@@ -17,9 +18,7 @@ SetOptions = Annotated[
         help="Set a size or option, such as acceptors=5 or bug=NAME. Repeatable.",
     ),
 ]
-UntilOption = Annotated[
-    int | None, typer.Option(min=0, metavar="N", help="Open after step N of the script.")
-]
+UntilOption = Annotated[Any, until_option("Open after step N of the script.")]
 
 
 def command(

@@ -12,6 +12,7 @@ from typing import Any, Literal
 
 from playground.catalog import comparisons, courses, resolver, scenarios
 from playground.catalog.entries import KINDS
+from playground.catalog.parts import Until
 from playground.cli.out import is_dumb_terminal
 from playground.cli.resolving import resolve_name
 from playground.cli.table import COMMANDS, COMPLETION_VARIABLE
@@ -45,7 +46,7 @@ def open_follower(kind: Literal["notes", "audience"]) -> int:
 def open_screen(
     name: str | None = None,
     resume: bool = False,
-    until: int | None = None,
+    until: Until | None = None,
     setup: dict[str, Any] | None = None,
 ) -> int:
     """Open the screen after step `until` of the script, and return the exit status.
@@ -116,7 +117,7 @@ def _explain_no_terminal() -> str:
     )
 
 
-def _play_as_text(name: str, until: int | None, setup: dict[str, Any]) -> int:
+def _play_as_text(name: str, until: Until | None, setup: dict[str, Any]) -> int:
     if courses.exists(name):
         from playground.cli.course_text import print_course
 

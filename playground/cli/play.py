@@ -9,10 +9,12 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from playground.catalog import comparisons, courses, protocol_index, scenarios
+from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.interrupts import PartialResult, report_interrupt
 from playground.cli.listing import JSON
 from playground.cli.out import MAX_ERROR_LENGTH, print_error, print_json
+from playground.cli.until import until_option
 from playground.text.errors import BadInput, shorten
 
 if TYPE_CHECKING:
@@ -32,9 +34,7 @@ Speed = Annotated[
     float | None,
     typer.Option(min=0.01, metavar="X", help="Playback speed in events per second."),
 ]
-UntilOption = Annotated[
-    int | None, typer.Option(min=0, metavar="N", help="Stop after step N of the script.")
-]
+UntilOption = Annotated[Any, until_option("Stop after step N of the script, or a part such as 5a.")]
 Seed = Annotated[
     int | None,
     typer.Option(min=0, metavar="N", help="Use this seed for the random parts of the script."),
@@ -71,7 +71,7 @@ def check_speed(speed: float | None, unit: str) -> None:
 
 
 def _print_several(
-    names: list[str], speed: float | None, until: int | None, seed: int | None, verbose: bool
+    names: list[str], speed: float | None, until: Until | None, seed: int | None, verbose: bool
 ) -> int:
     """Play each scenario, even after a file that is bad input, and end with a summary."""
     from playground.cli.narrate import count_expectations
@@ -96,7 +96,7 @@ def _print_several(
     return 2 if unplayable else int(bool(failed))
 
 
-def _print_json(names: list[str], until: int | None, seed: int | None) -> int:
+def _print_json(names: list[str], until: Until | None, seed: int | None) -> int:
     results: list[dict[str, Any]] = []
 
     def report() -> dict[str, Any]:
@@ -113,7 +113,7 @@ def _print_json(names: list[str], until: int | None, seed: int | None) -> int:
     return int(report()["verdict"] == "fail")
 
 
-def scenario_json(name: str, until: int | None = None, seed: int | None = None) -> dict[str, Any]:
+def scenario_json(name: str, until: Until | None = None, seed: int | None = None) -> dict[str, Any]:
     """Return the run of a scenario as one JSON object. Raises BadInput."""
     from playground.formats.export.playback_json import report
 
@@ -124,13 +124,16 @@ def scenario_json(name: str, until: int | None = None, seed: int | None = None) 
             compared += played.expectations
         compared += playback.end() if playback.done == playback.total else playback.surprises()
     except KeyboardInterrupt:
-        sentence = f"Interrupted at step {playback.done} of {playback.total}."
+        sentence = f"Interrupted at step {playback.place}."
         raise PartialResult(sentence, report(name, playback, compared)) from None
     return report(name, playback, compared)
 
 
 def print_playback(
-    playback: Playback, speed: float | None = None, until: int | None = None, verbose: bool = False
+    playback: Playback,
+    speed: float | None = None,
+    until: Until | None = None,
+    verbose: bool = False,
 ) -> int:
     """Print a scenario's playback as text and return the exit status. Raises BadInput."""
     from playground.cli.play_text import PlaybackPrinter

@@ -5,7 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from playground.catalog import scenarios
-from playground.cli.narrate import count_expectations, print_expectation, print_question
+from playground.catalog.parts import Until
+from playground.cli.narrate import (
+    count_expectations,
+    describe_tail,
+    print_conclusion,
+    print_expectation,
+    print_question,
+)
 from playground.cli.out import describe_cost, terminal_width
 from playground.cli.styled_out import PIPE_COLUMNS, StyledPrinter
 from playground.cli.trace_text import TracePrinter
@@ -44,27 +51,36 @@ class PlaybackPrinter:
         self.compared: list[Expectation] = []
         """The expectations that have been checked so far."""
 
-    def play(self, until: int | None = None) -> int:
-        """Play to the end, or to step `until` of the script, and return the exit status."""
-        playback = self._playback
+    def play(self, until: Until | None = None) -> int:
+        """Play to the lesson's end, or to step `until`, and return the exit status.
+
+        The tail of a lesson is played unprinted, so that all expectations are checked.
+        """
+        playback, numbering = self._playback, self._playback.numbering
+        printed = numbering.last if until is None else numbering.count(until)
         try:
             self._print_opening()
-            for played in playback.play(until):
+            for played in playback.play(numbering.until(printed)):
                 self._print_step(played)
                 self.compared += played.expectations
-            over = playback.done == playback.total
-            self.compared += playback.end() if over else playback.surprises()
-            self._print_ending()
+            if playback.over:
+                print_conclusion(
+                    self._out, "" if playback.scenario.challenge else playback.conclusion
+                )
+            self._print_state()
+            unprinted = [e for played in playback.play(until) for e in played.expectations]
+            if playback.done > printed:
+                self._out.print_sentence(describe_tail(numbering), "dim")
+            unprinted += playback.end() if playback.done == playback.total else playback.surprises()
+            self._print_checks(unprinted)
         except KeyboardInterrupt:
-            message = f"Interrupted at step {playback.done} of {playback.total}."
-            raise KeyboardInterrupt(message) from None
+            raise KeyboardInterrupt(f"Interrupted at step {playback.place}.") from None
         return int(not all(e.ok for e in self.compared))
 
     def _print_opening(self) -> None:
         scenario = self._playback.scenario
         title = f"{add_full_stop(scenario.title)} A scenario of {scenario.protocol}."
         self._out.print_line(line((title, "bold")))
-        self._out.print_prose(scenario.lesson)
 
     def _print_step(self, played: PlayedStep) -> None:
         self._print_narration(played)
@@ -89,27 +105,30 @@ class PlaybackPrinter:
         bare = repeats and all(e.ok for e in played.expectations)
         if not (bare and self._in_saved_run):
             print()
-            heading = f"Step {played.number} of {self._playback.total}."
+            heading = f"Step {self._playback.place}."
             if bare:
-                heading = f"From step {played.number} of {self._playback.total}:"
+                heading = f"From step {self._playback.place}:"
             self._out.print_prose("" if repeats else played.step.say, heading, "bold")
         self._in_saved_run = bare
 
-    def _print_ending(self) -> None:
+    def _print_state(self) -> None:
         playback, out = self._playback, self._out
         print()
-        out.print_prose("", "At the end:" if playback.done == playback.total else "So far:")
-        for e in self.compared:
-            if not e.step and not e.ok:
-                print_expectation(out, e, self._verbose)
+        out.print_prose("", "At the end:" if playback.over else "So far:")
         for sentence, style in self._summarize():
             out.print_sentence(sentence, style, indent=2)
         self._print_pictures()
-        for warning in playback.warnings():
-            out.print_sentence(add_full_stop(f"Warning: {warning}"), "warn")
         if command := _spell_why_command(playback):
             out.print_sentence(f"To see why: {command}", "dim")
-        out.print_sentence(*count_expectations(self.compared))
+
+    def _print_checks(self, unprinted: list[Expectation]) -> None:
+        self.compared += unprinted
+        for e in unprinted:
+            if not e.ok:
+                print_expectation(self._out, e, self._verbose)
+        for warning in self._playback.warnings():
+            self._out.print_sentence(add_full_stop(f"Warning: {warning}"), "warn")
+        self._out.print_sentence(*count_expectations(self.compared))
 
     def _print_pictures(self) -> None:
         columns = terminal_width()
@@ -152,7 +171,8 @@ def _spell_why_command(playback: Playback) -> str:
         return ""
     installed = scenarios.exists(path.stem) and scenarios.find(path.stem) == path
     words = ["playground why", quote(path.stem if installed else str(path))]
-    words += [f"--until {playback.done}"] * (playback.done < playback.total)
+    if playback.done < playback.total:
+        words.append(f"--until {playback.numbering.until(playback.done)}")
     words += [f"--seed {playback.seed}"] * (playback.seed is not None)
     return " ".join(words)
 

@@ -10,6 +10,7 @@ from typing import Annotated, Any, TypeVar
 import typer
 
 from playground.cli import names
+from playground.cli.until import until_option
 from playground.search.option_table import OPTIONS, Option
 
 C = TypeVar("C", bound=Callable[..., Any])
@@ -48,10 +49,7 @@ Target = Annotated[
         autocompletion=names.complete_any_name,
     ),
 ]
-Until = Annotated[
-    int,
-    typer.Option(min=0, metavar="N", help="Play the scenario up to step N, and search from there."),
-]
+Until = Annotated[Any, until_option("Play the scenario up to step N, and search from there.")]
 Properties = Annotated[
     list[str] | None,
     typer.Option("--property", metavar="P", help="Check only this property. Repeatable."),

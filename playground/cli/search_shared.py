@@ -11,6 +11,7 @@ from pathlib import Path
 from time import monotonic
 from typing import TYPE_CHECKING, TypeVar
 
+from playground.catalog.parts import Until
 from playground.catalog.settings import parse_settings
 from playground.cli.interrupts import report_exception
 from playground.cli.out import is_terminal, print_error, print_json, print_text
@@ -46,7 +47,7 @@ def check_options(time: float, save: Path | None, force: bool) -> None:
 
 
 def starting_point(
-    target: str, sets: list[str], lines: list[str], until: int, auth: str, bounds: Bounds
+    target: str, sets: list[str], lines: list[str], until: Until, auth: str, bounds: Bounds
 ) -> tuple[Session, tuple[Ask, ...], float]:
     """Return the session to search from, the inputs that the search may submit, and the seconds
     of the time limit that setting up a large cluster has used.
@@ -72,8 +73,7 @@ def starting_point(
     if sets:
         raise BadInput(f"{target} is a scenario and has its own setup; leave out --set")
     playback = Playback(scenario.load(scenarios.find(target)))
-    if until > playback.total:
-        raise BadInput(f"{target} has only {playback.total} steps, so there is no step {until}")
+    playback.numbering.check(until, target)
     for _ in playback.play(until):
         pass
     asked = parse_inputs(playback.session, lines) if lines else remaining_inputs(playback)

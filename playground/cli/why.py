@@ -11,7 +11,6 @@ from playground.cli.listing import JSON
 from playground.cli.out import print_json, print_text
 from playground.cli.play import Seed, UntilOption, open_playback
 from playground.text.english import join_words
-from playground.text.errors import BadInput
 
 
 def command(
@@ -40,8 +39,7 @@ def command(
     from playground.why import describe_no_failure, explain
 
     playback = open_playback(scenario, seed)
-    if until is not None and until > playback.total:
-        raise BadInput(f"{scenario} has only {playback.total} steps, so there is no step {until}")
+    playback.numbering.check(until, scenario)
     for _ in playback.play(until):
         pass
     found = explain(playback.session, prop)

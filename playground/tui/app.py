@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from itertools import islice
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, ClassVar
 
@@ -14,6 +13,7 @@ from textual.command import Provider
 from textual.screen import Screen
 
 from playground.catalog import comparisons, courses
+from playground.catalog.parts import Until
 from playground.config import Config
 from playground.text.errors import BadInput
 from playground.text.styled_text import make_visible
@@ -351,9 +351,9 @@ def resume_latest() -> LongTask[ResumedSession]:
     return journal.begin_resume(found.path)
 
 
-def open_comparison(name: str, until: int | None = None) -> SideBySide:
+def open_comparison(name: str, until: Until | None = None) -> SideBySide:
     """Open a comparison after `until` steps (by default its `start`). Raises BadInput."""
     found = lanes.SideBySide(comparisons.find(name))
-    for _ in islice(found.play(), found.comparison.start if until is None else until):
+    for _ in found.play(found.comparison.start if until is None else until):
         pass
     return found

@@ -9,7 +9,9 @@ from typing import TYPE_CHECKING, Any, Literal
 from playground import config as config_file
 from playground import consent
 from playground.catalog import comparisons, courses
+from playground.catalog.parts import Until
 from playground.config import Config
+from playground.text.errors import BadInput
 from playground.text.styled_text import make_visible
 from playground.tui.app import Playground, open_comparison, resume_latest
 from playground.tui.keys.keymap import keymap
@@ -41,7 +43,7 @@ BUG_EXIT_STATUS = 3
 def run(
     scenario_or_protocol: str | None = None,
     resume: bool = False,
-    until: int | None = None,
+    until: Until | None = None,
     follow: Follower | None = None,
     setup: dict[str, Any] | None = None,
     query: str = "",
@@ -63,6 +65,8 @@ def run(
         app = Playground(config=config, lanes=open_comparison(name, until))
     elif name and courses.exists(name):
         file = course_file.load(courses.find(name))
+        if isinstance(until, str):
+            raise BadInput(f"{name} is a course, whose parts are numbers; leave out the letter")
         place = course_file.CoursePlace(file, min(until or 0, len(file.course.part) - 1))
         app = Playground(config=config, first=lambda: course.Contents(place))
     elif follow:

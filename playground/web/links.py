@@ -11,6 +11,7 @@ from difflib import get_close_matches
 from typing import Any
 from urllib.parse import parse_qsl, urlencode
 
+from playground.catalog.parts import Until
 from playground.text.errors import BadInput
 from playground.web.link_repair import read_pairs
 
@@ -33,7 +34,7 @@ class Link:
 
     open     a scenario, protocol, comparison or course; "" for the menu
     part     of a course, counted from 1
-    until    the step of the script; for a protocol, 0 leaves out its workload
+    until    the step of the script, or a part such as 5a; for a protocol, 0 leaves out its workload
     set      NAME=VALUE: sizes and options of a protocol
     model    NAME=JSON: assumptions that differ from the protocol's
     do       commands to run afterwards; in a comparison, "next" is a step of the script
@@ -42,7 +43,7 @@ class Link:
 
     open: str = ""
     part: int | None = None
-    until: int | None = None
+    until: Until | None = None
     set: tuple[str, ...] = ()
     model: tuple[str, ...] = ()
     do: tuple[str, ...] = ()
@@ -81,6 +82,8 @@ def parse(suffix: str) -> Link:
             found.setdefault(key, []).append(value)
         elif key in found:
             raise BadInput(f"{key} is given twice")
+        elif key == "until" and re.fullmatch("[0-9]{1,6}[a-z]", value):
+            found[key] = value
         elif key in _NUMBER_KEYS:
             if not re.fullmatch("[0-9]{1,6}", value):
                 raise BadInput(f"{key} must be a whole number, not {value[:20]!r}")

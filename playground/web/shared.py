@@ -79,7 +79,7 @@ def check(name: str) -> None:
                 check(str(script))
     elif scenarios.exists(name):
         playback = Playback(scenario.load(scenarios.find(name)))
-        while playback.done < playback.scenario.start:
+        for _ in range(playback.numbering.count(playback.scenario.start)):
             playback.skip()
         if playback.scenario.challenge is not None:
             Task(playback.file)

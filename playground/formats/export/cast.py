@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 
+from playground.catalog.parts import Until
 from playground.catalog.scenario import Question
 from playground.session.playback.playback import Playback
 from playground.text.markdown import BULLET, parse_paragraphs
@@ -29,7 +30,7 @@ STEP_SECONDS, WORD_SECONDS = 0.8, 0.3
 """The seconds between two steps, and the seconds to read one word."""
 
 
-def as_cast(playback: Playback, until: int | None = None) -> str:
+def as_cast(playback: Playback, until: Until | None = None) -> str:
     """Play the rest of the script, or up to `until`, and return the recording. Raises BadInput."""
     now, frames = 0.0, []
     for wait, row in _timed_rows(playback, until):
@@ -41,10 +42,12 @@ def as_cast(playback: Playback, until: int | None = None) -> str:
     return "".join(f"{json.dumps(part)}\n" for part in (head, *frames))
 
 
-def _timed_rows(playback: Playback, until: int | None) -> Iterator[tuple[float, Line]]:
+def _timed_rows(playback: Playback, until: Until | None) -> Iterator[tuple[float, Line]]:
     """Yield each row with the pause that follows it, in seconds."""
     session = playback.session
     log = StepLog(session)
+    if until is None:
+        until = playback.numbering.until(playback.numbering.last)
     # Read as they are played: a later step of the script may undo them.
     script = [(played, [log[n] for n in played.taken]) for played in playback.play(until)]
     last = max((played.taken.stop - 1 for played, _ in script), default=0)
@@ -59,6 +62,9 @@ def _timed_rows(playback: Playback, until: int | None) -> Iterator[tuple[float, 
         for paragraph in _question_lines(played.step.ask):
             yield from _paragraph_rows(paragraph)
         yield 0, line("")
+    if playback.over and playback.scenario.challenge is None:
+        for paragraph in parse_paragraphs(playback.conclusion):
+            yield from _paragraph_rows(paragraph)
 
 
 def _paragraph_rows(paragraph: Line) -> Iterator[tuple[float, Line]]:
@@ -72,4 +78,5 @@ def _question_lines(asked: Question | None) -> list[Line]:
     if asked is None:
         return []
     choices = [line(f"{BULLET} {choice}") for choice in asked.choices]
-    return [style_prose(asked.question), *choices, line(f"The answer: {asked.answer}.")]
+    answer = line(f"The answer: {asked.answer}.")
+    return [style_prose(asked.question), *choices, answer, *parse_paragraphs(asked.why)]

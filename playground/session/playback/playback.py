@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 from warnings import warn_explicit
 
 from playground.catalog import catalog
+from playground.catalog.parts import Numbering, Until, check_parts
 from playground.catalog.scenario import Question, Scenario, ScenarioFile, ScenarioStep
 from playground.core import CannotStep
 from playground.core.errors import nondeterminism_message
@@ -37,7 +38,10 @@ MAX_RECHECKED_STEPS = 500
 
 
 class PlayedStep(NamedTuple):
-    """An executed script step, with the session steps that it took and its checked expectations."""
+    """An executed script step, with the session steps that it took and its checked expectations.
+
+    Here and in `Playback`, each part of a step counts as a step; see `Numbering`.
+    """
 
     number: int
     step: ScenarioStep
@@ -73,6 +77,8 @@ class Playback:
         worlds can be compared with those of an earlier one."""
         self.file = file
         self.scenario: Scenario = file.scenario
+        check_parts(self.scenario.step, file.place)
+        self.numbering = Numbering(self.scenario.step)
         self.seed = seed
         self._marks: list[_Mark] = []
         self._outdated: dict[int, list[str]] = {}  # the warnings of each step's expectations
@@ -86,8 +92,8 @@ class Playback:
             self.session = Session(protocol, self.scenario.setup, model)
         except BadInput as error:
             raise error.at(self._setup_place(error)) from None
-        if self.scenario.start > self.total:
-            raise BadInput(f"the script has only {self.total} steps").at(file.place("start"))
+        if self.numbering.exceeds(self.scenario.start):
+            raise BadInput(f"the script has only {self.numbering.steps} steps", file.place("start"))
         self._commands = [self._parse_step(i, step) for i, step in enumerate(self.scenario.step)]
         complete = protocol.include_standby(self.scenario.setup)
         self._check_names(Session(protocol, complete, model) if complete else self.session)
@@ -108,6 +114,22 @@ class Playback:
             if step <= history.step and history.branch.owner(step) is branch:
                 return number
         return 0
+
+    @property
+    def over(self) -> bool:
+        """Whether the lesson's last step has been executed. A tail may remain."""
+        return self.done >= self.numbering.last
+
+    @property
+    def place(self) -> str:
+        """The position in the script, such as "5b of 6"."""
+        return self.numbering.place(self.done)
+
+    @property
+    def conclusion(self) -> str:
+        """The lesson's point. A saved or generated script only repeats its protocol's title."""
+        lesson = self.scenario.lesson.strip()
+        return "" if lesson == self.session.protocol.title else lesson
 
     @property
     def began(self) -> int:
@@ -178,9 +200,8 @@ class Playback:
         undone = self._undone
         commands = [c.GoToCommand(str(undone.step))] if undone else self._commands[number]
         total = sum(map(estimate_steps, commands))
-        return LongTask(
-            f"step {number + 1} of the script", total, self._execute_step(number, commands)
-        )
+        heading = f"step {self.numbering.label(number + 1)} of the script"
+        return LongTask(heading, total, self._execute_step(number, commands))
 
     def _execute_step(self, number: int, commands: Sequence[c.Command]) -> Slices[ExecutedCommands]:
         """Execute a script step's commands. If one fails, the earlier ones stay executed."""
@@ -284,9 +305,10 @@ class Playback:
         history = self.session.history
         return _Mark(history.branch.owner(history.step), history.step, first)
 
-    def play(self, until: int | None = None) -> Iterator[PlayedStep]:
-        """Execute and yield the remaining script steps, up to step `until`."""
-        while self.done < min(self.total, self.total if until is None else until):
+    def play(self, until: Until | None = None) -> Iterator[PlayedStep]:
+        """Execute and yield the remaining script steps, up to the step or part `until`."""
+        end = self.numbering.count(until)
+        while self.done < end:
             yield self.next()
 
     def end(self) -> list[Expectation]:
@@ -312,15 +334,15 @@ class Playback:
         return [self.scenario.end, *(step.expect for step in self.scenario.step)]
 
     def _compare_table(
-        self, step: int, table: dict[str, Any], *keys: str | int
+        self, done: int, table: dict[str, Any], *keys: str | int
     ) -> list[Expectation]:
         found = []
         for what, expected in flatten(self.session, table):
             try:
-                found += compare(self.session, step, what, expected)
+                found += compare(self.session, self.numbering.number(done), what, expected)
             except BadInput as error:
                 raise error.at(self._locate_expectation(what, *keys)) from None
-        self._outdated[step] = [e.warning for e in found if e.warning]
+        self._outdated[done] = [e.warning for e in found if e.warning]
         return found
 
     def _locate_expectation(self, what: str, *keys: str | int) -> Place:

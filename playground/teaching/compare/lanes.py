@@ -10,6 +10,7 @@ from typing import Any
 
 from playground.catalog import catalog
 from playground.catalog.comparison import Lane, load
+from playground.catalog.parts import Numbering, Until, check_parts
 from playground.protocol.services import Executed
 from playground.session.long_run import LongTask
 from playground.session.playback import expectations
@@ -108,6 +109,8 @@ class SideBySide:
         self.path = path
         self.file = load(path, lanes or [])
         self.comparison = self.file.comparison
+        check_parts(self.comparison.step, self.file.place)
+        self.numbering = Numbering(self.comparison.step)
         self._numbers = {lane.name: i for i, lane in enumerate(self.comparison.lane)}
         self.lanes = [*map(self._find_lane, lanes)] if lanes else self.comparison.lane
         names = [lane.name for lane in self.lanes]
@@ -126,13 +129,23 @@ class SideBySide:
 
     @property
     def total(self) -> int:
-        """The number of steps in the script."""
+        """The number of steps in the script, counting each part; see `Numbering`."""
         return len(self.comparison.step)
 
     @property
     def done(self) -> int:
         """The number of completed steps of the script."""
         return sum(turn.complete for turn in self.turns)
+
+    @property
+    def over(self) -> bool:
+        """Whether the lesson's last step has been completed. A tail may remain."""
+        return self.done >= self.numbering.last
+
+    @property
+    def place(self) -> str:
+        """The position in the script, such as "5b of 6"."""
+        return self.numbering.place(self.done)
 
     def list_commands(self) -> Iterator[str]:
         """Yield the script's commands and the expansions of its `$words`."""
@@ -142,9 +155,10 @@ class SideBySide:
             for meant in lane.words.values():
                 yield from [meant] if isinstance(meant, str) else meant
 
-    def play(self) -> Iterator[ComparisonRow]:
-        """Play the rest of the script, yielding a row for each step."""
-        while self.done < self.total:
+    def play(self, until: Until | None = None) -> Iterator[ComparisonRow]:
+        """Play the script up to the step or part `until`, yielding a row for each part."""
+        end = self.numbering.count(until)
+        while self.done < end:
             yield self.next()
 
     def next(self) -> ComparisonRow:
@@ -167,7 +181,9 @@ class SideBySide:
             lane.name: [m for each in written for m in self._expand_line(lane, each)]
             for lane in self.lanes
         }
-        heading = f"step {self.done + 1} of the script" if line is None else line
+        heading = line
+        if heading is None:
+            heading = f"step {self.numbering.label(self.done + 1)} of the script"
         return take_turn(heading, self.sessions, meant, scripted=line is None)
 
     def finish(self, turning: LongTask[Turn]) -> ComparisonRow:
@@ -192,12 +208,12 @@ class SideBySide:
         """Build a turn's row, checking the expectations if it completed a step of the script."""
         if not turn.complete:
             return ComparisonRow(number, turn.heading, views, [])
-        step = self.comparison.step[number]
+        step, whole = self.comparison.step[number], self.numbering.number(number + 1)
         compared = [
             (name, e)
             for name, session in self.sessions.items()
             for what, expected in flatten(session, step.expect.get(name, {}))
-            for e in expectations.compare(session, number + 1, what, expected)
+            for e in expectations.compare(session, whole, what, expected)
         ]
         return ComparisonRow(number + 1, step.say, views, compared)
 

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from playground.catalog import course
 from playground.catalog.comparison import Comparison
 from playground.catalog.course import CoursePlace
+from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Scenario
 from playground.teaching.lecture.place import LecturePlace
 from playground.text.markdown import parse_paragraphs
@@ -40,11 +41,13 @@ def notes_at(here: LecturePlace) -> LectureNotes:
         return LectureNotes(place.title, _describe_plan(place), now, _next_part(place), place.began)
     script = course.load_script(Path(here.script))
     now = _join_blocks(*_current_notes(script, here.step, place.part.notes if place else ""))
+    numbering = Numbering(script.step)
     if here.detour or here.diverged:
-        warning = f"This run has diverged from the script. These notes are for step {here.step}."
+        label = numbering.label(here.step)
+        warning = f"This run has diverged from the script. These notes are for step {label}."
         now = _join_blocks([line((warning, "warn"))], now)
     following = _join_blocks(*_upcoming_notes(script, here, place))
-    step = f"step {here.step} of {len(script.step)}"
+    step = f"step {numbering.place(here.step)}"
     if place is None:
         return LectureNotes(script.title, step, now, following)
     return LectureNotes(
@@ -54,8 +57,9 @@ def notes_at(here: LecturePlace) -> LectureNotes:
 
 def _current_notes(script: Script, done: int, of_part: str) -> Iterator[list[Line]]:
     """Yield the private notes first, then the narration, as the lecturer may not see the screen."""
+    numbering = Numbering(script.step)
     if not done:
-        asking = [str(n + 1) for n in range(len(script.step)) if script.step[n].ask]
+        asking = [numbering.label(n + 1) for n in range(len(script.step)) if script.step[n].ask]
         yield _add_label("key idea", script.lesson or script.title)
         yield _add_label("steps with a vote", ", ".join(asking))
         yield _add_label("in this part", of_part)
@@ -66,7 +70,7 @@ def _current_notes(script: Script, done: int, of_part: str) -> Iterator[list[Lin
         answer = line(("the answer: ", "dim"), (make_visible(step.ask.answer), "good"))
         yield [*_add_label("the question", step.ask.question), answer]
     yield _add_label("in this part", of_part)
-    if done == len(script.step):
+    if done >= numbering.last:
         yield _add_label("key idea", script.lesson)
     if step.say:
         yield _add_label("on the screen", step.say)
@@ -79,7 +83,7 @@ def _upcoming_notes(
 ) -> Iterator[list[Line]]:
     if here.step and script.step[here.step - 1].ask and not here.told:
         yield [line(("Take the vote now: the answer is shown next.", "now"))]
-    if here.step == len(script.step):
+    if here.step >= Numbering(script.step).last:
         yield _next_part(place)
         return
     step = script.step[here.step]

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from playground.catalog import comparisons, scenario
 from playground.catalog.course import CourseFile
+from playground.catalog.parts import Until
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.slides.frames import Frame, record_comparison, record_scenario
@@ -34,26 +35,26 @@ class Deck:
         self.unmet: list[str] = []
 
     def add_scenario(
-        self, playback: Playback, until: int | None = None, title: str = "", caption: str = ""
+        self, playback: Playback, until: Until | None = None, title: str = "", caption: str = ""
     ) -> None:
         """Add a scenario's slides up to step `until`. Raises BadInput."""
         script = playback.scenario
         frames = [*record_scenario(playback, until)]
-        lesson = "" if script.challenge else script.lesson  # it may describe the solution
+        concludes = playback.over and not script.challenge  # it may describe the solution
         kind = "Challenge" if script.challenge else playback.session.protocol.title
-        asks = any(step.ask for step in script.step)
-        ended = playback.done == playback.total
-        self._add_script(title or script.title, caption or kind, lesson, frames, asks, ended)
+        lesson = playback.conclusion if concludes else ""
+        self._add_script(title or script.title, caption or kind, frames, lesson)
 
     def add_comparison(
-        self, lanes: SideBySide, until: int | None = None, title: str = "", caption: str = ""
+        self, lanes: SideBySide, until: Until | None = None, title: str = "", caption: str = ""
     ) -> None:
         """Add a comparison's slides up to step `until`. Raises BadInput."""
         script = lanes.comparison
         frames = [*record_comparison(lanes, until)]
         caption = caption or " · ".join(lanes.sessions)
-        asks, ended = any(step.ask for step in script.step), lanes.done == lanes.total
-        self._add_script(title or script.title, caption, script.lesson, frames, asks, ended)
+        self._add_script(
+            title or script.title, caption, frames, script.lesson if lanes.over else ""
+        )
 
     def add_course(self, file: CourseFile) -> None:
         """Add a course's title slide and all its parts. Raises BadInput.
@@ -81,17 +82,12 @@ class Deck:
         else:
             self.add_scenario(Playback(scenario.load(script)), None, title, place)
 
-    def _add_script(
-        self, title: str, caption: str, lesson: str, frames: list[Frame], asks: bool, ended: bool
-    ) -> None:
-        """Add a title slide and the steps.
-
-        If the script `asks` questions, its lesson would answer them, and so comes last.
-        """
-        self.slides += _draw_title(title, caption, "" if asks else lesson)
+    def _add_script(self, title: str, caption: str, frames: list[Frame], lesson: str) -> None:
+        """Add a title slide, the steps and the conclusion, if there is one."""
+        self.slides += _draw_title(title, caption, "")
         self.slides += lay_out(title, frames)
-        if asks and ended and lesson.strip():
-            self.slides += _draw_page(title, "summary", parse_paragraphs(lesson))
+        if lesson.strip():
+            self.slides += _draw_page(title, "conclusion", parse_paragraphs(lesson))
         self.unmet += [
             f"{title}, step {frame.place}: {text}" for frame in frames for text in frame.unmet
         ]

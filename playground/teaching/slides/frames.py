@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import islice
 from typing import NamedTuple
 
 from playground.catalog.comparison import ComparisonStep
+from playground.catalog.parts import Numbering, Until
 from playground.catalog.scenario import Question, ScenarioStep
 from playground.session.events import StepRecord
 from playground.session.playback.expectations import Expectation
@@ -134,15 +134,17 @@ def _may_answer(event: StepRecord, question: Question, last: bool) -> bool:
     return bool(event.broken or shared or (outputs and last))
 
 
-def record_scenario(playback: Playback, until: int | None) -> Iterator[Frame]:
+def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
     """Play a scenario up to step `until`. A challenge stops at its task. Raises BadInput."""
     steps = playback.scenario.step
     hues = Hues(command for step in steps for command in step.do)
     recorder = _Recorder(playback.session, hues)
-    shown, rules = _choose_steps(steps[:until]), _describe_challenge(playback)
+    shown = _choose_steps(steps, playback.numbering, until)
+    rules = _describe_challenge(playback)
     unmet: list[str] = []
     if not shown:
         yield Frame("", rules, None, [recorder.take()], [], [])
+    last = max(shown, default=0)
     for number, step, _, expectations in playback.play(until):
         unmet += _describe_unmet(expectations)
         if number == len(steps):
@@ -150,12 +152,11 @@ def record_scenario(playback: Playback, until: int | None) -> Iterator[Frame]:
         if number in shown:
             run = recorder.take(step.ask)
             narration = _narrate(step, hues) or _describe_commands(step, run)
-            place = f"{number} of {len(steps)}"
-            yield Frame(place, [*narration, *rules], step.ask, [run], [], unmet)
-            unmet = []
+            yield Frame(playback.place, [*narration, *rules], step.ask, [run], [], unmet)
+            unmet = unmet if number == last else []  # the last frame also reports on the tail
 
 
-def record_comparison(lanes: SideBySide, until: int | None) -> Iterator[Frame]:
+def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]:
     """Play a comparison up to step `until`. Raises BadInput."""
     steps, hues = lanes.comparison.step, Hues(lanes.list_commands())
     recorders = [
@@ -167,11 +168,12 @@ def record_comparison(lanes: SideBySide, until: int | None) -> Iterator[Frame]:
         table = draw_lane_table(lanes, -1, GRID_FONTS[-1].columns)
         return [recorder.take(question) for recorder in recorders], table
 
-    shown = _choose_steps(steps[:until])
+    shown = _choose_steps(steps, lanes.numbering, until)
+    last = max(shown, default=0)
     unmet: list[str] = []
     if not shown:
         yield Frame("", [], None, *take(), [])
-    for row in islice(lanes.play(), until):
+    for row in lanes.play(until):
         step = steps[row.number - 1]
         checked = [*row.expectations, *(lanes.end() if row.number == len(steps) else ())]
         unmet += [f"{name}: {text}" for name, e in checked for text in _describe_unmet([e])]
@@ -182,17 +184,18 @@ def record_comparison(lanes: SideBySide, until: int | None) -> Iterator[Frame]:
                 for name, summary in row.views.items()
                 for why in summary.refused
             ]
-            yield Frame(
-                f"{row.number} of {len(steps)}", narration, step.ask, *take(step.ask), unmet
-            )
-            unmet = []
+            yield Frame(lanes.place, narration, step.ask, *take(step.ask), unmet)
+            unmet = unmet if row.number == last else []
 
 
-def _choose_steps(steps: Sequence[ScenarioStep | ComparisonStep]) -> set[int]:
+def _choose_steps(
+    steps: Sequence[ScenarioStep | ComparisonStep], numbering: Numbering, until: Until | None
+) -> set[int]:
     """Return the numbers of the steps that get a slide: those with narration, and the last.
 
     In a script without narration, such as a saved run, every step gets one.
     """
+    steps = steps[: numbering.last if until is None else numbering.count(until)]
     if narrated := {n for n, step in enumerate(steps, 1) if step.say.strip() or step.ask}:
         return narrated | {len(steps)}
     if len(steps) > MAX_UNNARRATED_STEPS:

@@ -42,7 +42,7 @@ class ScriptGestures(Part):
         if self.play.narrator.reveal():
             self.play.sync(self.play.since)
             return
-        if self.play.opened.playback.done == self.play.opened.playback.total:
+        if not self.play.opened.scripted:
             if self.play.opened.place is not None and not self.play.narrator.passed:
                 self.screen.app.call_later(self.screen.app.run_action, "following")
                 return
@@ -98,9 +98,7 @@ class ScriptGestures(Part):
             self._report_failed_step(first, wrong or stopped)
             return
         failed = self.play.narrator.record(played)
-        failed += (
-            [] if self.play.opened.scripted else [e for e in self.play.opened.end() if not e.ok]
-        )
+        failed += [e for e in self.play.opened.end() if not e.ok]
         first = self.play.opened.step_start(first)
         if self.play.opened.session.state.step > first:
             self.gestures.commands.join_steps(first)

@@ -81,7 +81,7 @@ class WatchedLecture(AudienceMixin, LectureView):
             session, playback, since = self._tail.session, self._tail.playback, here.since
         else:
             playback = Playback(scenario.load(Path(here.script)))
-            for _ in playback.play(here.step):
+            for _ in playback.play(playback.numbering.until(min(here.step, playback.total))):
                 pass
             session, since = playback.session, playback.began
         opened = OpenSession(session, playback, Journal(Path()))

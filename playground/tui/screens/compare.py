@@ -130,7 +130,7 @@ class Compare(QuizScreen, CommandScreen):
             line(
                 (f" {make_visible(lanes.comparison.title)}", "strong"), (" · side by side", "dim")
             ),
-            line(f"step {lanes.done} of {lanes.total} "),
+            line(f"step {lanes.place} "),
         )
         columns, rows = self.app.size
         rows -= BAR_ROWS
@@ -160,8 +160,7 @@ class Compare(QuizScreen, CommandScreen):
     def _reserve_story_rows(self) -> int:
         """Return the rows of the longest narration, so that the lanes stay in place."""
         script = self.side_by_side.comparison
-        texts = (script.lesson, *(step.say for step in script.step))
-        longest = max(self._count_rows(parse_paragraphs(text)) for text in texts)
+        longest = max((self._count_rows(parse_paragraphs(s.say)) for s in script.step), default=0)
         return min(max(longest, 2), self.app.size.height // 4)
 
     def _make_page(self) -> Page:
@@ -178,8 +177,9 @@ class Compare(QuizScreen, CommandScreen):
         prompt = [*filter(None, question_lines(narrator, self.app.size.width - FRAME_COLUMNS))]
         if narrator.open:
             prompt[0] += line((f"  {answer_hint(narrator, key)}", "dim"))
-        elif lanes.done == lanes.total:
-            prompt.append(line(*END_LINE, (f"  {next_part_hint(self.following)}", "dim")))
+        elif lanes.over:
+            *end, last = narrator.conclusion or [END_LINE]
+            prompt += [*end, line(*last, (f"  {next_part_hint(self.following)}", "dim"))]
         return Page(recap(lanes.comparison, lanes.done), text, prompt)
 
     def _list_everything(self) -> list[Line]:
@@ -260,8 +260,10 @@ class Compare(QuizScreen, CommandScreen):
         side_by_side = self.side_by_side
         if self.narrator.reveal():
             self.sync()
-        elif self.place is None or side_by_side.done < side_by_side.total:
+        elif not side_by_side.over:
             self._act()
+        elif self.place is None:
+            self.warn("the script has ended")
         else:
             self.app.call_later(self.app.run_action, "following")
 

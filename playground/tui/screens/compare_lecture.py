@@ -59,8 +59,7 @@ class ComparisonView(Presenter):
     def redraw(self) -> None:
         lanes = self.side_by_side
         noted = lanes.comparison.step[lanes.done - 1].notes if lanes.done else ""
-        place = f"{lanes.done} of {lanes.total}"
-        rest = self.show_heading(lanes.comparison.title, place, noted)
+        rest = self.show_heading(lanes.comparison.title, lanes.place, noted)
         columns, rows = self.app.size
         limit = rows - 1 - NARRATION_ROWS
         # Large letters get only rows that the lanes do not need.
@@ -76,7 +75,7 @@ class ComparisonView(Presenter):
             narration.show_status(self.narrator.current_text(), self.app.size.width)
             return narration.count()
         text = self.add_question(self.narrator.current_text())
-        if not self.side_by_side.done and any(step.ask for step in script.step):
+        if not self.side_by_side.done:
             text = self.title_page(script.title)
         return narration.set_content(text, self.app.size, most, self._large and not self.typing)
 
@@ -162,4 +161,4 @@ class CompareLecture(ComparisonView):
 
     @property
     def ahead(self) -> bool:
-        return self.narrator.open or self.side_by_side.done < self.side_by_side.total
+        return self.narrator.open or not self.side_by_side.over

@@ -152,7 +152,7 @@ class LectureView(Presenter):
         playback = self.opened.playback
         if playback is None or self.narrator.walked is not None:
             return NarrationText([each for each in self.narrator.lines() if each])
-        if not playback.done and any(step.ask for step in playback.scenario.step):
+        if playback.total and not playback.done:
             return self.title_page(playback.scenario.title)
         lines = self.narrator.current_text()
         return self.add_question(

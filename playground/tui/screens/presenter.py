@@ -92,14 +92,12 @@ class Presenter(PacedScreen, CommandScreen):
         return rows - 1 - taken - COMMAND_ROWS * self.typing
 
     def title_page(self, title: str) -> NarrationText:
-        """Return an opening page with only the title.
-
-        It is used for a script with questions, whose summary would reveal the answers.
-        """
+        """Return the page before a script's first step."""
         return NarrationText([line(make_visible(title))])
 
     def add_question(self, lines: list[Line]) -> NarrationText:
-        """Combine the narration with the current question and its votes."""
+        """Combine the narration with the current question and its votes, and the conclusion."""
+        lines = [*lines, *self.narrator.conclusion]
         question = self.narrator.question
         if question is None:
             return NarrationText(lines)

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from playground.catalog.scenario import Question
 from playground.teaching.compare.lanes import SideBySide
+from playground.text.english import join_words
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.session.divergence import CONTRADICTION_LINE, divergence_line
+from playground.tui.session.narrator import conclusion_lines
 from playground.tui.session.questions import Questions
 from playground.views.hues import Hues
 
@@ -39,11 +41,18 @@ class ComparisonNarrator(Questions):
         return line(("in all lanes: ", "dim"), (make_visible(done), "code"))
 
     def current_text(self) -> list[Line]:
-        """Return the current step's narration or, before the first step, the lesson's summary."""
+        """Return the current step's narration or, before the first step, the lanes' names."""
         if reason := self.withheld:
             return [self._describe_last_turn(), reason]
         comparison, done = self._lanes.comparison, self._lanes.done
-        return parse_paragraphs(comparison.step[done - 1].say if done else comparison.lesson)
+        if not done:
+            return [line(make_visible(f"One script runs on {join_words(self._lanes.sessions)}."))]
+        return parse_paragraphs(comparison.step[done - 1].say)
+
+    @property
+    def conclusion(self) -> list[Line]:
+        told = self._lanes.over and not self.open and not self.withheld
+        return conclusion_lines(self._lanes.comparison.lesson) if told else []
 
     def _question(self) -> tuple[Question | None, int]:
         done = self._lanes.done

@@ -45,7 +45,8 @@ class Divergence:
         if playback.left is not None:
             return () if self._matches(playback.left) and not self.failed else divergence_line()
         if playback.passed:
-            partly = f"Step {playback.done + 1} of the script is partly undone. "
+            label = playback.numbering.label(playback.done + 1)
+            partly = f"Step {label} of the script is partly undone. "
             return line(partly, (key_of("next"), "key"), " completes it.")
         return CONTRADICTION_LINE if self.failed else ()
 

@@ -8,6 +8,7 @@ from functools import cached_property
 from itertools import chain
 from typing import TYPE_CHECKING, NamedTuple
 
+from playground.catalog.parts import Numbering
 from playground.catalog.protocol_index import ALIASES_LABEL
 from playground.catalog.scenario import Question, Scenario
 from playground.session.playback.expectations import Expectation
@@ -70,9 +71,9 @@ class ScriptNarrator(Questions):
         super().__init__()
         self._opened = opened
         self._divergence = Divergence(opened.playback) if opened.playback else None
-        self._preloaded = bool(
-            opened.playback and opened.playback.done >= opened.playback.scenario.start
-        )
+        script = opened.playback
+        self._start = script.numbering.count(script.scenario.start) if script else 0
+        self._preloaded = bool(script and script.done >= self._start)
         self._graded: tuple[State, Grade] | None = None
         self.trail: Trail | None = None  # the trace that a search found
 
@@ -86,9 +87,7 @@ class ScriptNarrator(Questions):
         script = self._opened.playback
         assert script is not None
         pages = [[], *(step.say.split("\n\n") for step in script.scenario.step)]
-        pages[script.scenario.start] += map(
-            plain_text, recap(script.scenario, script.scenario.start)
-        )
+        pages[self._start] += map(plain_text, recap(script.scenario, self._start))
         # Wrapping every step would delay the start; it wastes about three columns of a line.
         return max(sum(len(text.strip()) // (columns - 3) + 1 for text in page) for page in pages)
 
@@ -113,7 +112,7 @@ class ScriptNarrator(Questions):
         playback = self._opened.playback
         if self.trail is not None and (done := self.walked) is not None:
             return f"{done} of {len(self.trail.answer.sentences)}"
-        return f"{playback.done} of {playback.total}" if playback and playback.total else ""
+        return playback.place if playback and playback.total else ""
 
     @property
     def heading(self) -> str:
@@ -146,14 +145,22 @@ class ScriptNarrator(Questions):
         return self._opened.playback.proof(self._question()[1])
 
     def current_text(self) -> list[Line]:
-        """Return the current step's narration or, before the first step, the lesson's summary."""
+        """Return the current step's narration or, before the first step, the protocol's title."""
         playback = self._opened.playback
         assert playback is not None
         if reason := self.withheld:
             return [reason]
         if not playback.done:
-            return parse_paragraphs(playback.scenario.lesson)
+            return [line(make_visible(playback.session.protocol.title))]
         return parse_paragraphs(playback.scenario.step[playback.done - 1].say)
+
+    @property
+    def conclusion(self) -> list[Line]:
+        """The lesson's point, once its last step is told. A challenge has it in its result."""
+        playback = self._opened.playback
+        if playback is None or not playback.over or self.open or self.withheld or self._task:
+            return []
+        return conclusion_lines(playback.conclusion)
 
     def _question(self) -> tuple[Question | None, int]:
         playback = self._opened.playback
@@ -176,7 +183,7 @@ class ScriptNarrator(Questions):
             return [*lines, *format_sources(playback.scenario.seeds)]
         did = playback.scenario.step[done - 1].do
         lines += [line((make_visible(" · ".join(did)), "dim"))] if did else []
-        if done == playback.scenario.start and not playback.left:
+        if done == self._start and not playback.left:
             lines += [
                 line((f"{key_of('undo_all')} ", "key"), ("goes back to the earlier steps", "dim")),
             ]
@@ -243,6 +250,7 @@ class ScriptNarrator(Questions):
                 par if grade.moves > grade.par else "You made par.",
             ),
             self._rule_lines()[0],
+            *conclusion_lines(self._opened.playback.conclusion if self._opened.playback else ""),
             line(
                 *((f"{key_of('save')} ", "key"), "saves your solution, "),
                 *((f"{key_of('return')} ", "key"), "starts over, "),
@@ -292,12 +300,14 @@ class ScriptNarrator(Questions):
             return Page([], [], [reason, *map(failure_line, failed)])
         if not playback.done:
             start = line((f"{key_of('next')} ", "key"), "starts the script.")
-            return Page([], [*self.current_text(), *[start] * bool(playback.total)], [])
-        over = playback.done == playback.total and not self.open
+            after = [start] if playback.total else [*self.conclusion, *self._rule_lines()]
+            return Page([], [*self.current_text(), *after], [])
+        over = playback.over and not self.open and not self._task
+        end = (self.conclusion or [END_LINE]) if over else []
         return Page(
             recap(playback.scenario, playback.done) if self._preloaded else [],
             self.current_text(),
-            [*question_lines(self), *self._rule_lines(), *[END_LINE] * (over and not self._task)],
+            [*question_lines(self), *self._rule_lines(), *end],
         )
 
     @property
@@ -306,7 +316,7 @@ class ScriptNarrator(Questions):
         if self.open:
             return answer_hint(self, key_of("next"))
         playback = self._opened.playback
-        over = playback is not None and 0 < playback.total == playback.done
+        over = playback is not None and playback.total > 0 and playback.over
         return next_part_hint(self._opened.following) if over and self.walked is None else ""
 
     @cached_property
@@ -327,7 +337,9 @@ class ScriptNarrator(Questions):
 
 def recap(script: Scenario | Comparison, done: int) -> list[Line]:
     """Summarize the steps that were skipped, if the script opens at step `done`."""
-    if done != script.start or not (done > 1 or script.recap):
+    if not script.start or done != Numbering(script.step).count(script.start):
+        return []
+    if not (done > 1 or script.recap):
         return []
     commands = " · ".join(each for step in script.step[: done - 1] for each in step.do)
     summary = parse_paragraphs(script.recap) if script.recap else []
@@ -335,6 +347,11 @@ def recap(script: Scenario | Comparison, done: int) -> list[Line]:
         line(elide(make_visible(commands), RECAP_LENGTH) or "only narration.")
     ]
     return [line(("So far: ", "now"), *first), *rest]
+
+
+def conclusion_lines(lesson: str) -> list[Line]:
+    paragraphs = parse_paragraphs(lesson)
+    return [line(("Conclusion: ", "kind"), *paragraphs[0]), *paragraphs[1:]] if paragraphs else []
 
 
 def question_lines(narrator: Questions, columns: int = MAX_SHORT_LENGTH) -> list[Line]:

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from playground.catalog import catalog, scenario, scenarios
+from playground.catalog.parts import Until
 from playground.catalog.settings import create_nodes, format_settings
 from playground.session.journal.journal import Journal, ResumedSession
 from playground.session.long_run import LongTask
@@ -65,7 +66,7 @@ class OpenSession:
 
     @classmethod
     def open(
-        cls, name: str, until: int | None = None, setup: dict[str, Any] | None = None
+        cls, name: str, until: Until | None = None, setup: dict[str, Any] | None = None
     ) -> OpenSession:
         """Open a scenario after `until` steps of its script (by default its `start`), or a protocol
         in this `setup` with its workload submitted. Raises BadInput.
@@ -134,9 +135,10 @@ class OpenSession:
         opened._go_to(playback.scenario.start)
         return opened
 
-    def _go_to(self, number: int) -> None:
-        """Execute the script up to step `number`. These steps can be undone."""
-        while self.scripted and self.playback is not None and self.playback.done < number:
+    def _go_to(self, until: Until) -> None:
+        """Execute the script up to a step or part. These steps can be undone."""
+        assert self.playback is not None, "only a script has steps"
+        for _ in range(self.playback.numbering.count(until)):
             self.playback.skip()
             self.journal.record_script(self.playback.done, self.playback.first)
         self._preloaded = len(self.session.transcript)
@@ -186,8 +188,8 @@ class OpenSession:
 
     @property
     def scripted(self) -> bool:
-        """Whether the script has any steps left."""
-        return self.playback is not None and self.playback.done < self.playback.total
+        """Whether the lesson has any steps left."""
+        return self.playback is not None and not self.playback.over
 
     @property
     def script_is_next(self) -> bool:
@@ -235,7 +237,7 @@ class OpenSession:
 
     def end(self) -> list[Expectation]:
         """Check the scenario's final expectations, if the script has ended."""
-        if self.playback is None or self.scripted:
+        if self.playback is None or self.playback.done < self.playback.total:
             return []
         return self.playback.end()
 

@@ -30,6 +30,11 @@ class Questions(ABC):
     def withheld(self) -> Line:
         """The reason why the narration and the question no longer apply to the run, or ""."""
 
+    @property
+    @abstractmethod
+    def conclusion(self) -> list[Line]:
+        """The lesson's point once its last step is told, and until then []."""
+
     def pick(self, choice: int) -> bool:
         """Answer the open question with a choice, counted from 1. Return False if there is none."""
         question, number = self._question()

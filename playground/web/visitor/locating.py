@@ -22,7 +22,7 @@ from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import OpenSession
 from playground.web.links import MAX_COMMANDS, Link
 from playground.web.visitor.host import VisitorHost
-from playground.web.visitor.opening import NEXT_COMMAND
+from playground.web.visitor.opening import NEXT_COMMAND, NEXT_PART_COMMAND
 
 if TYPE_CHECKING:
     from playground.tui.screens import compare, course, menu
@@ -42,10 +42,10 @@ def link_to_screens(stack: Sequence[Screen[Any]]) -> Link:
             return Link(_link_name(screen.place.file.path), number)
         if isinstance(screen, compare.Compare):
             lanes, left = screen.side_by_side, screen.narrator.left
-            until = lanes.done if left is None else left
-            turns = tuple(
-                NEXT_COMMAND if turn.complete else turn.heading for turn in lanes.turns[until:]
-            )
+            done = lanes.done if left is None else left
+            onward = NEXT_COMMAND if lanes.numbering.steps == lanes.total else NEXT_PART_COMMAND
+            turns = tuple(onward if turn.complete else turn.heading for turn in lanes.turns[done:])
+            until = lanes.numbering.until(done)
             return replace(_link_to_script(lanes.path, screen.place), until=until, do=turns)
     return Link()
 
@@ -62,17 +62,19 @@ def link_to_run(opened: OpenSession, host: VisitorHost) -> Link:
     from playground.session.playback.save import script_lines
 
     session, playback = opened.session, opened.playback
-    link, until, first = link_to_start(opened), 0, 0
+    link, first = replace(link_to_start(opened), until=0), 0
     if playback is None or link.open in host.own_files():  # nobody else has that file
-        link = _link_to_protocol(session)
+        link = replace(_link_to_protocol(session), until=0)
     else:
+        done = 0
         for taken, _ in playback.executed:  # as far as the run is the script's
             if taken.start != first + 1:
                 break
-            until, first = until + 1, taken.stop - 1
+            done, first = done + 1, taken.stop - 1
+        link = replace(link, until=playback.numbering.until(done))
     if session.state.step - first > MAX_COMMANDS:
         raise BadInput(f"a link holds at most {MAX_COMMANDS:,} steps; save the run instead")
-    return replace(link, until=until, do=tuple(script_lines(session)[first:]))
+    return replace(link, do=tuple(script_lines(session)[first:]))
 
 
 def _link_to_script(path: Path, part: CoursePlace | None) -> Link:

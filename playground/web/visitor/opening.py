@@ -17,6 +17,7 @@ from textual.screen import Screen
 
 from playground.catalog import catalog, comparisons, course, courses, entries, resolver, scenarios
 from playground.catalog.course import CoursePlace
+from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Assumptions
 from playground.catalog.settings import create_nodes, parse_settings
 from playground.session.journal.journal import Journal, begin_resume
@@ -36,7 +37,7 @@ MAX_STEPS = 5000
 MAX_SECONDS = 10.0
 """The bounds of a link's replay."""
 
-NEXT_COMMAND = "next"
+NEXT_COMMAND, NEXT_PART_COMMAND = "next", "next part"
 """In a link to a comparison, a step of its script."""
 
 
@@ -94,7 +95,8 @@ def _open_exact(name: str, link: Link) -> FirstScreen:
     problem = _replay(link.do, partial(_run_command, session), lambda: session.state.step)
     return FirstScreen(
         opened,
-        problem=problem or _warn_if_short(link, opened.playback.total if opened.playback else 0),
+        problem=problem
+        or _warn_if_short(link, opened.playback.numbering if opened.playback else Numbering(())),
     )
 
 
@@ -185,20 +187,23 @@ def _open_comparison(name: str, part: CoursePlace | None, link: Link) -> FirstSc
     lanes = open_comparison(name, link.until)
 
     def turn(line: str, deadline: float) -> None:
-        task = lanes.begin(None if line == NEXT_COMMAND else line)
+        task = lanes.begin(None if line in (NEXT_COMMAND, NEXT_PART_COMMAND) else line)
         try:
             _finish(task, deadline)
         finally:
             lanes.finish(task)
+        if line == NEXT_COMMAND and isinstance(lanes.numbering.until(lanes.done), str):
+            turn(line, deadline)  # the step has another part
 
     problem = _replay(link.do, turn, lambda: max(s.state.step for s in lanes.sessions.values()))
     return FirstScreen(
-        screen=partial(Compare, lanes, part), problem=problem or _warn_if_short(link, lanes.total)
+        screen=partial(Compare, lanes, part),
+        problem=problem or _warn_if_short(link, lanes.numbering),
     )
 
 
-def _warn_if_short(link: Link, total: int) -> str:
-    return f"The script has only {total} steps." if (link.until or 0) > total else ""
+def _warn_if_short(link: Link, numbering: Numbering) -> str:
+    return f"The script has only {numbering.steps} steps." if numbering.exceeds(link.until) else ""
 
 
 def _open_scenario(name: str, link: Link) -> OpenSession:

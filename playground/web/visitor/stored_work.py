@@ -12,7 +12,7 @@ from contextlib import suppress
 from pathlib import Path, PurePosixPath
 from typing import Any
 
-from playground.catalog import scenario
+from playground.catalog import scenario, scenarios
 from playground.catalog.scenario import Scenario
 from playground.session.journal.journal import rewrite
 from playground.session.journal.last_session import SCRIPT_PREFIX, folder, is_alive, read
@@ -97,6 +97,8 @@ def adopt_correction(journal: Path, own: Sequence[str]) -> tuple[Path | None, st
         return journal, ""
     changed = f"This {'challenge' if now.scenario.challenge else 'scenario'} has been changed"
     if _describe_run(now.scenario) != _describe_run(old):
+        if path in scenarios.installed_files().values() and not old.challenge:
+            return journal, ""  # an included lesson keeps its run, and only tells it in other parts
         return None, f"{changed}, so it starts again. The menu has your run of the old version."
     header |= {"source": now.source, "title": now.scenario.title}
     lines = [_limit_script(line, len(now.scenario.step)) for line in lines]
