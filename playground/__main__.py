@@ -1,11 +1,13 @@
 """`python -m playground` is the command `playground`."""
 
+import os.path
 import sys
-from pathlib import Path
 
-# Python looks for modules in the folder where it is called, and there may be one called `textual`.
-sys.path[0] = str(Path(__file__).parents[1])
+# Python looks for modules in the folder where it is called, and there may be one called `textual`,
+# or `pathlib`.
+if not sys.flags.safe_path:
+    sys.path[0] = os.path.dirname(os.path.dirname(__file__))  # noqa: PTH120
 
-from playground.cli import main  # noqa: E402
+from playground.cli import main
 
 main()

@@ -36,7 +36,9 @@ _INTERPRETERS: dict[str, Language] = {
 }
 
 _PYTHON_PROBE = """
-import importlib.util, sys
+import sys
+sys.path[:] = filter(None, sys.path)  # not the working directory; -P needs Python 3.11
+import importlib.util
 print(sys.executable)
 print(sys.version_info >= (3, 11) and not hasattr(sys, "pypy_version_info"))
 print(all(map(importlib.util.find_spec, sys.argv[1:])))

@@ -1,24 +1,15 @@
-"""Runs searches in a child process, so that the screen stays responsive.
-
-The parent writes requests to the child's stdin and reads updates from its stdout, each as a
-length-prefixed pickle. The child exits when its input closes, so it never outlives the parent.
-"""
+"""Runs searches in a child process, so that the screen stays responsive."""
 
 from __future__ import annotations
 
 import os
-import pickle
-import signal
-import struct
-import sys
-import threading
 import time
 from contextlib import suppress
-from queue import SimpleQueue
-from typing import Any, BinaryIO, Literal, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from playground.catalog import catalog, program_names
 from playground.catalog.catalog import ProtocolFile
+from playground.children import Channel, connect_to_parent
 from playground.core import Ask
 from playground.fuzz.report import fuzz_report
 from playground.model_checker.result import Progress
@@ -30,12 +21,8 @@ from playground.search.snapshot import SessionSnapshot as SessionSnapshot
 from playground.session.session import Session
 from playground.text.errors import BadInput
 
-LENGTH_PREFIX = struct.Struct(">I")
-
 PROGRESS_INTERVAL = 0.2
 """The minimum time between two progress updates, in seconds."""
-
-COMMAND = "import sys; sys.path[:] = sys.argv[1:]; import playground.tui.search_job as j; j.serve()"
 
 
 class SearchTask(NamedTuple):
@@ -56,16 +43,6 @@ class SearchUpdate(NamedTuple):
 
     kind: Literal["progress", "answer", "valence", "wrong"]
     what: Any
-
-
-def argv() -> list[str]:
-    """Return the command that starts a child with the same module path."""
-    return [sys.executable, "-c", COMMAND, *sys.path]
-
-
-def frame_message(message: Any) -> bytes:
-    data = pickle.dumps(message)
-    return LENGTH_PREFIX.pack(len(data)) + data
 
 
 class Searcher:
@@ -103,45 +80,22 @@ class Searcher:
 
 def serve() -> None:
     """Answer requests in the child process until its input closes."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
     with suppress(OSError, AttributeError):
         os.nice(5)  # give the screen priority
-    requests, out = sys.stdin.buffer, os.fdopen(os.dup(1), "wb")
-    os.dup2(os.open(os.devnull, os.O_WRONLY), 1)  # discard what a protocol prints
-    waiting: SimpleQueue[SearchTask] = SimpleQueue()
-    threading.Thread(target=_listen, args=(requests, waiting), daemon=True).start()
-    searcher = Searcher()
+    parent, searcher = connect_to_parent(), Searcher()
     while True:
-        request = waiting.get()
-        result = searcher.answer(request, _ProgressSender(out))
-        _send(out, result)
-
-
-def _listen(requests: BinaryIO, waiting: SimpleQueue[SearchTask]) -> None:
-    while head := requests.read(LENGTH_PREFIX.size):
-        if len(head) < LENGTH_PREFIX.size:
-            break
-        waiting.put(pickle.loads(requests.read(*LENGTH_PREFIX.unpack(head))))
-    os._exit(0)
+        parent.send(searcher.answer(parent.receive(), _ProgressSender(parent)))
 
 
 class _ProgressSender:
     """Sends progress updates, at most one every PROGRESS_INTERVAL seconds."""
 
-    def __init__(self, out: BinaryIO) -> None:
-        self._out = out
+    def __init__(self, parent: Channel) -> None:
+        self._parent = parent
         self._next = 0.0
 
     def __call__(self, progress: Progress) -> None:
         now = time.monotonic()
         if now >= self._next:
             self._next = now + PROGRESS_INTERVAL
-            _send(self._out, SearchUpdate("progress", progress))
-
-
-def _send(out: BinaryIO, result: SearchUpdate) -> None:
-    try:
-        out.write(frame_message(result))
-        out.flush()
-    except OSError:  # the parent has exited
-        os._exit(0)
+            self._parent.send(SearchUpdate("progress", progress))

@@ -9,15 +9,12 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Protocol
 
+from playground.children import LENGTH_PREFIX, frame_message, make_command
 from playground.text.errors import BadInput
-from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
     from playground.model_checker.result import Progress
-    from playground.tui import search_job
     from playground.tui.search_job import SearchTask, SearchUpdate
-else:
-    search_job = lazy_import("playground.tui.search_job")
 
 GRACE_SECONDS = 2.0
 """Seconds that a process gets to exit before it is killed."""
@@ -61,7 +58,7 @@ class Worker:
         try:
             process = await self._ensure_process()
             assert process.stdin is not None and process.stdout is not None
-            process.stdin.write(search_job.frame_message(request))
+            process.stdin.write(frame_message(request))
             await process.stdin.drain()
             while True:
                 told = await _read_update(process.stdout)
@@ -88,7 +85,7 @@ class Worker:
         process, kills = self._process, self._kills
         if process is None or process.returncode is not None:
             process = await asyncio.create_subprocess_exec(
-                *search_job.argv(),
+                *make_command("playground.tui.search_job"),
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.DEVNULL,
@@ -124,8 +121,6 @@ async def _end(process: asyncio.subprocess.Process) -> None:
 
 
 async def _read_update(stream: asyncio.StreamReader) -> SearchUpdate:
-    head = await stream.readexactly(search_job.LENGTH_PREFIX.size)
-    told: SearchUpdate = pickle.loads(
-        await stream.readexactly(*search_job.LENGTH_PREFIX.unpack(head))
-    )
+    head = await stream.readexactly(LENGTH_PREFIX.size)
+    told: SearchUpdate = pickle.loads(await stream.readexactly(*LENGTH_PREFIX.unpack(head)))
     return told

@@ -18,11 +18,12 @@ from textual.pilot import Pilot
 from textual.widgets import Input
 
 from playground.catalog import comparisons
+from playground.children import frame_message
 from playground.config import Config
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground
 from playground.tui.screens import menu
-from playground.tui.search_job import SearchTask, SearchUpdate, frame_message
+from playground.tui.search_job import SearchTask, SearchUpdate
 from playground.tui.session.open_session import OpenSession
 from playground.tui.worker import Worker
 from tests.tui.driver import DUEL, Driver

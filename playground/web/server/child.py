@@ -5,14 +5,14 @@ from __future__ import annotations
 import asyncio
 import json
 import os
-import sys
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager, suppress
 from pathlib import Path
 from subprocess import PIPE
 from typing import Any
 
-COMMAND = "import sys; sys.path[:] = sys.argv[1:]; import playground.web.server.main as m; m.main()"
+from playground.children import make_command
+
 TERMINAL_VARIABLES = {"TERM": "xterm-256color", "COLORTERM": "truecolor"}
 
 MAX_LINE_BYTES = 2**26
@@ -67,7 +67,7 @@ async def run_child(
     """Run a child as a "visitor" or as the "audience".  Raises ChildFailed."""
     try:
         process = await asyncio.create_subprocess_exec(
-            *(sys.executable, "-c", COMMAND, *(str(Path(entry).absolute()) for entry in sys.path)),
+            *make_command("playground.web.server.main", "main"),
             stdin=PIPE,
             stdout=PIPE,
             cwd=folder,

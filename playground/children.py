@@ -1,0 +1,101 @@
+"""The one way to start a Python child process, and to exchange pickles with it.
+
+`multiprocessing` and a plain `python -c` import modules from the working directory, where a
+student's `types.py` may be. A child from here looks for modules only where its parent does.
+"""
+
+from __future__ import annotations
+
+import os
+import pickle
+import struct
+import subprocess
+import sys
+import threading
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+from queue import SimpleQueue
+from typing import IO, Any
+
+LENGTH_PREFIX = struct.Struct(">I")
+
+
+def make_command(module: str, function: str = "serve") -> list[str]:
+    """Return the command that calls a function in a child. Ctrl-C is left to the parent."""
+    code = (
+        "import sys; sys.path[:] = sys.argv[1:]; "
+        "import signal; signal.signal(signal.SIGINT, signal.SIG_IGN); "
+        f"import {module} as m; m.{function}()"
+    )
+    # A notebook imports its user's modules through the entry "", which must shadow nothing.
+    folders = [str(Path(entry).absolute()) for entry in sorted(sys.path, key=lambda e: not e)]
+    return [sys.executable, "-P", "-c", code, *folders]
+
+
+def frame_message(message: object) -> bytes:
+    data = pickle.dumps(message)
+    return LENGTH_PREFIX.pack(len(data)) + data
+
+
+class Channel:
+    """One end of the pipes between parent and child. `at_end` is called when the other closes."""
+
+    def __init__(self, incoming: IO[bytes], outgoing: IO[bytes], at_end: Callable[[], Any]) -> None:
+        self._outgoing, self._at_end = outgoing, at_end
+        self._frames: SimpleQueue[bytes] = SimpleQueue()
+        # Windows can't poll pipes.
+        threading.Thread(target=self._read, args=(incoming,), daemon=True).start()
+
+    def _read(self, incoming: IO[bytes]) -> None:
+        with incoming, suppress(OSError, struct.error):
+            while True:
+                (size,) = LENGTH_PREFIX.unpack(incoming.read(LENGTH_PREFIX.size))
+                if len(frame := incoming.read(size)) < size:
+                    break
+                self._frames.put(frame)
+        self._at_end()
+        self._frames.put(b"")
+
+    def send(self, message: object) -> None:
+        with suppress(OSError):  # `receive` reports that the other process has ended
+            self._outgoing.write(frame_message(message))
+            self._outgoing.flush()
+
+    def is_ready(self) -> bool:
+        """Return whether `receive` would end at once."""
+        return not self._frames.empty()
+
+    def receive(self, timeout: float | None = None) -> Any:
+        """Return the next message. Raises EOFError, or queue.Empty after the timeout."""
+        if frame := self._frames.get(timeout=timeout):
+            return pickle.loads(frame)
+        self._frames.put(b"")
+        raise EOFError
+
+
+class Child(Channel):
+    """A process that runs `serve` of a module, which begins with `connect_to_parent`."""
+
+    def __init__(self, module: str) -> None:
+        pipe = subprocess.PIPE
+        self.process = subprocess.Popen(make_command(module), stdin=pipe, stdout=pipe)
+        assert self.process.stdin is not None and self.process.stdout is not None
+        super().__init__(self.process.stdout, self.process.stdin, lambda: None)
+
+    def kill(self) -> None:
+        self.process.kill()
+        with suppress(OSError):
+            self._outgoing.close()
+        self.process.wait()
+
+
+def connect_to_parent() -> Channel:
+    """Take over standard input and output, so that a protocol that prints or reads can't disturb
+    the exchange. The process ends with its input, so it never outlives the parent.
+    """
+    incoming, outgoing = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
+    nothing = os.open(os.devnull, os.O_RDWR)
+    os.dup2(nothing, 0)
+    os.dup2(nothing, 1)
+    return Channel(incoming, outgoing, lambda: os._exit(0))
