@@ -3,7 +3,7 @@
 An exact name always means itself. Otherwise the first of these that fits decides, regardless of
 case, separators, plurals and words such as "algorithm":
 
-1. a name, where a protocol's comes before a course's
+1. a name, where a protocol's comes before a course's, and a scenario's after a protocol's alias
 2. an alias
 3. a title, or the part of a protocol's title before its colon
 4. the part of any other title after its colon
@@ -180,6 +180,8 @@ def _match_name(name: str, listed: Sequence[Entry]) -> list[Entry]:
     found = _match_any(name, installed, lambda entry: (entry.name, entry.short_name))
     literal = [entry for entry in found if squeeze(name).endswith(squeeze(entry.short_name))]
     found = literal or found
+    if any(entry.kind == "protocol" for entry in _match_alias(name, installed)):
+        found = [entry for entry in found if entry.kind != "scenario"]  # "replicated log"
     return [entry for entry in found if entry.kind != "course"] or found
 
 

@@ -14,6 +14,9 @@ from playground.catalog.resolver import AmbiguousName, find_candidates, find_exa
 from playground.catalog.spelling import make_keys, squeeze
 from playground.text.errors import BadInput
 
+LIKE_AN_ALIAS = ("happens_before", "replicated_log")
+"""Lessons whose names, in any other spelling, are aliases of protocols."""
+
 
 @pytest.fixture(scope="module")
 def listed() -> list[Entry]:
@@ -40,6 +43,8 @@ def meanings(name: str, listed: list[Entry], *kinds: str) -> list[str]:
         ("rumour mongering", "available/gossip_rumor"),
         ("synchroniser", "timing/round_synchronizer"),
         ("vector clocks", "coordination/logical_clocks"),
+        ("happens before", "coordination/logical_clocks"),
+        ("replicated log", "replication/multi_paxos"),
         ("Ω", "detectors/omega"),
         ("<>P", "detectors/eventually_perfect"),
         ("presumed commit", "commit/tpc_presumed_commit"),
@@ -81,6 +86,7 @@ def test_every_exact_name_keeps_its_meaning(listed: list[Entry]) -> None:
         assert find_exact_kind(entry.name) == entry.kind
         if entry.kind != "course":
             assert resolve(entry.short_name) is None, entry.name
+        if entry.kind != "course" and entry.short_name not in LIKE_AN_ALIAS:
             assert meanings(entry.short_name.upper(), listed) == [entry.name]
     assert all(resolve(name, ["course"]) is None for name in courses.files())
 
@@ -92,7 +98,8 @@ def test_no_name_in_another_case_means_something_else(listed: list[Entry]) -> No
 
 
 def test_no_alias_is_shadowed_by_a_name_or_declared_twice(listed: list[Entry]) -> None:
-    names = {key for e in listed for name in (e.name, e.short_name) for key in make_keys(name)}
+    named = [e for e in listed if e.short_name not in LIKE_AN_ALIAS]
+    names = {key for e in named for name in (e.name, e.short_name) for key in make_keys(name)}
     keys = Counter(key for entry in listed for alias in entry.aliases for key in make_keys(alias))
     assert keys and not names & keys.keys()
     assert [key for key, count in keys.items() if count > 1] == []
