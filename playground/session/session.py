@@ -202,9 +202,9 @@ class Session:
             self._verdicts = self.state, words
         return dict(self._verdicts[1])
 
-    def outside(self) -> list[str]:
-        """Return the assumptions that the run has violated, each once, in order."""
-        return describe_breaches(o.breach for o in self.state.outside)
+    def outside(self, state: State | None = None) -> list[str]:
+        """Return the assumptions that the run has violated so far or by `state`, in order."""
+        return describe_breaches(o.breach for o in (state or self.state).outside)
 
     def last(self) -> StepRecord | None:
         """Return the record of the last step, or None at the start."""

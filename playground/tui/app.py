@@ -104,12 +104,17 @@ class Playground(BaseApp):
             self._wait_for(self._resuming)
 
     async def on_event(self, event: events.Event) -> None:
-        """End any step animation on a key press or a click."""
-        if self.opened is not None and isinstance(event, events.Key | events.MouseDown):
-            for screen in self.screen_stack:
-                if isinstance(screen, play.Play):
-                    screen.end_motion()
+        """End what is moving before a key or a click acts. The footer's keys act on the waves."""
+        if isinstance(event, events.Key) and not event.is_forwarded:
+            self.end_motion(event.key)
+        elif isinstance(event, events.MouseDown) and event.screen_y < self.size.height - 1:
+            self.end_motion()
         await super().on_event(event)
+
+    def end_motion(self, key: str = "") -> None:
+        for screen in self.screen_stack:
+            if hasattr(screen, "end_motion"):
+                screen.end_motion(key)
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         """Allow only quitting on the audience screen."""

@@ -38,6 +38,18 @@ class DisplaySettings(NamedTuple):
     running: str = ""
 
 
+class Wave(NamedTuple):
+    """A wave of a script's step, counted from 1, with each session's step before and after it."""
+
+    number: int
+    total: int
+    since: tuple[int, ...]
+    until: tuple[int, ...]
+
+    def __str__(self) -> str:
+        return f"wave {self.number} of {self.total}"
+
+
 class LecturePlace(NamedTuple):
     """A position in a lecture, with everything needed to mirror its screen.
 
@@ -51,6 +63,7 @@ class LecturePlace(NamedTuple):
     since     the step after which changes are marked
     votes     pairs of a choice and its count
     paused    whether the lecturer has switched to another screen
+    wave      the wave that is shown, until the step's last one
     """
 
     script: str
@@ -66,6 +79,7 @@ class LecturePlace(NamedTuple):
     votes: tuple[tuple[int, int], ...] = ()
     look: DisplaySettings = DisplaySettings()
     paused: bool = False
+    wave: Wave | None = None
 
 
 def position_file() -> Path:

@@ -18,7 +18,6 @@ from playground.tui.gestures.part import Part, PlayView
 from playground.tui.gestures.restart_gestures import RestartGestures
 from playground.tui.gestures.script_gestures import ScriptGestures
 from playground.tui.gestures.search_gestures import SearchGestures
-from playground.tui.gestures.step_show import StepAnimation
 from playground.tui.gestures.time_gestures import TimeGestures
 from playground.tui.gestures.valence import Valence
 from playground.tui.gestures.why import Why
@@ -32,7 +31,6 @@ class Gestures:
         self.script, self.restart = ScriptGestures(self), RestartGestures(self)
         self.searching, self.valence = SearchGestures(self), Valence(self)
         self.why = Why(self)
-        self.steps = StepAnimation(screen, view.opened.session, view.sync)
         self.actors: tuple[Part, ...] = (
             *(self.messages, FaultGestures(self), self.times, self.searching),
             *(self.auto, self.script, self.restart, self.why),

@@ -30,8 +30,8 @@ class PlayView(Protocol):
     def is_attended(self) -> bool:
         """Whether the user sees the session, and is neither typing nor in a dialog."""
 
-    def sync(self, since: int | None = None, until: int | None = None) -> None:
-        """Show the current state, or that after step `until`, marking changes after `since`."""
+    def sync(self, since: int | None = None) -> None:
+        """Show the current state or the narrator's wave, marking changes after `since`."""
 
     def show_selection(self, pane: str = "") -> None:
         """Show a changed selection, in `pane` or wherever messages are selected."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
 from playground.text.commands import GoToCommand
@@ -11,6 +11,7 @@ from playground.text.styled_text import plain_text
 from playground.tui.gestures.part import Part
 from playground.tui.lazy import lazy_import
 from playground.tui.session.divergence import divergence_line
+from playground.tui.session.waves import WavePlayer
 
 if TYPE_CHECKING:
     from playground.session.long_run import LongTask
@@ -21,11 +22,24 @@ else:
 
 
 class ScriptGestures(Part):
-    def action_next(self) -> None:
-        """Reveal the open question's answer, or else take the script's next step.
+    _first = 0
+    """The session step after which the script's last step began."""
 
-        During a live run, pause instead, as media players do on this key.
-        """
+    @cached_property
+    def waves(self) -> WavePlayer:
+        return WavePlayer(self.screen, self.play.narrator, lambda: self.play.sync(self._first))
+
+    def action_next(self) -> None:
+        """Finish the step that is being shown, reveal the answer, or else take the next step."""
+        if not self.waves.end():
+            self._continue(by_hand=False)
+
+    def action_wave(self) -> None:
+        if not self.waves.advance():
+            self._continue(by_hand=True)
+
+    def _continue(self, by_hand: bool) -> None:
+        """Move on in the script. During a live run, pause instead, as media players do."""
         if self.gestures.auto.running:
             self.gestures.auto.run_or_pause()
             return
@@ -54,7 +68,7 @@ class ScriptGestures(Part):
         first = self.play.opened.session.state.step
         try:
             begun = self.play.opened.begin()
-            over = partial(self._finish_step, first, begun)
+            over = partial(self._finish_step, first, begun, by_hand)
             if long_run_screen.run_briefly(begun):
                 over("")
             else:
@@ -84,7 +98,7 @@ class ScriptGestures(Part):
             self.play.sync(first)
 
     def _finish_step(
-        self, first: int, begun: LongTask[ExecutedCommands], wrong: str | None
+        self, first: int, begun: LongTask[ExecutedCommands], by_hand: bool, wrong: str | None
     ) -> None:
         """Handle a step of the script that has finished or was stopped."""
         begun.end()
@@ -102,7 +116,8 @@ class ScriptGestures(Part):
         first = self.play.opened.step_start(first)
         if self.play.opened.session.state.step > first:
             self.gestures.commands.join_steps(first)
-            self.gestures.steps.begin(first)
+            self._first = first
+            self.waves.begin([(self.play.opened.session, first)], by_hand, played.step.summary)
         else:
             self.play.sync(self.play.since)
         if self.play.opened.left is not None:  # the expectations are about another run

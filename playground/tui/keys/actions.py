@@ -67,6 +67,8 @@ REMAPPED_KEYS: dict[str, str] = {}
 PLAY_ACTIONS: tuple[UserAction, ...] = (
     UserAction("script.next", "next", "space", "next",
                "Continue the script or show its answer; else step.", 90),
+    UserAction("script.wave", "wave", "comma", "wave",
+               "Continue the script by one wave of messages.", 41, yields=True),
     UserAction("script.to_script", "return", "B", "to script",
                "Return to where you left the script."),
     UserAction("script.next_one", "app.following", "N", "next lesson",
@@ -275,6 +277,9 @@ LECTURE_ACTIONS: tuple[UserAction, ...] = (
 COMPARE_ACTIONS: tuple[UserAction, ...] = (
     UserAction("script.next", "next", "space,pagedown", "next",
                "Continue the script in all lanes.", 90),
+    UserAction("script.wave", "wave", "comma", "wave",
+               "Continue the script by one wave of messages.", 41, yields=True),
+    UserAction("session.again", "again", "J", "start again", "Go back to the start.", yields=True),
     UserAction("time.undo", "back", "u,pageup,backspace,ctrl+z", "undo", "Undo in all lanes.", 80),
     UserAction("script.to_script", "return", "B", "to script",
                "Return to where you left the script.", yields=True),

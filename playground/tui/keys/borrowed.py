@@ -30,6 +30,8 @@ _SHARED_IDS = {
     *LANE_COMMAND_PREFIXES,
     "command",
     "return",
+    "wave",
+    "again",
     "undo",
     "undo_all",
     "step",

@@ -6,6 +6,7 @@ first the way forward, then the way back from a fault, then the faults.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import NamedTuple
 
 from playground.core import Ask, Elapse, Fire, why_undeliverable
@@ -16,7 +17,7 @@ from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import is_choice
 from playground.text.styled_text import format_short, make_visible
-from playground.tui.keys.actions import PLAY_ACTIONS, UserAction, key_of
+from playground.tui.keys.actions import COMPARE_ACTIONS, PLAY_ACTIONS, UserAction, key_of
 from playground.values import replace
 from playground.views.selection import Selection
 
@@ -30,6 +31,9 @@ SITUATION_PRIORITIES = {
     "reload": 97, "why": 96, "heal": 95, "recover": 94, "again": 85, "faster": 47, "slower": 46,
 }  # fmt: skip
 """The priorities of the keys that only an edit, a failure, a fault or a run brings up."""
+
+FROM_THE_START = "from the start"
+"""The label of `again` where a script has opened after its first steps."""
 
 MESSAGE_KEYS = ("drop", "duplicate", "hold", "edit")
 
@@ -45,6 +49,7 @@ class Situation(NamedTuple):
     solvers   whether searches are allowed
     taught    the only actions to offer, in a tutorial, most relevant first
     edited    whether the protocol or the scenario has changed on disk
+    midway    whether the script has opened after its first steps
     """
 
     session: Session
@@ -58,6 +63,19 @@ class Situation(NamedTuple):
     solvers: bool = True
     taught: tuple[str, ...] | None = None
     edited: bool = False
+    midway: bool = False
+
+
+def offer_lane_actions(midway: bool) -> list[UserAction]:
+    """Return the keys of a comparison, which may have opened `midway` through its script."""
+    again = {"label": FROM_THE_START, "footer": SITUATION_PRIORITIES["again"]} if midway else {}
+    return [replace(each, **again) if each.id == "again" else each for each in COMPARE_ACTIONS]
+
+
+def offer_during_waves(actions: Iterable[UserAction]) -> list[UserAction]:
+    """Return the keys for a step that is being shown wave by wave."""
+    labels = {"next": "finish step", "wave": "one wave", "help": "help"}
+    return [replace(each, label=labels[each.id]) for each in actions if each.id in labels]
 
 
 def offer_actions(situation: Situation) -> list[UserAction]:
@@ -72,6 +90,7 @@ def offer_actions(situation: Situation) -> list[UserAction]:
     if taught is not None:
         priorities |= {id: 100 - taught.index(id) for id in taught}
     labels = {"corrupt": "traitor", "run": "pause" if situation.running else "run"}
+    labels |= {"again": FROM_THE_START} if situation.midway else {}
     possible, offers = _find_possible(situation), []
     for action in PLAY_ACTIONS:
         if not possible.get(action.id, True) or (taught is not None and action.id not in taught):
@@ -103,7 +122,7 @@ def _find_possible(situation: Situation) -> dict[str, bool]:
         # The fair schedule, unlike the live one, leaves the failure detector to the user.
         **dict.fromkeys(("step", "until"), moves and not (running or is_report)),
         **dict.fromkeys(("faster", "slower"), running),
-        "next": situation.script and not running,
+        **dict.fromkeys(("next", "wave"), situation.script and not running),
         "deliver": not running or selection.node is not None,
         "filter": bool(state.flights),
         "replay": state.numbers > 0,
@@ -123,7 +142,7 @@ def _find_possible(situation: Situation) -> dict[str, bool]:
         "reload": situation.edited,
         "undo": state.step > 0,
         "redo": session.history.branch.tip > state.step,
-        "again": state.step > 0 and not (moves or situation.script or faulty),
+        "again": state.step > 0 and (situation.midway or not (moves or situation.script or faulty)),
         "picture": bool(session.protocol.pictures),
         "app.following": situation.taught is not None,
     }

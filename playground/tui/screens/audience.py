@@ -5,7 +5,6 @@ It mirrors the lecturer's screen, even outside the script. It shows no notes and
 
 from __future__ import annotations
 
-from collections import Counter
 from pathlib import Path
 
 from textual import events
@@ -67,7 +66,7 @@ class AudienceMixin:
 
 def _adopt(screen: Presenter, here: LecturePlace, before: DisplaySettings) -> None:
     """Copy the state of the question, the letter size and screen blanking from the lecturer."""
-    screen.narrator.adopt(here.told, Counter(dict(here.votes)))
+    screen.narrator.adopt(here)
     screen.set_class(here.look.blank, "-blank")
     if here.look.large != before.large:  # otherwise a follower's own choice stays
         screen._large = here.look.large

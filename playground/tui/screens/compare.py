@@ -24,6 +24,7 @@ from playground.text.styled_text import Line, dim, line, make_visible, plain_tex
 from playground.tui.dialogs.pages import help_page
 from playground.tui.dialogs.pick_screen import HelpScreen
 from playground.tui.keys.actions import COMPARE_ACTIONS, key_of, make_bindings
+from playground.tui.keys.offers import offer_during_waves, offer_lane_actions
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.screens.quiz import QuizScreen
@@ -38,6 +39,8 @@ from playground.tui.session.narrator import (
     question_lines,
     recap,
 )
+from playground.tui.session.pacing import PacedScreen
+from playground.tui.session.waves import WavePlayer
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import Buttons, KeyBar, Title, fit_terminal
 from playground.tui.widgets.board import Board
@@ -95,6 +98,8 @@ class Compare(QuizScreen, CommandScreen):
         self._story, self._prompt = NarrationPane("story"), NarrationPane("prompt")
         self._story.can_focus = self._prompt.can_focus = False  # so that keys act on all lanes
         self._reading = False  # whether the narration is maximised
+        self.waves = WavePlayer(self, self.narrator, self._show_wave)
+        self._preloaded = True  # until the user starts again
 
     def compose(self) -> ComposeResult:
         yield from (Title(), self._story, self.board, self._prompt)
@@ -130,7 +135,7 @@ class Compare(QuizScreen, CommandScreen):
             line(
                 (f" {make_visible(lanes.comparison.title)}", "strong"), (" · side by side", "dim")
             ),
-            line(f"step {lanes.place} "),
+            line(f"step {self.narrator.add_wave(lanes.place)} "),
         )
         columns, rows = self.app.size
         rows -= BAR_ROWS
@@ -146,10 +151,22 @@ class Compare(QuizScreen, CommandScreen):
         set_height(self._story, story_rows)
         set_height(self._prompt, prompt_rows)
         limit = rows - PROMPT_ROWS * (self.app.size.height >= ROOMY_ROWS)
-        self.board.redraw(columns, rows - prompt_rows - self.typing, limit)
+        self.board.redraw(columns, rows - prompt_rows - self.typing, limit, self.narrator.wave)
+        keys = offer_lane_actions(midway=bool(before) and lanes.done > 1)
+        self.query_one(KeyBar).set_content(offer_during_waves(keys) if self.narrator.wave else keys)
         if self.app.screen is self and (self.place is not None or self.narrator.lectured):
             look = leading.DEFAULT_SETTINGS._replace(selected=self.board.chosen)
             leading.publish_lanes(self.place, lanes, self.narrator, look)
+
+    def _show_wave(self) -> None:
+        front = self.app.screen
+        if isinstance(front, PacedScreen):  # the lecture
+            front.redraw()
+        else:
+            self.sync()
+
+    def end_motion(self, key: str) -> None:
+        self.waves.interrupt(key, COMPARE_ACTIONS)
 
     def show_answer(self) -> None:
         self.sync()
@@ -177,10 +194,11 @@ class Compare(QuizScreen, CommandScreen):
         prompt = [*filter(None, question_lines(narrator, self.app.size.width - FRAME_COLUMNS))]
         if narrator.open:
             prompt[0] += line((f"  {answer_hint(narrator, key)}", "dim"))
-        elif lanes.over:
+        elif lanes.over and not narrator.wave:
             *end, last = narrator.conclusion or [END_LINE]
             prompt += [*end, line(*last, (f"  {next_part_hint(self.following)}", "dim"))]
-        return Page(recap(lanes.comparison, lanes.done), text, prompt)
+        earlier = recap(lanes.comparison, lanes.done) if self._preloaded else []
+        return Page(earlier, text, prompt)
 
     def _list_everything(self) -> list[Line]:
         """Return the whole narration, its commands, and how the lanes differ."""
@@ -194,7 +212,7 @@ class Compare(QuizScreen, CommandScreen):
 
     # ---- user actions
 
-    def advance(self, line: str | None = None) -> str | None:
+    def advance(self, line: str | None = None, by_hand: bool = False) -> str | None:
         """Run `line`, or the next step of the script, in all lanes. Return the error message, if
         any.
         """
@@ -203,7 +221,7 @@ class Compare(QuizScreen, CommandScreen):
             if not long_run_screen.run_briefly(turning):
                 self.call_later(self._wait_for, turning)
                 return None
-            self._show(turning)
+            self._show(turning, by_hand)
         except BadInput as error:
             return error.sentence
         return None
@@ -223,12 +241,16 @@ class Compare(QuizScreen, CommandScreen):
         esc = long_run_screen.stop_hint(key_of("back", COMPARE_ACTIONS), "undoes the whole command")
         self.app.push_screen(long_run_screen.LongRunScreen(turning, esc), over)
 
-    def _show(self, turning: LongTask[Turn]) -> None:
+    def _show(self, turning: LongTask[Turn], by_hand: bool = False) -> None:
         """Finish running a command or script step in all lanes, and show its result."""
         row = self.side_by_side.finish(turning)
-        if self.side_by_side.turns[-1].complete:
+        lanes = self.side_by_side
+        if lanes.turns[-1].complete:
             self.narrator.reset_question(row.number)
-        self.sync()
+            runs = [(lanes.sessions[name], first) for name, first in lanes.turns[-1].before.items()]
+            self.waves.begin(runs, by_hand, lanes.comparison.step[row.number - 1].summary)
+        else:
+            self.sync()
         if self.narrator.left is None and self.side_by_side.done == self.side_by_side.total:
             self._check_end()
 
@@ -248,20 +270,33 @@ class Compare(QuizScreen, CommandScreen):
             return f"{verb} works only in a single lane; {key} opens the selected lane"
         return self.advance(typed)
 
-    def _act(self, line: str | None = None) -> None:
-        if wrong := self.advance(line):
+    def _act(self, line: str | None = None, by_hand: bool = False) -> None:
+        if wrong := self.advance(line, by_hand):
             self.warn(wrong)
 
     def _inform(self, sentence: str) -> None:
         self.notify(sentence, markup=False)
 
     def action_next(self) -> None:
+        if not self.waves.end():
+            self._continue(by_hand=False)
+
+    def action_wave(self) -> None:
+        if not self.waves.advance():
+            self._continue(by_hand=True)
+
+    def action_again(self) -> None:
+        self._preloaded = False
+        while self.side_by_side.back():
+            pass
+        self.sync()
+
+    def _continue(self, by_hand: bool) -> None:
         """Reveal the answer or take the next step. After the last step, continue the course."""
-        side_by_side = self.side_by_side
         if self.narrator.reveal():
             self.sync()
-        elif not side_by_side.over:
-            self._act()
+        elif not self.side_by_side.over:
+            self._act(by_hand=by_hand)
         elif self.place is None:
             self.warn("the script has ended")
         else:

@@ -59,14 +59,14 @@ class ComparisonView(Presenter):
     def redraw(self) -> None:
         lanes = self.side_by_side
         noted = lanes.comparison.step[lanes.done - 1].notes if lanes.done else ""
-        rest = self.show_heading(lanes.comparison.title, lanes.place, noted)
+        rest = self.show_heading(lanes.comparison.title, self.narrator.add_wave(lanes.place), noted)
         columns, rows = self.app.size
         limit = rows - 1 - NARRATION_ROWS
         # Large letters get only rows that the lanes do not need.
         limit -= min(self.board.count_spare_rows(columns, limit), rows * 2 // 5 - NARRATION_ROWS)
         height = min(self._narrate(rest - limit), max(rest - self.board.table_rows, 0))
         set_height(self.query_one(Narration), height)
-        self.board.redraw(columns, rest - height, limit)
+        self.board.redraw(columns, rest - height, limit, self.narrator.wave)
 
     def _narrate(self, most: int) -> int:
         """Show the narration, in large letters if they fit in `most` rows; return its height."""
@@ -112,8 +112,8 @@ class CompareLecture(ComparisonView):
         if action in LANE_COMMAND_PREFIXES:
             self.action_command()
             self.query_one(CommandLine).fill(LANE_COMMAND_PREFIXES[action])
-        elif action == "return":
-            self._compare.action_return()
+        elif action in ("return", "wave", "again"):
+            await self._compare.run_action(action)
             self.redraw()
         elif wrong := self.execute("undo" if action == "undo_all" else action):
             self.warn(wrong)
@@ -138,7 +138,7 @@ class CompareLecture(ComparisonView):
         """Reveal the answer to an open question, or else take the next step."""
         if self.has_class("-blank"):
             self.action_blank()
-        elif self.narrator.reveal():
+        elif self._compare.waves.end() or self.narrator.reveal():
             self.redraw()
             self._restart_timer()
         elif self.ahead:
@@ -161,4 +161,4 @@ class CompareLecture(ComparisonView):
 
     @property
     def ahead(self) -> bool:
-        return self.narrator.open or not self.side_by_side.over
+        return self.narrator.open or bool(self.narrator.wave) or not self.side_by_side.over

@@ -55,10 +55,9 @@ class Lecture(LectureView):
 
     # ---- showing the current state
 
-    def sync(self, since: int, until: int | None = None) -> None:
-        super().sync(since, until)
-        if until is None:
-            self._restart_timer()
+    def sync(self, since: int) -> None:
+        super().sync(since)
+        self._restart_timer()
 
     def redraw(self) -> None:
         keys = self.query_one(KeyBar)
@@ -113,6 +112,8 @@ class Lecture(LectureView):
         free = self.running or not self.has_script or (narrator.passed and self.unnarrated)
         if self.has_class("-blank"):
             self.action_blank()
+        elif narrator.wave:
+            self._gestures.script.action_next()
         elif free or opened.scripted or narrator.open or narrator.found_more:
             before = narrator.place, narrator.open
             self._gestures.script.action_next()
@@ -142,7 +143,7 @@ class Lecture(LectureView):
     def ahead(self) -> bool:
         narrator = self.narrator
         return not self.unnarrated and (
-            self.opened.scripted or narrator.open or narrator.found_more
+            self.opened.scripted or narrator.open or narrator.found_more or bool(narrator.wave)
         )
 
     def action_auto(self) -> None:

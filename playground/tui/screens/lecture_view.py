@@ -78,10 +78,10 @@ class LectureView(Presenter):
     def shows_selection(self) -> bool:
         return self.selecting or self.typing or self.narrator.passed or self.unnarrated
 
-    def sync(self, since: int, until: int | None = None) -> None:
-        """Show the current state, or that after step `until`, and mark changes after `since`."""
+    def sync(self, since: int) -> None:
+        """Show the current state or the narrator's wave, and mark changes after `since`."""
         self.since, panes = since, self.stage_panes
-        panes.show_state(since, until)
+        panes.show_state(since, self.narrator.wave)
         panes.diagram.follow(panes.selection.state.step)  # without the steps that were undone
         self.verdicts.follow(panes.selection.state, self.moving)
         self.show_verdicts()
@@ -92,7 +92,10 @@ class LectureView(Presenter):
         return bool(self.running)
 
     def show_verdicts(self) -> None:
-        rows, outside = self.verdicts.list_rows(), self.opened.session.outside()
+        rows, outside = (
+            self.verdicts.list_rows(),
+            self.opened.session.outside(self.stage_panes.selection.state),
+        )
         self.query_one(PropertyBar).set_content(
             rows, outside, True, notes=self.verdicts.list_notes()
         )
@@ -103,7 +106,9 @@ class LectureView(Presenter):
         script, state = self.opened.playback, self.opened.session.state
         noted = script.scenario.step[script.done - 1].notes if script and script.done else ""
         rest = self.show_heading(
-            self.opened.title, self.narrator.place or f"step {state.step}", noted
+            self.opened.title,
+            self.narrator.add_wave(self.narrator.place) or f"step {state.step}",
+            noted,
         )
         rest -= self.query_one(PropertyBar).count()
         if self.has_class("-small"):

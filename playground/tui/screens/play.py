@@ -14,7 +14,7 @@ from playground.session.oracle import DetectorChecker
 from playground.text.styled_text import Cell, Line, line, make_visible
 from playground.tui.gestures.gestures import Gestures
 from playground.tui.keys.actions import PLAY_ACTIONS, UserAction, make_bindings
-from playground.tui.keys.offers import Situation, offer_actions
+from playground.tui.keys.offers import Situation, offer_actions, offer_during_waves
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.command_log import CommandLog
 from playground.tui.screens.play_actions import ViewActions
@@ -125,8 +125,8 @@ class Play(QuizScreen):
             if hidden:
                 self.panes.focus(self.panes.alone or self.panes.home)
 
-    def end_motion(self) -> None:
-        self.gestures.steps.end()
+    def end_motion(self, key: str) -> None:
+        self.gestures.script.waves.interrupt(key)
         (self.lecture or self).stage_panes.stage.end_motion()
 
     # ---- what the gestures ask of the screen (see PlayView)
@@ -148,22 +148,21 @@ class Play(QuizScreen):
     def add_to_log(self, *lines: Line) -> None:
         self.panes.log.add(*lines)
 
-    def sync(self, since: int | None = None, until: int | None = None) -> None:
+    def sync(self, since: int | None = None) -> None:
         """Show the current state, marking changes after step `since` (by default, the last step's).
 
-        With `until`, show the state after that step instead; the narration still shows the current
-        one.
+        While the narrator has a wave, show the state after that instead.
         """
-        step = self.opened.session.state.step if until is None else until
+        step, wave = self.opened.session.state.step, self.narrator.wave
         self.since = max(step - 1, 0) if since is None else min(since, step)
-        if until is None:
+        if wave is None:
             self._move_selection()
         if self.lecture is not None:
-            self.lecture.sync(self.since, until)
+            self.lecture.sync(self.since)
             return
-        self.stage_panes.show_state(self.since, until)
+        self.stage_panes.show_state(self.since, wave)
         self.verdicts.follow(self.selection.state, self.gestures.auto.moving)
-        if until is None:
+        if wave is None:
             self.gestures.valence.schedule()
         turn = self.narrator.place, self.narrator.open
         if turn != self._turn and (self.narrator.asking or not self.opened.scripted):
@@ -206,16 +205,18 @@ class Play(QuizScreen):
             return
         session, details = self.opened.session, self.panes.details
         rows, notes = self._verdicts_shown = self.verdicts.list_rows(), self.verdicts.list_notes()
-        outside = session.outside()
+        outside = session.outside(self.selection.state)
         possible = self._witness.classes() if self._witness.needed else None
         # The valence might give away the answer to an open question.
-        valence = "" if self.narrator.open else self.gestures.valence.words
+        valence = "" if self.narrator.open or self.narrator.wave else self.gestures.valence.words
         badges = detector_badges(possible) if possible is not None else ()
         self.panes.verdicts.set_content(rows, outside, details, valence, badges, notes)
         status: list[Cell] = [(self.gestures.searching.status, "now")]
         status += [summarize_verdicts(rows, outside), (self.gestures.auto.running, "now")]
         place, columns = self.narrator.heading, self.panes.size.width
-        ends = title_ends(session, self.opened.title, place, status, columns, details)
+        ends = title_ends(
+            session, self.selection.state, self.opened.title, place, status, columns, details
+        )
         self.query_one(Title).set_content(*ends)
 
     # ---- drawing
@@ -290,6 +291,8 @@ class Play(QuizScreen):
     def offer_keys(self, focus: str = "") -> list[UserAction]:
         """Return the actions that make sense now, with the pane `focus` focused."""
         opened, narrator = self.opened, self.narrator
+        if narrator.wave:
+            return offer_during_waves(PLAY_ACTIONS)
         in_course = opened.place is not None and not narrator.passed
         situation = Situation(
             opened.session,
@@ -303,6 +306,7 @@ class Play(QuizScreen):
             solvers=opened.solvers_allowed,
             taught=narrator.taught_actions,
             edited=self.gestures.restart.has_edits,
+            midway=narrator.opens_midway,
         )
         return offer_actions(situation)
 

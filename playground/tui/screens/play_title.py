@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from itertools import product
 
 from playground.session.session import Session
+from playground.session.state import State
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
 from playground.views.partitions import fault_summaries
@@ -27,18 +28,24 @@ def summarize_verdicts(rows: Sequence[PropertyRow], outside: Sequence[str]) -> C
 
 
 def title_ends(
-    session: Session, title: str, place: str, status: Sequence[Cell], columns: int, detailed: bool
+    session: Session,
+    state: State,
+    title: str,
+    place: str,
+    status: Sequence[Cell],
+    columns: int,
+    detailed: bool,
 ) -> tuple[Line, Line]:
     """Return the left and right texts of the title bar. `status` is always shown.
 
     If space is short, the model's summary is omitted first and the current faults last.
     """
-    world, step, tip = session.world, session.state.step, session.history.branch.tip
+    world, step, tip = state.world, state.step, session.history.branch.tip
     left = line((f" {make_visible(title)}", "strong"))
     position = line((f" · {place}" if place else "", "dim"))
     count = f"step {step} of {tip} " if tip > step else f"step {step} "
     summaries = fault_summaries(world)
-    models = [describe_assumptions(world, session.state.rebooted)] * detailed
+    models = [describe_assumptions(world, state.rebooted)] * detailed
     models += [" · ".join(status_texts(world)), ""]
     for faults, model in product((*summaries, ""), models):
         parts = (model, "dim"), (faults, "bad"), *status

@@ -276,4 +276,4 @@ class Presenter(PacedScreen, CommandScreen):
 
     @property
     def looked_at(self) -> bool:
-        return not self.has_class("-blank") and self.app.screen is self
+        return not self.has_class("-blank") and self.app.screen is self and not self.narrator.wave

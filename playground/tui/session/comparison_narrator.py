@@ -51,11 +51,11 @@ class ComparisonNarrator(Questions):
 
     @property
     def conclusion(self) -> list[Line]:
-        told = self._lanes.over and not self.open and not self.withheld
+        told = self._lanes.over and not (self.open or self.wave or self.withheld)
         return conclusion_lines(self._lanes.comparison.lesson) if told else []
 
     def _question(self) -> tuple[Question | None, int]:
         done = self._lanes.done
-        if not done or self.withheld:
+        if not done or self.withheld or self.wave:
             return None, 0
         return self._lanes.comparison.step[done - 1].ask, done

@@ -58,4 +58,5 @@ def _make_place(part: CoursePlace | None, script: Path | None) -> LecturePlace:
 
 
 def _add_question(place: LecturePlace, narrator: Questions) -> LecturePlace:
-    return place._replace(told=narrator.answered, votes=tuple(sorted(narrator.votes.items())))
+    votes = tuple(sorted(narrator.votes.items()))
+    return place._replace(told=narrator.answered, votes=votes, wave=narrator.wave)

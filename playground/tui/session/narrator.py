@@ -86,7 +86,10 @@ class ScriptNarrator(Questions):
         """Estimate the lines of the script's longest narration, without its question."""
         script = self._opened.playback
         assert script is not None
-        pages = [[], *(step.say.split("\n\n") for step in script.scenario.step)]
+        pages = [
+            [script.session.protocol.title],
+            *(step.say.split("\n\n") for step in script.scenario.step),
+        ]
         pages[self._start] += map(plain_text, recap(script.scenario, self._start))
         # Wrapping every step would delay the start; it wastes about three columns of a line.
         return max(sum(len(text.strip()) // (columns - 3) + 1 for text in page) for page in pages)
@@ -124,12 +127,13 @@ class ScriptNarrator(Questions):
             return "✓ challenge solved" if solved else f"challenge · {self.place}".rstrip(" ·")
         playback = self._opened.playback
         left = playback is not None and self._opened.scripted and playback.left is not None
-        return f"{self.place} · off script" if left else self.place
+        return f"{self.place} · off script" if left else self.add_wave(self.place)
 
     def record(self, played: PlayedStep) -> list[Expectation]:
         """Record the result of a step and return its unmet expectations."""
         assert self._divergence is not None
         self._divergence.record(played)
+        self._preloaded &= played.number > self._start  # else the user sees the steps up to there
         self.reset_question(played.number)
         return [*self._divergence.failed]
 
@@ -155,16 +159,28 @@ class ScriptNarrator(Questions):
         return parse_paragraphs(playback.scenario.step[playback.done - 1].say)
 
     @property
+    def finished(self) -> bool:
+        """Whether the lesson's last step has been told, with its answer."""
+        playback = self._opened.playback
+        return bool(playback and playback.over and not (self.open or self.wave or self.withheld))
+
+    @property
+    def opens_midway(self) -> bool:
+        """Whether this is the step at which the script opened, with earlier ones left unseen."""
+        playback = self._opened.playback
+        return bool(playback and self._preloaded and playback.done == self._start > 1)
+
+    @property
     def conclusion(self) -> list[Line]:
         """The lesson's point, once its last step is told. A challenge has it in its result."""
         playback = self._opened.playback
-        if playback is None or not playback.over or self.open or self.withheld or self._task:
+        if playback is None or not self.finished or self._task:
             return []
         return conclusion_lines(playback.conclusion)
 
     def _question(self) -> tuple[Question | None, int]:
         playback = self._opened.playback
-        if playback is None or not playback.done or self.withheld:
+        if playback is None or not playback.done or self.withheld or self.wave:
             return None, 0
         return playback.scenario.step[playback.done - 1].ask, playback.done
 
@@ -182,12 +198,7 @@ class ScriptNarrator(Questions):
         if not done:
             return [*lines, *format_sources(playback.scenario.seeds)]
         did = playback.scenario.step[done - 1].do
-        lines += [line((make_visible(" · ".join(did)), "dim"))] if did else []
-        if done == self._start and not playback.left:
-            lines += [
-                line((f"{key_of('undo_all')} ", "key"), ("goes back to the earlier steps", "dim")),
-            ]
-        return lines
+        return [*lines, line((make_visible(" · ".join(did)), "dim"))] if did else lines
 
     def _continuations(self) -> Iterator[Line]:
         """Yield the keys that continue a run that has left the script."""
@@ -300,10 +311,9 @@ class ScriptNarrator(Questions):
             return Page([], [], [reason, *map(failure_line, failed)])
         if not playback.done:
             start = line((f"{key_of('next')} ", "key"), "starts the script.")
-            after = [start] if playback.total else [*self.conclusion, *self._rule_lines()]
-            return Page([], [*self.current_text(), *after], [])
-        over = playback.over and not self.open and not self._task
-        end = (self.conclusion or [END_LINE]) if over else []
+            text = self._rule_lines() or self.current_text()
+            return Page([], text, [start] if playback.total else self.conclusion)
+        end = (self.conclusion or [END_LINE]) if self.finished and not self._task else []
         return Page(
             recap(playback.scenario, playback.done) if self._preloaded else [],
             self.current_text(),
@@ -316,7 +326,7 @@ class ScriptNarrator(Questions):
         if self.open:
             return answer_hint(self, key_of("next"))
         playback = self._opened.playback
-        over = playback is not None and playback.total > 0 and playback.over
+        over = playback is not None and playback.total > 0 and playback.over and not self.wave
         return next_part_hint(self._opened.following) if over and self.walked is None else ""
 
     @cached_property

@@ -35,7 +35,7 @@ class PacedScreen(Screen[None]):
     @property
     @abstractmethod
     def looked_at(self) -> bool:
-        """Whether the screen is visible. Auto-advance waits while it is blank or covered."""
+        """Whether the step's result is visible, which auto-advance waits for."""
 
     @abstractmethod
     def redraw(self) -> None:

@@ -6,6 +6,7 @@ from abc import ABC, abstractmethod
 from collections import Counter
 
 from playground.catalog.scenario import Question
+from playground.teaching.lecture.place import LecturePlace, Wave
 from playground.text.styled_text import Line
 
 
@@ -20,6 +21,12 @@ class Questions(ABC):
         self._votes: dict[int, Counter[int]] = {}
         self.lectured = False
         """Whether lecture mode has been used, after which audience screens keep following."""
+        self.wave: Wave | None = None
+        """The wave that is shown before the step's result. Its question waits until then."""
+
+    def add_wave(self, place: str) -> str:
+        """Add the wave that is shown, if any, to a position in the script."""
+        return f"{place} · {self.wave}" if self.wave else place
 
     @abstractmethod
     def _question(self) -> tuple[Question | None, int]:
@@ -56,11 +63,12 @@ class Questions(ABC):
         self._answered.add(number)
         return True
 
-    def adopt(self, answered: bool, votes: Counter[int]) -> None:
-        """Copy the state of the current question from the lecturer's screen."""
+    def adopt(self, here: LecturePlace) -> None:
+        """Copy the wave and the state of the current question from the lecturer's screen."""
+        self.wave = here.wave
         self.reset_question(self._question()[1])
-        self.votes = votes
-        if answered:
+        self.votes = Counter(dict(here.votes))
+        if here.told:
             self.reveal()
 
     def reset_question(self, number: int) -> None:

@@ -11,6 +11,7 @@ from textual.geometry import Offset, Region
 from playground.session.session import Session
 from playground.teaching.compare.lane_table import draw_lane_table, name_lane
 from playground.teaching.compare.lanes import LaneSummary, SideBySide
+from playground.teaching.lecture.place import Wave
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, line, line_width, make_visible
 from playground.tui.widgets.large_pictures import LargePicture
@@ -84,7 +85,7 @@ class Lane(Tiles):
         waiting = summary.partition_status.waiting if summary else ()
         clients = summary.partition_status.clients if summary else ()
         stale = ", ".join(f"{each.who} read {each.answer}" for each in clients if each.stale)
-        outside = ", ".join(self.session.outside())
+        outside = ", ".join(self.session.outside(self.panes.selection.state))
         facts = (
             (f"refused: {summary.refused[0]}" if summary and summary.refused else "", "bad"),
             (f"… {', '.join(waiting)} wait{'s' * (len(waiting) == 1)}" if waiting else "", "warn"),
@@ -178,14 +179,15 @@ class Board(Tiles):
         nodes = [lane.node_count for lane in self.lanes]
         return Grid(1, 1) if self.alone else choose_grid(nodes, columns, rows)
 
-    def redraw(self, columns: int, rows: int, limit: int) -> None:
-        """Show the current state in `rows`.
+    def redraw(self, columns: int, rows: int, limit: int, wave: Wave | None) -> None:
+        """Show the current state, or that after a `wave`, in `rows`.
 
         The arrangement depends only on `limit`, the usual number of rows, so that a question moves
         no card: the last row of lanes takes up the difference, as long as it can.
         """
         comparison = self._side_by_side
-        self._table.show(draw_lane_table(comparison, self.chosen, columns))
+        if wave is None:  # the table judges the step's result
+            self._table.show(draw_lane_table(comparison, self.chosen, columns))
         grid = self._choose_grid(columns, limit - self.table_rows)
         usual = max((limit - self.table_rows) // grid.down, 2)
         top = self.table_rows + (limit - self.table_rows > usual * grid.down)
@@ -202,9 +204,10 @@ class Board(Tiles):
                 plan[f"lane-{index + 1}"] = Region(
                     column * across, y, across - 1 if column < grid.across - 1 else each, height
                 )
-                lane.panes.show_state(comparison.turns[-1].before[name] if comparison.turns else 0)
-                lane.panes.diagram.follow(lane.session.state.step)  # without undone steps
-                summary = comparison.rows[-1].views[name] if comparison.rows else None
+                since = comparison.turns[-1].before[name] if comparison.turns else 0
+                lane.panes.show_state(since, wave, index)
+                lane.panes.diagram.follow(lane.panes.selection.state.step)  # without undone steps
+                summary = comparison.rows[-1].views[name] if comparison.rows and not wave else None
                 lane.show_name(name_lane(index, name, "▶ " * (index == self.chosen)), summary, each)
                 lane.place_panes(each, height, usual, self.alone == "picture")
                 lane.panes.redraw()

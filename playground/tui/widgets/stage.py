@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import ClassVar
 
 from textual import events
@@ -19,7 +19,7 @@ from playground.tui.widgets.ascii_filter import AsciiFilter
 from playground.tui.widgets.lines import Lines
 from playground.views.hues import Hues
 from playground.views.selection import Selection, Target
-from playground.views.stage.captions import NOTHING_IN_FLIGHT, describe_selection
+from playground.views.stage.captions import NOTHING_IN_FLIGHT, describe_selection, describe_wave
 from playground.views.stage.cards import count_rows
 from playground.views.stage.layout import Needs, StageLayout
 from playground.views.stage.motion import Motion
@@ -61,6 +61,8 @@ class Stage(Lines):
         self.look = Look()
         self.describe_idle: Callable[[], str] = str
         """Returns what the nodes are waiting for, while there is nothing to select."""
+        self.wave: Sequence[StepRecord] = ()
+        """The steps that the caption describes instead of the selection, while a script moves."""
         self._cache = NodeViews()
         self.views = self._cache.of(session.state, session.state)
         self._card_rows = 0  # it never shrinks, so that nothing jumps
@@ -68,7 +70,7 @@ class Stage(Lines):
         self._layout: tuple[int, StageLayout] | None = None
         self.drawing: StageDrawing | None = None
         self._still: list[Line] = []
-        self._last_step: tuple[int, float] = session.state.step, 0
+        self._moved_at = 0.0
         self._frames: Timer | None = None
 
     @property
@@ -114,8 +116,8 @@ class Stage(Lines):
         """Take a new selection or look. Call `redraw` afterwards."""
         self.look, self._layout = look or self.look, None
 
-    def redraw(self, step: StepRecord | None = None) -> None:
-        """Draw the stage. If `step` alone led here from the last drawing, its messages move."""
+    def redraw(self, wave: Sequence[StepRecord] = ()) -> None:
+        """Draw the stage. The messages of the `wave` that led here from the last drawing move."""
         self.end_motion()
         old, (columns, rows) = self.drawing, self.outer_size
         if self.hidden or not columns or not self._limit:
@@ -125,8 +127,8 @@ class Stage(Lines):
         caption = self._draw_caption(columns)
         self._still = [*self.drawing.lines(), *caption]
         self.show(self._still)
-        if step is not None and old is not None:
-            self._start_motion(Motion(old, self.drawing, step), step.n, caption)
+        if wave and old is not None:
+            self._start_motion(Motion(old, self.drawing, *wave), caption)
 
     def fit_to_size(self) -> None:
         if self.drawing is None or self.outer_size != (
@@ -144,6 +146,8 @@ class Stage(Lines):
 
     def describe(self, columns: int) -> list[Line]:
         """Say what is selected and what `enter` would do, or else how the run can continue."""
+        if self.wave:
+            return describe_wave(self.wave, columns)
         arrows = "←↑↓→" if self.can_focus else "↑↓"  # in a lecture, left and right take steps
         lines = describe_selection(self._session, self.selection, columns, arrows, self.look.asking)
         if lines or not (why := self.describe_idle()):
@@ -163,18 +167,16 @@ class Stage(Lines):
 
     # ---- motion
 
-    def _start_motion(self, motion: Motion, step: int, caption: list[Line]) -> None:
+    def _start_motion(self, motion: Motion, caption: list[Line]) -> None:
         """Move the chips for most of the time that the previous step had.
 
         A live run or a held key therefore gets shorter movements, and a fast one none.
         """
         clock = asyncio.get_running_loop().time
-        (previous, then), start = self._last_step, clock()
-        if previous == step:
-            return
-        self._last_step = step, start
-        seconds = min(MAX_MOTION_SECONDS, 0.75 * (start - then))
-        if previous != step - 1 or not motion or seconds < MIN_MOTION_SECONDS:
+        start = clock()
+        seconds = min(MAX_MOTION_SECONDS, 0.75 * (start - self._moved_at))
+        self._moved_at = start
+        if not motion or seconds < MIN_MOTION_SECONDS:
             return
         if self.app.animation_level == "none":
             return

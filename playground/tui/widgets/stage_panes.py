@@ -7,6 +7,8 @@ from textual.geometry import Region
 
 from playground.session.session import Session
 from playground.session.state import State
+from playground.session.waves import split_waves
+from playground.teaching.lecture.place import Wave
 from playground.text.elision import elide_line
 from playground.text.styled_text import justify, line, line_width
 from playground.tui.keys.actions import key_of
@@ -33,6 +35,9 @@ SPARE_WIRE_ROWS = 4
 
 COLUMN_STEP = 12
 """The picture's width beside the diagram is a multiple of this, so that it rarely changes."""
+
+MAX_MOVING = 30
+"""The most steps whose messages move together."""
 
 REQUEST_ROWS = range(2, 6)
 """The rows for requests: the fewest that are kept for them, and the most."""
@@ -68,21 +73,25 @@ class StagePanes:
         self.requests = RequestPane(self.selection)
         self.picture = PicturePane(session)
         self.diagram = SpaceTime(session)
+        self._drawn = session.state.step
 
     def compose(self) -> ComposeResult:
         yield from (self.stage, self.requests, self.picture, self.diagram)
 
-    def show_state(self, since: int, until: int | None = None) -> None:
-        """Take the current state, or that after step `until`, with changes after step `since`.
+    def show_state(self, since: int, wave: Wave | None = None, lane: int = 0) -> None:
+        """Take the current state with its changes after step `since`, or else those of a wave.
 
         Call `redraw` once the panes are placed.
         """
         history = self._session.history
+        since, until = (wave.since[lane], wave.until[lane]) if wave else (since, None)
         state: State = self._session.state if until is None else history.at(until)
         before = history.at(min(since, state.step))
         self.stage.show_state(before, state)
         self.picture.draw(before, state)
         self.diagram.follow(until)
+        shown = range(since + 1, state.step + 1) if wave else ()
+        self.stage.wave = [self.diagram.step_log[n].event for n in shown]
         self.diagram.set_title("space-time", f"{state.step} of {len(self.diagram.step_log)}")
 
     def set_detailed(self, detailed: bool) -> None:
@@ -93,8 +102,10 @@ class StagePanes:
             self.diagram.sync()
 
     def redraw(self) -> None:
-        step = self.selection.state.step
-        self.stage.redraw(self.diagram.step_log[step].event if step else None)
+        drawn, self._drawn = self._drawn, self.selection.state.step
+        steps = range(drawn + 1, self._drawn + 1) if self._drawn - drawn <= MAX_MOVING else ()
+        events = [self.diagram.step_log[n].event for n in steps]
+        self.stage.redraw(events if len(split_waves(events)) == 1 else ())
         self.requests.fit_to_size()
         self.picture.fit_to_size()
 

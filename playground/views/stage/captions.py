@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from playground.core import Ask, Elapse, Fire
 from playground.protocol.detector import Accuse, Appoint, Clear, Oracle
 from playground.protocol.labels import SEPARATOR
@@ -61,6 +63,14 @@ def describe_step(step: StepRecord) -> Line:
     else:
         cells = line(NETWORK_SENTENCES.get(step.action) or (make_visible(step.command), "code"))
     return line(*cells, (f"; {make_visible(step.note)}" if step.note else "", "warn"), ".")
+
+
+def describe_wave(events: Sequence[StepRecord], columns: int) -> list[Line]:
+    """Return a line for the first and the last step of a wave, with the number of the others."""
+    first, *rest = events
+    more = line((f" +{len(rest) - 1} more", "dim")) if rest[1:] else ()
+    lines = [elide_line(describe_step(first), columns - line_width(more)) + more]
+    return lines + [elide_line(describe_step(last), columns) for last in rest[-1:]]
 
 
 def describe_selection(

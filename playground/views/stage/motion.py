@@ -1,4 +1,4 @@
-"""The frames of a step: a chip slides into its card, then new ones leave their senders."""
+"""The frames of a wave: chips slide into their cards, then new ones leave their senders."""
 
 from __future__ import annotations
 
@@ -15,20 +15,12 @@ FALL_ROWS = 2
 
 
 class Motion:
-    """The movement of one step. The cards already show its result."""
+    """The movement of one wave of steps. The cards already show its result."""
 
-    def __init__(self, old: StageDrawing, new: StageDrawing, step: StepRecord) -> None:
+    def __init__(self, old: StageDrawing, new: StageDrawing, *steps: StepRecord) -> None:
         self._new = new
-        self._leaving: tuple[Chip, Point] | None = None
-        if isinstance(step.done, MessageAction) and step.dst in new.doors:
-            chip = next((chip for chip in old.chips if step.done.key in chip.keys), None)
-            if chip and step.action == "deliver":
-                x, y = new.doors[step.dst]
-                self._leaving = chip, (x - chip.columns // 2, y + 1 - len(chip.lines))
-            elif chip and step.action == "drop":
-                lost = tuple(tuple((text, "bad") for text, _ in row) for row in chip.lines)
-                self._leaving = chip._replace(lines=lost, fill=""), (chip.x, chip.y + FALL_ROWS)
-        senders = {flight.key: flight.envelope.src for flight in step.sent}
+        self._leaving = [move for step in steps if (move := _find_leaving(old, new, step))]
+        senders = {flight.key: flight.envelope.src for step in steps for flight in step.sent}
         self._starts = {
             chip.keys: new.doors[senders[chip.keys[0]]][0] - chip.columns // 2
             for chip in new.chips
@@ -43,8 +35,7 @@ class Motion:
         share = 0 if not self._leaving else ARRIVAL_SHARE if self._starts else 1
         chips = [chip for chip in self._new.chips if chip.keys not in self._starts]
         if self._leaving and progress < share:
-            chip, end = self._leaving
-            chips.append(_move(chip, (chip.x, chip.y), end, progress / share))
+            chips += [_move(c, (c.x, c.y), end, progress / share) for c, end in self._leaving]
         elif share < 1:
             travelled = (progress - share) / (1 - share)
             chips += [
@@ -53,6 +44,22 @@ class Motion:
                 if chip.keys in self._starts
             ]
         return self._new.surface.lines(chips)
+
+
+def _find_leaving(
+    old: StageDrawing, new: StageDrawing, step: StepRecord
+) -> tuple[Chip, Point] | None:
+    """Return the chip that a step delivers or drops, and where it goes."""
+    if not isinstance(step.done, MessageAction) or step.dst not in new.doors:
+        return None
+    chip = next((chip for chip in old.chips if step.done.key in chip.keys), None)
+    if chip and step.action == "deliver":
+        x, y = new.doors[step.dst]
+        return chip, (x - chip.columns // 2, y + 1 - len(chip.lines))
+    if chip and step.action == "drop":
+        lost = tuple(tuple((text, "bad") for text, _ in row) for row in chip.lines)
+        return chip._replace(lines=lost, fill=""), (chip.x, chip.y + FALL_ROWS)
+    return None
 
 
 def _move(chip: Chip, start: Point, end: Point, progress: float) -> Chip:

@@ -6,7 +6,9 @@ from typing import Any
 
 from textual.screen import Screen
 
+from playground.tui.app import Playground
 from playground.tui.keys.actions import LECTURE_ACTIONS
+from playground.tui.session.waves import WAVE_ACTIONS
 from playground.tui.widgets.bars import Buttons, Hint
 
 KEY_PREFIX = "key "
@@ -29,4 +31,6 @@ def list_touch_keys(screen: Screen[Any]) -> list[Hint]:
 def press_touch_key(screen: Screen[Any], action: str) -> None:
     """Run an action as a click on the footer would, if the screen still offers it."""
     if any(action == offered for _, _, offered in list_touch_keys(screen)):
+        if action not in WAVE_ACTIONS and isinstance(screen.app, Playground):
+            screen.app.end_motion()
         screen.post_message(Buttons.Pressed(action))
