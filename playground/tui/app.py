@@ -219,7 +219,7 @@ class Playground(BaseApp):
             elif comparisons.exists(str(script)):
                 screen = compare.Compare(open_comparison(str(script), place.part.start), part)
             else:
-                opened = open_session.OpenSession.open(str(script), until=place.part.start)
+                opened = open_session.OpenSession.open(str(script), place.part.start).open_task()
                 opened.place = part
                 screen = play.Play(opened)
         except BadInput as error:

@@ -229,7 +229,7 @@ class ScriptNarrator(Questions):
 
     @property
     def _grade(self) -> Grade | None:
-        """The grade of a challenge whose goal has been reached, whether or not by allowed moves."""
+        """The grade of a challenge whose goal has been reached, or whose rules were broken."""
         session, task = self._opened.session, self._task
         if task is None:
             return None
@@ -242,10 +242,12 @@ class ScriptNarrator(Questions):
                 return None
         elif self._graded is None or self._graded[0] is not state:
             self._graded = state, task.grade_session(session)
-        return self._graded[1] if self._graded[1].reached else None
+        grade = self._graded[1]
+        begun = state.step > task.start.step
+        return grade if grade.reached or (begun and grade.breaks_rule) else None
 
     def _result_lines(self, grade: Grade) -> list[Line]:
-        """Return the text that replaces a challenge's task once its goal is reached."""
+        """Return the text that replaces a challenge's task once it has a grade."""
         if grade.wrong:
             again = line((f"{key_of('undo')} ", "key"), "undoes a step.")
             return [
@@ -388,11 +390,11 @@ def _choice_line(narrator: Questions, question: Question, number: int) -> Line:
 
 
 def _feedback_line(narrator: Questions, question: Question) -> Line:
-    """Return a line that says whether the user's answer is correct and, if not, why."""
+    """Return a line that says whether the user's answer is correct, and explains the right one."""
     if narrator.picked is None:
-        return ()
+        return style_prose(question.why) if narrator.answered else ()
     if question.choices[narrator.picked - 1] == question.answer:
-        return line(("Correct.", "good"))
+        return line(("Correct. ", "good"), *style_prose(question.why))
     return line(("Incorrect. ", "bad"), *style_prose(question.why or "✓ marks the answer."))
 
 

@@ -68,14 +68,14 @@ class OpenSession:
     def open(
         cls, name: str, until: Until | None = None, setup: dict[str, Any] | None = None
     ) -> OpenSession:
-        """Open a scenario after `until` steps of its script (by default its `start`), or a protocol
-        in this `setup` with its workload submitted. Raises BadInput.
+        """Open a scenario after `until` steps of its script (by default its `start`, or a
+        challenge's task), or a protocol in this `setup` with its workload. Raises BadInput.
         """
         if scenarios.exists(name):
             playback = Playback(scenario.load(scenarios.find(name)))
             opened = cls(playback.session, playback, Journal.begin(playback.session, playback))
             opened._go_to(playback.scenario.start if until is None else until)
-            return opened
+            return opened.open_task() if until is None else opened
         if until:
             raise BadInput(f"{name} has no script; --until works only with a scenario")
         return cls.free_play(catalog.load(name), setup or {})
@@ -134,6 +134,13 @@ class OpenSession:
         opened._is_example = True
         opened._go_to(playback.scenario.start)
         return opened
+
+    def open_task(self) -> OpenSession:
+        """Play the first step of a challenge that has not begun, since it states the task."""
+        script = self.playback
+        if script and script.scenario.challenge and script.total and not script.done:
+            self._go_to(script.numbering.until(1))
+        return self
 
     def _go_to(self, until: Until) -> None:
         """Execute the script up to a step or part. These steps can be undone."""

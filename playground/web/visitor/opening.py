@@ -15,7 +15,16 @@ from typing import Any
 import msgspec
 from textual.screen import Screen
 
-from playground.catalog import catalog, comparisons, course, courses, entries, resolver, scenarios
+from playground.catalog import (
+    catalog,
+    comparisons,
+    course,
+    courses,
+    entries,
+    resolver,
+    scenario,
+    scenarios,
+)
 from playground.catalog.course import CoursePlace
 from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Assumptions
@@ -208,6 +217,8 @@ def _warn_if_short(link: Link, numbering: Numbering) -> str:
 
 def _open_scenario(name: str, link: Link) -> OpenSession:
     _refuse_keys(link, name, "set", "model")
+    if link.until is None and link.do:  # its commands follow `start`, even in a challenge
+        return OpenSession.open(name, scenario.load(scenarios.find(name)).scenario.start)
     return OpenSession.open(name, link.until)
 
 
