@@ -8,7 +8,7 @@ from dataclasses import MISSING, dataclass, field, fields
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar, dataclass_transform, overload
 from warnings import warn
 
-from playground.protocol.aliases import find_handler_name, keyword_alias, link_former_names
+from playground.protocol.aliases import find_handler_name, keyword_alias, link_members
 from playground.protocol.crypto import Signed, Tagged
 from playground.protocol.events import (
     CancelTimer,
@@ -84,7 +84,8 @@ class _Record:
         for name in _OVERRIDABLE_NAMES.intersection(cls.__annotations__).difference(vars(cls)):
             setattr(cls, name, field())  # else the method would be its default
         check_defaults(cls)
-        dataclass(eq=True, unsafe_hash=True)(cls)
+        with link_members(cls):
+            dataclass(eq=True, unsafe_hash=True)(cls)
 
 
 class Role(_Record):
@@ -133,7 +134,6 @@ class Role(_Record):
         cls._makers = {name: how["layer"] for name, how in below.items() if how["layer"]}
         cls._requested = frozenset(n for n in cls._makers if not below[n]["on_message"])
         cls._over = {name: how["over"] for name, how in below.items() if how["over"]}
-        link_former_names(cls)
         hears: dict[Heard, str] = {}
         for base in reversed(cls.__mro__):
             for heard, name in own_handlers(base, cls._makers).items():

@@ -54,6 +54,7 @@ from playground.protocol.display import (
     tally,
 )
 from playground.protocol.model import CrashGroup
+from playground.protocol.model import TRUST as TRUST  # importable in earlier releases
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 
 Nonce = tuple[int, int]  # a client's incarnation and operation number

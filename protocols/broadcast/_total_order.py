@@ -12,6 +12,7 @@ receive the same final log of the old view (INSTALL). Once all have it, they del
 """
 
 from playground.protocol import Map, Message, Pid, Record, initially, upon
+from playground.protocol import Role as Role  # importable in earlier releases
 from playground.protocol.broadcast import Broadcast, Broadcaster, Delivered, Payload
 from playground.protocol.display import Pane, as_list, as_log, describe, label_as, subscript
 from playground.protocol.membership import NewView

@@ -38,6 +38,7 @@ from playground.protocol.pictures import Table, of_nodes, picture
 from playground.protocol.services import OBJECTS, Kind, Value, applied
 from protocols.byzantine import pbft
 from protocols.byzantine.pbft import Operation, Reply, Request, View, request_digest
+from protocols.byzantine.pbft import named as named  # importable in earlier releases
 
 Phase = Literal["prepare", "precommit", "commit"]
 Chain = tuple[Signed[Operation], ...]

@@ -30,6 +30,7 @@ from playground.protocol.services import Kind
 from protocols.byzantine import hotstuff, pbft
 from protocols.byzantine.hotstuff import Client, Executed, Orderer
 from protocols.byzantine.pbft import Operation, View, request_digest
+from protocols.byzantine.pbft import named as named  # importable in earlier releases
 
 
 # fmt: off

@@ -236,7 +236,6 @@ def order_twice(proposal: PrePrepare, backup: BaseReplica) -> PrePrepare | None:
 named, lies_in = request_digest, forgeries_in_view
 former_names(call="on_call", retry="on_retry", reply="on_reply", believe="accept_result")(Client)
 former_names(
-    "take_checkpoint",
     receive="on_request",
     is_genuine="is_authentic",
     remember="wait_for_execution",

@@ -330,9 +330,6 @@ def sites(system: System) -> Table:
 
 ENDED = STATE_AFTER
 former_names(
-    "expects_acks",
-    "has_logged_start",
-    "write_record",
     begin="on_begin",
     open="start_voting",
     collect="on_vote",
@@ -344,9 +341,6 @@ former_names(
     begin_with="on_request",
 )(Coordinator)
 former_names(
-    "must_acknowledge",
-    "nodes_to_ask",
-    "send_first_vote",
     refuse="on_refuse",
     abort="on_local_abort",
     prepare="on_prepare",

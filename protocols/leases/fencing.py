@@ -37,6 +37,9 @@ from playground.protocol import Ask, Clash, Crashed, Deadline, Event, Instant, M
 from playground.protocol import Moment, Nodes, Output, Pid, Role, System, Timer, Verdict, always
 from playground.protocol import between, eventually, outputs, pids, ranked, registers, sent
 from playground.protocol import showpiece, stable, upon
+from playground.protocol import Decision as Decision  # importable in earlier releases
+from playground.protocol import Input as Input  # importable in earlier releases
+from playground.protocol.aliases import former_names
 from playground.protocol.diaries import diary
 from playground.protocol.display import Pane, describe, expiry_label, label_as, phrase
 from playground.protocol.model import TRUST, Link
@@ -136,12 +139,6 @@ class Client(Role):
         if not self.dead:
             self.todo, self.reading, self.task = value, value is None, None
             self.look()
-
-    def write(self) -> None:
-        """Send the pending operation. This is the version 0.1 name of `act`, kept for subclasses
-        that still use it.
-        """
-        self.act()
 
     def busy(self) -> bool:
         return self.reading or self.todo is not None
@@ -529,3 +526,8 @@ def accesses(system: System, storage: Storage) -> Iterator[Bar]:
         else:
             newest = epoch
             yield Bar(at, at, what)
+
+
+# ---- former names, which users' files may call and override
+
+former_names(write="act")(Client)

@@ -110,7 +110,7 @@ class Holder(Role):
         self.count += 1
         self.asked = (self.incarnation, self.count)
         self.t0 = self.local_time()
-        if self.owns_at(self.t0):
+        if self.owns():
             self.send(Renew(self.epoch, self.asked), to=self.grantor)
         else:
             self.send(LeaseReq(self.asked, self.term), to=self.grantor)

@@ -178,13 +178,6 @@ def two_leaders(system: System) -> Verdict:
 # ---- former names, which users' subclasses may call and override
 
 former_names(
-    "after_commit",
-    "after_match",
-    "after_timeout",
-    "command_at",
-    "is_paused",
-    "may_be_member",
-    "reset_leader_state",
     wait="set_election_timer",
     patience="timeout_length",
     log_end="last_log_index",

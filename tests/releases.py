@@ -1,0 +1,101 @@
+"""Records the members of the included roles, and the names in their files, at each release.
+
+`python -m tests.releases NAME FOLDER` adds the release that is checked out in FOLDER. The roles'
+record tells which names a user's subclass may have by coincidence; tests compare both records with
+today's protocols.
+"""
+
+import json
+import os
+import subprocess
+import sys
+import tomllib
+from dataclasses import fields
+from importlib import import_module
+from pathlib import Path
+
+import protocols
+from playground import protocol
+from playground.protocol import Role
+
+ROOT = Path(__file__).parents[1]
+MEMBERS = ROOT / "playground/protocol/aliases/members.toml"
+NAMES = ROOT / "tests/protocol/released_names.toml"
+HEAD = "# Written by `python -m tests.releases`.\n"
+
+
+def list_modules(package=protocols):
+    root = Path(protocols.__path__[0]).parent
+    paths = sorted(path.relative_to(root) for path in Path(package.__path__[0]).rglob("*.py"))
+    return [".".join(path.with_suffix("").parts) for path in paths if path.stem != "__init__"]
+
+
+def list_names(module):
+    return {name for name in vars(import_module(module)) if not name.startswith("__")}
+
+
+def list_roles():
+    """Return the included roles by each name under which they can be imported."""
+    return {
+        f"{module}.{name}": role
+        for module in (*list_modules(protocol), *list_modules())
+        for name, role in vars(import_module(module)).items()
+        if isinstance(role, type) and issubclass(role, Role)
+    }
+
+
+def list_members(role):
+    """Return a role's members, except for the engine's private ones and tables."""
+    names = {*dir(role), *(field.name for field in fields(role))} - {*dir(Role)}
+    methods = {name for name in dir(Role) if callable(getattr(Role, name)) and name[0] != "_"}
+    return {name for name in names if not name.startswith("__")} | methods
+
+
+def describe():
+    roles = {name: sorted(list_members(role)) for name, role in list_roles().items()}
+    return roles, {module: sorted(list_names(module)) for module in list_modules()}
+
+
+def add_roles(release, released):
+    """Add to each role the members that neither an earlier release nor a base accounts for."""
+    record = tomllib.loads(MEMBERS.read_text("utf-8"))
+    releases = [*record.pop("releases"), release]
+    today = list_roles()
+    members = {today.get(name): set(names) for name, names in released.items()}
+    for role in sorted(members.keys() - {None}, key=lambda role: len(role.__mro__)):
+        entries = [record.get(base.__module__, {}).get(base.__name__, {}) for base in role.__mro__]
+        known = {name for entry in entries for names in entry.values() for name in names.split()}
+        entry = record.setdefault(role.__module__, {}).setdefault(role.__name__, {})
+        if (gained := members[role] - known) or not entry:
+            entry[release] = " ".join(sorted(gained))
+    lines = [f"releases = {json.dumps(releases)}"]
+    for module, roles in sorted(record.items()):
+        lines.append(f'["{module}"]')
+        for name, entry in sorted(roles.items()):
+            gains = ", ".join(f'{at} = "{names}"' for at, names in entry.items())
+            lines.append(f"{name} = {{ {gains} }}")
+    MEMBERS.write_text(HEAD + "\n".join(lines) + "\n", "utf-8")
+
+
+def add_names(released):
+    record = tomllib.loads(NAMES.read_text("utf-8"))
+    for module, names in released.items():
+        record[module] = " ".join(sorted({*names, *record.get(module, "").split()}))
+    lines = [f'"{module}" = "{names}"\n' for module, names in sorted(record.items())]
+    NAMES.write_text(HEAD + "".join(lines), "utf-8")
+
+
+def main(release, folder):
+    environment = os.environ | {"PYTHONPATH": str(Path(folder).resolve())}
+    command = [sys.executable, "-B", "-P", __file__]
+    output = subprocess.run(command, env=environment, stdout=subprocess.PIPE, check=True).stdout
+    roles, names = json.loads(output)
+    add_roles(release, roles)
+    add_names(names)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) > 1:
+        main(*sys.argv[1:])
+    else:  # with the release's packages
+        json.dump(describe(), sys.stdout)
