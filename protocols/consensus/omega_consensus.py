@@ -129,7 +129,7 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """The lecture's system model, extended with crash recovery. The assumptions of the failure
+    """Asynchrony and a correct majority, with crash recovery. The assumptions of the failure
     detector and of Synod also apply.
     """
     return Model(links=("duplicating", "reordering"), crashes=(len(nodes) - 1) // 2)

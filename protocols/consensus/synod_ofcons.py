@@ -11,8 +11,8 @@ How      A ballot has two phases. READ asks a majority to reject older ballots, 
          what each process has accepted so far. IMPOSE then asks them to accept the estimate with
          the highest reported ballot, or the proposer's own value if there is none. Once a majority
          has accepted one ballot's IMPOSE, its value is chosen, even if no process knows that yet.
-Forms    "literal" is the lecture's pseudocode. It needs links that neither lose nor duplicate
-         messages, and processes that never recover. "hardened" is safe without these assumptions:
+Forms    "literal" counts every reply, and has no disk. It needs links that neither lose nor
+         duplicate, and processes that never recover. "hardened" is safe without these assumptions:
          each ballot tracks its phase, replies to other phases are ignored, and all state that other
          processes rely on is on disk.
 Cost     (n-1)(n+5) messages; 4 delays until the proposer decides, and one more until all do. With
@@ -207,7 +207,7 @@ class Process(Role):
     search="--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0 --duplicates any",
 )
 class Literal(Process):
-    """A process that follows the lecture's pseudocode literally. It does not track a ballot's
+    """A process that follows the source's pseudocode literally. It does not track a ballot's
     phase, so late replies count and a duplicate GATHER makes it send IMPOSE twice. It stores
     nothing on disk. The one deviation is that DECIDE is relayed only once, because the pseudocode
     would relay it forever.
@@ -264,7 +264,7 @@ def setup(
     jump: bool = False,
 ) -> Nodes:
     """Processes p1 to pn, running the hardened or the literal code. With skip_first_read, p1 starts
-    ballot 1 with IMPOSE. Two options are not in the lecture: with idempotent_read, a duplicate READ
+    ballot 1 with IMPOSE. Two options extend the algorithm: with idempotent_read, a duplicate READ
     is answered again instead of aborting its own ballot; with jump, ABORT reports the highest
     ballot seen, so that the next proposal exceeds it.
     """
@@ -318,7 +318,7 @@ decided = consensus.termination(Process).unless("loss")  # nothing is retransmit
 
 @always("C2", sees=[consensus.decisions], label="Non-uniform agreement")
 def correct_agreement(system: System) -> Verdict:
-    """No two running processes have decided differently. This is the lecture's definition, which
+    """No two running processes have decided differently. This is non-uniform agreement, which
     ignores processes that decide and then crash.
     """
     up = {process.pid for process in system.up(Process)}

@@ -1,4 +1,4 @@
-"""Known bugs of Synod: why the lecture's side conditions and the disk writes matter."""
+"""Known bugs of Synod: why its side conditions and the disk writes matter."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.consensus import Decided, Value

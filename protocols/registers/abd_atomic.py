@@ -14,8 +14,8 @@ Roles    w1 is the writer, r1, r2, .. are readers, and S1, S2, .. are servers.  
 Cost     With n servers, a write takes 2n messages and 2 delays.  A read takes 4n and 4, or 2n and 2
          without the write-back.  A write takes one disk write at the writer and one at each server;
          a read takes one at each server that lacked the value.
-Source   Attiya, Bar-Noy, Dolev, "Sharing memory robustly in message-passing systems" (1995); the
-         quiz in "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
+Source   Attiya, Bar-Noy, Dolev, "Sharing memory robustly in message-passing systems" (1995);
+         "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 Aliases  atomic register, SWMR atomic register, ABD SWMR, read-impose write-majority,
          linearizable register
 """

@@ -14,7 +14,7 @@ Roles    w1, w2, .. are writers, r1, r2, .. readers, and S1, S2, .. servers.  `A
          timestamp after a crash in the middle of a write.
 Cost     With n servers, each write and each read takes 4n messages and 4 delays.  A write takes one
          disk write at the writer and one at each server.
-Source   Lynch and Shvartsman, "Robust emulation of shared memory" (1997); the quiz in
+Source   Lynch and Shvartsman, "Robust emulation of shared memory" (1997);
          "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 Aliases  MWMR, MWMR register, multi-writer register, multi-writer atomic register, Lynch-Shvartsman
 """

@@ -13,14 +13,13 @@ Roles    w1 is the writer, r1, r2, .. are readers, and S1, S2, .. are servers.  
          unanswered messages.  With `remember`, a reader never returns a value older than one that
          it returned before.  With a single reader this makes the register atomic, at the cost of a
          disk write for each new value read.
-Choices  The lecture does not say whether a server acknowledges a write that it already stores.  It
-         must, or a writer whose WACK is lost would wait forever.  A client that starts a new
-         operation abandons the pending one, whose messages may still arrive.
+Choices  A server also acknowledges a write that it already stores.  Otherwise a writer whose WACK
+         is lost would wait forever.  A client that starts a new operation abandons the pending one,
+         whose messages may still arrive.
 Cost     With n servers, each write and each read takes 2n messages and 2 delays.  A write takes one
          disk write at the writer and one at each server.
 Source   Attiya, Bar-Noy, Dolev, "Sharing memory robustly in message-passing systems" (1995);
-         "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).  The lecture's
-         quiz is in the scenarios quiz1_*.
+         "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 Aliases  Attiya-Bar-Noy-Dolev, ABD register, regular register, 1W1R register, quorum register,
          shared memory emulation
 """

@@ -1,9 +1,8 @@
 """Register channel: a reliable channel built from two shared registers.
 
-This is theorem 1 of the lecture cited below: shared memory can emulate reliable channels.  ABD
-gives the converse, and emulates registers with channels as long as a majority is running.  So an
-impossibility result for one model, such as that of consensus with one crash, also holds in the
-other.
+Shared memory can emulate reliable channels.  ABD gives the converse, and emulates registers with
+channels as long as a majority is running.  So an impossibility result for one model, such as that
+of consensus with one crash, also holds in the other.
 
 Promise  Every message that p1 has written is delivered at p2 exactly once, in order and without
          gaps, as long as p2 keeps reading.

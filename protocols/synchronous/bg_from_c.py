@@ -10,7 +10,7 @@ Steps    Round 1: the commander sends its order to all. From round 2 on, all gen
          alike.
 Why      IC1 follows from agreement (C1). If the commander is loyal, all loyal generals propose its
          order, and by unanimity (C2) they decide it.
-Trap     In the lecture only the subordinates run C. But then n-1 generals face the same m traitors:
+Trap     If only the subordinates run C, then n-1 generals face the same m traitors:
          with n = 4, three would have to tolerate one. `subordinates_only` shows this.
 Cost     n-1 messages and one round more than the inner protocol.
 Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,

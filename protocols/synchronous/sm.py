@@ -17,8 +17,7 @@ Why      IC2: only the commander can start a signature chain. IC1: a loyal lieut
          therefore end with the same V, and choose from it in the same way: its only value, or else
          RETREAT.
 Bound    Signatures remove the bound n > 3m because in synchronous rounds a missing message can be
-         detected. Without synchrony, n > 3m is needed even with signatures; that is what the
-         lecture means by "not affected".
+         detected. Without synchrony, n > 3m is needed even with signatures.
 Proof    With proof "authenticator", an order carries a MAC for each receiver instead of a signature
          (`mac`). IC2 still holds, because a traitor can't compute the MACs of others. IC1 does not:
          a commander may give l1 an order whose MAC for l2 is invalid, and l1 then can't convince
