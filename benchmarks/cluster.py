@@ -5,12 +5,14 @@ Local and distributed searches do the same work, alternately, and are compared b
 
 from __future__ import annotations
 
+import logging
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from importlib import import_module
 from statistics import median
 
 from playground.catalog.catalog import load
-from playground.model_checker.cluster.connection import start_local_cluster
 from playground.model_checker.result import Result
 from playground.search import Bounds, search
 from playground.search.find import find_violation
@@ -23,6 +25,17 @@ ROUNDS = 2
 WALKS = 10_000
 
 Search = Callable[[str], Result]
+
+
+@contextmanager
+def start_local_cluster(workers: int) -> Iterator[str]:
+    """Start a Dask cluster on the loopback interface, and yield the address of its scheduler."""
+    with import_module("distributed").LocalCluster(
+        n_workers=workers, threads_per_worker=1, host="127.0.0.1", dashboard_address="127.0.0.1:0",
+        worker_dashboard_address="127.0.0.1:0",  # workers serve HTTP even without a dashboard
+        silence_logs=logging.CRITICAL,
+    ) as local:  # fmt: skip
+        yield local.scheduler_address
 
 
 def traitors(cluster: str) -> Result:

@@ -11,10 +11,10 @@ import argparse
 import os
 from multiprocessing import get_context
 
+from benchmarks.cluster import start_local_cluster
 from playground.catalog.catalog import load
 from playground.fuzz.campaign import Budget, fuzz
 from playground.fuzz.planning import Scope
-from playground.model_checker.cluster.connection import start_local_cluster
 from playground.session.session import Session
 
 WORKERS = 2

@@ -156,7 +156,7 @@ def command(
         _print_result(result, save if saved else None, verbose)
     if result.stopped == "interrupt":
         return 130
-    return STATUS[result.verdict] if saved else 2
+    return STATUS[result.verdict] if saved and result.stopped != "cluster" else 2
 
 
 def _resolve_program(

@@ -94,6 +94,8 @@ def command(
             print(f"  {again}")  # unwrapped, so that it can be pasted
     if "interrupt" in (found.result.stopped, found.auto and found.auto.stopped):
         return 130
+    if found.result.stopped == "cluster":
+        return 2
     return int(found.result.violation is not None) if saved else 2
 
 

@@ -5,18 +5,17 @@ from __future__ import annotations
 import gc
 import pickle
 import sys
-from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache, lru_cache, partial
-from threading import Lock
-from time import monotonic, time_ns
+from time import monotonic
 
 from playground.catalog import catalog
 from playground.core import CannotStep
 from playground.fuzz.finding import Reduction, confirm_stall
 from playground.fuzz.planning import Scope, make_plan
 from playground.fuzz.runs.fuzzer import FIRST_BATCH, LATER_BATCHES, Fuzzer
+from playground.model_checker.cluster.runner import REPORT_SECONDS, Tell
 from playground.model_checker.errors import SearchError, Stopped
 from playground.model_checker.exhaustive.breadth_first import pause_gc
 from playground.model_checker.exhaustive.coverage import LineTracer
@@ -26,12 +25,6 @@ from playground.search.cluster import make_loader
 from playground.search.snapshot import SessionSnapshot
 from playground.session.session import Session
 from playground.text.errors import BadInput
-
-REPORT_SECONDS = 0.1
-"""The time between two reports of a worker. Work after the last one does not count."""
-
-_WORKER_LOCK = Lock()
-"""The threads of a Dask worker share one cached fuzzer."""
 
 
 def fuzzer_for(session: Session, scope: Scope) -> Fuzzer:
@@ -72,25 +65,23 @@ def pickle_job(session: Session, scope: Scope) -> bytes:
         inner = pickle.dumps((SessionSnapshot.of(session), scope))
     except (pickle.PicklingError, AttributeError, TypeError, BadInput) as error:
         raise SearchError(f"this can't be sent to another process: {error}") from error
-    # The timestamp keeps a worker from reusing the fuzzer of an earlier job.
-    return pickle.dumps((make_loader(session.protocol), inner, time_ns()))
+    return pickle.dumps((make_loader(session.protocol), inner))
 
 
-def serve_batch(job: bytes, batch: Batch, send: Callable[[bytes], None]) -> bytes:
-    """Run a batch on a worker, and return its last report. `send` gets the earlier ones, and may
-    raise Stopped. Reports are pickled: only a process that has loaded the protocol can read them.
-    """
+def serve_batch(job: bytes, batch: Batch, tell: Tell) -> bytes:
+    """Run a batch on a worker, and return its last report. `tell` gets the earlier ones."""
+    sampler = _unpickle_job(job)
     tally, reported = Tally(), monotonic()
 
     def poll() -> None:
         nonlocal reported
         if monotonic() - reported >= REPORT_SECONDS:
             reported, tally.reach = monotonic(), sampler.fuzzer.meter.read()
-            send(pickle.dumps(Report(batch.number, tally, False)))
+            if not tell(pickle.dumps(Report(batch.number, tally, False))):
+                raise Stopped
 
     try:
-        with _WORKER_LOCK, suppress(Stopped), pause_gc():
-            sampler = _unpickle_job(job)
+        with suppress(Stopped), pause_gc():
             run_within(sampler, batch, tally, poll)
     except (SearchError, CannotStep, BadInput) as error:
         return pickle.dumps(str(error))
@@ -107,7 +98,7 @@ def unpickle_report(answer: bytes) -> Report:
 
 @lru_cache(maxsize=1)
 def _unpickle_job(job: bytes) -> ProtocolSampler:
-    load, inner, _ = pickle.loads(job)
+    load, inner = pickle.loads(job)
     sys.modules.update(load())
     snapshot, scope = pickle.loads(inner)
     session, _ = snapshot.restore(catalog.load(snapshot.protocol, again=False).whole())

@@ -104,7 +104,7 @@ def _fuzz_protocol(
 ) -> FuzzResult:
     healing = (Heal(),) if session.world.cuts else ()
     with convert_errors(copy_session(session), healing), pause_gc():
-        sampler, campaign = _sample_protocol(start, scope, budget, progress)
+        sampler, campaign, problems = _sample_protocol(start, scope, budget, progress)
         found = campaign.conclude()
     if found and healing:
         found = replace(found, first=session.state.step)
@@ -122,13 +122,17 @@ def _fuzz_protocol(
         checked=tuple(dict.fromkeys(p.name for p in fuzzer.plan.properties)),
         workload_goals=tuple(sorted(fuzzer.plan.workload_goals)),
         reached=None if found or reach is None else summarize_reach(start, fuzzer, reach),
+        cluster_problems=problems,
     )
 
 
 def _sample_protocol(
     session: Session, scope: Scope, budget: Budget, progress: Callable[[Status], None]
-) -> tuple[ProtocolSampler, Campaign[Finding]]:
-    """Plan and run a campaign. Raises BadInput if a large cluster leaves no time for a run."""
+) -> tuple[ProtocolSampler, Campaign[Finding], tuple[str, ...]]:
+    """Plan and run a campaign, and also return the problems of its workers. Raises BadInput if a
+    large cluster leaves no time for a run.
+    """
+    problems: tuple[str, ...] = ()
     alarm, campaign = Alarm(budget.seconds), None
     try:
         with alarm.watch(is_large(session)):
@@ -136,6 +140,11 @@ def _sample_protocol(
             campaign = Campaign(sampler, budget, progress)
             with open_workers(session, scope, budget) as workers:
                 campaign.sample(workers)
+                if workers and workers.cluster:
+                    is_late = campaign.stopped == "seconds" and not workers.is_local
+                    problems = workers.cluster.conclude(is_late)
+                    if workers.cluster.failure and campaign.stopped in ("seconds", "interrupt"):
+                        campaign.stopped = "cluster"
     except KeyboardInterrupt:
         if campaign is None and alarm.cause is None:
             raise
@@ -147,4 +156,4 @@ def _sample_protocol(
         campaign.stopped = "interrupt"
     if alarm.cause and campaign.stopped == "interrupt":
         campaign.stopped = "seconds"
-    return sampler, campaign
+    return sampler, campaign, problems

@@ -14,7 +14,7 @@ from playground.model_checker.result import Progress
 from playground.search.failing_run import FailingRun
 from playground.search.report import SearchReport, exception_report, warn_of_repeats
 from playground.search.request import SearchRequest, default_limits
-from playground.search.sentences import Sentence
+from playground.search.sentences import Sentence, describe_cluster
 from playground.session.session import Session
 
 MAX_SHOWN_STEPS = 60
@@ -23,14 +23,16 @@ MAX_SHOWN_STEPS = 60
 
 def describe_verdict(result: FuzzResult) -> list[Sentence]:
     """Describe a result for the command line and the screen, beginning with the verdict."""
+    problems = describe_cluster(result.cluster_problems)
     if found := result.violation:
         headline = Sentence(found.headline(), "bad" if found.blame.bug else "warn")
-        return [headline, Sentence(found.assessment())]
+        return [headline, Sentence(found.assessment()), *problems]
     head, figures = result.headline(), result.timed.describe() if result.timed else []
     if result.stopped == "interrupt":
         head = f"Interrupted. {head}"
     return [
         Sentence(head, "bad" if result.complaints else "warn"),
+        *problems,
         *map(Sentence, result.coverage()),
         *(result.reached.describe() if result.reached else ()),
         *(Sentence(text, indent=2 if index else 0) for index, text in enumerate(figures)),

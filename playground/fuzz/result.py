@@ -58,6 +58,7 @@ class FuzzResult:
     checked  the properties checked; `workload_goals` only in runs without further inputs
     reached  the values that the runs reached and the lines they missed, if nothing was found
     outside  a failure that is no violation, because it needs a fault that the model lacks
+    cluster_problems  the workers that were lost or refused, and why the cluster failed
 
     Only for programs:
 
@@ -88,12 +89,15 @@ class FuzzResult:
     timed: TimedReport | None = None
     is_timed_run_undecided: bool = False
     outside: OutsideFailure | None = None
+    cluster_problems: tuple[str, ...] = ()
 
     @property
     def verdict(self) -> str:
         """One of "violation", "failed" for a complaint, "inconclusive", or "bounded"."""
         if self.violation or self.complaints:
             return "violation" if self.violation else "failed"
+        if self.stopped == "cluster":
+            return "inconclusive"
         always_gave_up = any(
             count and name not in self.checked for name, count in self.gave_up.items()
         )
@@ -106,6 +110,8 @@ class FuzzResult:
             return " ".join(self.complaints)
         if self.verdict == "bounded":
             return "No violation found. Random runs do not prove that there is none."
+        if self.stopped == "cluster":
+            return "Inconclusive: the cluster failed. No violation was found until then."
         what = "the timed run" if self.is_timed_run_undecided else "a check always"
         return f"Inconclusive: {what} gave up, because {self.obstacle}."
 
@@ -191,6 +197,7 @@ class FuzzResult:
             "checked": list(self.checked),
             "not_checked": self.unchecked,
             "workload_goals": list(self.workload_goals),
+            **({"cluster_problems": [*self.cluster_problems]} if self.cluster_problems else {}),
             **({"complaints": list(self.complaints)} if self.complaints else {}),
             **(self._report_checks() if is_program(self.session.protocol.name) else {}),
             "reached": self.reached and self.reached.report(),

@@ -68,6 +68,7 @@ class Driver:
     """Runs searches that share their starting points, their options and one time limit.
 
     distribute  starts a search on a cluster with `workers` workers
+    review      adds that cluster's problems to the final result
     """
 
     starts: Callable[[], Iterable[Start]]
@@ -81,6 +82,7 @@ class Driver:
     proof_work: int | None = None
     distribute: Callable[..., Any] | None = None
     workers: int = 0
+    review: Callable[[Result], Result] = lambda result: result
     began: float = field(default_factory=monotonic)
 
     def retry_past_failures(self, ask: Callable[[Driver], Finding]) -> Finding:

@@ -40,7 +40,9 @@ MAX_COVERAGE_SEARCHES = 4
 LOST_GOAL_VERDICT = Clash("it was reached and then became false again")
 
 Outcome = Literal["complete", "bounded", "violation"]
-Bound = Literal["states", "depth", "seconds", "memory", "walks", "interrupt", "proof", "dead ends"]
+Bound = Literal[
+    "states", "depth", "seconds", "memory", "walks", "interrupt", "proof", "dead ends", "cluster"
+]
 Minimality = Literal["shortest", "1-minimal", "circle", "long"]
 
 HEADINGS: dict[Minimality, str] = {
@@ -172,6 +174,7 @@ class Result:
     untried        the bounds that were tighter than the model, such as "no crashes"
     assumed        the unchecked assumptions under which states were merged
     not_promised   violations of properties that the model does not promise; the search continued
+    cluster_problems  the workers that were lost or refused, and why the cluster failed
     """
 
     outcome: Outcome
@@ -198,6 +201,7 @@ class Result:
     untried: tuple[str, ...] = ()
     assumed: tuple[str, ...] = ()
     not_promised: tuple[Violation, ...] = ()
+    cluster_problems: tuple[str, ...] = ()
 
     @property
     def complete(self) -> bool:

@@ -6,14 +6,14 @@ import sys
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from functools import partial
-from hashlib import blake2b
-from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from playground.catalog import catalog
 from playground.catalog.catalog import ProtocolFile
 from playground.core import World
+from playground.model_checker.cluster.job import SAME_FILES_HINT
+from playground.model_checker.cluster.sources import hash_new_modules
 from playground.model_checker.errors import SearchError
 from playground.model_checker.faults import Faults
 from playground.model_checker.result import Bounds
@@ -55,25 +55,19 @@ def search_on(
 
 
 def make_loader(protocol: ProtocolFile) -> partial[dict[str, ModuleType]]:
-    """Return a picklable function that loads this version of a protocol on a worker."""
-    return partial(load, protocol.place, _digest(protocol.module))
+    """Return a picklable function that loads a protocol on a worker."""
+    hash_new_modules()  # before the user can edit them
+    return partial(load, protocol.place)
 
 
-def load(place: str, digest: bytes) -> dict[str, ModuleType]:
+def load(place: str) -> dict[str, ModuleType]:
     """Load a protocol on a worker, and return those of its modules that can't be imported by name.
-    Raises SearchError if the protocol is missing or differs.
+    Raises SearchError if the protocol is missing or broken.
     """
     try:
-        protocol = catalog.load(place).whole()
+        protocol = catalog.load(place, again=False).whole()
     except BadInput as error:
-        raise SearchError(f"a worker can't load the protocol: {error}") from error
-    if _digest(protocol.module) != digest:
-        raise SearchError(f"a worker has a different version of {place}")
+        raise SearchError(f"can't load the protocol: {error}; {SAME_FILES_HINT}") from error
     name = protocol.module.__name__
     names = (name, f"{name}_wrong", f"{name}_traitor") if place.lower().endswith(".py") else ()
     return {name: sys.modules[name] for name in names if name in sys.modules}
-
-
-def _digest(module: ModuleType) -> bytes:
-    """Return a hash of the module's source."""
-    return blake2b(Path(str(module.__file__)).read_bytes(), digest_size=16).digest()

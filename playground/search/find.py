@@ -176,6 +176,7 @@ def _open_driver(
         if cluster is not None:
             distribute = partial(search_on, cluster, session.protocol)
             driver = replace(driver, distribute=distribute, workers=len(cluster.workers))
+            driver = replace(driver, review=cluster.review)
         yield driver
 
 
@@ -192,7 +193,7 @@ def _search_within_limits(
         result, prefix = Result("bounded", session.world, 0, 0, 0, 0, seconds, 0, "interrupt"), ()
     if alarm.cause and result.stopped == "interrupt":
         result = replace(result, stopped=alarm.cause)
-    return Finding(result, prefix)
+    return Finding(driver.review(result), prefix)
 
 
 def _build_outcome(session: Session, found: Finding) -> SearchOutcome:

@@ -134,6 +134,10 @@ def search(
             if forging is None
             else search_in_two_passes(forging, driver, ask)
         ).result
+        result = driver.review(result)
+    if result.stopped == "cluster":
+        covered = f"no violation in the {result.states:,} states until then"
+        raise SearchError("; ".join((*result.cluster_problems, covered)))
     return replace(result, odds=0.0) if fast else result
 
 
@@ -182,7 +186,8 @@ def _use_cluster(address: str, driver: Driver, homes: list[ModuleType]) -> Itera
 
     with connect(address, driver.symmetry) as cluster:
         there = partial(distribute, cluster, homes=homes)
-        yield replace(driver, distribute=there, workers=len(cluster.workers), began=monotonic())
+        driver = replace(driver, distribute=there, workers=len(cluster.workers))
+        yield replace(driver, review=cluster.review, began=monotonic())
 
 
 class _ImportedProtocol(ProtocolFile):

@@ -69,7 +69,7 @@ class SearchOutcome:
 
     def never_run(self) -> tuple[Line, ...]:
         """Return the lines of the protocol that no handler executed."""
-        hurried = self.result.stopped in ("seconds", "interrupt")
+        hurried = self.result.stopped in ("seconds", "interrupt", "cluster")
         if is_large(self.session) and (hurried or self.result.stopped == "memory"):
             return ()  # running the handlers again would overrun the limit
         return find_unrun_lines(self.result.behaviour, hurried) if self.result.behaviour else ()
@@ -130,6 +130,7 @@ class SearchOutcome:
             "assumed": list(result.assumed),
             **({"no_effect": idle} if idle else {}),
             **({"auto": self.auto.to_json()} if self.auto else {}),
+            **({"cluster_problems": [*result.cluster_problems]} if result.cluster_problems else {}),
             **({"cycle": result.cycle} if result.cycle else {}),
             **({"never_forged": list(self.unforged)} if self.forging else {}),
             **(

@@ -96,6 +96,7 @@ def describe_verdict(
     unpromised = [_describe_unpromised(broken) for broken in found.given_up]
     idle = list_idle_options(found.session, found.options, found.result).items()
     series = [
+        *describe_cluster(found.result.cluster_problems),
         *(
             Sentence(f"{spelling.format(name, '').strip('= ')} has no effect: {why}.", "warn")
             for name, why in idle
@@ -106,7 +107,7 @@ def describe_verdict(
         return [*_describe_violation(found, broken, name_first), *unpromised, *series]
     if not found.session.properties:
         head = [Sentence("The protocol has no properties to check.", "warn")]
-        return [*head, *_describe_coverage(found)]
+        return [*head, *describe_cluster(found.result.cluster_problems), *_describe_coverage(found)]
     return [
         *_describe_completeness(found, spelling),
         *unpromised,
@@ -115,6 +116,10 @@ def describe_verdict(
         Sentence(f"For longer runs with every fault of the model: {fuzz}"),
         *_describe_coverage(found),
     ]
+
+
+def describe_cluster(problems: Sequence[str]) -> list[Sentence]:
+    return [Sentence(f"{capitalise(problem)}.", "warn") for problem in problems]
 
 
 def _describe_series(found: SearchOutcome, spelling: str) -> Iterator[Sentence]:
@@ -177,6 +182,8 @@ def _describe_limit(stopped: Bound | None, bounds: Bounds, spelling: str) -> str
     match stopped:
         case "interrupt":
             return "it was interrupted"
+        case "cluster":
+            return "the cluster failed"
         case "dead ends":
             return "too many dead ends had to be examined; try fewer faults"
         case "memory":

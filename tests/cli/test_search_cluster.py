@@ -149,8 +149,8 @@ def test_a_terminal_sees_how_far_it_is_and_ctrl_c_reports_what_was_covered(clust
 
 
 @pytest.mark.slow
-def test_a_local_cluster_needs_no_scheduler(cli):
-    pytest.importorskip("distributed")
+def test_a_local_cluster_needs_no_dask(cli, monkeypatch):
+    monkeypatch.setitem(sys.modules, "distributed", None)
     search = ["search", "sm", "--set", "n=3", "--corrupt", "1", "--forgeries", "1", "--json"]
     alone, shared = cli(*search).json, cli(*search, "--cluster", "local").json
     assert shared["complete"] and shared["states"] == alone["states"]

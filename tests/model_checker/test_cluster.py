@@ -5,9 +5,11 @@ from __future__ import annotations
 import os
 import signal
 import socket
+import subprocess
 import sys
 import time
 from dataclasses import replace
+from importlib import import_module
 from pathlib import Path
 from types import ModuleType
 from typing import Any
@@ -25,6 +27,8 @@ from playground.search.options import SearchOptions
 from protocols.leases import lease_service
 from protocols.registers import abd_atomic
 from protocols.synchronous import flood_set
+from tests.cli.conftest import environment
+from tests.cli.test_cluster_faults import EDITS, edit, install
 from tests.helpers import session
 from tests.model_checker.models import Proposer, agreement, paxos
 
@@ -204,15 +208,53 @@ def test_without_dask_the_extra_is_named(monkeypatch: pytest.MonkeyPatch) -> Non
         search(paxos(), [agreement], ANY, cluster="127.0.0.1:8786")
 
 
-@pytest.mark.slow
-def test_a_local_cluster_listens_on_the_loopback_only():
-    pytest.importorskip("distributed")
+def test_a_local_cluster_opens_no_port_and_leaves_no_process():
+    def list_processes():
+        return {psutil.Process(), *psutil.Process().children(recursive=True)}
 
-    def listening():
-        own = psutil.Process()
-        sockets = (s for p in (own, *own.children(recursive=True)) for s in p.net_connections())
-        return {s.laddr for s in sockets if s.status == psutil.CONN_LISTEN}
-
-    before = listening()
+    before = list_processes()
     with connect("local"):
-        assert {address.ip for address in listening() - before} == {"127.0.0.1"}
+        new = list_processes() - before
+        assert new and not any(process.net_connections() for process in new)
+    assert not any(process.is_running() for process in new)
+
+
+SCRIPT = """
+from playground.protocol import always
+from playground.search import search
+from protocols.consensus import paxos
+
+@always()
+def mine(system):
+    return not any(node.promised for node in system.all(paxos.Acceptor))
+
+if {guard}:
+    print(search(paxos, [mine], cluster="local").violation.property is mine)
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("guard", "expected"), [("__name__ == '__main__'", "True"), ("True", "put its search under if")]
+)
+def test_local_workers_find_the_properties_of_a_script(tmp_path, guard, expected):
+    (script := tmp_path / "check.py").write_text(SCRIPT.format(guard=guard))
+    done = subprocess.run(
+        [sys.executable, script], env=environment(), capture_output=True, text=True
+    )
+    assert expected in (done.stdout or done.stderr.splitlines()[-1])
+
+
+@pytest.mark.parametrize("what", EDITS)
+def test_a_client_whose_module_was_edited_after_its_import_gets_no_verdict(
+    tmp_path, monkeypatch, what
+):
+    install(tmp_path)
+    monkeypatch.syspath_prepend(tmp_path)
+    try:
+        module = import_module("pick")
+        edit(tmp_path, what)
+        with pytest.raises(SearchError, match="as it was before its last edit; start again"):
+            search(module, cluster="local")
+    finally:
+        del sys.modules["pick"], sys.modules["pick_rule"]

@@ -1,10 +1,14 @@
-"""Distributed search with Dask, which needs the `cluster` extra.
+"""Searches and fuzzing in other processes: on this machine, or on the workers of a Dask cluster.
 
-Each worker runs a complete search, for a subset of the properties or a range of random walks,
-independently of the others. If a worker is lost, another one repeats its search.
+Each worker runs whole tasks, such as a search for some of the properties or a range of random
+walks, in a child process that lasts for one command. If a worker is lost, another repeats its task.
 
     distribute  splits a request into searches and merges their results
-    connection  connects to a cluster and collects results
-    job         serialises a search for a worker
-    worker      runs on the worker
+    job         serialises a search
+    worker      runs it
+    connection  hands out tasks, and notices workers that are lost, silent or different
+    schedulers  reaches the workers
+    relay       runs in a Dask worker, and passes messages to and from its child
+    runner      is that child
+    sources     compares its code with the client's
 """

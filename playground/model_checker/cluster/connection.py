@@ -1,208 +1,285 @@
-"""Connects to a Dask cluster, submits tasks and collects their results."""
+"""Hands out tasks to the workers that answer and that run this process's code.
+
+The exchange runs in a thread of its own, and every call has a timeout, so the caller never blocks.
+"""
 
 from __future__ import annotations
 
 import asyncio
-import logging
 import os
-import socket
-import time
-import warnings
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager, nullcontext, suppress
-from importlib import import_module
-from importlib.machinery import ModuleSpec
-from importlib.util import find_spec
+import pickle
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field, replace
+from itertools import count
+from math import inf
+from threading import Thread
+from time import monotonic, sleep
 from typing import Any
 
+from playground.model_checker.cluster import relay
+from playground.model_checker.cluster.job import main_imports
+from playground.model_checker.cluster.runner import Work, greet
+from playground.model_checker.cluster.schedulers import START_HINT, DaskScheduler, Scheduler
+from playground.model_checker.cluster.sources import describe_difference, hash_new_modules
 from playground.model_checker.errors import SearchError
+from playground.model_checker.result import Bound, Result
 
-Future = Any
-"""A Dask future."""
+SILENCE_TIMEOUT = 10
+"""The seconds without an answer after which a worker or the scheduler counts as lost."""
 
-TIMEOUT = 5.0
-"""The timeout for a reply from the cluster, in seconds."""
+NO_WORKER_TIMEOUT = 30
+"""The seconds without any worker after which a cluster fails. A new worker takes time to start."""
 
-NO_WORKER_TIMEOUT = 30.0
-"""The seconds without any worker after which a search fails. A new worker takes time to start."""
+GRACE_SECONDS = 3.0
+"""The longest wait for stragglers, at the beginning and at the end."""
 
-POLL_SECONDS = 0.2
-"""The polling interval while tasks run, in seconds."""
+POLL_SECONDS, IDLE_SECONDS = 0.2, 0.02
+"""The time between two polls of a busy worker, and between two looks at what has arrived."""
 
-LOCAL_ADDRESS = "local"
-"""The address that stands for a cluster on the cores of this machine."""
+MAX_LOSSES = 4
+"""The number of workers that one task may cost."""
 
-QUIET_SETTINGS = {
-    "distributed.worker.profile.enabled": False,
-    "distributed.admin.tick.interval": "500ms",
-    "distributed.admin.system-monitor.interval": "5s",
-}
-"""Dask's profiler and monitors feed its dashboard, and take a tenth of a core with two workers."""
 
-WORKER_MODULE = "playground.model_checker.cluster.worker"
+@dataclass(order=True)
+class Task:
+    """Work for one worker. The caller may lower `limit`; at 0, a task that waits never starts.
 
-START_HINT = "start one with `dask scheduler` and `dask worker`, see docs/cluster.md"
+    report  the latest one, which begins anew if another worker repeats the task
+    worker  the last one that has sent a report or the answer
+    """
+
+    number: int
+    work: bytes = field(repr=False)
+    limit: float = inf
+    report: bytes | None = None
+    answer: bytes | None = None
+    worker: str = ""
+    is_running: bool = False
+    losses: int = 0
+
+
+class _Refused(Exception):
+    """A worker can't run this process's code. The message continues "the worker ..."."""
 
 
 class Cluster:
-    """A connection that runs functions on workers.
+    """A connection that runs tasks on workers.
 
-    workers  their addresses at the time of connecting
+    workers  the addresses of those that were usable at the time of connecting
+    failure  why no further task will run, or ""
+    stopped  what ended the last search that had unfinished tasks
     """
 
-    def __init__(self, dask: Any, client: Any, workers: Sequence[str]) -> None:
-        self._dask = dask
-        self.workers = tuple(workers)
-        self._client = client
-        self._name = f"playground-{os.urandom(8).hex()}"
-        self._names = 0
-        self._looked = self._seen = time.monotonic()
+    def __init__(self, scheduler: Scheduler) -> None:
+        self.workers: list[str] = []
+        self.failure = ""
+        self.stopped: Bound | None = None
+        self._scheduler, self._numbers = scheduler, count()
+        self._waiting: asyncio.PriorityQueue[Task] = asyncio.PriorityQueue()
+        self._listed: list[str] = []
+        self._ready: set[str] = set()
+        self._refused: set[str] = set()
+        self._problems: dict[str, str] = {}
+        self._calls: dict[object, tuple[str, float]] = {}  # whom each open call awaits, since when
+        self._loop = asyncio.new_event_loop()
+        self._main = self._loop.create_task(self._run())
+        self._thread = Thread(target=self._run_loop, daemon=True)
+        self._thread.start()
 
-    def name(self) -> str:
-        """Return a task name that is unique on the cluster."""
-        self._names += 1
-        return f"{self._name}-{self._names}"
+    def wait_for_workers(self) -> None:
+        """Wait for the first usable worker, and briefly for the others. Raises SearchError."""
+        ends = inf
+        while not self.failure and monotonic() < ends:
+            if self._listed and all(w in self._ready or w in self._problems for w in self._listed):
+                break
+            ends = min(ends, monotonic() + GRACE_SECONDS) if self._ready else inf
+            sleep(IDLE_SECONDS)
+        self.workers = [w for w in self._listed if w in self._ready or w not in self._problems]
+        if self.failure or not self.workers:
+            raise SearchError("; ".join(self._list_problems()))
 
-    def submit(self, work: Callable[..., Any], *given: Any, at: str = "") -> Future:
-        """Start a task, on the worker `at` if that is given and still there."""
-        where = {"workers": [at], "allow_other_workers": True} if at else {}
-        return self._client.submit(work, *given, key=self.name(), pure=False, **where)
+    def submit(self, work: Work) -> Task:
+        task = Task(next(self._numbers), pickle.dumps(work))
+        self._loop.call_soon_threadsafe(self._waiting.put_nowait, task)
+        return task
 
-    def wait_for_finished(self, futures: Sequence[Future]) -> list[Future]:
-        """Wait briefly and return the finished futures. Raises SearchError if no worker is left."""
+    def conclude(self, is_late: bool) -> tuple[str, ...]:
+        """Return what went wrong, once the open calls are answered or overdue. If the time is up
+        and no worker answers, the cluster has failed.
+        """
+        calls = self._calls.copy()
+        while calls and not self.failure:
+            if monotonic() > max(since for _, since in calls.values()) + GRACE_SECONDS:
+                break
+            sleep(IDLE_SECONDS)
+            calls = {key: call for key, call in calls.items() if key in self._calls}
+        silent = {who for who, _ in calls.values() if not self.failure}
+        if self._scheduler.address in silent:
+            self._problems.clear()  # all calls pass through it
+        for who in {self._scheduler.address} & silent or sorted(silent):
+            self._note(who, "stopped answering")
+        if is_late and (self._scheduler.address in silent or not self._ready - silent):
+            self.failure = self.failure or "no worker is left"
+        return self._list_problems()
+
+    def review(self, result: Result) -> Result:
+        """Add what went wrong to a search's result. Raises SearchError if it covered nothing."""
+        problems = self.conclude(self.stopped == "seconds")
+        if self.stopped and not result.violation and result.stopped != "interrupt":
+            if self.failure and not result.states:
+                raise SearchError("; ".join(problems))
+            if self.failure or not result.complete:
+                stopped = "cluster" if self.failure else self.stopped
+                result = replace(result, outcome="bounded", stopped=stopped)
+        if self.stopped and problems:  # a lost worker may have reached what the others did not
+            result = replace(result, behaviour=None, never_reached=(), unseen=())
+        return replace(result, cluster_problems=problems)
+
+    def close(self) -> None:
+        with suppress(RuntimeError):
+            self._loop.call_soon_threadsafe(self._main.cancel)
+        self._thread.join(GRACE_SECONDS)
+
+    def _note(self, who: str, what: str) -> None:
+        role = "scheduler at" if who == self._scheduler.address else "worker"
+        self._problems[who] = f"the {role} {who} {what}"
+
+    def _list_problems(self) -> tuple[str, ...]:
+        return tuple(filter(None, (*self._problems.copy().values(), self.failure)))
+
+    def _run_loop(self) -> None:
+        with asyncio.Runner(loop_factory=lambda: self._loop) as runner:
+            runner.run(asyncio.wait([self._main]))
+
+    async def _ask(self, who: str, call: Awaitable[Any]) -> Any:
+        """Await a call. Raises OSError. Ticks count, so that time spent suspended does not."""
+        future = asyncio.ensure_future(call)
+        self._calls[future] = who, monotonic()
         try:
-            with self._client.as_current():
-                self._dask.wait(futures, timeout=POLL_SECONDS, return_when="FIRST_COMPLETED")
-        except TimeoutError:
-            self.check_alive()
-        return [future for future in futures if future.done()]
+            for _ in range(SILENCE_TIMEOUT):
+                if (await asyncio.wait([future], timeout=1))[0]:
+                    return future.result()
+                if who not in (self._scheduler.address, *self._listed):
+                    raise ConnectionError
+            raise TimeoutError
+        finally:
+            future.cancel()
+            del self._calls[future]
 
-    def result(self, future: Future) -> Any:
-        """Return a task's result. Raises SearchError if the cluster fails."""
+    async def _run(self) -> None:
+        drivers: dict[str, asyncio.Task[None]] = {}
+        address = self._scheduler.address
         try:
-            return future.result()
-        except self._dask.KilledWorker as error:
-            raise SearchError(
-                "the cluster lost several workers on the same search; "
-                "check that they have enough memory"
-            ) from error
-        except (self._dask.CancelledError, OSError) as error:
-            raise SearchError("the connection to the cluster was lost") from error
+            try:
+                await self._ask(address, self._scheduler.open())
+                await self._watch(drivers)
+            except Exception as error:  # noqa: BLE001 - another service on that port may send anything
+                self._problems.clear()
+                how = "stopped answering" if isinstance(error, TimeoutError) else "was lost"
+                self.failure = f"the scheduler at {address} {how}; restart it and its workers"
+                if not drivers:
+                    self.failure = f"no Dask scheduler answers at {address}; {START_HINT}"
+            await asyncio.Event().wait()
+        finally:
+            for driver in drivers.values():
+                driver.cancel()
+            await asyncio.gather(*drivers.values(), return_exceptions=True)
+            with suppress(Exception):
+                await asyncio.wait_for(self._scheduler.close(), 1)
 
-    def check_alive(self) -> None:
-        """Raise SearchError if the cluster has been without workers for too long."""
-        now = time.monotonic()
-        if now - self._looked < TIMEOUT:
-            return
-        self._looked = now
-        if self._client.nthreads():
-            self._seen = now
-        elif now - self._seen > NO_WORKER_TIMEOUT:
-            raise SearchError("all workers of the cluster were lost")
+    async def _watch(self, drivers: dict[str, asyncio.Task[None]]) -> None:
+        """Keep a driver running for each worker, also for new ones, until the cluster fails."""
+        address, seconds_alone = self._scheduler.address, 0
+        while not self.failure:
+            self._listed = await self._ask(address, self._scheduler.list_workers())
+            usable = [worker for worker in self._listed if worker not in self._refused]
+            seconds_alone = 0 if self._ready else seconds_alone + 1
+            if not (usable or drivers):
+                self.failure = f"the cluster at {address} has no worker; {START_HINT}"
+            elif (self._listed and not usable) or seconds_alone > NO_WORKER_TIMEOUT:
+                self.failure = "no worker is left"
+            for worker in usable:
+                if worker not in drivers or drivers[worker].done():
+                    drivers[worker] = asyncio.create_task(self._drive(worker))
+            await asyncio.sleep(1)
 
-    def run_everywhere(self, work: Callable[..., Any], *given: Any) -> list[Any]:
-        """Run a function on all workers and return the results, ignoring workers that fail."""
-        with suppress(OSError):
-            return list(self._client.run(work, *given, on_error="ignore").values())
-        return []
+    async def _drive(self, worker: str) -> None:
+        """Start a child on a worker, and give it tasks until it is lost or refused."""
+        name, task = os.urandom(8).hex(), Task(-1, pickle.dumps(greet))
 
-    def cancel(self, futures: Iterable[Future]) -> None:
-        self._client.cancel(list(futures), force=True)
+        async def call(function: Callable[..., Any], *given: Any) -> Any:
+            return await self._ask(worker, self._scheduler.call(worker, function, name, *given))
+
+        try:
+            await call(relay.start)
+            await self._run_task(worker, call, task)
+            self._ready.add(worker)
+            while True:
+                try:
+                    task = await asyncio.wait_for(self._waiting.get(), 1)
+                except TimeoutError:
+                    await call(relay.poll, [], 0)  # else it would end the child
+                else:
+                    if task.limit:
+                        await self._run_task(worker, call, task)
+        except Exception as error:  # noqa: BLE001 - a worker with other code may raise anything
+            self._ready.discard(worker)
+            if task.is_running and task.number >= 0:
+                task.is_running, task.losses = False, task.losses + isinstance(error, OSError)
+                self._waiting.put_nowait(task)
+            if task.losses >= MAX_LOSSES:
+                self.failure = f"one task has cost {MAX_LOSSES} workers; check their memory"
+            with suppress(Exception):  # if the scheduler is at fault, `_watch` says so
+                await self._ask(self._scheduler.address, self._scheduler.list_workers())
+                self._blame(worker, error)
+        finally:
+            with suppress(Exception):
+                await asyncio.wait_for(self._scheduler.call(worker, relay.stop, name), 1)
+
+    def _blame(self, worker: str, error: Exception) -> None:
+        if isinstance(error, TimeoutError):
+            self._note(worker, "stopped answering")
+        elif isinstance(error, OSError):
+            self._note(worker, str(error) if type(error) is ChildProcessError else "was lost")
+        else:
+            advice = "install this version of the playground there, and restart it"
+            unable = f"can't run the playground ({type(error).__name__}: {error}); {advice}"
+            self._note(worker, str(error) if isinstance(error, _Refused) else unable)
+            self._refused.add(worker)
+
+    async def _run_task(self, worker: str, call: Callable[..., Any], task: Task) -> None:
+        messages: list[object] = [task.work]
+        task.is_running, limit = True, inf
+        while task.answer is None:
+            if task.limit < limit:
+                messages.append(limit := task.limit)
+            replies, messages = await call(relay.poll, messages, POLL_SECONDS), []
+            if replies is None:
+                raise ChildProcessError("lost its process, which was killed, suspended or crashed")
+            for python, sources, kind, data in replies:
+                if (difference := describe_difference(python, sources)) or kind == "failure":
+                    raise _Refused(difference or data.decode())
+                task.worker = worker
+                setattr(task, kind, data)
+        task.is_running = False
 
 
 @contextmanager
 def connect(address: str, symmetry: str = "") -> Iterator[Cluster]:
-    """Connect to the scheduler at `address`. Raises SearchError if there is none, or if `symmetry`
-    is set, which works only in a single process.
+    """Connect to the scheduler at `address`, or use this machine's cores for "local". Raises
+    SearchError if no worker is usable, or if `symmetry` is set, which needs a single process.
     """
     if symmetry:
         raise SearchError("symmetry reduction needs a single process; leave out the symmetry")
-    try:
-        dask: Any = import_module("distributed")
-    except ImportError as error:
-        message = "a search on a cluster needs Dask: pip install 'protocol-playground[cluster]'"
-        raise SearchError(message) from error
-    scheduler = start_local_cluster() if address == LOCAL_ADDRESS else nullcontext(address)
-    with _silence_logs(), scheduler as address:
-        workers = _list_workers(address)
-        if not workers:
-            raise SearchError(f"the cluster at {address} has no worker; {START_HINT}")
-        client = dask.Client(address, timeout=TIMEOUT, set_as_default=False)
+    if main_imports:
+        raise SearchError("must import this script; put its search under if __name__ == '__main__'")
+    hash_new_modules()
+    scheduler = Scheduler() if address == Scheduler.address else DaskScheduler(address)
+    with scheduler.silence():
+        cluster = Cluster(scheduler)
         try:
-            _check_workers(client)
-            yield Cluster(dask, client, workers)
+            cluster.wait_for_workers()
+            yield cluster
         finally:
-            client.close(timeout=TIMEOUT)
-
-
-@contextmanager
-def start_local_cluster(workers: int | None = None) -> Iterator[str]:
-    """Start a cluster on the loopback interface, by default with a worker per core, and yield the
-    address of its scheduler.
-    """
-    config: Any = import_module("dask.config")
-    dask: Any = import_module("distributed")
-    with config.set(QUIET_SETTINGS), dask.LocalCluster(
-        n_workers=workers, threads_per_worker=1, host="127.0.0.1", dashboard_address="127.0.0.1:0",
-        worker_dashboard_address="127.0.0.1:0",  # workers serve HTTP even without a dashboard
-        silence_logs=logging.CRITICAL,
-    ) as local:  # fmt: skip
-        yield local.scheduler_address
-
-
-def _list_workers(address: str) -> list[str]:
-    """Ask the scheduler for its workers, with a single attempt."""
-    comm: Any = import_module("distributed.comm")
-    try:
-        host, port = comm.get_address_host_port(address)
-        sensible = bool(host.strip()) and 0 < port < 1 << 16
-    except ValueError:
-        sensible = False
-    if not sensible:
-        message = (
-            f"{address!r} is not the address of a cluster; one looks like tcp://127.0.0.1:8786"
-        )
-        raise SearchError(message)
-    try:
-        with socket.create_connection((host, port), TIMEOUT):
-            pass  # fail fast if the connection is refused
-        return asyncio.run(_query_scheduler(address))
-    # Another service on that port may send any reply.
-    except (OSError, ValueError, TypeError, KeyError, MemoryError) as error:
-        raise SearchError(f"no Dask scheduler answers at {address}; {START_HINT}") from error
-
-
-async def _query_scheduler(address: str) -> list[str]:
-    core: Any = import_module("distributed.core")
-    secure: Any = import_module("distributed.security")
-    how = secure.Security().get_connection_args("client")  # Dask's own TLS configuration
-    async with core.rpc(address, timeout=TIMEOUT, connection_args=how) as scheduler:
-        known = await asyncio.wait_for(scheduler.identity(), TIMEOUT)
-    return sorted(known["workers"])
-
-
-def _check_workers(client: Any) -> None:
-    """Raise SearchError if a worker lacks the playground. The probe uses only the standard library,
-    because a task that cannot be unpickled would kill the worker.
-    """
-    for worker, found in client.run(find_spec, WORKER_MODULE, on_error="return").items():
-        if not isinstance(found, ModuleSpec):
-            raise SearchError(
-                f"the worker at {worker} can't run the playground; install the same version there"
-            )
-
-
-@contextmanager
-def _silence_logs() -> Iterator[None]:
-    """Silence Dask's logs about lost workers; the search result reports them."""
-    names = [name for name in logging.root.manager.loggerDict if name.startswith("distributed")]
-    levels = {name: logging.getLogger(name).level for name in names}
-    for name in names:
-        logging.getLogger(name).setLevel(logging.CRITICAL + 1)
-    try:
-        with warnings.catch_warnings():
-            warnings.filterwarnings("ignore", module=r"distributed\.")
-            yield
-    finally:
-        for name, level in levels.items():
-            logging.getLogger(name).setLevel(level)
+            cluster.close()

@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
+import pickle
 import time
+import weakref
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
-from functools import reduce
+from functools import partial, reduce
+from math import inf
 from types import ModuleType
 
 from playground.core import World
-from playground.model_checker.cluster.connection import Cluster, Future
+from playground.model_checker.cluster.connection import GRACE_SECONDS, IDLE_SECONDS, Cluster, Task
 from playground.model_checker.cluster.job import Job, ModuleLoader, load_nothing
-from playground.model_checker.cluster.worker import (
-    Findings,
-    Share,
-    execute,
-    poll,
-    unpickle_findings,
-)
+from playground.model_checker.cluster.worker import Findings, Share, execute, unpickle_findings
 from playground.model_checker.errors import Stopped
 from playground.model_checker.faults import Faults
 from playground.model_checker.packed.behaviour import Behaviour
@@ -31,9 +28,6 @@ from playground.model_checker.result import (
 )
 from playground.model_checker.start import narrow_observations, validate_bounds
 from playground.protocol import Property
-
-GRACE_SECONDS = 2.0
-"""The seconds that workers get to report their progress after a search is stopped."""
 
 
 def search(
@@ -58,7 +52,7 @@ def search(
     load   loads the protocol on a worker
     homes  the modules that define the properties at top level
 
-    Raises the same errors as those functions, and SearchError if the cluster fails.
+    Raises the same errors as those functions.
     """
     properties = tuple(properties)
     start = narrow_observations(start, properties)
@@ -67,7 +61,7 @@ def search(
     if walks:
         shares = _walk_blocks(cluster, len(properties), walks, seed)
     else:
-        shares = (Share(cluster.name(), places) for places in _group_properties(properties))
+        shares = (Share(places) for places in _group_properties(properties))
     return DistributedSearch(
         cluster, job, job.serialise(load, homes), list(shares), bounds, progress
     )
@@ -90,7 +84,7 @@ def _walk_blocks(cluster: Cluster, properties: int, walks: int, seed: int) -> It
     size = -(-walks // len(cluster.workers))
     for first in range(0, walks, size):
         count = min(size, walks - first)
-        yield Share(cluster.name(), tuple(range(properties)), count, first, seed)
+        yield Share(tuple(range(properties)), count, first, seed)
 
 
 class DistributedSearch:
@@ -105,70 +99,66 @@ class DistributedSearch:
         self._bounds = bounds
         self._tell = progress
         self._began = time.monotonic()
-        self._shares = {share.name: share for share in shares}
-        self._enough: dict[str, int | None] = dict.fromkeys(self._shares)
-        self._heard: dict[str, Progress] = {}
-        self._found: dict[str, Findings] = {}
-        there = cluster.submit(bytes, sent)
-        self._left: dict[str, Future] = {
-            share.name: cluster.submit(execute, there, share, bounds) for share in shares
+        self._tasks = {
+            share: cluster.submit(partial(execute, sent, share, bounds)) for share in shares
         }
+        self._left = dict(self._tasks)
+        self._heard: dict[Share, Progress] = {}
+        self._found: dict[Share, Findings] = {}
+        weakref.finalize(self, _stop, self._tasks.values())  # another search may settle the matter
 
     def result(self) -> Result:
         """Wait for all searches that still matter, and return their merged result."""
         stopped: Bound | None = None
+        deadline = self._began + (inf if self._bounds.seconds is None else self._bounds.seconds)
         try:
-            while self._left:
-                self._wait()
+            self._collect()
+            while self._left and not self._cluster.failure and time.monotonic() < deadline:
+                time.sleep(IDLE_SECONDS)
+                self._collect()
                 self._tell(self._progress())
-                if self._bounds.seconds is not None and self._seconds > self._bounds.seconds:
-                    stopped = "seconds"
-                    break
+            if self._left:
+                stopped = "cluster" if self._cluster.failure else "seconds"
         except (KeyboardInterrupt, Stopped):
             stopped = "interrupt"
-        if stopped:
-            self._collect_partial()
+        self._cluster.stopped = stopped or self._cluster.stopped
+        _stop(self._left.values())
+        ends = min(time.monotonic(), deadline) + GRACE_SECONDS
+        while self._left and not self._cluster.failure and time.monotonic() < ends:
+            if not any(task.is_running or task.answer for task in self._left.values()):
+                break
+            time.sleep(IDLE_SECONDS)
+            self._collect()
         return self._merge_results(stopped)
 
     @property
     def _seconds(self) -> float:
         return time.monotonic() - self._began
 
-    def _wait(self) -> None:
-        """Wait briefly, collect the finished searches, and poll the others for progress."""
-        for future in self._cluster.wait_for_finished(list(self._left.values())):
-            name = next(name for name, each in self._left.items() if each is future)
-            del self._left[name]
-            self._found[name] = unpickle_findings(self._job, self._cluster.result(future))
-            self._heard[name] = _progress_of(self._found[name].result)
-            self._cancel_needless(name)
-        wanted = {name: self._enough[name] for name in self._left}
-        for heard in self._cluster.run_everywhere(poll, wanted):
-            self._heard |= heard
+    def _collect(self) -> None:
+        """Read what has arrived. A search that is repeated keeps what its first attempt covered."""
+        for share, task in list(self._left.items()):
+            if task.answer is not None:
+                self._found[share] = unpickle_findings(task.answer)
+                self._heard[share] = _progress_of(self._found[share].result)
+                self._left.pop(share, None)
+                self._cancel_needless(share)
+            elif task.report is not None:
+                heard = pickle.loads(task.report)
+                self._heard[share] = max(heard, self._heard.get(share, heard))
 
-    def _cancel_needless(self, name: str) -> None:
-        """If the search `name` found a violation, stop work that cannot improve on it: cancel
-        random walks with higher numbers, and limit exhaustive searches to the counterexample's
-        depth.
+    def _cancel_needless(self, share: Share) -> None:
+        """If this search found a violation, stop work that cannot improve on it: cancel random
+        walks with higher numbers, and limit exhaustive searches to the counterexample's depth.
         """
-        broken = self._found[name].broken
+        broken = self._found[share].broken
         if broken is None:
             return
-        for other, future in list(self._left.items()):
-            if not self._shares[name].walks:
-                self._enough[other] = len(broken[1])
-            elif self._shares[other].first > self._shares[name].first:
-                self._enough[other] = 0
-                self._cluster.cancel([future])
-                del self._left[other]
-
-    def _collect_partial(self) -> None:
-        """Stop all searches, and collect the partial results that arrive in time."""
-        self._enough = dict.fromkeys(self._left, 0)
-        ends = time.monotonic() + GRACE_SECONDS
-        while self._left and time.monotonic() < ends:
-            self._wait()
-        self._cluster.cancel(self._left.values())
+        for other, task in list(self._left.items()):
+            if other.first > share.first or not broken[1]:
+                self._left.pop(other).limit = 0
+            elif not share.walks:
+                task.limit = min(task.limit, len(broken[1]))
 
     def _progress(self) -> Progress:
         """Return the combined progress of all searches."""
@@ -182,14 +172,14 @@ class DistributedSearch:
         )
 
     def _merge_results(self, stopped: Bound | None) -> Result:
-        start, shares = self._job.start, self._shares.values()
+        start, shares = self._job.start, self._tasks
         behaviour = Behaviour(start)
         for found in self._found.values():
             found.add_coverage(behaviour)
-        results = [self._result(share.name) for share in shares]
+        results = [self._result(share) for share in shares]
         whole = reduce(merge_results, results)
         if any(share.walks for share in shares):  # they begin in the same world
-            whole = replace(whole, states=whole.transitions + 1)
+            whole = replace(whole, states=whole.transitions + bool(self._heard))
         else:  # each has properties of its own
             whole = replace(
                 whole,
@@ -204,15 +194,15 @@ class DistributedSearch:
             stopped=None if violation else stopped or whole.stopped,
             seconds=self._seconds,
             calls=behaviour.calls,
-            workers=min(len(shares), len(self._cluster.workers)),
-            behaviour=behaviour,
+            workers=len({task.worker for task in self._tasks.values() if task.worker}),
+            behaviour=None if self._left.keys() & self._heard.keys() else behaviour,
         )
 
-    def _result(self, name: str) -> Result:
+    def _result(self, share: Share) -> Result:
         """Return a search's result, or its last progress report if it returned none."""
-        if name in self._found:
-            return self._found[name].result
-        far = self._heard.get(name, Progress(0, 0, 0, 0, 0))
+        if share in self._found:
+            return self._found[share].result
+        far = self._heard.get(share, Progress(0, 0, 0, 0, 0))
         return Result(
             "bounded", self._job.start, far.states, far.transitions, far.depth, far.frontier,
             far.seconds, 0,
@@ -221,14 +211,19 @@ class DistributedSearch:
     def _best_violation(self) -> Violation | None:
         """Return the violation of the lowest-numbered walk, or the one with the shortest trace."""
         broken = [
-            (self._shares[name].first, len(found.broken[1]), *found.broken)
-            for name, found in self._found.items()
+            (share.first, len(found.broken[1]), *found.broken)
+            for share, found in self._found.items()
             if found.broken is not None
         ]
         if not broken:
             return None
         _, _, place, trace, minimal = min(broken, key=lambda each: each[:3])
         return Violation.of(self._job.start, self._job.properties[place], trace, minimal)
+
+
+def _stop(tasks: Iterable[Task]) -> None:
+    for task in tasks:
+        task.limit = 0
 
 
 def _progress_of(result: Result) -> Progress:

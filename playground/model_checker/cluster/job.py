@@ -13,7 +13,6 @@ from dataclasses import dataclass
 from importlib import import_module
 from types import ModuleType
 
-from playground import __version__
 from playground.core import World
 from playground.model_checker.errors import SearchError
 from playground.model_checker.faults import Faults
@@ -24,6 +23,11 @@ ModuleLoader = Callable[[], Modules]
 """A picklable function that loads, on a worker, the modules that cannot be imported by name. It
 returns them under the names that their pickled values use.
 """
+
+SAME_FILES_HINT = "it needs the same packages and files as this machine"
+
+main_imports: list[str] = []
+"""The user's script, in a worker that imports it. That must not start workers of its own."""
 
 
 def load_nothing() -> Modules:
@@ -50,7 +54,8 @@ class Job:
             inner = pickle.dumps((names, self.start, self.faults, self.exact, self.copies))
         except (pickle.PicklingError, AttributeError, TypeError) as error:
             raise SearchError(f"this can't be sent to another process: {error}") from error
-        return pickle.dumps((__version__, load, inner))
+        script = getattr(sys.modules["__main__"], "__file__", "") if b"__main__" in inner else ""
+        return pickle.dumps((script, load, inner))
 
 
 def _locate_property(p: Property, homes: Iterable[ModuleType]) -> tuple[str, str]:
@@ -68,16 +73,13 @@ def _locate_property(p: Property, homes: Iterable[ModuleType]) -> tuple[str, str
 def unpickle_job(sent: bytes) -> Job:
     """Unpickle a job on a worker. Raises SearchError if it cannot be loaded there."""
     try:
-        version, load, inner = pickle.loads(sent)
-        if version != __version__:
-            raise SearchError(f"a worker runs version {__version__}; install {version} there")
-        # Another search may have loaded another file of the same name.
+        script, load, inner = pickle.loads(sent)
+        if script:
+            main_imports.append(script)
+            import_module("multiprocessing.spawn").import_main_path(script)
         sys.modules.update(load())
         names, start, faults, exact, copies = pickle.loads(inner)
         properties = tuple(getattr(import_module(module), name) for module, name in names)
-    except (ImportError, AttributeError, pickle.UnpicklingError) as error:
-        raise SearchError(
-            f"a worker can't load the protocol: {error}; workers need the same packages "
-            "and files as this machine"
-        ) from error
+    except (ImportError, OSError, AttributeError, pickle.UnpicklingError) as error:
+        raise SearchError(f"can't load the protocol: {error}; {SAME_FILES_HINT}") from error
     return Job(start, properties, faults, exact, copies)

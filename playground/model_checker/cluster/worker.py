@@ -1,16 +1,17 @@
-"""The worker side: runs one search for as long as the client keeps polling."""
+"""The worker side: runs one search, and reports its progress."""
 
 from __future__ import annotations
 
 import pickle
-from collections.abc import Mapping
 from dataclasses import replace
 from itertools import islice
+from math import inf
 from time import monotonic
 from typing import NamedTuple
 
 from playground.core import Action
 from playground.model_checker.cluster.job import Job, unpickle_job
+from playground.model_checker.cluster.runner import REPORT_SECONDS, Tell
 from playground.model_checker.engine import run
 from playground.model_checker.errors import Raised, SearchError, Stopped
 from playground.model_checker.exhaustive.coverage import MAX_RERUNS
@@ -20,43 +21,16 @@ from playground.model_checker.walks.walk import walk
 from playground.protocol import Instant, Message, Role
 from playground.protocol.events import Event
 
-CLIENT_TIMEOUT = 60.0
-"""The seconds without a poll after which the client is assumed to be gone."""
-
 
 class Share(NamedTuple):
     """One worker's part of a job: the indices of its properties, and `walks` random walks numbered
     from `first`, or 0 for an exhaustive search.
     """
 
-    name: str
     properties: tuple[int, ...]
     walks: int = 0
     first: int = 0
     seed: int = 0
-
-
-class Status(NamedTuple):
-    """A running search's progress, the depth at which to stop, and the time of the last poll."""
-
-    progress: Progress
-    enough: int | None = None
-    asked: float = 0.0
-
-
-_running_searches: dict[str, Status] = {}
-
-
-def poll(enough: Mapping[str, int | None]) -> dict[str, Progress]:
-    """Return the progress of the searches named in `enough` that run on this worker, and set the
-    depth limit of each to its value in `enough`.
-    """
-    here = [name for name in enough if name in _running_searches]
-    for name in here:
-        _running_searches[name] = _running_searches[name]._replace(
-            enough=enough[name], asked=monotonic()
-        )
-    return {name: _running_searches[name].progress for name in here}
 
 
 class Findings(NamedTuple):
@@ -82,30 +56,25 @@ class Findings(NamedTuple):
             behaviour.record_call(*question)
 
 
-def execute(sent: bytes, share: Share, bounds: Bounds) -> bytes:
-    """Run a search and return its findings or its error. They are pickled, because only a process
-    that has loaded the protocol can read them.
-    """
-    _running_searches[share.name] = Status(Progress(0, 0, 0, 0, 0), asked=monotonic())
+def execute(sent: bytes, share: Share, bounds: Bounds, tell: Tell) -> bytes:
+    """Run a search down to the depth that `tell` returns, and return its findings or its error."""
+    job = unpickle_job(sent)
     try:
-        job = unpickle_job(sent)
-        return pickle.dumps(_collect_findings(job, _search(job, share, bounds)))
+        return pickle.dumps(_collect_findings(job, _search(job, share, bounds, tell)))
     except Raised as raised:
         return pickle.dumps((str(raised), raised.moment, raised.actions))
     except SearchError as error:
-        return pickle.dumps(str(error))
-    finally:
-        del _running_searches[share.name]
+        return pickle.dumps(error)
 
 
-def _search(job: Job, share: Share, bounds: Bounds) -> Result:
+def _search(job: Job, share: Share, bounds: Bounds, tell: Tell) -> Result:
+    reported, limit = -inf, inf
+
     def hear(progress: Progress) -> None:
-        ear = _running_searches[share.name] = _running_searches[share.name]._replace(
-            progress=progress
-        )
-        if ear.enough is not None and progress.depth >= ear.enough:
-            raise Stopped
-        if monotonic() - ear.asked > CLIENT_TIMEOUT:
+        nonlocal reported, limit
+        if monotonic() - reported >= REPORT_SECONDS:
+            reported, limit = monotonic(), tell(pickle.dumps(progress))
+        if progress.depth >= limit:
             raise Stopped
 
     properties = [job.properties[i] for i in share.properties]
@@ -136,11 +105,11 @@ def _collect_findings(job: Job, result: Result) -> Findings:
     )
 
 
-def unpickle_findings(job: Job, answer: bytes) -> Findings:
+def unpickle_findings(answer: bytes) -> Findings:
     """Unpickle a worker's reply, and re-raise the error if its search failed."""
     match pickle.loads(answer):
-        case str(said):
-            raise SearchError(said)
+        case SearchError() as error:
+            raise error
         case Findings() as found:
             return found
         case (str(said), moment, actions):

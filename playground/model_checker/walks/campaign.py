@@ -27,7 +27,7 @@ R_co = TypeVar("R_co", covariant=True)
 Poll = Callable[[], None]
 """A function that work calls often, and that may raise an exception to end it."""
 
-Reason = Literal["seconds", "steps", "interrupt"]
+Reason = Literal["seconds", "steps", "interrupt", "cluster"]
 
 IDLE_SECONDS = 0.05
 """The pause between two polls while only other processes are working."""

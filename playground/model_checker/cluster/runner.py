@@ -1,0 +1,65 @@
+"""The child process that runs a worker's tasks. It is new for each command, so no module is stale.
+
+It receives pickled tasks, and numbers that limit the running one.
+"""
+
+from __future__ import annotations
+
+import pickle
+import sys
+from collections.abc import Callable
+from math import inf
+from typing import Literal
+
+from playground.children import connect_to_parent
+from playground.model_checker.cluster.sources import PYTHON, Sources, hash_new_modules
+from playground.model_checker.errors import SearchError
+
+Tell = Callable[[bytes], float]
+"""Sends a task's report, and returns the limit that the client has set for it. 0 means stop."""
+
+Work = Callable[[Tell], bytes]
+"""A picklable task. Its reports and answer are pickles that may need the protocol to be loaded."""
+
+Kind = Literal["report", "answer", "failure"]
+
+Reply = tuple[str, Sources, Kind, bytes]
+"""The Python, the modules loaded since the last reply, and what they have produced."""
+
+REPORT_SECONDS = 0.1
+"""The time between two reports of a task."""
+
+
+def serve() -> None:
+    parent, limit = connect_to_parent(), inf
+    sys.stdout = sys.stderr  # what a protocol prints must not mix with the report
+    # Other modules that are loaded by now belong to the installation, not to a task.
+    unsent = {n: s for n, s in hash_new_modules().items() if n.partition(".")[0] == "playground"}
+
+    def reply(kind: Kind, data: bytes) -> None:
+        parent.send((PYTHON, {**unsent, **hash_new_modules()}, kind, data))
+        unsent.clear()
+
+    def tell(report: bytes) -> float:
+        nonlocal limit
+        reply("report", report)
+        while parent.is_ready():
+            limit = parent.receive()
+        return limit
+
+    while True:
+        if isinstance(work := parent.receive(), bytes):  # a limit may come after its task's end
+            try:
+                limit = inf
+                reply("answer", pickle.loads(work)(tell))
+            except SearchError as error:
+                reply("failure", str(error).encode())
+            except Exception as error:  # noqa: BLE001 - the client reports it in one sentence
+                reply("failure", f"failed with {type(error).__name__}: {error}".encode())
+
+
+def greet(_: Tell) -> bytes:
+    """The first task of a child. It loads the engine before a time limit begins."""
+    import playground.model_checker.cluster.worker  # noqa: F401
+
+    return b""

@@ -1,0 +1,279 @@
+"""Commands on a real Dask cluster whose parts are killed or suspended, or run other code."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import threading
+import time
+from pathlib import Path
+
+import psutil
+import pytest
+
+from playground.model_checker.cluster import connection
+from tests.cli.conftest import ROOT, environment, process
+
+COMMANDS = {"search": ("search",), "walks": ("search", "--walks", "10000000"), "fuzz": ("fuzz",)}
+
+ENDLESS = '''
+"""Tokens circle forever, and no state recurs.  Handlers sleep, so that a search needs no CPU."""
+
+import os, pathlib, time
+from playground.protocol import Input, Message, Model, Role, always, upon
+
+class Go(Input): pass
+class Token(Message): n: int
+
+class Node(Role):
+    next: str
+    seen: int = 1
+
+    @upon(Go)
+    def go(self):
+        for n in range(4):
+            self.send(Token(n), to=self.next)
+
+    @upon(Token)
+    def forward(self, src, n):
+        time.sleep(0.004)
+        if "BUSY_FILE" in os.environ:
+            with pathlib.Path(os.environ["BUSY_FILE"]).open("a") as file:
+                file.write(".")
+        self.seen = (self.seen * 31 + n + 1) % 1000003
+        self.send(Token(n), to=self.next)
+
+@always()
+def counted(system):
+    return all(node.seen >= 0 for node in system.all(Node))
+
+def setup(): return [Node("a", "b"), Node("b", "a")]
+def model(nodes): return Model()
+def workload(nodes): return [("a", Go())]
+'''
+
+PICK = '''
+"""All nodes pick the same number."""
+
+from playground.protocol import Input, Model, Role, always, upon
+from pick_rule import choose
+
+class Go(Input): pass
+
+class Node(Role):
+    number: int
+    picked: int = 0
+
+    @upon(Go)
+    def go(self):
+        self.picked = choose(1, self.number)
+
+@always()
+def agreement(system):
+    return len({node.picked for node in system.all(Node)} - {0}) < 2
+
+def setup(): return [Node("a", 1), Node("b", 2)]
+def model(nodes): return Model()
+def workload(nodes): return [("a", Go()), ("b", Go())]
+'''
+
+RULE = "def choose(common, own):\n    return common\n"
+
+EDITS = {
+    "protocol": ("pick.py", "choose(1, ", "choose(self.number, "),
+    "import": ("pick_rule.py", "return common", "return own"),
+}
+
+
+class Rig:
+    """A scheduler and workers on the loopback interface, each a process without a nanny."""
+
+    def __init__(self, folder: Path) -> None:
+        pytest.importorskip("distributed")
+        self.folder, self.parts = folder, {}
+        with socket.socket() as free:
+            free.bind(("127.0.0.1", 0))
+            self.port = free.getsockname()[1]
+        self.address = f"tcp://127.0.0.1:{self.port}"
+
+    def start(self, *workers: str, **env: str) -> None:
+        """Start the scheduler and these workers, unless they are running."""
+        for name in ("scheduler", *workers):
+            if name in self.parts and self.parts[name].poll() is None:
+                continue
+            role = ["worker", self.address, "--nthreads", "1", "--no-nanny"]
+            role = ["scheduler", "--port", str(self.port)] if name == "scheduler" else role
+            quiet = ["--host", "127.0.0.1", "--dashboard-address", "127.0.0.1:0", "--no-dashboard"]
+            log = self.folder / f"{name}.log"
+            with log.open("w") as out:
+                self.parts[name] = subprocess.Popen(
+                    [sys.executable, "-P", "-m", "dask", *role, *quiet], stdout=out, stderr=out,
+                    env=environment(BUSY_FILE=str(self.folder / f"{name}.busy"), **env),
+                )  # fmt: skip
+            while not any(sign in log.read_text() for sign in ("Scheduler at", "Registered to")):
+                assert self.parts[name].poll() is None, log.read_text()
+                time.sleep(0.1)
+
+    def wait_until_busy(self) -> str:
+        """Return a worker that has worked for long enough to have reported it."""
+        while True:
+            for file in self.folder.glob("*.busy"):
+                if file.stat().st_size > 250:
+                    return file.stem
+            time.sleep(0.1)
+
+    def send(self, number: int, names: list[str]) -> None:
+        for name in names:
+            self.parts[name].send_signal(number)
+            if number == signal.SIGKILL:
+                self.parts.pop(name).wait()
+
+    def stop(self) -> None:
+        self.send(signal.SIGKILL, list(self.parts))
+
+
+@pytest.fixture(scope="module")
+def shared_rig(tmp_path_factory):
+    yield (rig := Rig(tmp_path_factory.mktemp("cluster")))
+    rig.stop()
+
+
+@pytest.fixture
+def rig(shared_rig):
+    """Two workers.  Parts that a test has killed are replaced for the next one."""
+    shared_rig.start("one", "two")
+    for file in shared_rig.folder.glob("*.busy"):
+        file.unlink()
+    yield shared_rig
+    shared_rig.send(signal.SIGCONT, list(shared_rig.parts))
+    if "scheduler" not in shared_rig.parts:
+        shared_rig.stop()
+
+
+@pytest.fixture
+def endless(tmp_path):
+    (file := tmp_path / "endless.py").write_text(ENDLESS)
+    return file
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", COMMANDS)
+@pytest.mark.parametrize("moment", ["before", "during"])
+@pytest.mark.parametrize("fault", ["SIGSTOP", "SIGKILL"])
+@pytest.mark.parametrize("part", ["one", "all", "scheduler"])
+def test_a_command_ends_and_names_the_part_that_failed(
+    cli, rig, endless, part, fault, moment, command
+):
+    def strike():
+        busy = rig.wait_until_busy() if moment == "during" else "one"
+        names = {"one": [busy], "all": ["one", "two"], "scheduler": ["scheduler"]}[part]
+        rig.send(getattr(signal, fault), names)
+
+    (striker := threading.Thread(target=strike, daemon=True)).start()
+    if moment == "before":
+        striker.join()
+    ran = cli(*COMMANDS[command], endless, "--time", "8", "--cluster", rig.address, "--json")
+    assert not striker.is_alive()
+    assert ran.status == (0 if part == "one" else 2), ran
+    cause = "scheduler" if part == "scheduler" else "worker"
+    if moment == "before" and part != "one":
+        assert cause in ran.err and len(ran.err.splitlines()) == 1
+        return
+    report = ran.json
+    assert report["stopped"] == ("seconds" if part == "one" else "cluster")
+    assert report["steps" if command == "fuzz" else "states"] > 1 and not report.get("complete")
+    if (moment, fault) != ("before", "SIGKILL"):  # that worker was never part of the cluster
+        assert report["cluster_problems"][0].startswith(f"the {cause} ")
+
+
+@pytest.mark.slow
+def test_the_search_of_a_suspended_worker_is_repeated_by_another(cli, rig, endless):
+    command = "search", endless, "--states", "2000", "--cluster", rig.address, "--json"
+    threading.Thread(target=lambda: rig.send(signal.SIGSTOP, [rig.wait_until_busy()])).start()
+    disturbed = cli(*command).json
+    assert disturbed["stopped"] == "states" and disturbed["states"] >= 2000
+    assert disturbed["cluster_problems"][0].endswith("stopped answering")
+
+
+@pytest.mark.parametrize("fault", ["SIGKILL", pytest.param("SIGSTOP", marks=pytest.mark.slow)])
+def test_a_task_that_keeps_costing_processes_ends_the_search(cli, endless, monkeypatch, fault):
+    monkeypatch.setattr(connection, "MAX_LOSSES", 2)
+    is_due = f"os.getpid() != {os.getpid()} and self.seen > 10**5"
+    strike = f"if {is_due}: os.kill(os.getpid(), {getattr(signal, fault)})"
+    endless.write_text(ENDLESS.replace("time.sleep(0.004)", strike))
+    before = psutil.Process().children()
+    ran = cli("search", endless, "--walks", "100", "--cluster", "local")
+    assert ran.status == 2 and "ne task has cost 2 workers" in ran.out + ran.err
+    assert "never ran" not in ran.out and psutil.Process().children() == before
+
+
+def install(folder: Path) -> str:
+    """Make a package with a protocol, and return the PYTHONPATH that has it."""
+    (info := folder / "mine-1.dist-info").mkdir(parents=True)
+    (info / "METADATA").write_text("Metadata-Version: 2.1\nName: mine\nVersion: 1\n")
+    (info / "entry_points.txt").write_text("[playground.protocols]\nmine/pick = pick\n")
+    (folder / "pick.py").write_text(PICK)
+    (folder / "pick_rule.py").write_text(RULE)
+    return f"{folder}{os.pathsep}{ROOT}"
+
+
+def edit(folder: Path, what: str) -> None:
+    name, old, new = EDITS[what]
+    (folder / name).write_text((folder / name).read_text().replace(old, new))
+
+
+@pytest.fixture
+def own_rig(tmp_path):
+    yield (rig := Rig(tmp_path))
+    rig.stop()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("what", EDITS)
+def test_a_long_lived_worker_searches_the_edited_code(own_rig, tmp_path, what):
+    own_rig.start("one", PYTHONPATH=(path := install(tmp_path / "mine")))
+    search = "search", "mine/pick", "--cluster", own_rig.address
+    assert process(*search, PYTHONPATH=path).status == 0
+    edit(tmp_path / "mine", what)
+    for how in ((), ("--walks", "10")):
+        assert "agreement is violated" in process(*search, *how, PYTHONPATH=path).out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("what", "remedy"),
+    [
+        ("protocol", "pick.py there"),
+        ("import", "pick_rule.py there"),
+        ("missing", "needs the same packages and files"),
+        ("playground", "(playground.core.step differs); install this one there"),
+        ("older", "install this version of the playground there, and restart it"),
+        ("python", "the package immutables; use the same on both"),
+    ],
+)
+def test_a_worker_with_other_code_is_refused_with_the_remedy(own_rig, tmp_path, what, remedy):
+    here, there, other = install(tmp_path / "a"), install(tmp_path / "b"), tmp_path / "b"
+    if what in EDITS:
+        edit(other, what)  # its code has a bug, which must not be reported
+    elif what == "missing":
+        (other / "pick_rule.py").unlink()
+    elif what == "python":
+        pytest.importorskip("immutables")
+        (other / "immutables.py").write_text("raise ImportError")
+    else:
+        shutil.copytree(ROOT / "playground", copy := other / "playground")
+        (copy / "core/step.py").write_text((copy / "core/step.py").read_text() + "\n# changed\n")
+        if what == "older":
+            (copy / "model_checker/cluster/relay.py").unlink()
+    own_rig.start("one", PYTHONPATH=there)
+    at = "mine/pick", "--cluster", own_rig.address, "--time", "100"
+    for command in COMMANDS.values():
+        ran = process(*command, *at, PYTHONPATH=here)
+        assert ran.status == 2 and remedy in ran.out + ran.err, ran
+    own_rig.start("two", PYTHONPATH=here)
+    ran = process("search", *at, PYTHONPATH=here)
+    assert ran.status == 0 and "Complete" in ran.out
