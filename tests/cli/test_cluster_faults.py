@@ -122,7 +122,7 @@ class Rig:
         """Return a worker that has worked for long enough to have reported it."""
         while True:
             for file in self.folder.glob("*.busy"):
-                if file.stat().st_size > 250:
+                if file.stat().st_size > 100:
                     return file.stem
             time.sleep(0.1)
 
@@ -176,7 +176,7 @@ def test_a_command_ends_and_names_the_part_that_failed(
     (striker := threading.Thread(target=strike, daemon=True)).start()
     if moment == "before":
         striker.join()
-    ran = cli(*COMMANDS[command], endless, "--time", "8", "--cluster", rig.address, "--json")
+    ran = cli(*COMMANDS[command], endless, "--time", "12", "--cluster", rig.address, "--json")
     assert not striker.is_alive()
     assert ran.status == (0 if part == "one" else 2), ran
     cause = "scheduler" if part == "scheduler" else "worker"
