@@ -1,5 +1,15 @@
-from docs.generate import bugs, forgeries, moving, pictures, reference, slide_indexes, vocabulary
+from docs.generate import (
+    bugs,
+    forgeries,
+    moving,
+    pictures,
+    reference,
+    slide_indexes,
+    syllabus,
+    vocabulary,
+)
 
+syllabus.main()
 reference.main()
 slide_indexes.main()
 vocabulary.main()

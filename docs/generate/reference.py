@@ -13,7 +13,7 @@ from typing import Any
 import typer.main
 
 from playground.catalog import scenarios
-from playground.catalog.entries import LOCAL_FAMILY, Entry
+from playground.catalog.entries import Entry, list_installed
 from playground.cli.app import app
 from playground.cli.table import COMMANDS
 from playground.search.option_table import OPTIONS, screen_defaults
@@ -32,7 +32,6 @@ from playground.tui.keys.actions import (
 )
 from playground.tui.keys.borrowed import LECTURE_EXTRAS
 from playground.tui.keys.keynames import format_key
-from playground.tui.screens.menu_entries import START_FAMILY, all_entries
 
 HERE = Path(__file__).parents[1]
 
@@ -96,10 +95,7 @@ background = "#14171c"  # there are also surface, panel and foreground
 
 def catalog() -> str:
     """Return the text of docs/catalog.md."""
-    mixed = (START_FAMILY, LOCAL_FAMILY)  # repeated entries, and files in the working directory
-    found = [
-        entry for entry in all_entries() if entry.kind != "continue" and entry.family not in mixed
-    ]
+    found = list_installed()
     lessons = [entry for entry in found if entry.family != scenarios.CHALLENGES]
     parts = [
         CATALOG,
@@ -209,6 +205,7 @@ def _challenges(found: Sequence[Entry]) -> Iterator[str]:
 
 def _courses(found: Sequence[Entry]) -> Iterator[str]:
     yield "`playground course NAME` opens one on the screen, or prints it without a terminal.\n"
+    yield "The [syllabus](syllabus.md) describes `semester`, and when to take each of the others.\n"
     yield "[Slide indexes](slide_indexes.md) lists the slides of each index with their lessons.\n"
     own = [entry for entry in found if entry.kind == "course"]
     rows = ((f"`{b.name.split('/')[1]}`", b.title, b.more, b.about) for b in own)

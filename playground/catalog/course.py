@@ -1,7 +1,8 @@
 """The format of course files: scenarios, comparisons and text pages, in lecture order.
 
 A course with a `deck` is an index: it follows somebody's slides instead of a timetable, so each of
-its parts names a `slide` and has no `minutes`.
+its parts names a `slide` and has no `minutes`. A course with `[[week]]` tables, such as the
+semester, assigns each part to one of them.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ import msgspec
 from playground.catalog import comparisons, courses, scenarios
 from playground.catalog.parts import Numbering
 from playground.text.encodings import read_text
-from playground.text.english import add_full_stop, format_count
+from playground.text.english import add_full_stop, format_count, join_words
 from playground.text.errors import BadInput, Place
 from playground.text.files import locate_key, read
 
@@ -37,6 +38,15 @@ class CoursePart(msgspec.Struct, forbid_unknown_fields=True):
     start: Annotated[int, msgspec.Meta(ge=0, description="the script opens after this step")] = 0
     slide: Annotated[str, msgspec.Meta(description="in an index, the title of a slide")] = ""
     terms: Annotated[list[str], msgspec.Meta(description="more words that find the slide")] = []
+    week: Annotated[int, msgspec.Meta(ge=0, description="the number of its [[week]]")] = 0
+    stage: Annotated[str, msgspec.Meta(description="its purpose in the week, such as fix")] = ""
+
+
+class Week(msgspec.Struct, forbid_unknown_fields=True):
+    title: str
+    about: str = ""
+    needs: Annotated[list[int], msgspec.Meta(description="the weeks that it builds on")] = []
+    deeper: Annotated[list[str], msgspec.Meta(description="courses for further study")] = []
 
 
 class Course(msgspec.Struct, forbid_unknown_fields=True):
@@ -48,6 +58,7 @@ class Course(msgspec.Struct, forbid_unknown_fields=True):
     deck: Annotated[str, msgspec.Meta(description="the lecture whose slides this file indexes")] = (
         ""
     )
+    week: list[Week] = []
 
 
 @dataclass(frozen=True)
@@ -82,6 +93,21 @@ class CourseFile:
     @property
     def minutes(self) -> int:
         return sum(part.minutes for part in self.course.part)
+
+    def list_week(self, week: int) -> list[CoursePlace]:
+        """Return the parts of a week, counted from 1."""
+        return [place for place in self.places if place.part.week == week]
+
+    def name_week(self, week: int) -> str:
+        return f"Week {week}: {self.course.week[week - 1].title}"
+
+    def describe_week(self, week: int) -> str:
+        """Return a week's subject, prerequisites and duration."""
+        found = self.course.week[week - 1]
+        minutes = format_count(sum(place.part.minutes for place in self.list_week(week)), "minute")
+        needs = [*map(str, found.needs)]
+        after = f", after week{'s' * (len(needs) > 1)} {join_words(needs)}" if needs else ""
+        return f"{found.about} About {minutes}{after}.".strip()
 
     def script(self, number: int) -> Path | None:
         """Return the script file of a part, counted from 0, or None for a page. Raises BadInput."""
@@ -142,12 +168,22 @@ class CoursePlace:
         return sum(part.minutes for part in self.file.course.part[: self.number])
 
 
+def parse(path: Path) -> CourseFile:
+    """Read a course without looking for its scripts. Raises BadInput."""
+    source = read_text(path)
+    return CourseFile(path, source, read(source, path, Course))
+
+
 def load(path: Path) -> CourseFile:
     """Load a course and check that all its scripts exist. Raises BadInput, with the location."""
-    source = read_text(path)
-    found = CourseFile(path, source, read(source, path, Course))
+    found = parse(path)
+    for number, week in enumerate(found.course.week):
+        if not all(0 < needed <= number for needed in week.needs):
+            raise BadInput(
+                "needs may list only earlier weeks", found.place("week", number, "needs")
+            )
     for number, part in enumerate(found.course.part):
-        if problem := _find_problem(part, found.is_index):
+        if problem := _find_problem(part, found.is_index, len(found.course.week)):
             raise BadInput(problem, found.place("part", number))
         script = found.script(number)
         if (
@@ -176,7 +212,7 @@ def _find_script(name: str, folder: Path) -> Path:
     return comparisons.find(name) if comparisons.exists(name) else scenarios.find(name)
 
 
-def _find_problem(part: CoursePart, in_index: bool) -> str:
+def _find_problem(part: CoursePart, in_index: bool, weeks: int) -> str:
     """Return what is wrong with the keys of a part, or ""."""
     if bool(part.play) == bool(part.text):
         return "a part needs exactly one of play and text"
@@ -188,6 +224,10 @@ def _find_problem(part: CoursePart, in_index: bool) -> str:
         return 'slide and terms belong in an index; add deck = "..." at the top of the file'
     if not in_index and not part.minutes:
         return "the key 'minutes' is missing"
+    if not min(weeks, 1) <= part.week <= weeks:
+        return (
+            f"week must be from 1 to {weeks}" if weeks else "add a [[week]] table, or remove week"
+        )
     if part.text and not (part.title or part.slide):
         return "a page of text needs a title"
     if part.text and part.start:
@@ -198,8 +238,8 @@ def _find_problem(part: CoursePart, in_index: bool) -> str:
 def find_next_part(script: Path, place: CoursePlace | None) -> CoursePlace | None:
     """Return the part that follows a scenario or comparison in its course.
 
-    If `place` is None, use the first course that contains the script, or else its protocol's
-    scenarios.
+    If `place` is None, use the first course that contains the script, starting with the semester,
+    or else its protocol's scenarios.
     """
     place = place or _find_default_course(script)
     return place.following if place else None
@@ -235,7 +275,7 @@ def _find_places(script: Path) -> Iterator[CoursePlace]:
             continue
         with suppress(BadInput):  # the error is reported when the course is opened
             if re.search(rf'[/"]{re.escape(script.stem)}["\.]', read_text(path)):
-                file = load(path)
+                file = parse(path)
                 scripts = map(file.script, range(len(file.course.part)))
                 yield from (
                     CoursePlace(file, n) for n, found in enumerate(scripts) if found == script

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import re
+from functools import cache
 from pathlib import Path
 
 from playground.catalog import plugins, scenarios
+from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput, describe_unknown
 
 FOLDER = scenarios.ROOT / scenarios.COURSES
@@ -13,28 +15,8 @@ NAME_PREFIX = f"{scenarios.COURSES}/"
 DECK_PATTERN = re.compile(r"^[ \t]*deck\s*=", re.MULTILINE)
 """Matches the key that makes a course an index of slides."""
 
-COURSE_ORDER = (
-    "cap",
-    "models",
-    "coordination",
-    "consensus",
-    "detectors",
-    "commit",
-    "paxos",
-    "paxos_practice",
-    "paxos_compared",
-    "faults",
-    "byzantine",
-    "pbft",
-    "groups",
-    "registers",
-    "synod",
-    "replication",
-    "raft",
-    "weak_consistency",
-    "famous_bugs",
-)
-"""The teaching order of the bundled courses. Unlisted ones come last."""
+SEMESTER = f"{NAME_PREFIX}semester"
+"""The one path through the lessons. Its weeks name all other bundled courses but the indexes."""
 
 
 def files() -> dict[str, Path]:
@@ -44,8 +26,8 @@ def files() -> dict[str, Path]:
         for n, p in plugins.find_scripts().items()
         if scenarios.has_pattern(scenarios.PART_PATTERN, p)
     }
-    ours = {path.stem: path for path in sorted(FOLDER.glob("*.toml"), key=_sort_key)}
-    return ours | others
+    ours = {path.stem: path for path in sorted(FOLDER.glob("*.toml"))}
+    return {name: ours[name] for name in (*_read_order(), *ours)} | others
 
 
 def is_index(path: Path) -> bool:
@@ -53,10 +35,12 @@ def is_index(path: Path) -> bool:
     return scenarios.has_pattern(DECK_PATTERN, path)
 
 
-def _sort_key(path: Path) -> tuple[int, str]:
-    return COURSE_ORDER.index(path.stem) if path.stem in COURSE_ORDER else len(
-        COURSE_ORDER
-    ), path.stem
+@cache
+def _read_order() -> list[str]:
+    """Return the semester and the courses that it names, without parsing its TOML."""
+    path = scenarios.ROOT / f"{SEMESTER}.toml"
+    deeper = re.findall(r"^deeper\s*=(.*)", try_read_text(path), re.MULTILINE)
+    return [path.stem, *re.findall(r"\w+", " ".join(deeper))]
 
 
 def titles() -> dict[str, str]:

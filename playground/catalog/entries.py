@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
@@ -60,6 +61,8 @@ class Entry(NamedTuple):
     more      further text to search: a scenario's outcome, or a course's length
     source    the text of its file
     done      whether the user has completed it
+    topics    the subjects that it introduces, among them the protocols whose normal case it is
+    week      in the menu, the week of the semester that it is, or is listed under
     """
 
     kind: str
@@ -72,6 +75,8 @@ class Entry(NamedTuple):
     aliases: tuple[str, ...] = ()
     source: str = ""
     done: bool = False
+    topics: tuple[str, ...] = ()
+    week: int = 0
 
     @property
     def short_name(self) -> str:
@@ -88,7 +93,20 @@ class Entry(NamedTuple):
 
     @property
     def is_normal_case(self) -> bool:
-        return self.kind == "scenario" and NORMAL_CASE in " ".join((self.title, *self.aliases))
+        named = NORMAL_CASE in " ".join((self.title, *self.aliases))
+        return self.kind == "scenario" and (named or self.introduces(self.protocol))
+
+    def introduces(self, protocol: str) -> bool:
+        return protocol.rpartition("/")[2] in self.topics
+
+    @property
+    def is_week(self) -> bool:
+        return bool(self.week) and self.name == courses.SEMESTER
+
+    @property
+    def is_deeper(self) -> bool:
+        """Whether it is a course that the menu lists under a week."""
+        return bool(self.week) and self.kind == "course" and not self.is_week
 
     @property
     def has_bug(self) -> bool:
@@ -162,7 +180,8 @@ def rank_lesson(lesson: Entry) -> tuple[bool, ...]:
     """Return a sort key that puts the normal case first, then the lessons that are known by an
     alias, and violations and known bugs last.
     """
-    usual = lesson.is_normal_case, lesson.name.endswith(NORMAL_SUFFIXES)
+    own = lesson.introduces(lesson.protocol)
+    usual = own, lesson.is_normal_case, lesson.name.endswith(NORMAL_SUFFIXES)
     failing = "violated" in lesson.more, lesson.has_bug
     return *(not each for each in usual), *failing, not lesson.aliases
 
@@ -181,7 +200,15 @@ def _describe_protocol(name: str, path: Path | None, family: str) -> Entry:
 def _describe_scenario(name: str, path: Path, family: str) -> Entry:
     entry, top = _describe_script("scenario", name, path, family)
     more = " ".join([*_read_list(top, "seeds"), entry.source.partition("\n[end]\n")[2]])
-    return entry._replace(protocol=_read_value(top, "protocol"), more=more)
+    topics = read_topics().get(name, ())
+    return entry._replace(protocol=_read_value(top, "protocol"), more=more, topics=topics)
+
+
+@cache
+def read_topics() -> dict[str, tuple[str, ...]]:
+    """Return the topics of each bundled introduction, by its full name."""
+    rows = re.findall(r"^(\S+): +(.*)", try_read_text(scenarios.ROOT / "topics.txt"), re.MULTILINE)
+    return {name: tuple(topics.split(", ")) for name, topics in rows}
 
 
 def _describe_comparison(name: str, path: Path) -> Entry:

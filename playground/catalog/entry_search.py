@@ -116,7 +116,7 @@ class _Query:
     def rank(self, entry: Entry) -> Rank | None:
         """Return how well the words match an entry's own text."""
         name = "" if entry.kind == "continue" else entry.name  # the path of a journal
-        title = " ".join((entry.title, name, *entry.aliases))
+        title = " ".join((entry.title, name, *entry.aliases, *entry.topics))
         text = " ".join((title, entry.about, entry.kind, entry.protocol, entry.more))
         literal = all(word in text.lower() for word in self._text.split())
         if entry.kind == "continue":  # never ahead of the protocol or lesson that it played

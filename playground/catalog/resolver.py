@@ -4,7 +4,7 @@ An exact name always means itself. Otherwise the first of these that fits decide
 case, separators, plurals and words such as "algorithm":
 
 1. a name, where a protocol's comes before a course's, and a scenario's after a protocol's alias
-2. an alias
+2. an alias, or else a topic of scenarios/topics.txt
 3. a title, or the part of a protocol's title before its colon
 4. the part of any other title after its colon
 5. the title of a slide in an index, or one of its terms
@@ -128,7 +128,7 @@ def find_candidates(
         related = [_find_related(match(name, others), accepted, listed) for match in matchers]
         yield from sorted(related, key=lambda found: len(found) > 1)
 
-    for matchers in (WHOLE_NAME_MATCHERS, (match_slide, _match_family, _match_words)):
+    for matchers in (NAME_MATCHERS, TITLE_MATCHERS, (match_slide, _match_family, _match_words)):
         if found := next(filter(None, try_each(matchers)), None):
             return found
     return []
@@ -136,7 +136,8 @@ def find_candidates(
 
 def match_whole_name(name: str, listed: Sequence[Entry]) -> list[Entry]:
     """Return the entries that have this name, alias or title, best first."""
-    return [*dict.fromkeys(e for match in WHOLE_NAME_MATCHERS for e in match(name, listed))]
+    matchers = (*NAME_MATCHERS, *TITLE_MATCHERS)
+    return [*dict.fromkeys(e for match in matchers for e in match(name, listed))]
 
 
 def suggest(name: str, listed: Sequence[Entry]) -> str | None:
@@ -144,7 +145,9 @@ def suggest(name: str, listed: Sequence[Entry]) -> str | None:
     from difflib import get_close_matches  # imported late: only errors need it
 
     names = [entry.name if "/" in name else entry.short_name for entry in listed]
-    aliases = {alias.lower(): alias for entry in listed for alias in entry.aliases}
+    aliases = {
+        alias.lower(): alias for entry in listed for alias in (*entry.aliases, *entry.topics)
+    }
     typed = name[:MAX_NAME_LENGTH]
     close = get_close_matches(typed.lower(), aliases, 1, ALIAS_SIMILARITY)
     mentions = [] if close else [entry.short_name for entry in _find_by_words(typed, listed)]
@@ -208,7 +211,12 @@ def _match_subtitle(name: str, listed: Sequence[Entry]) -> list[Entry]:
     return [entry for entry in found if not entry.is_challenge] or found
 
 
-WHOLE_NAME_MATCHERS = (_match_name, _match_alias, _match_title, _match_subtitle)
+def _match_topic(name: str, listed: Sequence[Entry]) -> list[Entry]:
+    return _match_any(name, listed, lambda entry: entry.topics)
+
+
+NAME_MATCHERS = (_match_name, _match_alias, _match_topic)
+TITLE_MATCHERS = (_match_title, _match_subtitle)
 
 
 def find_slides(name: str) -> list[Slide]:
@@ -298,14 +306,15 @@ def _relate(entry: Entry, accepted: Sequence[Entry], listed: Sequence[Entry]) ->
         for part in other.parts
         if part in names
     )
-    if all(other.kind == "course" for other in mentions):
-        return [other for other, _ in mentions.most_common(1)]
+    if all(other.kind == "course" for other in mentions):  # the semester covers every subject
+        return sorted(mentions, key=lambda c: (c.name == courses.SEMESTER, -mentions[c]))[:1]
     return [*mentions]
 
 
 def _find_first_lesson(protocol: Entry, listed: Sequence[Entry]) -> Entry | None:
     """Return a protocol's normal case, which may run it as a layer, or else its first lesson."""
     lessons = [entry for entry in listed if entry.kind == "scenario"]
-    declared = _match_alias(f"{protocol.short_name} {entries.NORMAL_CASE}", lessons)
+    declared = [lesson for lesson in lessons if lesson.introduces(protocol.name)]
+    declared += _match_alias(f"{protocol.short_name} {entries.NORMAL_CASE}", lessons)
     own = entries.group_lessons([protocol, *lessons])[protocol.name]
     return next(iter(declared or sorted(own, key=entries.rank_lesson)), None)

@@ -8,10 +8,8 @@ from functools import cache
 from pathlib import Path
 
 from playground.catalog import comparisons, courses, scenarios
-from playground.catalog.course import Course, CourseFile, CoursePlace
-from playground.text.encodings import read_text
+from playground.catalog.course import CoursePlace, parse
 from playground.text.errors import BadInput
-from playground.text.files import read
 from playground.values import Record
 
 
@@ -41,8 +39,7 @@ def find_all() -> tuple[Slide, ...]:
 
 
 def _read_slides(path: Path) -> Iterator[Slide]:
-    source = read_text(path)
-    file = CourseFile(path, source, read(source, path, Course))
+    file = parse(path)
     lessons = _name_lessons()
     for number, part in enumerate(file.course.part):
         if lesson := lessons.get(part.play) or lessons.get(str(path.parent / part.play)):

@@ -43,5 +43,10 @@ def _list_courses() -> None:
     from playground.catalog.course import load
 
     files = {name: load(path) for name, path in courses.files().items()}
-    rows = ((name, str(file.minutes or "-"), file.course.title) for name, file in files.items())
-    print_table(("course", "minutes", "title"), rows)
+    weeks = enumerate(load(courses.find(courses.SEMESTER)).course.week, 1)
+    after = {name: f"week {number}" for number, week in weeks for name in week.deeper}
+    rows = (
+        (name, str(file.minutes or "-"), after.get(name, ""), file.course.title)
+        for name, file in files.items()
+    )
+    print_table(("course", "minutes", "go deeper in", "title"), rows)

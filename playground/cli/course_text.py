@@ -29,9 +29,14 @@ def print_course(name: str, verbose: bool = False) -> int:
     title = add_full_stop(file.course.title)
     print_text(f"{title} A course of {len(parts)} parts, {file.minutes} minutes.", "bold")
     _print_paragraphs(file.course.lesson)
+    for week in range(1, len(file.course.week) + 1):
+        _print_week(file, week)
     status = 0
     for number, part in enumerate(parts):
         print_text()
+        if part.week and part.week != (parts[number - 1].week if number else 0):
+            print_text(file.name_week(part.week), "bold")
+            print_text()
         heading = f"Part {number + 1} of {len(parts)}, {format_count(part.minutes, 'minute')}"
         print_text(f"{heading}: {file.title(number)}", "bold")
         print_text()
@@ -39,6 +44,18 @@ def print_course(name: str, verbose: bool = False) -> int:
         if script := file.script(number):
             status |= _play(str(script), verbose)
     return status
+
+
+def _print_week(file: CourseFile, week: int) -> None:
+    """Print the outline of a week, with the names that open its parts."""
+    print_text()
+    print_text(file.name_week(week), "bold")
+    _print_paragraphs(file.describe_week(week), indent=2)
+    for place in file.list_week(week):
+        name = place.script.stem if place.script else ""
+        print_text(f"{place.part.stage:12} {name:24} {place.title}", indent=2, hang=38)
+    if deeper := file.course.week[week - 1].deeper:
+        print_text(f"{'go deeper':12} {', '.join(deeper)}", indent=2, hang=13)
 
 
 def _print_index(file: CourseFile) -> None:

@@ -21,12 +21,11 @@ from playground.tui import host
 from playground.tui.base_app import BaseApp
 from playground.tui.keys.actions import MENU_ACTIONS, key_of
 from playground.tui.lazy import lazy_import
-from playground.tui.session.first_lessons import FIRST_LESSONS, lesson_name
+from playground.tui.session.first_lessons import FIRST_LESSONS, find_start, lesson_name
 from playground.tui.textual_internals import make_replaceable
 from playground.tui.widgets.lines import STYLE_CLASSES
 
 if TYPE_CHECKING:
-    from playground.catalog import course as course_file
     from playground.catalog.course import CoursePlace
     from playground.session.journal import journal, last_session
     from playground.session.journal.journal import ResumedSession
@@ -53,7 +52,6 @@ else:
     last_session = lazy_import("playground.session.journal.last_session")
     lecture_place = lazy_import("playground.teaching.lecture.place")
     compare = lazy_import("playground.tui.screens.compare")
-    course_file = lazy_import("playground.catalog.course")
     course = lazy_import("playground.tui.screens.course")
     presenter = lazy_import("playground.tui.screens.presenter")
     open_session = lazy_import("playground.tui.session.open_session")
@@ -139,13 +137,12 @@ class Playground(BaseApp):
 
     def on_menu_opened(self, event: menu.Menu.Opened) -> None:
         name = event.entry.name
-        until = event.start or (1 if name in FIRST_LESSONS else None)
+        until = event.start or ("1a" if name in FIRST_LESSONS or event.entry.week else None)
         try:
             if event.entry.kind == "comparison":
                 self._replace_screens(compare.Compare(open_comparison(name, until)))
             elif event.entry.kind == "course":
-                file = course_file.load(courses.find(name))
-                self._replace_screens(course.Contents(course_file.CoursePlace(file)))
+                self._replace_screens(course.Contents(find_start(name, event.entry.week)))
             elif name == menu_entries.RESUME_ENTRY:
                 self._resume(resume_latest())
             elif event.entry.kind == "continue":

@@ -16,17 +16,16 @@ from playground.text.styled_text import make_visible
 from playground.tui.app import Playground, open_comparison, resume_latest
 from playground.tui.keys.keymap import keymap
 from playground.tui.lazy import lazy_import
+from playground.tui.session.first_lessons import find_start
 from playground.tui.themes import themes
 
 if TYPE_CHECKING:
-    from playground.catalog import course as course_file
     from playground.session.journal.journal import ResumedSession
     from playground.session.long_run import LongTask
     from playground.tui.dialogs import long_run_screen
     from playground.tui.screens import audience, course, menu, notes
     from playground.tui.session import open_session
 else:
-    course_file = lazy_import("playground.catalog.course")
     course = lazy_import("playground.tui.screens.course")
     menu = lazy_import("playground.tui.screens.menu")
     notes = lazy_import("playground.tui.screens.notes")
@@ -64,10 +63,11 @@ def run(
     if name and comparisons.exists(name):
         app = Playground(config=config, lanes=open_comparison(name, until))
     elif name and courses.exists(name):
-        file = course_file.load(courses.find(name))
+        place = find_start(name)
         if isinstance(until, str):
             raise BadInput(f"{name} is a course, whose parts are numbers; leave out the letter")
-        place = course_file.CoursePlace(file, min(until or 0, len(file.course.part) - 1))
+        if until is not None:
+            place = place.file.places[min(until, len(place.file.places) - 1)]
         app = Playground(config=config, first=lambda: course.Contents(place))
     elif follow:
         first = notes.Notes if follow == "notes" else audience.Audience

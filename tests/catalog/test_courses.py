@@ -16,7 +16,7 @@ from playground.text.errors import BadInput
 WORDS = 95
 """The most words that fit on a small screen."""
 
-LECTURES = {"blockchains": 2, "raft": 3, "replication": 2}
+LECTURES = {"blockchains": 2, "raft": 3, "replication": 2, "semester": 12}
 """The courses that take more than one lecture."""
 
 
@@ -59,7 +59,9 @@ def test_a_course_is_printed_in_full_sentences_on_request(
 
 def test_a_scenario_is_followed_by_the_next_part_of_a_course_that_has_it() -> None:
     following = find_next_part(find("px_duel"), None)
-    assert following is not None and following.title == "Paxos: backoff ends the duel"
+    assert following is not None and following.part.play == "consensus/omega_stabilises"
+    following = find_next_part(find("rpc_ambiguous"), None)  # which is not in the semester
+    assert following is not None and following.part.play == "substrate/rpc_at_least_once"
     neighbour = find_next_part(find("px_forge_3"), None)  # which is in no course
     assert neighbour is not None and neighbour.part.play == "consensus/px_forge_3_mac"
     assert find_next_part(Path("mine.toml"), None) is None
@@ -70,6 +72,9 @@ def test_a_scenario_is_followed_by_the_next_part_of_a_course_that_has_it() -> No
     [
         ('play = "px_dule"', "c.toml:4:1: unknown scenario 'px_dule'; did you mean px_duel?"),
         ('text = "Hello"', "c.toml:2:1: a page of text needs a title"),
+        ('play = "px_duel"\nweek = 1', "c.toml:2:1: add a [[week]] table, or remove week"),
+        ('play = "px_duel"\n[[week]]\ntitle = "W"', "c.toml:2:1: week must be from 1 to 1"),
+        ('[[week]]\ntitle = "W"\nneeds = [1]', "c.toml:6:1: needs may list only earlier weeks"),
         ('title = "Hello"', "c.toml:2:1: a part needs exactly one of play and text"),
     ],
 )

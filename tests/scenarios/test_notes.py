@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 from playground.catalog import courses, scenarios
+from playground.catalog.entries import list_installed
 from playground.catalog.scenario import load
 from playground.session.playback.expectations import compare
 from playground.session.playback.playback import Playback
@@ -18,7 +19,6 @@ from playground.teaching.lecture.notes import notes_at
 from playground.teaching.lecture.place import LecturePlace
 from playground.text.styled_text import plain_text
 from playground.text.terms import TERMS
-from playground.tui.screens.menu_entries import all_entries
 
 TRY = re.compile(r"Try\s+((?:`[^`]+`,?\s*)+)")
 TRIED = {
@@ -39,15 +39,19 @@ def tables(kind: str) -> dict[str, list[dict[str, Any]]]:
     return {name: tomllib.loads(text)[kind] for name, text in texts if f"[[{kind}]]" in text}
 
 
+def is_homework(part: dict[str, Any]) -> bool:
+    return part.get("stage") == "exercise"
+
+
 def worth_a_lecture() -> set[str]:
-    menu = [entry for entry in all_entries() if entry.family not in ("start here", "challenges")]
+    menu = [entry for entry in list_installed() if entry.family != "challenges"]
     first = {entry.protocol: entry.name for entry in reversed(menu) if entry.kind == "scenario"}
     questions = (scenarios.ROOT.parent / "docs/questions.md").read_text(encoding="utf-8")
     parts = [part for each in tables("part").values() for part in each]
     names = [
         *first.values(),
         *(entry.name for entry in menu if entry.kind == "comparison"),
-        *(part.get("play", "") for part in parts if "minutes" in part),
+        *(part.get("play", "") for part in parts if "minutes" in part and not is_homework(part)),
         *(term.scenario for term in TERMS.values()),
         *re.findall(r"`playground (\w+)`", questions),
     ]

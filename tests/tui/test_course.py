@@ -70,7 +70,7 @@ async def test_an_index_opens_the_lesson_of_a_slide_at_its_step() -> None:
         await d.press("enter")
         assert d.where == "Play" and "3 of 8" in d.text()
         await d.press("m", "down")
-        assert "With one traitor among three generals" in d.text()
+        assert "One of three generals is a traitor" in d.text()  # and not its conclusion
         await d.press("enter")
         assert d.where == "Compare" and "In round 1 the commander" in d.text()
         await d.press("m", "home", "pagedown")

@@ -55,9 +55,9 @@ async def test_the_first_entry_of_the_menu_teaches_each_action(size):
         world, requests = d.session.world, d.session.state.requests
         assert not (world.cuts or world.down or d.session.outside()) and "safe so far" in d.text()
         assert [request.pending for request in requests] == [False, False]
-        assert "N to open the next lesson: Paxos" in plain_text(narrator.lines()[-1])
+        assert "N to open the next lesson: Nodes" in plain_text(narrator.lines()[-1])
         await d.press("N")
-        assert d.play.opened.title == "Paxos: the normal case"
+        assert d.play.opened.title == "Nodes, messages and timers: one remote call"
         assert d.play.narrator.taught_actions is None
     assert {entry.name for entry in all_entries() if entry.done} == {"commit/tutorial"}
     async with starting(Playground(), size) as d:

@@ -29,7 +29,7 @@ async def test_typing_filters_and_enter_opens() -> None:
         assert d.where == "Menu"
         await d.type("/dueling")
         assert "Dueling leaders" in d.text() and "two_phase_commit" not in d.text()
-        assert "preempt each other" in d.text()  # the preview
+        assert "consensus/px_duel" in d.text()  # the preview
         await d.press("enter")
         await d.pilot.pause()
         assert d.where == "Play"
@@ -61,14 +61,12 @@ async def test_the_preview_scrolls_by_pages_on_a_small_screen() -> None:
     first_screen.cache_clear()
     async with starting(Playground(), (80, 24)) as d:
         await d.type("dueling leaders")
-        assert "read more" in d.text() and "First step:" not in d.text()
-        await d.press("ctrl+down")
-        assert "First step:" in d.text()
+        assert "read more" in d.text() and "The first screen:" not in d.text()
         await d.until(lambda: first_screen.cache_info().currsize)
         await d.press(*["ctrl+down"] * 9)
         assert "p1 → a3" in d.text()
         await d.press(*["ctrl+up"] * 9)
-        assert "preempt each other" in d.text()
+        assert "consensus/px_duel" in d.text()
 
 
 @on_screen
@@ -130,7 +128,7 @@ async def test_the_menu_opens_even_if_the_current_folder_was_deleted(
 @on_screen
 async def test_one_family_at_a_time() -> None:
     async with starting(Playground()) as d:
-        await d.press("right", "right", "right")
+        await d.press("right", "right", "right", "right")
         text = d.text()
         assert "▸ impossibility" in text and "Two Generals" in text
         assert "Dueling leaders" not in text

@@ -23,7 +23,11 @@ def offered() -> list[Entry]:
 
 
 def test_the_menu_offers_everything_once_in_its_family(offered: list[Entry]) -> None:
-    found = sorted(entry.name for entry in offered if entry.family != START_FAMILY)
+    found = sorted(
+        entry.name
+        for entry in offered
+        if entry.is_deeper or not (entry.week or entry.family == START_FAMILY)
+    )
     compared = [f"compare/{name}" for name in comparisons.names()]
     assert found == sorted(
         [

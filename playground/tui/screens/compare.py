@@ -29,6 +29,7 @@ from playground.tui.lazy import lazy_import
 from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.screens.quiz import QuizScreen
 from playground.tui.session.comparison_narrator import ComparisonNarrator
+from playground.tui.session.first_lessons import record_completed
 from playground.tui.session.narrator import (
     END_LINE,
     Page,
@@ -131,6 +132,8 @@ class Compare(QuizScreen, CommandScreen):
 
     def sync(self) -> None:
         lanes = self.side_by_side
+        if self.narrator.conclusion:
+            record_completed(lanes.path)
         self.query_one(Title).set_content(
             line(
                 (f" {make_visible(lanes.comparison.title)}", "strong"), (" · side by side", "dim")

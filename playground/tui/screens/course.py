@@ -20,6 +20,7 @@ from playground.tui.keys.actions import COURSE_ACTIONS, PLAY_ACTIONS, make_bindi
 from playground.tui.keys.borrowed import action_for
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.command_screen import CommandScreen
+from playground.tui.session.first_lessons import read_completed, record_name
 from playground.tui.widgets.backdrop import Backdrop, set_height
 from playground.tui.widgets.bars import Buttons, KeyBar, SplitBar
 from playground.tui.widgets.lines import CursorLines, Lines
@@ -97,14 +98,18 @@ class PartList(CursorLines, can_focus=False):
 
 class Contents(CourseScreen):
     """The table of contents, from which any part can be opened. In an index, each row has a slide
-    and its lesson, and the highlighted row is described below the list.
+    and its lesson. The highlighted slide or week is described below the list.
     """
+
+    @property
+    def _is_long(self) -> bool:
+        return self.place.file.is_index or bool(self.place.file.course.week)
 
     def compose(self) -> ComposeResult:
         yield SplitBar(id="title")
         yield Prose(id="lesson", indent=1)
         yield PartList(id="parts")
-        if self.place.file.is_index:
+        if self._is_long:
             yield Prose(id="about", title="")
         yield KeyBar(COURSE_ACTIONS)
 
@@ -121,7 +126,7 @@ class Contents(CourseScreen):
         self._show_parts()
         parts = self.query_one(PartList)
         parts.cursor = self.place.number
-        if file.is_index:  # it is long, so the list takes the keys that turn its pages
+        if self._is_long:  # the list takes the keys that turn its pages
             parts.can_focus = True
             parts.focus()
         self._describe_highlighted()
@@ -141,7 +146,8 @@ class Contents(CourseScreen):
         if file.is_index:
             lines = _format_slides(file.places, self.app.size.width - 3)
         else:
-            lines = [*map(_format_part, file.places)]
+            done, columns = read_completed(), self.app.size.width - 3
+            lines = [_format_part(place, done, columns) for place in file.places]
         self.query_one(PartList).show(lines)
 
     @property
@@ -150,10 +156,12 @@ class Contents(CourseScreen):
 
     @on(Lines.Moved, "#parts")
     def _describe_highlighted(self) -> None:
-        if self.place.file.is_index:
+        if self._is_long:
             place, about = self._highlighted, self.query_one("#about", Prose)
-            about.set_paragraphs(_describe_lesson(place), about=make_visible(place.part.play))
-            about.set_title(make_visible(place.part.slide), about.more)
+            describe = _describe_lesson if place.file.is_index else _describe_week
+            about.set_paragraphs(describe(place), about=make_visible(place.part.play))
+            title = place.part.slide or place.file.name_week(place.part.week)
+            about.set_title(make_visible(title), about.more)
 
     def action_forward(self) -> None:
         self.post_message(self.Chosen(self._highlighted))
@@ -171,13 +179,23 @@ class Contents(CourseScreen):
             self.action_forward()
 
 
-def _format_part(place: CoursePlace) -> Line:
-    """Return a part's start time, title and duration."""
-    return line(
-        (f"{place.began:3}′  ", "dim"),
-        (pad(make_visible(place.title), 60), "strong" if place.script else ""),
-        (f"{place.part.minutes:3} min", "dim"),
-    )
+def _format_part(place: CoursePlace, done: list[str], columns: int) -> Line:
+    """Return a part's start time or its week and stage, then its title and duration."""
+    part, when = place.part, f"{place.began:3}′"
+    if part.week:
+        begins = place.before is None or place.before.part.week != part.week
+        week = f"{part.week:2} {place.file.course.week[part.week - 1].title}" if begins else ""
+        when = f"{pad(make_visible(week), 17)}{pad(make_visible(part.stage), 12)}"
+    mark = "✓ " if place.script and record_name(place.script) in done else "  "
+    title = pad(make_visible(place.title), max(min(60, columns - width(when) - 9), 1))
+    minutes = (f"{part.minutes:3} min", "dim")
+    return line((when, "dim"), (mark, "good"), (title, "strong" if place.script else ""), minutes)
+
+
+def _describe_week(place: CoursePlace) -> list[Line]:
+    deeper = ", ".join(place.file.course.week[place.part.week - 1].deeper)
+    more = [line(("Go deeper: ", "dim"), make_visible(deeper))] if deeper else []
+    return [*parse_paragraphs(place.file.describe_week(place.part.week)), *more]
 
 
 def _format_slides(places: list[CoursePlace], columns: int) -> list[Line]:
@@ -194,9 +212,14 @@ def _format_slides(places: list[CoursePlace], columns: int) -> list[Line]:
 
 
 def _describe_lesson(place: CoursePlace) -> list[Line]:
-    """Return what a part of an index shows: its full title, and the point of its lesson."""
+    """Return what a part of an index shows: its full title, and its lesson's first words or, once
+    the user has finished it, its conclusion.
+    """
     try:
-        about = load_script(place.script).lesson if place.script else place.part.text
+        about = place.part.text
+        if place.script:
+            script, done = load_script(place.script), record_name(place.script) in read_completed()
+            about = script.lesson if done else "".join(step.say for step in script.step[:1])
     except BadInput as error:
         return [line(("✗ ", "bad"), make_visible(str(error)))]
     return [line((make_visible(place.title), "strong")), *parse_paragraphs(about)]

@@ -149,12 +149,15 @@ class Menu(Screen[None]):
 
     def _search(self, words: str) -> list[Entry]:
         """Return the matches. A glossary term's example follows only what has that very name."""
-        once = [entry for entry in self._entries if entry.family != START_FAMILY]
+        once = [e for e in self._entries if e.is_deeper or not (e.week or e.family == START_FAMILY)]
         matches = entry_search.search(once, words)
         self._slides = {match.entry: match.slide for match in matches if match.slide}
         term = TERMS.get(term_of(words))
         named = [match.entry for match in matches if match.rank == entry_search.Rank.RESOLVED]
         example = [entry for entry in once if term and entry.name == term.scenario]
+        typed = words.strip().lower()
+        weeks = [e for e in self._entries if e.is_week and e.title.lower().startswith(typed)]
+        example += weeks if typed.startswith("week") else []
         found = [*named[: len(named) == 1], *example, *(match.entry for match in matches)]
         return [*dict.fromkeys(found)]
 
@@ -207,7 +210,9 @@ class Menu(Screen[None]):
     def _handle_click(self, event: Lines.Chosen) -> None:
         if event.chain == 2:
             self.action_open()
-        elif (entry := self.query_one(EntryList).entry) and entry.kind == "protocol":
+        elif (entry := self.query_one(EntryList).entry) and (
+            entry.kind == "protocol" or entry.is_week
+        ):
             self.action_fold()
 
     @on(Buttons.Pressed)

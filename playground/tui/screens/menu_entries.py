@@ -2,17 +2,24 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from functools import cache
 from typing import TYPE_CHECKING
 
-from playground.catalog import comparisons, courses, entries, scenarios
+from playground.catalog import comparisons, course, courses, entries, scenarios
 from playground.catalog.entries import Entry
+from playground.catalog.parts import Numbering, Part
 from playground.session.journal.last_session import LastSession, find_all
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip, line, make_visible, style_prose
 from playground.tui import host
 from playground.tui.lazy import lazy_import
-from playground.tui.session.first_lessons import FIRST_LESSONS, read_completed
+from playground.tui.session.first_lessons import (
+    FIRST_LESSONS,
+    find_unfinished,
+    read_completed,
+    read_semester,
+)
 
 if TYPE_CHECKING:
     from playground.catalog import scenario
@@ -28,28 +35,46 @@ RESUME_ENTRY = ":resume"
 EARLIER_FAMILY = "earlier runs"
 """The family of all journals but the newest."""
 
-START_FAMILY = "start here"
+START_FAMILY, SEMESTER_FAMILY = "start here", "semester"
 
 
 def all_entries() -> list[Entry]:
-    """Return all entries: the run to continue, local scenarios, first lessons, each family's
-    protocols with their scenarios, and earlier runs.
+    """Return all entries: the run and the lesson to continue with, local scenarios, first lessons,
+    the weeks, each family's protocols with their scenarios, and earlier runs.
     """
     journals, done = [*find_all()], read_completed()
-    packaged = [b._replace(done=b.name in done) for b in entries.list_installed()]
-    first = [
-        b._replace(family=START_FAMILY)
-        for name in FIRST_LESSONS
-        for b in packaged
-        if b.name == name
-    ]
+    packaged = {b.name: b._replace(done=b.name in done) for b in entries.list_installed()}
+    weeks = [*_list_weeks(packaged)]
+    deeper = {entry.name for entry in weeks if entry.is_deeper}
     return [
         *map(_continue_entry, journals[:1]),
+        *(_next_entry(packaged) if done else ()),
         *_local_entries(),
-        *first,
-        *packaged,
+        *(packaged[name]._replace(family=START_FAMILY) for name in FIRST_LESSONS),
+        *weeks,
+        *(entry for entry in packaged.values() if entry.name not in deeper),
         *map(_earlier_entry, journals[1:]),
     ]
+
+
+def _list_weeks(packaged: dict[str, Entry]) -> Iterator[Entry]:
+    """Yield each week of the semester, followed by its lessons and its deeper courses."""
+    semester = read_semester()
+    for number, week in enumerate(semester.course.week, 1):
+        parts = [place.part for place in semester.list_week(number)]
+        own = [packaged[part.play]._replace(more=part.stage) for part in parts]
+        done, minutes = sum(entry.done for entry in own), sum(part.minutes for part in parts)
+        more = f"{minutes} min" + (f" · {done} of {len(own)} done" if done else "")
+        title = semester.name_week(number)
+        head = Entry("course", courses.SEMESTER, "", title, "", more=more, done=done == len(own))
+        deeper = [packaged[courses.NAME_PREFIX + name] for name in week.deeper]
+        yield from (e._replace(family=SEMESTER_FAMILY, week=number) for e in (head, *own, *deeper))
+
+
+def _next_entry(packaged: dict[str, Entry]) -> Iterator[Entry]:
+    if place := find_unfinished():
+        week, entry = place.part.week, packaged[place.part.play]
+        yield entry._replace(family="", title=f"Continue week {week}: {entry.title}", week=week)
 
 
 def _continue_entry(journal: LastSession) -> Entry:
@@ -121,19 +146,40 @@ def _describe_comparison(entry: Entry) -> list[Line]:
 
     found = SideBySide(comparisons.find(entry.name)).comparison
     lines = [line((make_visible(found.title), "strong")), line((entry.name, "dim"))]
-    lines += [(), *markdown.parse_paragraphs(found.lesson), (), line(("Side by side:", "dim"))]
+    lines += [(), *_conclude(entry, found.lesson), line(("Side by side:", "dim"))]
     for lane in found.lane:
         lines.append(
             line(("  ", ""), (make_visible(lane.name), "strong"), (f"  {lane.protocol}", "dim"))
         )
-    lines.append(line((f"{len(found.step)} steps", "dim")))
+    lines.append(line((f"{_count_steps(found.step)} steps", "dim")))
     return lines + narrator.format_sources(found.seeds)
 
 
-def _describe_course(entry: Entry) -> list[Line]:
-    from playground.catalog.course import load
+def _count_steps(parts: Sequence[Part]) -> int:
+    """Return the number of steps that the screen shows: without further parts and the tail."""
+    numbering = Numbering(parts)
+    return numbering.number(numbering.last)
 
-    file = load(courses.find(entry.name))
+
+def _conclude(entry: Entry, lesson: str) -> list[Line]:
+    """Return a lesson's conclusion, which would spoil it for a user who has not finished it."""
+    return [*narrator.conclusion_lines(lesson), ()] if entry.done else []
+
+
+def _describe_week(week: int) -> list[Line]:
+    file, done = read_semester(), read_completed()
+    lines = [line((file.name_week(week), "strong")), line(file.describe_week(week)), ()]
+    for place in file.list_week(week):
+        mark = "✓ " if place.part.play in done else "· "
+        lines.append(line((mark, "good"), place.title, (f"  {place.part.stage}", "dim")))
+    deeper = (scenarios.read_title(courses.find(n)) for n in file.course.week[week - 1].deeper)
+    return [*lines, (), *(line(("go deeper: ", "dim"), title) for title in deeper)]
+
+
+def _describe_course(entry: Entry) -> list[Line]:
+    if entry.is_week:
+        return _describe_week(entry.week)
+    file = course.load(courses.find(entry.name))
     subtitle = make_visible(file.course.deck) or f"{file.minutes} minutes"
     lines = [line((make_visible(entry.title), "strong")), line((subtitle, "dim"))]
     lines += [(), *markdown.parse_paragraphs(file.course.lesson), ()]
@@ -148,10 +194,10 @@ def _describe_course(entry: Entry) -> list[Line]:
 def _describe_scenario(entry: Entry) -> list[Line]:
     found = scenario.load(scenarios.find(entry.name)).scenario
     lines = [line((make_visible(found.title), "strong")), line((entry.name, "dim"))]
-    lines += [(), *markdown.parse_paragraphs(found.lesson), ()]
+    lines += [(), *_conclude(entry, found.lesson)]
     lines.append(line(("protocol ", "dim"), make_visible(found.protocol.rpartition("/")[2])))
     counts = {
-        "step": 0 if found.exercise or found.challenge else len(found.step),
+        "step": 0 if found.exercise or found.challenge else _count_steps(found.step),
         "question": sum(step.ask is not None for step in found.step),
         "exercise": len(found.exercise),
     }

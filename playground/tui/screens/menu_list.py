@@ -1,4 +1,4 @@
-"""The menu's list of entries: by family with lessons folded under their protocol, or by rank."""
+"""The menu's list of entries: by rank, or by family with lessons under a protocol or week."""
 
 from __future__ import annotations
 
@@ -9,13 +9,21 @@ from playground.tui.widgets.lines import CursorLines
 NAME_COLUMNS = 22
 
 
+def _is_head(entry: Entry) -> bool:
+    return entry.kind == "protocol" or entry.is_week
+
+
+def _name_group(entry: Entry) -> str:
+    return f"week {entry.week}" if entry.week else entry.protocol
+
+
 class EntryList(CursorLines, can_focus=False):
     def __init__(self) -> None:
         super().__init__(id="entries", title="choose")
         self._entries: list[Entry] = []
         self._rows: list[Entry | str] = []  # a string is the name of a family
         self._words = ""
-        self._lessons: dict[str, list[Entry]] = {}  # what can be folded, by protocol
+        self._lessons: dict[str, list[Entry]] = {}  # what can be folded, by the name of its group
         self._unfolded: set[str] = set()
 
     def set_entries(self, found: list[Entry], words: str, folded: bool) -> None:
@@ -28,14 +36,17 @@ class EntryList(CursorLines, can_focus=False):
         self._entries, self._words = found, words
         installed = (entry for entry in found if entry.name.startswith(f"{entry.family}/"))
         self._lessons = group_lessons(() if words else installed)
+        for entry in () if words else found:
+            if entry.week and entry.family and not entry.is_week:
+                self._lessons.setdefault(_name_group(entry), []).append(entry)
         if refold:
             self._unfolded = set() if folded else {*self._lessons}
         self._show(here)
 
     def _show(self, here: Entry | None) -> None:
-        """Build the rows, and highlight an entry, unfolding its protocol, or else the first."""
-        if here and here in self._lessons.get(here.protocol, ()):
-            self._unfolded.add(here.protocol)
+        """Build the rows, and highlight an entry, unfolding its group, or else the first."""
+        if here and here in self._lessons.get(_name_group(here), ()):
+            self._unfolded.add(_name_group(here))
         folded = {lesson for own in self._lessons.values() for lesson in own}
         self._rows, family = [], ""
         for entry in (entry for entry in self._entries if entry not in folded):
@@ -43,8 +54,8 @@ class EntryList(CursorLines, can_focus=False):
                 family = entry.family
                 self._rows.append(family)
             self._rows.append(entry)
-            if entry.kind == "protocol" and entry.name in self._unfolded:
-                self._rows += self._lessons[entry.name]
+            if _is_head(entry) and _name_group(entry) in self._unfolded:
+                self._rows += self._lessons[_name_group(entry)]
         if here in self._rows:
             self.cursor = self._rows.index(here)
         elif places := self._find_places():
@@ -63,18 +74,20 @@ class EntryList(CursorLines, can_focus=False):
         return len({entry.name for entry in self._entries})
 
     def highlight(self, name: str) -> None:
-        if entry := next((entry for entry in self._entries if entry.name == name), None):
+        if entry := next(
+            (e for e in self._entries if e.name == name and (e.family or not e.week)), None
+        ):
             self._show(entry)
 
     def toggle(self) -> None:
-        """Show or hide the lessons of the highlighted protocol, or hide those around a lesson."""
+        """Show or hide the lessons of the highlighted protocol or week, or around a lesson."""
         entry = self.entry
-        lessons = self._lessons.get(entry.protocol) if entry else None
-        if not entry or not lessons or (entry.kind != "protocol" and entry not in lessons):
+        lessons = self._lessons.get(group := _name_group(entry)) if entry else None
+        if not entry or not lessons or not (_is_head(entry) or entry in lessons):
             return
-        self._unfolded ^= {entry.protocol}
-        self.highlight(entry.protocol)
-        if entry.protocol in self._unfolded:
+        self._unfolded ^= {group}
+        self._show(next(e for e in self._entries if _is_head(e) and _name_group(e) == group))
+        if group in self._unfolded:
             self.reveal(self.cursor + min(len(lessons), self.rows // 2))
 
     def move(self, by: int) -> None:
@@ -101,19 +114,24 @@ class EntryList(CursorLines, can_focus=False):
         title, about = make_visible(row.title), make_visible(row.about)
         if row.kind == "continue":
             return line((title, "now"), (f"  {about}", "dim"))
+        if _is_head(row):
+            lessons = len(self._lessons.get(_name_group(row), ()))
+            sign = "-" if _name_group(row) in self._unfolded else "+"
+            count = f" {sign}{lessons}" if lessons else ""
+            columns = NAME_COLUMNS + 4 * row.is_week - len(title)
+            name = line((title, "strong"), (count.ljust(columns), "key"))
+            return line(*name, " ", (about or row.more, "good" if row.done else "dim"))
         if row.kind == "course":
             kind = "course, " if self._words and row.more.endswith("min") else ""
-            return line((title, "strong"), (f"  {kind}{row.more}", "dim"))
-        if row.kind == "protocol":
-            lessons = len(self._lessons.get(row.name, ()))
-            sign = "-" if row.name in self._unfolded else "+"
-            count = f" {sign}{lessons}" if lessons else ""
-            name = line((title, "strong"), (count.ljust(NAME_COLUMNS - len(title)), "key"))
-            return line(*name, " ", (about, "dim"))
+            deeper = "  go deeper: " if row.week and not self._words else ""
+            return line((deeper, "dim"), (title, "strong"), (f"  {kind}{row.more}", "dim"))
+        if row.week and not row.family:
+            return line((title, "now"))
         remark = make_visible(row.name) if row.family == LOCAL_FAMILY else ""
         if self._words:  # matches are not indented, since they are not below their protocol
             kind = "challenge" if row.is_challenge else row.kind
             remark = remark or (make_visible(row.short_name) if kind == "scenario" else kind)
+        remark = row.more if row.week else remark
         sign = "✓ " if row.done else "" if self._words else "  "
         remarks = "".join(f"  {each}" for each in (remark, "done" * row.done) if each)
         return line((sign, "good"), title, (remarks, "dim"))

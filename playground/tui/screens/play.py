@@ -157,6 +157,7 @@ class Play(QuizScreen):
         self.since = max(step - 1, 0) if since is None else min(since, step)
         if wave is None:
             self._move_selection()
+            self.narrator.record_progress()
         if self.lecture is not None:
             self.lecture.sync(self.since)
             return

@@ -26,6 +26,7 @@ from playground.text.styled_text import (
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.session.divergence import Divergence
+from playground.tui.session.first_lessons import record_completed
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.questions import Questions
 
@@ -123,8 +124,8 @@ class ScriptNarrator(Questions):
         if self.trail is not None and self.walked is not None:
             return f"{self.trail.answer.name} · {self.place}"
         if self._task is not None:
-            solved = (grade := self._grade) is not None and not grade.wrong
-            return "✓ challenge solved" if solved else f"challenge · {self.place}".rstrip(" ·")
+            unsolved = f"challenge · {self.place}".rstrip(" ·")
+            return "✓ challenge solved" if self.solved else unsolved
         playback = self._opened.playback
         left = playback is not None and self._opened.scripted and playback.left is not None
         return f"{self.place} · off script" if left else self.add_wave(self.place)
@@ -163,6 +164,17 @@ class ScriptNarrator(Questions):
         """Whether the lesson's last step has been told, with its answer."""
         playback = self._opened.playback
         return bool(playback and playback.over and not (self.open or self.wave or self.withheld))
+
+    @property
+    def solved(self) -> bool:
+        return (grade := self._grade) is not None and not grade.wrong
+
+    def record_progress(self) -> None:
+        """Remember a finished lesson or a solved challenge. A tutorial records itself."""
+        playback = self._opened.playback
+        done = self.solved if self._task else self.finished
+        if playback and done and not playback.scenario.exercise:
+            record_completed(playback.file.path)
 
     @property
     def opens_midway(self) -> bool:
@@ -329,7 +341,8 @@ class ScriptNarrator(Questions):
             return answer_hint(self, key_of("next"))
         playback = self._opened.playback
         over = playback is not None and playback.total > 0 and playback.over and not self.wave
-        return next_part_hint(self._opened.following) if over and self.walked is None else ""
+        over = (over or self.solved) and self.walked is None
+        return next_part_hint(self._opened.following) if over else ""
 
     @cached_property
     def _protocol(self) -> list[Line]:

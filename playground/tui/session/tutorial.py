@@ -15,15 +15,17 @@ from playground.text.commands import RunCommand
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
 from playground.tui.keys.actions import key_of
-from playground.tui.lazy import lazy_import
-from playground.tui.session.first_lessons import FIRST_LESSONS, lesson_name, record_completed
+from playground.tui.session.first_lessons import (
+    FIRST_LESSONS,
+    find_unfinished,
+    lesson_name,
+    record_completed,
+)
 from playground.tui.session.narrator import Page, ScriptNarrator, brighten
 from playground.tui.session.open_session import OpenSession
 
 if TYPE_CHECKING:
     from playground.catalog import course
-else:
-    course = lazy_import("playground.catalog.course")
 
 INSTRUCTIONS = {
     "deliver": "deliver the selected message",
@@ -41,12 +43,11 @@ INSTRUCTIONS = {
 
 
 def find_next_lesson(opened: OpenSession) -> course.CoursePlace | None:
-    """Return the next part of the course or, after the tutorial, the first lesson."""
+    """Return the next part of the course or, after the tutorial, the semester's next lesson."""
     path = opened.playback.file.path if opened.playback else None
     if opened.place is not None or path is None or lesson_name(path) != FIRST_LESSONS[0]:
         return opened.following
-    lessons = course.Course("", [course.CoursePart(1, play=FIRST_LESSONS[1])])
-    return course.CoursePlace(course.CourseFile(path, "", lessons, implied=True))
+    return find_unfinished()
 
 
 def narrator_for(opened: OpenSession) -> ScriptNarrator:

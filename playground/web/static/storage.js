@@ -32,7 +32,9 @@ export class Storage {
         continue;
       }
       if (conflict) this.#moved.set(file, this.#unused(name));
-      localStorage.setItem(PREFIX + this.nameOf(file), text);
+      // Each tab adds the lessons that were finished in it.
+      const lines = name.endsWith("/completed.txt") && new Set(`${stored ?? ""}${text}`.match(/.+\n/g));
+      localStorage.setItem(PREFIX + this.nameOf(file), lines ? [...lines].join("") : text);
       this.#seen.set(this.nameOf(file), text);
     }
   }

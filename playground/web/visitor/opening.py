@@ -37,6 +37,7 @@ from playground.text import commands as c
 from playground.text.errors import BadInput, nearest_name
 from playground.text.grammar import parse
 from playground.tui.app import open_comparison
+from playground.tui.session.first_lessons import find_start
 from playground.tui.session.open_session import OpenSession
 from playground.web.links import Link
 from playground.web.visitor.host import VisitorHost
@@ -186,7 +187,7 @@ def _open_course(name: str, part: CoursePlace | None, link: Link) -> FirstScreen
     _refuse_keys(link, name, "set", "model", "do", "until")
     if part is not None:
         return FirstScreen(screen=partial(Page, part))
-    return FirstScreen(screen=partial(Contents, CoursePlace(course.load(courses.find(name)))))
+    return FirstScreen(screen=partial(Contents, find_start(name)))
 
 
 def _open_comparison(name: str, part: CoursePlace | None, link: Link) -> FirstScreen:
