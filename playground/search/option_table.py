@@ -172,7 +172,7 @@ METHOD = (
     Option("seed", "N", 0, "Seed of the random walks.", "seed", "seed of the random runs"),
     Option(
         "cluster", "ADDRESS|local", "",
-        "Search on a Dask cluster, or on all local cores. Needs the extra 'cluster'.", "cluster",
+        "Search on a Dask cluster (needs the extra 'cluster'), or on all local cores.", "cluster",
     ),
     Option("fast", "", False, "Has no effect; accepted for older scripts.", "fast"),
 )  # fmt: skip
