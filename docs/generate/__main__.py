@@ -11,6 +11,7 @@ from docs.generate import (
 
 syllabus.main()
 reference.main()
+python_files.main()
 slide_indexes.main()
 vocabulary.main()
 pictures.main()
