@@ -11,6 +11,7 @@ from docs.generate import slide_indexes
 from playground.catalog import courses, entry_search, slides
 from playground.catalog.course import find_next_part, load, load_script
 from playground.catalog.entries import list_installed
+from playground.catalog.parts import Numbering
 from playground.catalog.scenarios import find
 from playground.cli.run import run
 from playground.teaching.lecture.notes import notes_at
@@ -64,7 +65,8 @@ def test_each_slide_leads_to_a_narrated_step_of_an_installed_lesson(name: str) -
 def test_the_main_lesson_of_a_slide_narrates_its_topic(title: str, narration: str) -> None:
     place = next(slide.place for slide in slides.find_all() if slide.title == title)
     assert place.script is not None
-    steps, start = load_script(place.script).step, place.part.start
+    steps = load_script(place.script).step
+    start = Numbering(steps).count(place.part.start)
     said = " ".join(step.say for step in (steps[start - 1 : start] if start else steps))
     assert narration in " ".join(said.split())
 

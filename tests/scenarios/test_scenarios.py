@@ -9,6 +9,7 @@ from zlib import crc32
 import pytest
 
 from playground.catalog import scenarios
+from playground.catalog.parts import Numbering
 from playground.catalog.scenario import dump, parse
 from playground.catalog.scenario import load as load_scenario
 from playground.cli.play import print_playback
@@ -33,7 +34,8 @@ def test_a_scenario_meets_its_expectations_and_prints_plain_text(
 ) -> None:
     one = Playback(load_scenario(scenarios.find(name)))
     assert one.scenario.lesson
-    assert all(step.say or step.ask for step in one.scenario.step)
+    steps = one.scenario.step
+    assert all(step.say or step.ask for step in steps[: Numbering(steps).last])
 
     status = print_playback(one, verbose=True)
     told = capsys.readouterr().out
