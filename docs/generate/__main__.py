@@ -3,6 +3,7 @@ from docs.generate import (
     forgeries,
     moving,
     pictures,
+    python_files,
     reference,
     slide_indexes,
     syllabus,

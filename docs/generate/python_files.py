@@ -18,12 +18,13 @@ TABLE = re.compile(r"^\| Command \| Runs `mine\.py` \|\n(\|.*\n)+", re.MULTILINE
 
 SCENARIO = 'title = "t"\nprotocol = "mine.py"\n'
 LANE = '[[lane]]\nname = "{}"\nprotocol = "mine.py"\n'
+STEP = '[[step]]\nsay = "s"\n'
 FILES = {
     # It fails, so that a command that has run it ends at once.
     "mine.py": 'open("was_run", "w").close()\nraise SystemExit(1)\n',
-    "s.toml": SCENARIO + 'challenge = { goal = "search", par = 1 }\n[[step]]\nsay = "s"\n',
+    "s.toml": SCENARIO + 'challenge = { goal = "search", par = 1 }\n' + STEP,
     "course.toml": 'title = "t"\n[[part]]\ntitle = "p"\nminutes = 1\nplay = "s.toml"\n',
-    "pair.toml": 'title = "t"\n' + "".join(LANE.format(name) for name in "ab"),
+    "pair.toml": 'title = "t"\n' + "".join(map(LANE.format, "ab")) + STEP,
     "history.edn": "{:process 0, :type :invoke, :f :read, :value nil}\n",
 }
 
