@@ -15,6 +15,7 @@ violated none of them.  Otherwise the theory predicts it.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Literal, NamedTuple, TypeVar
 
@@ -71,6 +72,23 @@ ASSUMPTION_PHRASES = {
     "crash-stop": "a guarantee that crashed nodes stay down",
 }
 """The assumptions whose names do not fit into "this model lacks ..."."""
+
+BREACH_NOUNS = (
+    (r"a message takes (more than .*)", r"a message delay of \1"),
+    (r"(\d+) (messages?) late for the round", r"\1 late \2 in a round"),
+    (r"(\S+) of (.+) is late", r"a late \1 timer at \2"),
+    (r"(\S+) of (.+) fired early", r"an early \1 timer at \2"),
+    (r"clock of (.+) at rate (.*)", r"a rate of \2 for \1's clock"),
+    (r"clock of (.+) set by (.*)", r"a jump of \2 in \1's clock"),
+    (r"clock of (.+) (more than .*) from real time", r"an error of \2 in \1's clock"),
+    (r"(.+) is shared memory, which never fails", r"a failure of the shared memory \1"),
+    (r"(forged|edited) \S+", r"\g<0> messages"),
+    (r"edit of .*", r"an \g<0>"),
+    (r"forge (of .*)", r"a forgery \1"),
+    (r"(drop|duplicate|replay|loss|false suspicion|recovery) o[nf] .*", r"a \g<0>"),
+    (r"(\S+) at (\S+)", r"the input \1 at \2"),
+)
+"""The noun phrase for each form of breach. Scenarios expect the original words in `outside`."""
 
 T = TypeVar("T")
 
@@ -195,18 +213,15 @@ class Blame(NamedTuple):
         if self.bug:
             return "BUG: the property's assumptions held"
         if self.left:
-            return f"not a bug: the model excludes {', '.join(map(describe_breach, self.left))}"
+            return f"not a bug: the model excludes {join_words(map(name_breach, self.left))}"
         if self.missing:
             lacking = join_words(ASSUMPTION_PHRASES.get(each, each) for each in self.missing)
             return f"not a bug: this model lacks {lacking}"
         return "not a bug: this model does not promise it"
 
     def sentence(self) -> str:
-        beyond = (
-            f" It is promised even beyond the model, with {join_words(self.despite)}."
-            if self.despite
-            else ""
-        )
+        despite = self.despite and join_words(map(name_breach, self.despite))
+        beyond = f" It is promised even beyond the model, with {despite}." if despite else ""
         return f"{capitalise(self.clause())}.{beyond}"
 
 
@@ -216,6 +231,14 @@ def describe_breach(breach: str) -> str:
     if not (faults[:1].isdigit() and bound.isdigit()):
         return breach
     return f"{faults} (it allows {'none' if bound == '0' else bound} here)"
+
+
+def name_breach(breach: str) -> str:
+    """Return a breach as a noun phrase, which fits into "the model excludes ..."."""
+    for form, noun in BREACH_NOUNS:
+        if match := re.fullmatch(form, breach):
+            return match.expand(noun)
+    return describe_breach(breach)
 
 
 def is_guaranteed(model: Model, p: Property) -> bool:
@@ -394,7 +417,8 @@ def livelocked_goals(
     """Return the goals that have not been reached since the run completed a cycle without them.
 
     A cycle is a state that recurs while only the schedule and the users act. A cycle that changes
-    no node, such as a heartbeat, does not count against `reachable` goals.
+    no node, such as a heartbeat, does not count against `reachable` goals. Nor does one of new
+    requests that only passes over another node's pending request.
     """
     if not goals:
         return set()
@@ -406,13 +430,17 @@ def livelocked_goals(
     rounds = history.state.world.rules.model.timing == "rounds"
     reached: dict[str, int] = {}  # the last step at which each goal held
     livelocked: set[str] = set()
-    changed = first  # the last step that changed a node
+    changed = dict.fromkeys(world.nodes, first)  # the last step that changed each node
+    asked = first
     for step, state in _walk_states(history, first + 1):
         yield
         reached |= dict.fromkeys(state.goals, step)
         livelocked -= set(state.goals)
-        changed, world = step if state.world.nodes != world.nodes else changed, state.world
-        if not _is_progress(history.action(step)):  # a fault or a choice breaks the cycle
+        old, world = world.nodes, state.world
+        if world.nodes is not old:
+            changed |= {pid: step for pid, node in world.nodes.items() if node != old.get(pid)}
+        asked = step if isinstance(history.action(step), Ask) else asked
+        if not is_progress(history.action(step)):  # a fault or a choice breaks the cycle
             seen.clear()
             livelocked.clear()
         if rounds and not isinstance(history.action(step), Tick):  # compare only the ends of rounds
@@ -420,7 +448,10 @@ def livelocked_goals(
         form = canonical_key(state.world)
         recurs = form != last and form in seen and not is_overtaking(seen[form][1], state.world)
         if recurs and not _find_due_report(state):
-            missed = goals if seen[form][0] < changed else goals.difference(reachable)
+            idle = {pid for pid, at in changed.items() if at <= seen[form][0]}
+            waiting = {request.pid for request in state.requests if request.pending} - world.down
+            is_idle = idle == changed.keys() or (seen[form][0] < asked and waiting & idle)
+            missed = goals.difference(reachable) if is_idle else goals
             livelocked |= {g for g in missed if reached.get(g, -1) < seen[form][0]}
         seen[form] = step, state.world
         last = form
@@ -438,7 +469,7 @@ def _walk_states(history: History, first: int) -> Iterator[tuple[int, State]]:
         yield step, history.at(step)
 
 
-def _is_progress(action: SessionAction) -> bool:
+def is_progress(action: SessionAction) -> bool:
     """Check whether an action is ordinary progress, rather than a fault or a random choice."""
     if is_choice(action):
         return False

@@ -3,31 +3,38 @@
 from __future__ import annotations
 
 from collections.abc import Generator
+from copy import copy
 from dataclasses import replace
 
+from playground.core import Ask, Heal, Recover
 from playground.protocol import Clash, Property
 from playground.session.long_run import Slices
 from playground.session.session import Session
-from playground.session.verdicts import FAILURES, Status, blame, run_to_end
+from playground.session.verdicts import CYCLE_SEARCH_STEPS, FAILURES, Status, blame, run_to_end
 from playground.text.errors import BadInput
+from playground.why.cycles import find_cycle, find_preemptions
 from playground.why.explanation import Explanation
 from playground.why.facts import find_facts
 from playground.why.faults import find_needed, list_faults
 from playground.why.known_bug import find_decisive
 from playground.why.lost_state import find_lost_state
 from playground.why.replay import MAX_REPLAYED_STEPS, Change, OutOfSteps, Replayer
+from playground.why.replies import find_replies
 from playground.why.run import read_run
-from playground.why.waits import find_stuck, find_waits
+from playground.why.waits import find_enough, find_stuck, find_waits
 
 MAX_STEPS = 10_000
 """The length of the longest run that is explained. All of its states are kept in memory."""
+
+MAX_EARLIER_STATES, EARLIER_CYCLE_STEPS = 8, 200
+"""How many states are checked for a block that has ended, and how many steps for such a cycle."""
 
 
 def explain(session: Session, name: str | None = None) -> Explanation | None:
     """Explain why a property has failed in the session's run so far, or return None if it has not.
 
-    Without `name`, explain the first violation, or else the first blocked goal. Raises BadInput for
-    an unknown property, or if the run is too long.
+    Without `name`, explain the first violation, or else the first blocked goal, or else the latest
+    block that has ended. Raises BadInput for an unknown property, or if the run is too long.
     """
     return run_to_end(explain_in_slices(session, name))
 
@@ -54,7 +61,7 @@ def _explain(session: Session, name: str | None) -> Generator[int | None, None, 
         failures |= {name: word for name, word in verdicts.items() if word in FAILURES}
     chosen = wanted or next(iter(failures), "")
     if chosen not in failures:
-        return None
+        return (yield from _explain_earlier(session, wanted))
     failed = next(p for p in session.properties if p.name == chosen)
     broken = next((b for b in session.state.broken if b.property == chosen), None)
     last = broken.step if broken else session.state.step
@@ -66,6 +73,9 @@ def _explain(session: Session, name: str | None) -> Generator[int | None, None, 
     if broken:
         found.message, found.blame = broken.why, blame(session.state, failed, broken)
         found.facts = (yield from find_facts(run, failed)) if last else []
+        found.replies = find_replies(run, found.facts)
+    elif found.verdict == "livelock":
+        found.cycle = yield from find_cycle(run.moves[-CYCLE_SEARCH_STEPS:])
     if any(session.protocol.hosts_program(session.world, pid) for pid in session.world.nodes):
         from playground.maelstrom import causes, clients  # slow to import
 
@@ -84,6 +94,38 @@ def _explain(session: Session, name: str | None) -> Generator[int | None, None, 
     return found
 
 
+def _explain_earlier(
+    session: Session, wanted: str | None
+) -> Generator[int | None, None, Explanation | None]:
+    """Explain a goal that was out of reach in a cycle, or until a repair or an input."""
+    goals = {p.name for p in session.properties if p.kind == "eventually"}
+    goals = goals & {wanted} if wanted else goals
+    if not goals or session.state.step > MAX_STEPS:
+        return None
+    run, past = (yield from read_run(session, session.state.step)), copy(session)
+    past.history, past.listeners = session.history.alone(), []
+    states = {n: result.state for n, result in past.history.walk(1, run.last.step)}
+    unreached = {n for n, state in states.items() if goals - {*state.goals}}
+    faulty = min((fault.move.step for fault in list_faults(run)), default=run.last.step)
+    repairs = (m.step for m in run.moves if isinstance(m.action, Recover | Heal | Ask))
+    steps = sorted(unreached & {n - 1 for n in repairs if n > faulty})[-MAX_EARLIER_STATES:]
+    cycle = yield from find_cycle(run.moves[: max(unreached, default=0)][-EARLIER_CYCLE_STEPS:])
+    for step in sorted([*steps, *(move.step for move in cycle[-1:])], reverse=True):
+        past.history.go(step)
+        words = yield from past.judging()
+        for name in (name for name, word in words.items() if name in goals and word in FAILURES):
+            found = yield from _explain(past, name)
+            # A goal that only lacked an input is no block.
+            if found and (found.needed or found.cycle):
+                past.history.go(step + 1)
+                is_over = (yield from past.judging())[name] not in FAILURES
+                reached = (n for n in states if n > step and name in states[n].goals)
+                end = step + 1 if is_over else next(reached, run.last.step)
+                found.ended = next(move for move in run.moves if move.step == end)
+                return found
+    return None
+
+
 def _replay(
     session: Session, found: Explanation, failed: Property, replayer: Replayer
 ) -> Slices[None]:
@@ -93,6 +135,8 @@ def _replay(
         stalled = yield from replayer.replay(Change())
         if not stalled.fails:  # the run has cycled so far, but only because of its schedule
             found.escapes = stalled.last.step - replayer.run.last.step
+            if found.cycle:
+                found.preemptions = yield from find_preemptions(replayer, found.cycle)
             return
         found.stalled = stalled
         verdict = failed(stalled.last.world)
@@ -112,3 +156,5 @@ def _replay(
         loses = matters and fault.kind in ("crash", "amnesia")
         if loses and (lost := (yield from find_lost_state(replayer, fault))):
             found.lost.append(lost)
+    for index, wait in enumerate(found.waits):
+        found.waits[index] = yield from find_enough(replayer, wait, found.faults, needed)

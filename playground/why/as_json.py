@@ -46,8 +46,15 @@ def to_json(found: Explanation) -> dict[str, Any]:
         ],
         "waits": [
             {"nodes": w.pids, "message": w.kind, "from": w.senders, "faults": w.steps}
+            | {"enough": w.enough}
             for w in found.waits
         ],
+        "cycle": [found.cycle[0].step, found.cycle[-1].step] if found.cycle else None,
+        "preemptions": [
+            {"step": p.move.step, "node": p.pid, "victim": p.victim} for p in found.preemptions
+        ],
+        "replies": [{"step": r.step, "messages": [*map(str, r.messages)]} for r in found.replies],
+        "ended": found.ended.step if found.ended else None,
         "stuck": found.stuck,
         "unanswered": [{"node": r.pid, "request": text(r.input)} for r in requests if r.pending],
         "stale_answers": [{"step": step, "text": line} for step, line in found.stale.items()],

@@ -9,12 +9,14 @@ from playground.protocol import Pid, Property
 from playground.session.verdicts import Blame, Status
 from playground.text.styled_text import plain_text
 from playground.why.as_json import to_json
+from playground.why.cycles import Preemption
 from playground.why.facts import Fact
 from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
 from playground.why.lost_state import LostState
 from playground.why.replay import Outcome
-from playground.why.run import Run
+from playground.why.replies import Replies
+from playground.why.run import Move, Run
 from playground.why.waits import Wait
 from playground.why.wording import Row, describe_causes, describe_verdict
 
@@ -34,6 +36,8 @@ class Explanation:
     stuck    nodes without which the goal would hold; only sought if there are no `waits`
     stalled  the fair continuation that does not reach the goal
     escapes  the length of a fair continuation that does reach it
+    cycle    the last moves of a livelock that lead back to their first state
+    ended    for a goal that failed only for a while: a later step at which it no longer does
     stale    the stale answers of a real program's services, by step
     suspects likewise, its writes over an unread value, or the messages of its storm
     limit    why the explanation is incomplete, or ""
@@ -55,6 +59,10 @@ class Explanation:
     stuck: list[Pid] = field(default_factory=list)
     stalled: Outcome | None = None
     escapes: int | None = None
+    cycle: list[Move] = field(default_factory=list)
+    preemptions: list[Preemption] = field(default_factory=list)
+    replies: list[Replies] = field(default_factory=list)
+    ended: Move | None = None
     stale: dict[int, str] = field(default_factory=dict)
     suspects: dict[int, str] = field(default_factory=dict)
     limit: str = ""
@@ -70,6 +78,7 @@ class Explanation:
         """All steps of the run that the explanation cites."""
         steps = {*self.decisive, *self.stale, *self.suspects, *(fact.step for fact in self.facts)}
         steps.update(fault.move.step for fault in self.needed or ())
+        steps.update(each.move.step for each in self.preemptions)
         steps.update([self.step] if self.verdict == "violated" else [])
         return tuple(sorted(steps - {0}))
 

@@ -6,17 +6,32 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
-from playground.core import Ask, Crash, Deliver, Edit, Envelope, Fire, Forge, Recover, Replay, Tick
+from playground.core import (
+    Ask,
+    Crash,
+    Deliver,
+    Edit,
+    Elapse,
+    Envelope,
+    Fire,
+    Forge,
+    Heal,
+    Recover,
+    Replay,
+    SetClock,
+    Tick,
+)
 from playground.protocol import Event, Input, Message, Output
 from playground.protocol.detector import Accuse, Oracle
 from playground.protocol.events import Crashed, Emit, Send
 from playground.session.events import spell
 from playground.session.transitions import Transition
+from playground.session.verdicts import name_breach
 from playground.text.delta import format_delta
 from playground.text.elision import elide
 from playground.text.signatures import format_compact
 from playground.text.styled_text import clip, width
-from playground.values import naturally
+from playground.values import naturally, text
 from playground.views.view import event_text
 from playground.why.facts import Fact, list_changes
 from playground.why.faults import Fault
@@ -79,8 +94,8 @@ def describe_facts(facts: Sequence[Fact]) -> str:
     """Describe facts about one node, naming it once where that reads well."""
     first, *rest = map(describe_fact, facts)
     subject = f"{facts[0].pid} "
-    if first.startswith(subject) and all(text.startswith(subject) for text in rest):
-        return join_with([first, *(text.removeprefix(subject) for text in rest)])
+    if first.startswith(subject) and all(each.startswith(subject) for each in rest):
+        return join_with([first, *(each.removeprefix(subject) for each in rest)])
     return ", ".join([first, *rest])
 
 
@@ -123,7 +138,7 @@ def describe_cause(move: Move, pid: str) -> str:
             return "as it crashes"
         case Recover(_, amnesia):
             return "as it recovers" + " without its disk" * amnesia
-    return spell(move.before, move.action)
+    return f"as {describe_move(move)}"
 
 
 def describe_move(move: Move) -> str:
@@ -140,7 +155,49 @@ def describe_move(move: Move) -> str:
             return f"{pid} recovers" + " without its disk" * amnesia
         case Tick():
             return "the round ends"
+        case Heal():
+            return "the partition heals"
+        case Elapse():
+            return "time passes"
+        case SetClock(pid, rate, offset):
+            changes = [f"runs at rate {text(rate)}"] if rate is not None else []
+            changes += [f"is set by {text(offset)}"] if offset else []
+            return f"{pid}'s clock {join_with(changes) or 'is set to real time'}"
     return spell(move.before, move.action)
+
+
+def describe_attempt(move: Move) -> str:
+    kinds = sorted({type(envelope.message).__name__ for envelope in move.result.step.sent})
+    sends = f" and sends {join_with(kinds)}" if isinstance(move.action, Fire | Ask) else ""
+    return describe_move(move) + (sends if kinds else "")
+
+
+def describe_answers(moves: Sequence[Move]) -> str:
+    """Say how the receivers of one kind of message answer its sender."""
+    asked = [envelope for move in moves if (envelope := move.delivered)]
+    if not asked:
+        return ""
+    pids, sender = {envelope.dst for envelope in asked}, asked[0].src
+    what, s = f"{sender}'s {type(asked[0].message).__name__}", "s" if len(pids) == 1 else ""
+    answers = {e.message for move in moves for e in move.result.step.sent if e.dst == sender}
+    if not answers:
+        return f"; then {name_nodes(pids)} leave{s} {what} unanswered"
+    kinds = sorted({type(answer).__name__ for answer in answers})
+    answer = join_with(kinds, "or") if len(answers) > 1 else format_value(answers.pop())
+    return f"; then {name_nodes(pids)} answer{s} {what} with {answer}"
+
+
+def describe_replies(messages: Sequence[Envelope], pid: str, finished: bool) -> str:
+    """Name the senders of the replies behind an output, or whom an unfinished request reached."""
+    peers: dict[str, list[str]] = {}
+    for each in messages:
+        peers.setdefault(format_value(each.message), []).append(each.src if finished else each.dst)
+    link = "from" if finished else "has reached"
+    listed = "; ".join(f"{what} {link} {name_nodes(pids)}" for what, pids in peers.items())
+    if not finished:
+        return f"unfinished: {listed}"
+    via = messages[0].dst
+    return f"after {listed}" if via == pid else f"answered by {via}, which gets {listed}"
 
 
 def find_envelope(fault: Fault) -> Envelope | None:
@@ -165,11 +222,11 @@ def describe_faults(faults: Sequence[Fault]) -> str:
     command = spell(move.before, move.action)
     _, _, arguments = command.partition(" ")
     pid, _, strategy = arguments.partition(" ")
-    breaches = "; ".join(breach.what for breach in move.breaches)
+    breaches = join_with([name_breach(breach.what) for breach in move.breaches])
     return {
         "corrupt": f"{pid} turns traitor" + f" ({strategy})" * bool(strategy),
         "partition": f"the network is cut: {arguments}",
-        "timing": breaches,
+        "timing": f"the run has {breaches}",
     }.get(kind) or describe_move(move)
 
 

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
-from typing import NamedTuple
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING, NamedTuple
 
-from playground.core import Crash, Envelope, World
+from playground.core import Crash, Deliver, Envelope, World
 from playground.core.assumptions import Breach
 from playground.core.monitor import Monitor
 from playground.protocol import Pid
@@ -22,6 +22,9 @@ from playground.session.transitions import (
     Transition,
     advance,
 )
+
+if TYPE_CHECKING:
+    from playground.why.replay import Taken
 
 START = -1
 """The index that stands for the initial state, in which nodes may already have sent messages."""
@@ -66,6 +69,10 @@ class Move(NamedTuple):
         return [each.breach for each in self.after.outside[len(self.before.outside) :]]
 
     @property
+    def delivered(self) -> Envelope | None:
+        return self.result.action.envelope if isinstance(self.result.action, Deliver) else None
+
+    @property
     def flight(self) -> InFlightMessage | None:
         if isinstance(self.action, MessageAction | EditInFlight):
             return self.before.flights[self.action.key]
@@ -100,6 +107,17 @@ def list_origins(move: int, first_key: int, state: State) -> Iterator[tuple[int,
             route = route_of(state.flights[key].envelope)
             seen[route] += 1
             yield key, Origin(move, route, seen[route])
+
+
+def trace_causes(steps: Sequence[Move | Taken]) -> list[int]:
+    """Return for each step the index of the one that began its chain of messages."""
+    causes: list[int] = []
+    sent: dict[int, int] = {}
+    for index, step in enumerate(steps):
+        action = step.action
+        causes.append(sent.get(action.key, index) if isinstance(action, MessageAction) else index)
+        sent |= dict.fromkeys(range(step.before.keys, step.result.state.keys), causes[-1])
+    return causes
 
 
 def read_run(session: Session, last: int) -> Slices[Run]:

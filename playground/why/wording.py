@@ -3,29 +3,33 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator
-from itertools import islice
+from collections.abc import Iterator, Sequence
+from math import comb
 from typing import TYPE_CHECKING, NamedTuple
 
 from playground.protocol import Input
 from playground.protocol.events import Crashed
 from playground.protocol.labels import SEPARATOR
 from playground.session.state import State
+from playground.session.verdicts import FAIR_STEPS
 from playground.text.elision import elide
-from playground.text.english import add_full_stop, format_count, join_words
+from playground.text.english import add_full_stop, format_count
 from playground.text.property_names import full_title
 from playground.text.styled_text import Cell, Line, line, make_visible
 from playground.values import naturally
 from playground.views.view import node_view
 from playground.why import phrases
-from playground.why.facts import Fact
+from playground.why.cycles import Preemption
+from playground.why.facts import Fact, list_changes
 from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
 from playground.why.lost_state import LostState
 from playground.why.phrases import format_value, join_with, name_nodes, name_steps
-from playground.why.replay import Outcome
+from playground.why.replay import Outcome, Taken
+from playground.why.replies import Replies
 from playground.why.rules import Rule
 from playground.why.run import Move
+from playground.why.waits import Wait
 
 if TYPE_CHECKING:
     from playground.why.explanation import Explanation
@@ -38,7 +42,7 @@ MARGIN = 7
 
 STATE_COLUMNS = 72
 
-VERDICTS = {"violated": "is violated", "blocked": "is blocked", "livelock": "is in a livelock"}
+VERDICTS = {"violated": "violated", "blocked": "blocked", "livelock": "in a livelock"}
 
 
 class Row(NamedTuple):
@@ -60,8 +64,9 @@ def describe_no_failure(name: str | None) -> str:
 
 
 def describe_verdict(found: Explanation) -> Iterator[Row]:
-    phrase = f"{full_title(found.failed.name, found.failed.label)} {VERDICTS[found.verdict]}"
-    if found.verdict == "violated":
+    verb = "was" if found.ended else "is"
+    phrase = f"{full_title(found.failed.name, found.failed.label)} {verb} {VERDICTS[found.verdict]}"
+    if found.verdict == "violated" or found.ended:
         phrase += f" at step {found.step}" if found.step else " from the start"
     # A check that only returns False is described by its docstring, which says the opposite.
     link = ". It requires: " if found.message == found.failed.why(False) else ": "
@@ -74,11 +79,22 @@ def describe_verdict(found: Explanation) -> Iterator[Row]:
 
 def describe_causes(found: Explanation) -> Iterator[Row]:
     moves = {move.step: move for move in found.run.moves}
-    yield from _describe_facts(found.facts, moves)
-    if found.escapes is not None:
+    yield from _describe_facts(found.facts, found.replies, moves)
+    if found.cycle and not found.waits:
+        yield from _describe_cycle(found.cycle, found.preemptions)
+    if found.escapes is None:
+        yield from _describe_replays(found, moves)
+    else:
         steps = format_count(found.escapes, "step")
         yield _heading(f"The schedule is the cause: a fair one reaches the goal in {steps}.")
-        return
+    if found.limit:
+        yield _make_row((found.limit, "warn"))
+    if found.ended:
+        yield _heading(f"It is no longer {VERDICTS[found.verdict]} after this step:")
+        yield _cite(found.ended.step, phrases.describe_move(found.ended))
+
+
+def _describe_replays(found: Explanation, moves: dict[int, Move]) -> Iterator[Row]:
     if found.stalled:
         yield from _describe_stall(found, found.stalled)
     if found.bug:
@@ -96,8 +112,6 @@ def describe_causes(found: Explanation) -> Iterator[Row]:
         what = "the state on any one of these lines" if found.lost[1:] else "this state"
         yield _heading(f"{outcome} if {what} survives the crash:")
         yield from _limit([_describe_loss(lost) for lost in found.lost], MAX_NODES)
-    if found.limit:
-        yield _make_row((found.limit, "warn"))
 
 
 def _make_row(*cells: str | Cell, step: int | None = None, indent: int = 2) -> Row:
@@ -123,7 +137,9 @@ def _limit(rows: list[Row], most: int) -> list[Row]:
     return [rows[0], _cite(None, (more, "dim")), *rows[-(most - 1) :]]
 
 
-def _describe_facts(facts: list[Fact], moves: dict[int, Move]) -> Iterator[Row]:
+def _describe_facts(
+    facts: list[Fact], replies: list[Replies], moves: dict[int, Move]
+) -> Iterator[Row]:
     groups: dict[tuple[int, str], list[Fact]] = {}
     for fact in facts:
         groups.setdefault((fact.step, fact.pid), []).append(fact)
@@ -131,10 +147,32 @@ def _describe_facts(facts: list[Fact], moves: dict[int, Move]) -> Iterator[Row]:
     for (step, pid), same in groups.items():
         own = any(f.kind in ("down", "clock") or isinstance(f.value, Input | Crashed) for f in same)
         cause = f" ({phrases.describe_cause(moves[step], pid)})" if step and not own else ""
+        for each in (each for each in replies if each.step == step):
+            cause = f" ({phrases.describe_replies(each.messages, pid, each.finished)})"
         rows.append(_cite(step, phrases.describe_facts(same), (cause, "dim")))
     if rows:
         yield _heading("The facts that clash:" if len(facts) > 1 else "The fact behind it:")
         yield from _limit(rows, MAX_FACTS)
+
+
+def _describe_cycle(cycle: list[Move], preemptions: list[Preemption]) -> Iterator[Row]:
+    before, after = cycle[0].before.world, cycle[-1].after.world
+    grown = sorted({variable.name for variable, _, _ in list_changes(before, after)})
+    apart = f", apart from higher numbers in {join_with(grown)}" if grown else ""
+    span = f"Steps {cycle[0].step} to {cycle[-1].step}"
+    yield _heading(f"{span} form a cycle: they end in the state in which they began{apart}.")
+    for each in preemptions:
+        how = phrases.describe_attempt(each.move) + phrases.describe_answers(each.turned)
+        yield _cite(each.move.step, (f"{each.pid} preempts {each.victim}", "warn"), f": {how}")
+    if preemptions:
+        gain = join_with(sorted({each.gain for each in preemptions}), "or")
+        proof = f"Without that step and later attempts, the preempted node {gain}."
+        yield _cite(None, (proof, "dim"))
+        return
+    attempts = [m for m in cycle if m.result.step.sent and not m.delivered]
+    yield from _limit([_cite(m.step, phrases.describe_attempt(m)) for m in attempts], MAX_NODES)
+    if not attempts and (kinds := _name_sent(cycle)):
+        yield _cite(None, f"the nodes keep sending {kinds}")
 
 
 def _describe_faults(found: Explanation) -> Iterator[Row]:
@@ -221,7 +259,7 @@ def _describe_loss(lost: LostState) -> Row:
 def _describe_stall(found: Explanation, stalled: Outcome) -> Iterator[Row]:
     last, waiting = stalled.last, defaultdict[str, set[str]](set)
     for wait in found.waits:
-        waiting[f"{wait.kind} from {name_nodes(wait.senders)}"].update(wait.pids)
+        waiting[wait.kind + _describe_senders(wait)].update(wait.pids)
     for request in last.requests:
         if request.pending and request.pid not in last.world.down:
             waiting[f"the result of {format_value(request.input)}"].add(request.pid)
@@ -231,15 +269,26 @@ def _describe_stall(found: Explanation, stalled: Outcome) -> Iterator[Row]:
     ]
     if rows:
         yield _heading("Who waits for what:")
-        yield from _limit(rows, MAX_NODES)
+        yield from _limit(rows, MAX_FACTS)
     if found.waits:
         return
     clients = naturally({pid for pids in waiting.values() for pid in pids})
     shown = clients or found.stuck
     if found.stuck and not clients:
         yield _heading(f"The goal would hold without {name_nodes(shown)}:")
-    yield from (_describe_node(last, pid) for pid in islice(shown, MAX_NODES))
+    yield from _limit([_describe_node(last, pid) for pid in shown], MAX_NODES)
     yield _heading(_describe_standstill(stalled))
+
+
+def _describe_senders(wait: Wait) -> str:
+    """Say which senders would do. If that is unknown, name none, since "and" could be false."""
+    enough = wait.enough or [wait.senders] * (len(wait.senders) == 1)
+    senders, sizes = naturally({pid for each in enough for pid in each}), {*map(len, enough)}
+    if len(enough) > 1 and [comb(len(senders), size) for size in sizes] == [len(enough)]:
+        if sizes == {1}:
+            return f" from {join_with(senders, 'or')}"
+        return f" from any {min(sizes)} of {join_with(senders)}"
+    return ", or".join(f" from {join_with(each)}" for each in enough)
 
 
 def _describe_standstill(stalled: Outcome) -> str:
@@ -249,10 +298,14 @@ def _describe_standstill(stalled: Outcome) -> str:
         n for n, t in enumerate(steps, 1) if t.before.world.nodes != t.result.state.world.nodes
     )
     late = steps[max(len(steps) // 2, *changes, 0) :] or steps[len(steps) // 2 :]
-    kinds = {type(e.message).__name__ for taken in late for e in taken.result.step.sent}
+    kinds = _name_sent(steps[-FAIR_STEPS // 2 :] if len(steps) >= FAIR_STEPS else late)
     if stalled.repeats and kinds:
-        return f"In a fair continuation, the nodes keep sending {join_words(sorted(kinds))}."
+        return f"In a fair continuation, the nodes keep sending {kinds}."
     return "In a fair continuation, the nodes fall silent."
+
+
+def _name_sent(steps: Sequence[Move | Taken]) -> str:
+    return join_with(sorted({type(e.message).__name__ for s in steps for e in s.result.step.sent}))
 
 
 def _describe_node(state: State, pid: str) -> Row:

@@ -124,7 +124,7 @@ def test_a_violation_outside_the_model_is_not_a_bug() -> None:
     assert (
         again.blame.clause()
         == agreement.blame.clause()
-        == "not a bug: the model excludes forged Accept"
+        == "not a bug: the model excludes forged Accept messages"
     )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 
@@ -18,6 +19,12 @@ from playground.why import analysis, explain, replay
 from playground.why.faults import undo_others
 from playground.why.subsets import find_remedies, shrink
 from tests.helpers import played
+
+NO_SENTENCE = re.compile(
+    r"excludes .*( takes | is late| fired early|clock of )|excludes (drop|duplicate|false|[A-Z])"
+    r"|excludes .*(forged|edited) \w+\b(?! messages)|^ +\d+  (clock|advance|heal)\b"
+    r"|\b1 (steps|faults|messages)|\b(from|for|and|or) *$| from (and|or) "
+)
 
 
 def lesson(name):
@@ -45,14 +52,19 @@ def test_every_failure_of_a_lesson_is_explained_truthfully(name):
     session = lesson(name)
     before = session.state
     found = explain(session)
-    assert (found is not None) == (not FAILURES.isdisjoint(session.verdicts().values()))
+    assert bool(found and not found.ended) == (not FAILURES.isdisjoint(session.verdicts().values()))
     assert session.state is before
     if found is None:
         return
     assert not found.limit and len(found.lines) <= 26
     assert json.loads(json.dumps(found.to_json()))["step"] == found.step
     assert all(0 < step <= found.step for step in found.steps)
-    if "bug" in session.setup and found.escapes is None:
+    assert not any(map(NO_SENTENCE.search, found.lines))
+    if found.ended:
+        assert found.step < found.ended.step <= session.state.step
+        session.history.go(found.step)
+        assert session.verdicts()[found.failed.name] == found.verdict
+    elif "bug" in session.setup and found.escapes is None:
         assert found.bug.steps and found.bug.rule
     if found.verdict != "violated":
         return
@@ -172,7 +184,7 @@ def test_a_forgery_needs_the_traitor_that_keeps_it_inside_the_model():
     ("name", "sentence"),
     [
         ("ra_crash", "p1 waits for Reply from p3"),
-        ("of_minority", "p1 waits for Gather from p2 and p3"),
+        ("of_minority", "p1 waits for Gather from p2 or p3"),
         ("pbft_left_out", "r3 waits for PrePrepare from r0"),
         ("pb_lease", "p1 waits for Updated from p2"),
         ("mk_deadlock", "p1, p2 and p3 wait for the result of Enter"),
