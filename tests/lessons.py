@@ -79,27 +79,47 @@ def count_chain(events, pids):
     return longest
 
 
-def measure(name):
-    """Play a lesson and measure each part. The fingerprint covers all events up to its end."""
-    if comparisons.exists(str(files()[name])):
-        script = SideBySide(files()[name])
-        sessions = [*script.sessions.values()]
-    else:
-        script = Playback(load(files()[name]), again=False)
-        sessions = [script.session]
-    before, prints, parts = [0] * len(sessions), [0] * len(sessions), []
-    for played in script.play():
-        lanes = []
+class Measured:
+    """Measures each part of a script as it is played. A fingerprint covers all events so far."""
+
+    def __init__(self, *arguments):
+        super().__init__(*arguments)
+        self.parts, self._prints = [], Counter()
+
+    def next(self):
+        sessions = [*self.sessions.values()] if isinstance(self, SideBySide) else [self.session]
+        before = [session.state.step for session in sessions]
+        played, lanes = super().next(), []
         for i, session in enumerate(sessions):
             taken = getattr(played, "taken", range(before[i] + 1, session.state.step + 1))
-            events, before[i] = [*session.past(taken)], session.state.step
+            events = [*session.past(taken)]
             for e in events:
-                prints[i] = crc32(f"{e.n} {e.action} {e.id} {e.kind} {e.pid}".encode(), prints[i])
+                event = f"{e.n} {e.action} {e.id} {e.kind} {e.pid}"
+                self._prints[i] = crc32(event.encode(), self._prints[i])
             first = session.state.broken[0].step if session.state.broken else 0
             after = taken.stop - 1 - first if first in taken else 0
             lanes.append((len(events), count_chain(events, session.world.rules.pids), after))
-        parts.append(Part(*map(max, zip(*lanes, strict=True)), crc32(f"{prints}{before}".encode())))
-    return parts
+        ends = [self._prints[i] for i in range(len(sessions))], [s.state.step for s in sessions]
+        fingerprint = crc32("".join(map(str, ends)).encode())
+        self.parts.append(Part(*map(max, zip(*lanes, strict=True)), fingerprint))
+        return played
+
+
+class MeasuredPlayback(Measured, Playback):
+    pass
+
+
+class MeasuredComparison(Measured, SideBySide):
+    pass
+
+
+def measure(name):
+    path = files()[name]
+    compared = comparisons.exists(str(path))
+    script = MeasuredComparison(path) if compared else MeasuredPlayback(load(path))
+    for _ in script.play():
+        pass
+    return script.parts
 
 
 def format_steps(name, parts):

@@ -9,12 +9,12 @@ from zlib import crc32
 import pytest
 
 from playground.catalog import scenarios
-from playground.catalog.parts import Numbering
 from playground.catalog.scenario import dump, parse
 from playground.catalog.scenario import load as load_scenario
 from playground.cli.play import print_playback
 from playground.session.playback.playback import Playback
 from playground.session.playback.save import as_scenario
+from tests import lessons
 
 NAMES = scenarios.names()
 
@@ -29,13 +29,11 @@ SIGNS = re.compile("[\x00-\x09\x0b-\x1f\u2190-\u21ff\u2500-\u27bf`]|\\*\\*")
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_a_scenario_meets_its_expectations_and_prints_plain_text(
+def test_a_scenario_meets_its_expectations_follows_the_rules_and_prints_plain_text(
     name: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    one = Playback(load_scenario(scenarios.find(name)))
+    one = lessons.MeasuredPlayback(load_scenario(scenarios.find(name)))
     assert one.scenario.lesson
-    steps = one.scenario.step
-    assert all(step.say or step.ask for step in steps[: Numbering(steps).last])
 
     status = print_playback(one, verbose=True)
     told = capsys.readouterr().out
@@ -45,6 +43,37 @@ def test_a_scenario_meets_its_expectations_and_prints_plain_text(
     )
     assert one.warnings() == []
     assert not SIGNS.search(told)
+    assert [*lessons.find_faults(one.file.path.stem, one.parts)] == []
+
+
+@pytest.mark.parametrize("name", [path.stem for path in scenarios.challenges().values()])
+def test_a_challenge_follows_the_rules(name: str) -> None:
+    assert [*lessons.find_faults(name, lessons.measure(name))] == []
+
+
+def test_no_released_lesson_is_gone() -> None:
+    assert len(lessons.released()) >= 661 and lessons.released().keys() <= lessons.files().keys()
+
+
+def test_the_check_notices_a_step_that_ends_elsewhere_and_a_buried_climax() -> None:
+    parts = lessons.measure("rpc_at_most_once")
+    parts[-1] = lessons.Part(events=31, chain=1, after_climax=6, fingerprint=0)
+    moved, crowded, buried = lessons.find_faults("rpc_at_most_once", parts)
+    assert "step 4 does not end where" in moved
+    assert "31 events" in crowded and "6 events after" in buried
+
+
+@pytest.mark.parametrize("names", [lessons.files, lessons.semester])
+def test_no_rule_of_thumb_beats_guessing(names) -> None:
+    for rule, (right, chance, total) in lessons.rate_rules_of_thumb(names()).items():
+        assert total and (right - chance) / total <= lessons.MAX_ADVANTAGE, rule
+
+
+def test_each_lesson_of_the_semester_asks_for_a_prediction() -> None:
+    scripts = {name: lessons.script_of(name) for name in lessons.semester()}
+    taught = {name: s for name, s in scripts.items() if not getattr(s, "challenge", None)}
+    assert len(taught) > 50
+    assert [name for name, s in taught.items() if not any(step.ask for step in s.step)] == []
 
 
 PREDICTION = re.compile(r"What does (\w+) (?:return|read|decide|get|deliver)\?")
@@ -57,7 +86,7 @@ def test_no_question_asks_for_the_output_that_its_own_step_shows() -> None:
         for number, step in enumerate(file.scenario.step, 1):
             if step.ask and (asked := PREDICTION.search(step.ask.question)):
                 playback = Playback(file, again=False)
-                *_, (_, _, taken, _) = playback.play(number)
+                *_, (_, _, taken, _) = playback.play(playback.numbering.until(number))
                 output = playback.session.state.told.get(asked[1])
                 checked += 1
                 shown += [file.path.stem] * bool(output and output.step in taken)

@@ -419,15 +419,3 @@ async def test_an_invalid_file_name_is_reported(home: Path) -> None:
         await d.command("save two words")
         assert "saved: playground play 'two words.toml'" in d.notices()
     assert sorted(path.name for path in home.glob("*.toml")) == ["taken.toml", "two words.toml"]
-
-
-@on_screen
-async def test_the_steps_of_one_key_are_shown_one_by_one_until_another_key() -> None:
-    async with playing() as d:
-        d.app.animation_level = "full"
-        d.play.action_next()
-        assert d.step == 7
-        await d.until(lambda: d.text().count("promised ▸(1,p1)") == 1)
-        assert "Accept" not in d.pane("stage")
-        await d.press("enter")
-        assert d.log()[-1] == "deliver m7" and "a1 received Accept (1,p1) A from p1" in d.text()

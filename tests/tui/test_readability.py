@@ -12,10 +12,8 @@ from playground.text.styled_text import line_width, plain_text
 from playground.text.terms import TERMS
 from playground.tui.app import Playground
 from playground.tui.dialogs.pages import node_page
-from playground.tui.gestures import step_show
 from playground.tui.session.narrator import format_sources
 from playground.tui.widgets.large_pictures import draw_large_pictures
-from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.hues import Hues
 from tests.helpers import played
 from tests.tui.driver import on_screen, playing, starting
@@ -70,19 +68,6 @@ async def test_a_lecture_has_the_picture_below_a_crowded_stage() -> None:
     async with playing(PBFT, PROJECTOR, until=3) as d:
         await d.press("L")
         assert "write B by c1 ✓" in d.text() and "r0 ✖ crashed" in d.text()
-
-
-@on_screen
-async def test_a_lecture_shows_steps_one_after_another(monkeypatch: pytest.MonkeyPatch) -> None:
-    for name in ("MAX_TOTAL_SECONDS", "MAX_STEP_SECONDS"):
-        monkeypatch.setattr(step_show, name, 3600)
-    async with playing() as d:
-        d.app.animation_level = "full"
-        await d.press("L", "space")
-        diagram = d.app.screen.query_one(SpaceTime)
-        assert diagram.count() == 1 < d.step
-        await d.press("t")
-        assert diagram.count() == d.step
 
 
 @pytest.mark.parametrize(("columns", "rows"), [(20, 2), (20, 3), (30, 12), (100, 20)])

@@ -27,6 +27,7 @@ from playground.web.visitor.host import VisitorHost
 from playground.web.visitor.locating import link_to_run
 from playground.web.visitor.opening import FirstScreen, open_link
 from playground.web.visitor.page import Arrival, Page
+from tests.parted import COMPARISON, write
 from tests.tui.driver import Driver, on_screen, starting
 from tests.web.conftest import write_class
 
@@ -247,3 +248,24 @@ async def test_a_bad_link_leads_to_the_menu_where_an_upload_opens(browser: Brows
         await d.until(lambda: d.where == "HelpScreen")
         listed = [item.value for item in d.app.screen._items]
         assert "save" in listed and not {"quit", "reload"} & {*listed}
+
+
+def test_a_link_counts_whole_steps_or_names_a_part(browser: Browser) -> None:
+    write(Path())
+    for until, place, step in (("1", "1b of 2", 10), ("1a", "1a of 2", 7), ("2", "2b of 2", 16)):
+        opened = opening._open_exact("alone.toml", links.parse(f"?open=a&until={until}")).session
+        opened.close()
+        assert (opened.playback.place, opened.session.state.step) == (place, step)
+
+
+def test_next_in_a_link_to_a_comparison_takes_a_whole_step(browser: Browser) -> None:
+    write(Path(), COMPARISON)
+    for command, place in (("next", "1b of 2"), ("next+part", "1a of 2")):
+        first = opening._open_exact("alone.toml", links.parse(f"?open=a&until=0&do={command}"))
+        assert first.screen.args[0].place == place
+
+
+def test_the_commands_of_a_link_to_a_challenge_follow_its_start(browser: Browser) -> None:
+    first = browser.open("?open=alone_at_dawn&do=ask+A+Start+plan%3Ddawn")
+    assert not first.problem and first.session.session.state.step == 1
+    assert browser.open("?open=alone_at_dawn").session.playback.done == 1

@@ -11,6 +11,7 @@ from playground.session.session import Session
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.compare.partition_status import partition_status, phases
 from playground.text.errors import BadInput
+from tests import lessons
 from tests.session.test_long_run import FAILING
 
 SCRIPT = """\
@@ -44,12 +45,13 @@ def opened(tmp_path: Path, source: str = SCRIPT, lanes: list[str] | None = None)
 
 @pytest.mark.parametrize("name", comparisons.names())
 def test_every_bundled_comparison_meets_its_expectations(name: str) -> None:
-    side_by_side = SideBySide(comparisons.find(name))
+    side_by_side = lessons.MeasuredComparison(comparisons.find(name))
     rows = list(side_by_side.play())
     compared = [e for row in rows for e in row.expectations] + side_by_side.end()
     assert compared and [e for e in compared if not e[1].ok] == []
     assert any(row.differs for row in rows)
     assert side_by_side.comparison.lesson
+    assert [*lessons.find_faults(name, side_by_side.parts)] == []
 
 
 def test_each_lane_has_its_own_words_and_may_have_none(tmp_path: Path) -> None:
