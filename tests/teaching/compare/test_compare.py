@@ -157,7 +157,7 @@ def test_a_side_without_requests_has_no_availability_verdict() -> None:
 
 
 def test_a_replicated_register_service_is_checked_like_a_register() -> None:
-    *_, split, elected, read, _ = SideBySide(comparisons.find("cap_paxos")).play()
+    *_, split, elected, read = SideBySide(comparisons.find("cap_paxos")).play(5)
     sides = [
         [status.verdict for status in row.views["Multi-Paxos"].partition_status.totals]
         for row in (split, elected, read)
