@@ -6,8 +6,8 @@ import errno
 import os
 import re
 import shutil
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
 from playground.text.encodings import try_read_text
@@ -76,15 +76,58 @@ def _overwrite(data: bytes, path: Path) -> None:
 
 
 def _replace(data: bytes, path: Path) -> None:
-    if path.exists() and not os.access(path, os.W_OK):  # renaming would ignore that
-        raise PermissionError(errno.EACCES, "the file is read-only")
-    draft = path.with_name(f".playground-{os.urandom(8).hex()}")
+    with ExitStack() as undo:
+        _write_draft(data, path, undo).replace(path)
+        undo.pop_all()
+
+
+def write_folder(folder: Path, files: Mapping[str, bytes], stale: Iterable[Path] = ()) -> None:
+    """Write these files into a folder and delete the `stale` ones, or else change nothing. Other
+    files stay, as do permissions and symbolic links. Raises BadInput.
+    """
+    replaced: list[Path] = []
     try:
-        with draft.open("xb") as file:
-            file.write(data)
-        with suppress(OSError):  # a new file, or a file system without permissions
-            shutil.copymode(path, draft)
-        draft.replace(path)
-    finally:
-        with suppress(OSError):
-            draft.unlink()
+        with ExitStack() as undo:
+            drafts: dict[Path, Path | None] = {}
+            for name, data in files.items():
+                path = Path(os.path.realpath(folder / name))
+                for parent in [each for each in reversed(path.parents) if not each.exists()]:
+                    parent.mkdir()
+                    undo.callback(_attempt, parent.rmdir)
+                drafts[path] = _write_draft(data, path, undo)
+            for path, draft in (drafts | dict.fromkeys(stale)).items():
+                if os.path.lexists(path):
+                    replaced.append(_name_draft(path))
+                    undo.callback(_attempt, replaced[-1].replace, path)
+                    path.replace(replaced[-1])
+                if draft:
+                    undo.callback(_attempt, path.replace, draft)
+                    draft.replace(path)
+            undo.pop_all()
+    except OSError as error:
+        raise BadInput(f"{folder} can't be written, and is unchanged: {error.strerror}") from None
+    for path in replaced:
+        _attempt(path.unlink)
+
+
+def _write_draft(data: bytes, path: Path, undo: ExitStack) -> Path:
+    """Write the file that is to replace `path` beside it."""
+    if path.exists() and not os.access(path, os.W_OK):  # renaming would ignore that
+        raise PermissionError(errno.EACCES, f"{path.name} is read-only")
+    if path.is_dir():
+        raise IsADirectoryError(errno.EISDIR, f"{path.name} is a folder")
+    draft = _name_draft(path)
+    undo.callback(_attempt, draft.unlink)
+    with draft.open("xb") as file:
+        file.write(data)
+    _attempt(shutil.copymode, path, draft)  # fails for a new file, and on some file systems
+    return draft
+
+
+def _name_draft(path: Path) -> Path:
+    return path.with_name(f".playground-{os.urandom(8).hex()}")
+
+
+def _attempt(action: Callable[..., object], *arguments: object) -> None:
+    with suppress(OSError):
+        action(*arguments)

@@ -19,7 +19,7 @@ from playground.teaching.slides.svg import render
 from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
 from playground.text.styled_text import make_visible
-from playground.text.writing import has_content, write_text
+from playground.text.writing import has_content, write_folder
 
 INDEX_NAME = "index.html"
 
@@ -30,7 +30,8 @@ _SIGNATURE = "<!-- playground slides "
 def write_slides(slides: Sequence[Slide], folder: Path, force: bool = False) -> None:
     """Write the slides, and delete those that remain from an earlier export.
 
-    Raises BadInput before any change if, without `force`, that would destroy the user's work.
+    Raises BadInput, and changes nothing, if that fails or, without `force`, would destroy the
+    user's work.
     """
     pictures = [*map(render, slides)]
     digits = max(len(str(len(slides))), 3)
@@ -39,15 +40,12 @@ def write_slides(slides: Sequence[Slide], folder: Path, force: bool = False) -> 
     try:
         if folder.exists() and not folder.is_dir():
             raise BadInput(f"{folder} is not a folder; slides need one, such as -o slides")
-        folder.mkdir(parents=True, exist_ok=True)
-        earlier = (path for path in sorted(folder.iterdir()) if _SLIDE_NAME.fullmatch(path.name))
+        earlier = (path for path in sorted(folder.glob("*")) if _SLIDE_NAME.fullmatch(path.name))
         stale = [path for path in earlier if path not in contents and _is_signed(path)]
         for path in (*contents, *stale):
             _check_replaceable(path, force)
-        for path, content in contents.items():
-            write_text(_sign(content), path)
-        for path in stale:
-            path.unlink()
+        data = {p.name: _sign(c).encode(errors="backslashreplace") for p, c in contents.items()}
+        write_folder(folder, data, stale)
     except OSError as error:
         raise BadInput(f"{error.filename or folder} can't be written: {error.strerror}") from None
     except ValueError:

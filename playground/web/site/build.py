@@ -17,7 +17,7 @@ from tempfile import TemporaryDirectory
 
 from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
-from playground.text.writing import write_text
+from playground.text.writing import write_folder
 from playground.web.shared import SharedFiles
 from playground.web.site import runtime
 from playground.web.site.pack import compress, pack, with_bytecode
@@ -37,12 +37,18 @@ UNUSED_FILES = re.compile(r"pygments/(lexers/(?!__init__|_mapping|python|special
 def build(folder: Path, shared: SharedFiles, say: Callable[[str], None]) -> int:
     """Write the site into the folder, and return its size in bytes.  Raises BadInput."""
     _check(folder)
-    runtime.fetch(say)
-    node = runtime.find_tool("node")
-    say("Checking and compiling the app ...")
-    pyodide = read_npm_package(runtime.PYODIDE)
-    files = dict(_python_files(shared))
-    bytecode, picture = _rehearse(node, pyodide, files, say)
+    try:
+        runtime.fetch(say)
+        node = runtime.find_tool("node")
+        say("Checking and compiling the app ...")
+        pyodide = read_npm_package(runtime.PYODIDE)
+        files = dict(_python_files(shared))
+        bytecode, picture = _rehearse(node, pyodide, files, say)
+    except BrokenPipeError:
+        raise
+    except OSError as error:
+        what = f"{error.filename or 'a temporary file'} can't be used: {error.strerror}"
+        raise BadInput(f"{folder} is unchanged, because {what}") from None
     files[STANDARD_LIBRARY] = pyodide["python_stdlib.zip"]
     assets = dict(_script_files(pyodide))
     assets["picture.svg"] = picture
@@ -132,13 +138,14 @@ def _rehearse(
 def _write(folder: Path, assets: Mapping[str, bytes], pyodide: object) -> None:
     """Replace an earlier site.  It keeps working until the new page is in place."""
     name = f"assets-{hashlib.sha256(b''.join(assets.values())).hexdigest()[:12]}"
-    write_all(folder / name, assets)
     sizes = {file: len(assets[file]) for file in ("python.bin", "files.bin")}
     page = Template((STATIC_FOLDER / "site.html").read_text(encoding="utf-8"))
     settings = json.dumps({"sizes": sizes, "pyodide": pyodide})
     # Only the replaced page's assets are ours to delete, unless a copy of it still needs them.
     replaced = set(ASSETS_PATTERN.findall(try_read_text(folder / "index.html")))
-    write_text(page.substitute(assets=name, settings=settings), folder / "index.html")
+    files = {f"{name}/{file}": content for file, content in assets.items()}
+    index = page.substitute(assets=name, settings=settings).encode()
+    write_folder(folder, files | {"index.html": index})
     needed = {
         old for kept in folder.glob("*.html") for old in ASSETS_PATTERN.findall(try_read_text(kept))
     }
