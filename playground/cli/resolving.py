@@ -69,7 +69,8 @@ def join_name(arguments: Sequence[str], kinds: Collection[str], several: bool) -
     has_script = any(word.startswith("--script") for word in arguments)
     if all(exact) or (several and (comparisons.exists(words[0]) or has_script)):
         return [*arguments]
-    listed, name = entries.list_installed(), " ".join(words)
+    own = [entry for end in (".toml", ".py") for entry in entries.list_local(end) if entry.aliases]
+    listed, name = [*entries.list_installed(), *own], " ".join(words)
     apart = several and all(len(resolver.find_candidates(w, listed, kinds)) == 1 for w in words)
     if resolver.match_whole_name(name, listed) or (
         not apart and resolver.find_candidates(name, listed, kinds)
