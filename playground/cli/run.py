@@ -15,6 +15,7 @@ from pathlib import Path
 from playground.catalog.resolver import AmbiguousName
 from playground.cli import confirm, opening, resolving
 from playground.cli.out import discard_output, escape_controls, escape_unencodable, print_error
+from playground.cli.table import COMPLETION_VARIABLE
 from playground.text.errors import BadInput
 
 PACKAGE_FOLDER = Path(__file__).resolve().parents[1]
@@ -29,6 +30,7 @@ def run(arguments: list[str]) -> int:
                 status = _dispatch(confirm.remove_flag(arguments))
             finally:  # a command that fails or is interrupted may have printed results, too
                 sys.stdout.flush()
+                _warn_of_config(sys.exception())
     except AmbiguousName as ambiguous:
         return resolving.print_candidates(ambiguous)
     except BadInput as bad:
@@ -56,6 +58,13 @@ def _dispatch(arguments: list[str]) -> int:
 
     gc.enable()
     return app.main(arguments)
+
+
+def _warn_of_config(error: BaseException | None) -> None:
+    if COMPLETION_VARIABLE not in os.environ and isinstance(error, BadInput | None):
+        from playground.cli.config_check import warn_of_invalid_config
+
+        warn_of_invalid_config(str(error))
 
 
 def _report_bug(bug: Exception) -> int:

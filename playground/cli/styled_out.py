@@ -86,6 +86,6 @@ def _needs_ascii() -> bool:
     except UnicodeEncodeError:
         return True
     settings = config.Config()
-    with suppress(BadInput, OSError):  # the screen reports a faulty file; printing needs none
+    with suppress(BadInput, OSError):  # a faulty file gets a warning when the command ends
         settings = config.load()
     return settings.wants_ascii

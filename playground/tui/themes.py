@@ -6,7 +6,7 @@ from pathlib import Path
 
 import msgspec
 from textual.color import Color, ColorParseError
-from textual.theme import Theme
+from textual.theme import BUILTIN_THEMES, Theme
 
 from playground.config import Config, ThemeFile, config_error, load_theme_files
 from playground.text.errors import describe_unknown
@@ -43,6 +43,8 @@ THEMES = (
         dark=False,
     ),
 )
+
+BUILTIN_NAMES = (*BUILTIN_THEMES, *(theme.name for theme in THEMES))
 
 SIGNAL_COLOURS = ("secondary", "accent", "warning", "error", "success")
 """The colours that carry meaning, and so must all differ."""
