@@ -254,14 +254,27 @@ def quoted(words: str) -> str:
     return "".join(c if is_legible(line, at) else json.dumps(c)[1:-1] for at, c in enumerate(line))
 
 
+_PICTOGRAPH = "[\u2190-\u2bff\U0001f000-\U0001faff]"
+_REGION = "(?<=\U0001f3f4)[\U000e0030-\U000e007a]{3,6}\U000e007f"
+_VARIANT = f"(?:[\ufe0f\U0001f3fb-\U0001f3ff]|{_REGION})"
+EMOJI = f"{_PICTOGRAPH}{_VARIANT}?(?:\u200d{_PICTOGRAPH}{_VARIANT}?)*"
+"""The pattern of one emoji, with its skin tone or region and those that are joined to it."""
+
+
 def is_legible(line: str, at: int) -> bool:
-    """Return whether a character can be shown unescaped. Zero-width joiners between letters can,
-    because Persian, Hindi and other languages need them.
+    """Return whether a character can be shown unescaped. That includes the parts of an emoji, soft
+    hyphens in a word, and joiners between letters, which Persian, Hindi and other languages need.
     """
-    if line[at] not in "\u200c\u200d":
-        return line[at].isprintable()
+    char = line[at]
+    if char.isprintable() or "\U0001f000" <= char <= "\U0001faff":  # may be newer than Python
+        return True
     beside = line[at - 1 : at] + line[at + 1 : at + 2]
-    return len(beside) == 2 and all(category(c)[0] in "LM" and not c.isascii() for c in beside)
+    if char == "\xad":
+        return any(map(str.isalpha, beside))
+    if char in "\u200c\u200d" and sum(category(c)[0] in "LM" and c > "~" for c in beside) == 2:
+        return True
+    near = re.compile(EMOJI).finditer(line, max(at - 8, 0), at + 8)
+    return any(emoji.start() < at < emoji.end() for emoji in near)
 
 
 def _by_key(pair: tuple[str, str]) -> list[tuple[int, int, str]]:

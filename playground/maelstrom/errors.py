@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from playground.core import NotEnabled
+from playground.values import is_legible
 
 
 class CannotRun(NotEnabled):
@@ -15,5 +16,5 @@ class ProcessFailed(Exception):
 
 def excerpt(text: str, length: int = 60) -> str:
     """Return the start of a program's output, safe to print."""
-    shown = "".join(c if c.isprintable() else " " for c in text[:length])
+    shown = "".join(c if is_legible(text, at) else " " for at, c in enumerate(text[:length]))
     return shown + "…" * (len(text) > length)

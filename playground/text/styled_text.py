@@ -7,12 +7,12 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from itertools import groupby
 from operator import itemgetter
 
-from playground.values import is_legible, text
+from playground.values import EMOJI, is_legible, text
 
 Cell = tuple[str, str]
 Line = tuple[Cell, ...]
@@ -82,7 +82,7 @@ def make_visible(string: str, keep: str = "") -> str:
 
 
 def _control_symbol(char: str) -> str:
-    if char in "\t\n\r":
+    if char in "\t\n\r" or unicodedata.category(char) == "Zs":  # such as a no-break space
         return " "
     code = ord(char)
     if code < 32:
@@ -99,11 +99,21 @@ def width(string: str) -> int:
 
 @lru_cache(maxsize=10_000)
 def _width(string: str) -> int:
-    return sum(map(_char_width, string))
+    return sum(map(_char_width, split_characters(string)))
+
+
+_EMOJI_PART = re.compile("[\u200d\ufe0f\U0001f3fb-\U0001f3ff\U000e007f]")
+
+
+def split_characters(string: str) -> Sequence[str]:
+    """Return the characters of a text. An emoji that consists of several counts as one."""
+    return re.findall(f"(?s){EMOJI}|.", string) if _EMOJI_PART.search(string) else string
 
 
 @lru_cache(maxsize=1_000)
 def _char_width(char: str) -> int:
+    if len(char) > 1:
+        return 2
     if unicodedata.combining(char) or char in "\u200c\u200d":
         return 0
     return 2 if unicodedata.east_asian_width(char) in "WF" else 1
@@ -129,11 +139,11 @@ def clip(string: str, columns: int) -> str:
 
 
 def _fitting_prefix(string: str, columns: int) -> str:
-    used = 0
-    for i, char in enumerate(string):
+    used, characters = 0, split_characters(string)
+    for i, char in enumerate(characters):
         used += _char_width(char)
         if used > columns:
-            return string[:i]
+            return "".join(characters[:i])
     return string
 
 

@@ -7,6 +7,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from playground.folders import state_folder
+from playground.text.styled_text import make_visible
 
 MAX_LINES = 500
 """The maximum number of lines in the history."""
@@ -23,7 +24,7 @@ def load_lines() -> list[str]:
         lines = path().read_text(encoding="utf-8").splitlines()
     except (OSError, UnicodeDecodeError):
         return []
-    return [line for line in lines if line and line.isprintable()][-MAX_LINES:]
+    return [line for line in lines if line and make_visible(line) == line][-MAX_LINES:]
 
 
 def save_lines(lines: list[str]) -> None:

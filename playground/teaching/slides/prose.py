@@ -23,6 +23,7 @@ from playground.text.styled_text import (
     merge_cells,
     plain_text,
     slice_line,
+    split_characters,
     width,
 )
 
@@ -75,7 +76,15 @@ def _measure_char(char: str, tag: str) -> float:
 
 def measure(cells: Iterable[Cell], size: int) -> float:
     """Return the width of a line in pixels."""
-    return size * sum(_measure_char(char, tag) for text, tag in cells for char in text)
+    return size * sum(_list_advances(cells))
+
+
+def _list_advances(cells: Iterable[Cell]) -> Iterator[float]:
+    """Yield the width of each code point. An emoji's first one has all of it."""
+    for text, tag in cells:
+        for char in split_characters(text):
+            yield 0 if char == "\xad" else _measure_char(char, tag)
+            yield from [0] * (len(char) - 1)
 
 
 def space_out(parts: Iterable[Line], spaces: int) -> Line:
@@ -102,7 +111,7 @@ def wrap_paragraphs(paragraphs: Iterable[Line], size: int, room: int = TEXT_WIDT
 
 def _break_lines(cells: Line, size: int, room: int, indent: int) -> Iterator[Line]:
     whole = plain_text(cells)
-    advances = [size * _measure_char(char, tag) for text, tag in cells for char in text]
+    advances = [size * advance for advance in _list_advances(cells)]
     start, used = 0, 0.0
     for word in _WORD.finditer(whole):
         at, needed = word.start(), sum(advances[word.start() : word.end()])

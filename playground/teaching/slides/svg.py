@@ -13,7 +13,7 @@ from itertools import groupby
 from playground.teaching.slides.prose import BOLD_TAGS, measure
 from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, Slide, Text
 from playground.teaching.slides.strokes import Point, draw_strokes, is_drawn
-from playground.text.styled_text import FILL_SEPARATOR, Line, make_visible, width
+from playground.text.styled_text import FILL_SEPARATOR, Line, make_visible, split_characters, width
 
 SANS = "Arial, Helvetica, 'Liberation Sans', sans-serif"
 MONOSPACE = "Consolas, Menlo, 'DejaVu Sans Mono', 'Liberation Mono', 'Courier New', monospace"
@@ -93,7 +93,7 @@ def _render_grid(grid: Grid) -> Iterator[str]:
             if is_drawn(word):
                 drawn[column, row] = word, COLOURS.get("wire" if tag == "dim" else tag, INK)
                 continue
-            if len(word) > 1:
+            if len(split_characters(word)) > 1:
                 place = f'x="{x}" y="{y}"{_stretch(length)}'
             else:  # a symbol may come from another font, with another width
                 place = f'x="{x + length / 2:g}" y="{y}" text-anchor="middle"'
@@ -106,7 +106,7 @@ def _split_words(cells: Line) -> Iterator[tuple[int, str, str]]:
     column = 0
     for text, tag in cells:
         words: list[str] = []
-        for char in text:
+        for char in split_characters(text):
             joins = words and (not width(char) or (_is_plain(char) and _is_plain(words[-1][0])))
             if joins:
                 words[-1] += char
@@ -119,7 +119,8 @@ def _split_words(cells: Line) -> Iterator[tuple[int, str, str]]:
 
 
 def _is_plain(char: str) -> bool:
-    return char != " " and (char.isascii() or (char.isalpha() and width(char) == 1))
+    is_letter = (char.isalpha() and width(char) == 1) or char == "\xad"  # a soft hyphen
+    return char != " " and (char.isascii() or is_letter)
 
 
 def _render_fills(grid: Grid) -> Iterator[str]:

@@ -8,7 +8,7 @@ from itertools import groupby
 from typing import NamedTuple
 
 from playground.protocol import Pid
-from playground.text.styled_text import FILL_SEPARATOR, Line, line_width, width
+from playground.text.styled_text import FILL_SEPARATOR, Line, line_width, split_characters, width
 from playground.views.selection import Target
 
 Point = tuple[int, int]
@@ -89,7 +89,7 @@ def _split_columns(text: str) -> Sequence[str]:
     if text.isascii():
         return text
     columns: list[str] = []
-    for char in text:
+    for char in split_characters(text):
         if size := width(char):
             columns += [char, *[""] * (size - 1)]
         elif columns:
