@@ -74,6 +74,13 @@ def test_building_again_deletes_only_assets_of_the_replaced_page() -> None:
     assert foreign.exists()
 
 
+def test_a_site_that_can_not_be_written_is_named_and_leaves_no_assets(tmp_path: Path) -> None:
+    (tmp_path / "site/index.html").mkdir(parents=True)
+    with pytest.raises(BadInput, match="site can't be written, and is unchanged"):
+        _write(tmp_path / "site", {"python.bin": b"", "files.bin": b""}, {})
+    assert [path.name for path in (tmp_path / "site").iterdir()] == ["index.html"]
+
+
 def test_a_missing_npm_is_named(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(runtime, "cache_folder", lambda: home / "cache")
     monkeypatch.setenv("PATH", str(home))
