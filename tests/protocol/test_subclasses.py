@@ -249,6 +249,20 @@ def test_a_helper_with_a_former_name_beside_a_use_of_the_new_one_stays_a_helper(
     assert elect(Announcing) == ("leader", ["won"])
 
 
+def test_a_mixins_helper_that_only_the_role_calls_stays_a_helper():
+    class Mixin:
+        def write(self, text):
+            self.output(Noted(text))
+
+    class Mixed(Mixin, raft.Server):
+        @upon(Ping)
+        def ping(self, src):
+            self.write(src)
+
+    assert elect(Mixed) == ("leader", [])
+    assert handle(Mixed("p1", frozenset({"p1"}), True), Ping, "p2")[2] == ["p2"]
+
+
 def test_a_mixin_after_the_included_role_keeps_its_helpers():
     class Mixin:
         def count(self):

@@ -59,7 +59,7 @@ def _find_taken(role: type, names: dict[str, Name], first: int) -> dict[str, typ
     for base, body in bodies.items():
         is_own = _IS_OWN.setdefault(base, {})
         if unread := sorted(body - is_own.keys()):
-            reading = Reading(base, names, set[str]().union(*bodies.values()), first)
+            reading = Reading(base, role, names, set[str]().union(*bodies.values()), first)
             for name in unread:  # what a user's base defines, the author has seen
                 decide = reading.signs.get if name in inherited else reading.is_own
                 is_own[name] = name in taken or bool(decide(name))

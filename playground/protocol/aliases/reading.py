@@ -27,14 +27,17 @@ _RENAMING_RELEASE = 3
 
 
 class Reading:
-    """What one class means by its members. `defined` holds the names in it and in the user's other
-    classes of the same role; `first` is the earliest release for which it can have been written.
+    """What a class, which is `role` or one of its mixins, means by its members. `defined` holds the
+    names in all the user's classes of that role; `first` is the earliest release that it fits.
     """
 
-    def __init__(self, cls: type, names: Mapping[str, Name], defined: set[str], first: int) -> None:
+    def __init__(
+        self, cls: type, role: type, names: Mapping[str, Name], defined: set[str], first: int
+    ) -> None:
         self._cls, self._names, self._members = cls, names, list_defined(cls)
         self._uses = {name: set(_list_uses(member)) for name, member in self._members.items()}
-        self._used = {use.removeprefix("super.") for uses in self._uses.values() for use in uses}
+        callers = [*self._uses.values(), *map(_list_uses, vars(role).values())]
+        self._used = {use.removeprefix("super.") for uses in callers for use in uses}
         self.signs = {name: self._find_sign(name) for name in self._members if name in names}
         """Whether each member is the user's own, or None if the member alone does not show it."""
 
