@@ -86,7 +86,7 @@ async def test_completions_are_taken_by_a_click() -> None:
 @on_screen
 async def test_a_double_click_on_the_narration_continues_the_script() -> None:
     async with playing() as d:
-        await d.click("preempt each other", times=2)
+        await d.click("single-decree consensus", times=2)
         assert " · 1 of 11" in d.text()
 
 

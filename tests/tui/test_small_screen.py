@@ -10,7 +10,7 @@ SMALL = (80, 24)
 @on_screen
 async def test_a_script_opens_on_its_narration() -> None:
     async with playing(size=SMALL) as d:
-        assert "preempt each other" in d.text() and "space starts the script." in d.text()
+        assert "Paxos: single-decree" in d.text() and "space starts the script." in d.text()
         await d.press("space")
         assert "p1 wants to propose" in d.text()
 

@@ -71,7 +71,7 @@ async def test_waves_pass_at_a_pace_or_one_by_one_and_the_question_waits(tmp_pat
 async def test_the_conclusion_comes_last_and_space_stops_before_the_tail(tmp_path, source, lecture):
     async with opening(tmp_path, source) as d:
         await d.press(*lecture)
-        for _ in range(4):
+        for _ in range(5):
             assert "One proposer decides." not in d.text()
             await d.press("space")
         await d.press("space")

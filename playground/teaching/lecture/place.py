@@ -64,6 +64,7 @@ class LecturePlace(NamedTuple):
     votes     pairs of a choice and its count
     paused    whether the lecturer has switched to another screen
     wave      the wave that is shown, until the step's last one
+    concluded whether the lesson's conclusion is shown
     """
 
     script: str
@@ -80,6 +81,7 @@ class LecturePlace(NamedTuple):
     look: DisplaySettings = DisplaySettings()
     paused: bool = False
     wave: Wave | None = None
+    concluded: bool = False
 
 
 def position_file() -> Path:

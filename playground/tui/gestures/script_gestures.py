@@ -53,7 +53,7 @@ class ScriptGestures(Part):
             self.play.show_selection()
             self.play.notice("your turn: ▸ in the tutorial names the key to press", wrong=False)
             return
-        if self.play.narrator.reveal():
+        if self.play.narrator.tell_more():
             self.play.sync(self.play.since)
             return
         if not self.play.opened.scripted:

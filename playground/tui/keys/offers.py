@@ -32,9 +32,6 @@ SITUATION_PRIORITIES = {
 }  # fmt: skip
 """The priorities of the keys that only an edit, a failure, a fault or a run brings up."""
 
-FROM_THE_START = "from the start"
-"""The label of `again` where a script has opened after its first steps."""
-
 MESSAGE_KEYS = ("drop", "duplicate", "hold", "edit")
 
 
@@ -50,6 +47,7 @@ class Situation(NamedTuple):
     taught    the only actions to offer, in a tutorial, most relevant first
     edited    whether the protocol or the scenario has changed on disk
     midway    whether the script has opened after its first steps
+    concluding whether the lesson's conclusion comes next
     """
 
     session: Session
@@ -64,12 +62,23 @@ class Situation(NamedTuple):
     taught: tuple[str, ...] | None = None
     edited: bool = False
     midway: bool = False
+    concluding: bool = False
 
 
-def offer_lane_actions(midway: bool) -> list[UserAction]:
-    """Return the keys of a comparison, which may have opened `midway` through its script."""
-    again = {"label": FROM_THE_START, "footer": SITUATION_PRIORITIES["again"]} if midway else {}
-    return [replace(each, **again) if each.id == "again" else each for each in COMPARE_ACTIONS]
+def offer_lane_actions(midway: bool, concluding: bool) -> list[UserAction]:
+    """Return the keys of a comparison. The arguments are those of `Situation`."""
+    labels = _label_script_keys(midway, concluding)
+    return [
+        replace(each, label=labels[each.id], footer=SITUATION_PRIORITIES.get(each.id, each.footer))
+        if each.id in labels
+        else each
+        for each in COMPARE_ACTIONS
+    ]
+
+
+def _label_script_keys(midway: bool, concluding: bool) -> dict[str, str]:
+    labels = {"again": "from the start"} if midway else {}
+    return labels | ({"next": "conclusion"} if concluding else {})
 
 
 def offer_during_waves(actions: Iterable[UserAction]) -> list[UserAction]:
@@ -90,7 +99,7 @@ def offer_actions(situation: Situation) -> list[UserAction]:
     if taught is not None:
         priorities |= {id: 100 - taught.index(id) for id in taught}
     labels = {"corrupt": "traitor", "run": "pause" if situation.running else "run"}
-    labels |= {"again": FROM_THE_START} if situation.midway else {}
+    labels |= _label_script_keys(situation.midway, situation.concluding)
     possible, offers = _find_possible(situation), []
     for action in PLAY_ACTIONS:
         if not possible.get(action.id, True) or (taught is not None and action.id not in taught):

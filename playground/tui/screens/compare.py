@@ -34,6 +34,7 @@ from playground.tui.session.narrator import (
     END_LINE,
     Page,
     answer_hint,
+    conclusion_lines,
     failure_line,
     format_sources,
     next_part_hint,
@@ -132,7 +133,7 @@ class Compare(QuizScreen, CommandScreen):
 
     def sync(self) -> None:
         lanes = self.side_by_side
-        if self.narrator.conclusion:
+        if self.narrator.finished:
             record_completed(lanes.path)
         self.query_one(Title).set_content(
             line(
@@ -155,7 +156,7 @@ class Compare(QuizScreen, CommandScreen):
         set_height(self._prompt, prompt_rows)
         limit = rows - PROMPT_ROWS * (self.app.size.height >= ROOMY_ROWS)
         self.board.redraw(columns, rows - prompt_rows - self.typing, limit, self.narrator.wave)
-        keys = offer_lane_actions(midway=bool(before) and lanes.done > 1)
+        keys = offer_lane_actions(bool(before) and lanes.done > 1, self.narrator.concludes_next)
         self.query_one(KeyBar).set_content(offer_during_waves(keys) if self.narrator.wave else keys)
         if self.app.screen is self and (self.place is not None or self.narrator.lectured):
             look = leading.DEFAULT_SETTINGS._replace(selected=self.board.chosen)
@@ -180,7 +181,8 @@ class Compare(QuizScreen, CommandScreen):
     def _reserve_story_rows(self) -> int:
         """Return the rows of the longest narration, so that the lanes stay in place."""
         script = self.side_by_side.comparison
-        longest = max((self._count_rows(parse_paragraphs(s.say)) for s in script.step), default=0)
+        texts = (conclusion_lines(script.lesson), *(parse_paragraphs(s.say) for s in script.step))
+        longest = max(map(self._count_rows, texts))
         return min(max(longest, 2), self.app.size.height // 4)
 
     def _make_page(self) -> Page:
@@ -197,9 +199,8 @@ class Compare(QuizScreen, CommandScreen):
         prompt = [*filter(None, question_lines(narrator, self.app.size.width - FRAME_COLUMNS))]
         if narrator.open:
             prompt[0] += line((f"  {answer_hint(narrator, key)}", "dim"))
-        elif lanes.over and not narrator.wave:
-            *end, last = narrator.conclusion or [END_LINE]
-            prompt += [*end, line(*last, (f"  {next_part_hint(self.following)}", "dim"))]
+        elif narrator.finished and not narrator.has_more:
+            prompt.append(line(*END_LINE, (f"  {next_part_hint(self.following)}", "dim")))
         earlier = recap(lanes.comparison, lanes.done) if self._preloaded else []
         return Page(earlier, text, prompt)
 
@@ -296,7 +297,7 @@ class Compare(QuizScreen, CommandScreen):
 
     def _continue(self, by_hand: bool) -> None:
         """Reveal the answer or take the next step. After the last step, continue the course."""
-        if self.narrator.reveal():
+        if self.narrator.tell_more():
             self.sync()
         elif not self.side_by_side.over:
             self._act(by_hand=by_hand)

@@ -138,7 +138,7 @@ class CompareLecture(ComparisonView):
         """Reveal the answer to an open question, or else take the next step."""
         if self.has_class("-blank"):
             self.action_blank()
-        elif self._compare.waves.end() or self.narrator.reveal():
+        elif self._compare.waves.end() or self.narrator.tell_more():
             self.redraw()
             self._restart_timer()
         elif self.ahead:
@@ -161,4 +161,4 @@ class CompareLecture(ComparisonView):
 
     @property
     def ahead(self) -> bool:
-        return self.narrator.open or bool(self.narrator.wave) or not self.side_by_side.over
+        return self.narrator.has_more or not self.side_by_side.over

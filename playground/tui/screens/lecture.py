@@ -112,12 +112,12 @@ class Lecture(LectureView):
         free = self.running or not self.has_script or (narrator.passed and self.unnarrated)
         if self.has_class("-blank"):
             self.action_blank()
-        elif narrator.wave:
+        elif narrator.has_more:
             self._gestures.script.action_next()
-        elif free or opened.scripted or narrator.open or narrator.found_more:
-            before = narrator.place, narrator.open
+        elif free or opened.scripted or narrator.found_more:
+            before = narrator.place
             self._gestures.script.action_next()
-            if self._auto and before == (narrator.place, narrator.open) and self.app.screen is self:
+            if self._auto and before == narrator.place and self.app.screen is self:
                 self.action_auto()  # the step has failed, and would fail again
         elif not self.open_next_part():
             self._stop_timer()
@@ -143,7 +143,7 @@ class Lecture(LectureView):
     def ahead(self) -> bool:
         narrator = self.narrator
         return not self.unnarrated and (
-            self.opened.scripted or narrator.open or narrator.found_more or bool(narrator.wave)
+            self.opened.scripted or narrator.has_more or narrator.found_more
         )
 
     def action_auto(self) -> None:

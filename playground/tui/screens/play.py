@@ -299,7 +299,7 @@ class Play(QuizScreen):
             opened.session,
             self.selection,
             focus,
-            script=opened.scripted or narrator.open or narrator.found_more or in_course,
+            script=opened.scripted or narrator.has_more or narrator.found_more or in_course,
             challenge=opened.attempt is not None,
             running=bool(self.gestures.auto.running),
             demo=self.gestures.auto.has_recurring_input,
@@ -308,6 +308,7 @@ class Play(QuizScreen):
             taught=narrator.taught_actions,
             edited=self.gestures.restart.has_edits,
             midway=narrator.opens_midway,
+            concluding=narrator.concludes_next,
         )
         return offer_actions(situation)
 

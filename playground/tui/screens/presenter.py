@@ -96,8 +96,7 @@ class Presenter(PacedScreen, CommandScreen):
         return NarrationText([line(make_visible(title))])
 
     def add_question(self, lines: list[Line]) -> NarrationText:
-        """Combine the narration with the current question and its votes, and the conclusion."""
-        lines = [*lines, *self.narrator.conclusion]
+        """Combine the narration with the current question and its votes."""
         question = self.narrator.question
         if question is None:
             return NarrationText(lines)

@@ -45,14 +45,19 @@ class ComparisonNarrator(Questions):
         if reason := self.withheld:
             return [self._describe_last_turn(), reason]
         comparison, done = self._lanes.comparison, self._lanes.done
+        if self.concluded:
+            return conclusion_lines(self._lesson)
         if not done:
             return [line(make_visible(f"One script runs on {join_words(self._lanes.sessions)}."))]
         return parse_paragraphs(comparison.step[done - 1].say)
 
     @property
-    def conclusion(self) -> list[Line]:
-        told = self._lanes.over and not (self.open or self.wave or self.withheld)
-        return conclusion_lines(self._lanes.comparison.lesson) if told else []
+    def _is_over(self) -> bool:
+        return self._lanes.over
+
+    @property
+    def _lesson(self) -> str:
+        return self._lanes.comparison.lesson
 
     def _question(self) -> tuple[Question | None, int]:
         done = self._lanes.done

@@ -59,4 +59,6 @@ def _make_place(part: CoursePlace | None, script: Path | None) -> LecturePlace:
 
 def _add_question(place: LecturePlace, narrator: Questions) -> LecturePlace:
     votes = tuple(sorted(narrator.votes.items()))
-    return place._replace(told=narrator.answered, votes=votes, wave=narrator.wave)
+    return place._replace(
+        told=narrator.answered, votes=votes, wave=narrator.wave, concluded=narrator.concluded
+    )

@@ -91,6 +91,7 @@ class ScriptNarrator(Questions):
             [script.session.protocol.title],
             *(step.say.split("\n\n") for step in script.scenario.step),
         ]
+        pages.append([plain_text(each) for each in conclusion_lines(self._lesson)])
         pages[self._start] += map(plain_text, recap(script.scenario, self._start))
         # Wrapping every step would delay the start; it wastes about three columns of a line.
         return max(sum(len(text.strip()) // (columns - 3) + 1 for text in page) for page in pages)
@@ -155,15 +156,22 @@ class ScriptNarrator(Questions):
         assert playback is not None
         if reason := self.withheld:
             return [reason]
+        if self.concluded:
+            return conclusion_lines(self._lesson)
         if not playback.done:
             return [line(make_visible(playback.session.protocol.title))]
         return parse_paragraphs(playback.scenario.step[playback.done - 1].say)
 
     @property
-    def finished(self) -> bool:
-        """Whether the lesson's last step has been told, with its answer."""
+    def _is_over(self) -> bool:
+        return self._opened.playback is not None and self._opened.playback.over
+
+    @property
+    def _lesson(self) -> str:
+        """The conclusion of a plain script. A challenge and a tutorial have it in their result."""
         playback = self._opened.playback
-        return bool(playback and playback.over and not (self.open or self.wave or self.withheld))
+        plain = playback and playback.total and not (self._task or playback.scenario.exercise)
+        return playback.conclusion if playback and plain else ""
 
     @property
     def solved(self) -> bool:
@@ -181,14 +189,6 @@ class ScriptNarrator(Questions):
         """Whether this is the step at which the script opened, with earlier ones left unseen."""
         playback = self._opened.playback
         return bool(playback and self._preloaded and playback.done == self._start > 1)
-
-    @property
-    def conclusion(self) -> list[Line]:
-        """The lesson's point, once its last step is told. A challenge has it in its result."""
-        playback = self._opened.playback
-        if playback is None or not self.finished or self._task:
-            return []
-        return conclusion_lines(playback.conclusion)
 
     def _question(self) -> tuple[Question | None, int]:
         playback = self._opened.playback
@@ -325,11 +325,15 @@ class ScriptNarrator(Questions):
             return Page([], [], [reason, *map(failure_line, failed)])
         if not playback.done:
             start = line((f"{key_of('next')} ", "key"), "starts the script.")
-            text = self._rule_lines() or self.current_text()
-            return Page([], text, [start] if playback.total else self.conclusion)
-        end = (self.conclusion or [END_LINE]) if self.finished and not self._task else []
+            if playback.total:
+                return Page([], self._rule_lines() or self.current_text(), [start])
+            about = self._rule_lines() or parse_paragraphs(playback.conclusion)  # it has no steps
+            return Page([], about or self.current_text(), [])
+        end = [END_LINE] if self.finished and not (self._task or self.has_more) else []
         return Page(
-            recap(playback.scenario, playback.done) if self._preloaded else [],
+            recap(playback.scenario, playback.done)
+            if self._preloaded and not self.concluded
+            else [],
             self.current_text(),
             [*question_lines(self), *self._rule_lines(), *end],
         )
@@ -340,7 +344,7 @@ class ScriptNarrator(Questions):
         if self.open:
             return answer_hint(self, key_of("next"))
         playback = self._opened.playback
-        over = playback is not None and playback.total > 0 and playback.over and not self.wave
+        over = playback is not None and playback.total > 0 and playback.over and not self.has_more
         over = (over or self.solved) and self.walked is None
         return next_part_hint(self._opened.following) if over else ""
 

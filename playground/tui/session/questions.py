@@ -12,13 +12,15 @@ from playground.text.styled_text import Line
 
 class Questions(ABC):
     """Tracks a script's questions. A step shows its question, and the next `next` reveals the
-    answer.
+    answer. After the last step, one more shows the conclusion, so that it takes no rows from the
+    picture of the climax.
     """
 
     def __init__(self) -> None:
         self._answered: set[int] = set()
         self._picked: dict[int, int] = {}
         self._votes: dict[int, Counter[int]] = {}
+        self._concluded = False
         self.lectured = False
         """Whether lecture mode has been used, after which audience screens keep following."""
         self.wave: Wave | None = None
@@ -39,8 +41,39 @@ class Questions(ABC):
 
     @property
     @abstractmethod
-    def conclusion(self) -> list[Line]:
-        """The lesson's point once its last step is told, and until then []."""
+    def _is_over(self) -> bool:
+        """Whether the lesson's last step has been executed."""
+
+    @property
+    @abstractmethod
+    def _lesson(self) -> str:
+        """The conclusion that follows the last step, or ""."""
+
+    @property
+    def finished(self) -> bool:
+        """Whether the lesson's last step has been told, with its answer."""
+        return self._is_over and not (self.open or self.wave or self.withheld)
+
+    @property
+    def concluded(self) -> bool:
+        """Whether the conclusion has replaced the last step's narration and question."""
+        return self._concluded and self._is_over and not (self.wave or self.withheld)
+
+    @property
+    def concludes_next(self) -> bool:
+        return self.finished and not self._concluded and bool(self._lesson.strip())
+
+    @property
+    def has_more(self) -> bool:
+        """Whether the current step still has a wave, an answer or the conclusion to show."""
+        return bool(self.wave) or self.open or self.concludes_next
+
+    def tell_more(self) -> bool:
+        """Reveal the answer, or else the conclusion. Return False if neither is due."""
+        if not self.concludes_next:
+            return self.reveal()
+        self._concluded = True
+        return True
 
     def pick(self, choice: int) -> bool:
         """Answer the open question with a choice, counted from 1. Return False if there is none."""
@@ -70,9 +103,11 @@ class Questions(ABC):
         self.votes = Counter(dict(here.votes))
         if here.told:
             self.reveal()
+        self._concluded = here.concluded
 
     def reset_question(self, number: int) -> None:
         """Reset the question of a step that has just been executed."""
+        self._concluded = False
         self._answered.discard(number)
         self._picked.pop(number, None)
         self._votes.pop(number, None)
@@ -80,7 +115,7 @@ class Questions(ABC):
     @property
     def question(self) -> Question | None:
         """The current step's question, if any."""
-        return self._question()[0]
+        return None if self.concluded else self._question()[0]
 
     @property
     def votes(self) -> Counter[int]:

@@ -172,7 +172,8 @@ class TutorialNarrator(ScriptNarrator):
 
     @cached_property
     def _closing_lines(self) -> list[Line]:
-        done = line(("✓ Done. These keys work in every protocol.", "good"))
+        point = self._playback.conclusion or "These keys work in every protocol."
+        done = line(("✓ Done. ", "good"), *style_prose(" ".join(point.split())))
         more = style_prose(
             f"`{key_of('details')}` shows the details, and `{key_of('help')}` lists all keys."
         )
