@@ -310,6 +310,10 @@ class ProtocolFile:
             raise BadInput(f"{self.name} can't be set up: setup() returned no nodes")
         return self._with_bug(nodes, bug) if bug else nodes
 
+    def setup_to_start(self, arguments: Mapping[str, Any]) -> Nodes:
+        """Create the nodes of a session. For a real program, this already starts processes."""
+        return self.setup(arguments)
+
     def locate_problem(self, function: str, problem: str) -> BadInput:
         """Return an error that points at the definition of one of the protocol's functions."""
         code = getattr(getattr(self.module, function), "__code__", None)

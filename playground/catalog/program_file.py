@@ -14,6 +14,7 @@ from playground.catalog.program_names import program_name, split_name
 from playground.core import Action, Envelope, World
 from playground.maelstrom.definition import ProgramProtocol
 from playground.maelstrom.errors import CannotRun
+from playground.maelstrom.fallback import create_startable
 from playground.maelstrom.finishing import finish
 from playground.maelstrom.messages import JsonMessage, classes_with_fields, line_of
 from playground.maelstrom.node import Node
@@ -22,7 +23,7 @@ from playground.maelstrom.run import Run
 from playground.maelstrom.settling import Abandoned
 from playground.maelstrom.sources import source_files
 from playground.maelstrom.workloads import WORKLOADS
-from playground.protocol import Event, Map, Message, Pid
+from playground.protocol import Event, Map, Message, Nodes, Pid
 from playground.protocol.pictures import Picture
 from playground.text.errors import BadInput, describe_unknown
 
@@ -62,6 +63,9 @@ class ProgramFile(ProtocolFile):
 
     def program_hash(self) -> str:
         return self.module.program.fingerprint
+
+    def setup_to_start(self, arguments: Mapping[str, Any]) -> Nodes:
+        return create_startable(lambda more: self.setup({**arguments, **more}))
 
     def include_standby(self, setup: Mapping[str, Any]) -> Mapping[str, Any] | None:
         return {**setup, "services": "all"} if setup.get("services", "auto") == "auto" else None

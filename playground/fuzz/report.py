@@ -23,7 +23,7 @@ MAX_SHOWN_STEPS = 60
 
 def describe_verdict(result: FuzzResult) -> list[Sentence]:
     """Describe a result for the command line and the screen, beginning with the verdict."""
-    problems = describe_cluster(result.cluster_problems)
+    problems = [*describe_cluster(result.cluster_problems), *map(Sentence, result.notes)]
     if found := result.violation:
         headline = Sentence(found.headline(), "bad" if found.blame.bug else "warn")
         return [headline, Sentence(found.assessment()), *problems]
@@ -69,7 +69,7 @@ def fuzz_report(
         return SearchReport("", head.text, grounds)
     if found.doubt:
         grounds = (*grounds, Sentence(found.hints()[0], "warn"))
-    if not found.is_shown:
+    if not found.is_shown or found.session.setup != session.setup:  # it has moved to real time
         timeline = (Sentence(line.strip(), indent=2) for line in found.timeline)
         return SearchReport("", head.text, (*grounds, *timeline), bug=found.blame.bug)
     run = found.fold(may_pad=False)

@@ -65,6 +65,7 @@ class FuzzResult:
     checks      in how many runs each property was checked
     gave_up     in how many its check gave up; `obstacle` says why, and what to change
     complaints  that too few requests succeeded, which fails a program without a violation
+    notes       how it had to be run, if not in the usual way
     at_once     the most runs that ran at the same time
     timed       the figures of the timed run, if one was asked for and could be decided
     """
@@ -90,6 +91,7 @@ class FuzzResult:
     is_timed_run_undecided: bool = False
     outside: OutsideFailure | None = None
     cluster_problems: tuple[str, ...] = ()
+    notes: tuple[str, ...] = ()
 
     @property
     def verdict(self) -> str:
@@ -223,6 +225,7 @@ class FuzzResult:
             "gave_up": dict(self.gave_up),
             "gave_up_because": self.obstacle or None,
             "timed_run": self.timed and self.timed.report(),
+            "notes": list(self.notes),
         }
 
     def save(self, path: str | Path) -> None:

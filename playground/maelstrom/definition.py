@@ -22,7 +22,7 @@ from playground.maelstrom.clients import (
 from playground.maelstrom.messages import from_body
 from playground.maelstrom.node import Alarm, Misbehaved, Node, Wake
 from playground.maelstrom.reactions import Program
-from playground.maelstrom.services import SERVICES, Answer
+from playground.maelstrom.services import SERVICES, Answer, Lag
 from playground.maelstrom.workloads import WORKLOADS
 from playground.maelstrom.workloads.base import (
     DEFAULT_ASSUMPTIONS,
@@ -133,6 +133,7 @@ class ProgramProtocol(ModuleType):
         members: list[Any] = [
             *(Node, self._client, *SERVICES.values()),
             *(*requests.requests, GiveUp, Ok, Failed, LateReply, Misbehaved, Alarm, Wake, Answer),
+            Lag,
             *(*requests.properties, availability_property(requests), well_behaved, quiescent),
             *requests.pictures,
         ]

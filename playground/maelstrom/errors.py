@@ -10,6 +10,10 @@ class CannotRun(NotEnabled):
     """The program cannot take this step, for example because its toolchain is missing."""
 
 
+class SlowStart(CannotRun):
+    """A program in real time has not answered `init` or `topology`, perhaps for lack of time."""
+
+
 class ProcessFailed(Exception):
     """A process has ended or must be stopped.  The text follows the name of its node."""
 

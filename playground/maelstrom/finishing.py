@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from math import inf
 from time import monotonic, sleep
 
 from playground.core import Ask, Deliver, Envelope, Fire, why_undeliverable
@@ -11,8 +12,15 @@ from playground.maelstrom.clients import Client, GiveUp, Request
 from playground.maelstrom.node import Alarm, Wake
 from playground.maelstrom.process import SECOND
 from playground.maelstrom.run import Run
-from playground.maelstrom.services import SeqKv
-from playground.maelstrom.settling import Abandoned, Staleness, settle
+from playground.maelstrom.services import SeqKv, StaleKv
+from playground.maelstrom.settling import (
+    MAX_HOLDUP,
+    MAX_LAG,
+    Abandoned,
+    Staleness,
+    name_commonest,
+    settle,
+)
 from playground.maelstrom.workloads.base import History, Workload
 from playground.protocol import Pid
 
@@ -55,6 +63,7 @@ class _SteppedCluster:
         self._run, self._max_steps = run, max_steps
         self._last_step = len(run.actions) + max_steps
         self._stale = False  # otherwise the services answer from their current state
+        self._choices = 0.0  # since the start, or since that of the last final read
         self.stale_answers = 0
 
     @property
@@ -75,6 +84,7 @@ class _SteppedCluster:
 
     def ask(self, client: Pid, request: Request | GiveUp, staleness: Staleness = "any") -> None:
         self._stale = staleness == "most"
+        self._choices = {"most": 0, "none": inf}.get(staleness, self._choices)
         self._run.apply(Ask(client, request))
 
     def _list_deliverable(self) -> list[Envelope]:
@@ -82,7 +92,8 @@ class _SteppedCluster:
         self._resolve_choices()
         ready = [e for e in run.in_flight if why_undeliverable(run.world, e) is None]
         if ready and len(run.actions) > self._last_step:
-            raise Abandoned(f"the nodes sent over {self._max_steps:,} messages while settling")
+            sent = f"the nodes sent over {self._max_steps:,} messages while settling"
+            raise Abandoned(f"{sent}{name_commonest(ready)}")
         return ready
 
     def _deliver(self, envelope: Envelope) -> None:
@@ -95,8 +106,10 @@ class _SteppedCluster:
             answers = sorted(
                 (tuple(each), each) for pid, each in pending_options(world) if pid == service
             )
-            stale = self._stale and isinstance(world.nodes[service], SeqKv)
-            self._stale = False
+            store = world.nodes[service]
+            assert isinstance(store, StaleKv)
+            stale = (self._stale and isinstance(store, SeqKv)) or store.is_lagging(self._choices)
+            self._stale, self._choices = False, self._choices + 1
             self.stale_answers += stale
             self._run.apply(Fire(service, answers[-1 if stale else 0][1]))
 
@@ -162,10 +175,17 @@ class _VirtualCluster(_SteppedCluster):
 class _RealTimeCluster(_SteppedCluster):
     """Timers fire by themselves. Their messages look like answers, so no traffic is a storm."""
 
+    _is_delayed = False
+
+    def ask(self, client: Pid, request: Request | GiveUp, staleness: Staleness = "any") -> None:
+        if isinstance(request, GiveUp) and self._is_delayed:
+            raise Abandoned("this machine kept the nodes from running")
+        super().ask(client, request, staleness)
+
     def pass_time(self, span: int, until: Callable[[], bool] = lambda: False) -> None:
         run, end = self._run, monotonic() + span / SECOND
         while True:
-            steps = len(run.actions)
+            steps, began = len(run.actions), monotonic()
             for envelope in self._list_deliverable():
                 self._deliver(envelope)
             if until() or monotonic() >= end:
@@ -176,6 +196,9 @@ class _RealTimeCluster(_SteppedCluster):
             if len(run.actions) == steps:
                 run.poll()
                 sleep(IDLE_SECONDS)
+            holdup = max((node.past.measure_holdup() for node in run.nodes if node.past), default=0)
+            lag = monotonic() - began
+            self._is_delayed |= holdup * SECOND > MAX_HOLDUP or lag * SECOND > MAX_LAG
 
     def await_answers(self) -> None:
         """Give open requests a moment, because a client abandons its request for the next one."""

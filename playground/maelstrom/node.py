@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import islice, takewhile
 
-from playground.maelstrom.errors import CannotRun, excerpt
+from playground.maelstrom.errors import CannotRun, SlowStart, excerpt
 from playground.maelstrom.logs import log_entries, quote_entry
 from playground.maelstrom.messages import (
     Body,
@@ -15,7 +15,7 @@ from playground.maelstrom.messages import (
     line_of,
     sender_of,
 )
-from playground.maelstrom.process import SECOND, WAKE_LIMIT, Stimulus, Wait
+from playground.maelstrom.process import REAL_SETUP_LIMIT, SECOND, WAKE_LIMIT, Stimulus, Wait
 from playground.maelstrom.reactions import SETUP_CLIENT, Origin, Past, Program
 from playground.maelstrom.services import SERVICES
 from playground.protocol import Instant, Map, Message, Model, Output, Pid, Role, Timer, stable, upon
@@ -149,15 +149,19 @@ class Node(Role):
 
     def _set_up(self, kind: str) -> None:
         """Send a set-up message, and wait for the answer unless the program asks another node."""
-        self.awaited = kind
+        self.awaited, began = kind, self.clock
         asked_others = self._run(self.make_setup_line(kind))
+        end = self.clock + REAL_SETUP_LIMIT if self.real_time else began + WAKE_LIMIT
         while self.awaited == kind and not (asked_others or self.failure):
-            if self.deadline is None or self.clock > WAKE_LIMIT:
+            if self.deadline is None or self.clock > end:
                 # Unflushed output is only detected in a program that has no deadline.
                 undetected = self.real_time or self.deadline is not None
                 hint = "; is stdout flushed after each message?" if undetected else ""
                 log = quote_entry(next(log_entries(self.past), ""))
-                self._fail(f"did not answer {kind} with {kind}_ok{hint}{log}")
+                how = f"did not answer {kind} with {kind}_ok{hint}{log}"
+                if self.real_time:
+                    raise SlowStart(f"{self.pid} {how}")
+                self._fail(how)
             else:
                 asked_others = self._run(Wait.OUTPUT)
 

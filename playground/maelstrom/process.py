@@ -2,25 +2,27 @@
 
 A shim and its process talk over a socket.  The shim reports "DEADLINE UNFLUSHED" when every thread
 waits, and continues when it reads "NOW BYTES": the virtual time, and the length of stdin so far.
-Times are in microseconds, and a deadline of -1 means none.
+Times are in microseconds, and a deadline of -1 means none.  A shim logs UNSEEN when the program
+starts something whose end it cannot report.
 """
 
 from __future__ import annotations
 
 import os
+import re
 import select
 import signal
 import socket
 import subprocess
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum
-from time import monotonic
 
 from playground.maelstrom.children import spawn
 from playground.maelstrom.errors import CannotRun, ProcessFailed, excerpt
 from playground.maelstrom.exit_cause import guess_exit_cause
+from playground.maelstrom.usage import Usage
 from playground.values import Record
 
 SECOND = 1_000_000
@@ -32,6 +34,11 @@ POLLING_MICROS, POLLING_SLICE = 20_000, 100_000
 """A node whose next deadline is within POLLING_MICROS gets up to a slice of time in one step."""
 
 WAKE_LIMIT = 10 * SECOND
+
+REAL_SETUP_LIMIT = 30 * SECOND
+"""The real time for answering `init` or `topology`: thrice Maelstrom's, for a busy machine."""
+
+UNSEEN = re.compile(rb"playground: virtual time does not cover ([ -~]{1,60})\n")
 
 CHUNK_BYTES = 4096
 """Bytes of input that are written at once.  Any pipe holds that much."""
@@ -45,6 +52,7 @@ class Limits:
     """What a single reaction may use."""
 
     cpu_seconds: float = 3
+    start_cpu_seconds: float = 10
     blocked_seconds: float = 3
     messages: int = 2_000
     output_bytes: int = 4_000_000
@@ -81,7 +89,12 @@ class Reaction(Record):
 
 
 class Process:
-    """The pipes of a child process.  Subclasses decide when a reaction has ended."""
+    """The pipes of a child process.  Subclasses decide when a reaction has ended.
+
+    ids  of the envelopes that it reads; they have none without this
+    """
+
+    ids: Iterator[int] | None = None
 
     def __init__(
         self, command: Sequence[str], environment: Mapping[str, str], shared: Sequence[int] = ()
@@ -114,7 +127,8 @@ class Process:
             if isinstance(stimulus, Wait):
                 self._wait(stimulus)
             else:
-                self._unsent += stimulus.encode() + b"\n"
+                line = f'{{"id":{next(self.ids)},{stimulus[1:]}' if self.ids else stimulus
+                self._unsent += line.encode() + b"\n"
                 self._deliver()
         except ProcessFailed as error:
             failure, fatal, self._deadline = str(error), True, None
@@ -168,13 +182,16 @@ class Process:
         except BlockingIOError:
             return True
         if fd == self._stderr:
-            self._log += data
-            if len(self._log) > MAX_LOG_BYTES:
-                self._log[:-MAX_LOG_BYTES] = "…".encode()
+            self._add_log(data)
         else:
             self._output += data
             self._check_output()
         return bool(data)
+
+    def _add_log(self, data: bytes) -> None:
+        self._log += data
+        if len(self._log) > MAX_LOG_BYTES:
+            self._log[:-MAX_LOG_BYTES] = "…".encode()
 
     def _check_output(self) -> None:
         if len(self._output) < LIMITS.messages:
@@ -185,8 +202,9 @@ class Process:
             failure = f"wrote over {LIMITS.output_bytes / 1e6:g} MB to stdout in one step"
         else:
             return
+        last = self._output.rsplit(b"\n", 2)[-2:][0][:200].decode(errors="replace")
         self._output.clear()
-        raise ProcessFailed(f"{failure} and was stopped")
+        raise ProcessFailed(f"{failure} and was stopped, after `{excerpt(last, 100)}`")
 
     def _exit_error(self) -> ProcessFailed:
         try:
@@ -213,9 +231,20 @@ class Process:
 
 
 class VirtualProcess(Process):
-    """A program with a shim.  It only runs during `react`."""
+    """A program with a shim.  It only runs during `react`.
 
-    def __init__(self, command: Sequence[str], environment: Mapping[str, str]) -> None:
+    notice   is given each way of waiting that the shim cannot see
+    threads  with more than these, a loop may be waiting for a thread that the shim holds back
+    """
+
+    def __init__(
+        self,
+        command: Sequence[str],
+        environment: Mapping[str, str],
+        notice: Callable[[str], None],
+        threads: float,
+    ) -> None:
+        self._notice, self._threads = notice, threads
         self._control, theirs = socket.socketpair()
         with theirs:
             fd = theirs.fileno()
@@ -235,10 +264,15 @@ class VirtualProcess(Process):
         self._now = max(now, self._clock + 1)
         return self.react(stimulus)
 
+    def _add_log(self, data: bytes) -> None:
+        super()._add_log(data)
+        if found := UNSEEN.search(data):
+            self._notice(found[1].decode())
+
     def _deliver(self) -> None:
         if not self._started:
             self._started = True
-            self._await_rest()
+            self._await_rest(LIMITS.start_cpu_seconds)
         self._write()
         self._run_until(self._now or self._clock + DELIVERY_MICROS)
         while self._unsent and self._write():
@@ -257,12 +291,12 @@ class VirtualProcess(Process):
             limit += WAKE_LIMIT
         elif self._deadline - self._clock < POLLING_MICROS:
             limit = self._clock + POLLING_SLICE
-        watch = _Watchdog(self._child.pid)  # a program may compute a lot at every deadline
+        usage = Usage(self._child.pid)  # a program may compute a lot at every deadline
         while (deadline := self._deadline_until(limit)) is not None:
             if self._unsent:
                 self._write()
             self._run_until(max(deadline, self._clock + DELIVERY_MICROS))
-            if b"\n" in self._output or watch.is_spent():
+            if b"\n" in self._output or usage.update().computed > LIMITS.cpu_seconds:
                 return
 
     def _deadline_until(self, limit: int) -> int | None:
@@ -272,14 +306,14 @@ class VirtualProcess(Process):
         self._clock = time
         with suppress(OSError):  # the process has exited, which the next read reports
             self._control.send(b"%d %d\n" % (time, self._written))
-        self._await_rest()
+        self._await_rest(LIMITS.cpu_seconds)
 
-    def _await_rest(self) -> None:
+    def _await_rest(self, cpu_seconds: float) -> None:
         if not self._reports.poll(2):  # most reactions are short, and fit into the pipes
-            watch = _Watchdog(self._child.pid)
+            usage = Usage(self._child.pid)
             while not self._reports.poll(0):
+                self._check_usage(usage.update(), cpu_seconds)
                 self._collect(100)
-                watch.check()
         try:
             deadline, unflushed = map(int, self._control.recv(64).split())
         except (OSError, ValueError):
@@ -287,45 +321,21 @@ class VirtualProcess(Process):
         self._deadline, self._unflushed = None if deadline < 0 else deadline, bool(unflushed)
         self._collect()
 
-    def close(self) -> None:
-        super().close()
-        self._control.close()
-
-
-class _Watchdog:
-    """Stops a reaction that never ends.  It goes by processor time, so a busy machine is fine."""
-
-    INTERVAL = 0.25
-
-    def __init__(self, pid: int) -> None:
-        self._pid = pid
-        self._sampled = self._active = monotonic()
-        self._first: float | None = None
-        self._latest = 0.0
-
-    def is_spent(self) -> bool:
-        """Has the process used up its processor time?"""
-        now = monotonic()
-        if now - self._sampled > self.INTERVAL:
-            import psutil  # most sessions never get here
-
-            self._sampled = now
-            with suppress(psutil.Error):
-                process = psutil.Process(self._pid)
-                used = sum(process.cpu_times()[:2])
-                if used > self._latest or process.status() != psutil.STATUS_SLEEPING:
-                    self._active = now
-                self._first, self._latest = used if self._first is None else self._first, used
-        return self._first is not None and self._latest - self._first > LIMITS.cpu_seconds
-
-    def check(self) -> None:
-        if self.is_spent():
-            seconds = f"{LIMITS.cpu_seconds:g} s"
+    def _check_usage(self, usage: Usage, cpu_seconds: float) -> None:
+        """Stop a reaction that never ends.  This goes by processor time, for a busy machine."""
+        if usage.computed > cpu_seconds:
+            if usage.threads > self._threads:
+                self._notice("a busy loop beside other threads")
             raise ProcessFailed(
-                f"computed for {seconds} without waiting (an endless loop?) and was stopped"
+                f"computed for {cpu_seconds:g} s without waiting (an endless loop?) and was stopped"
             )
-        if self._sampled - self._active > LIMITS.blocked_seconds:
+        if usage.idle > LIMITS.blocked_seconds:
+            self._notice("a call in which it blocked")
             raise ProcessFailed(
                 "blocked in a call that virtual time does not cover and was stopped; "
                 "try --set real_time=true"
             )
+
+    def close(self) -> None:
+        super().close()
+        self._control.close()

@@ -12,16 +12,18 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import cached_property
 from hashlib import blake2b
-from itertools import zip_longest
+from itertools import count, zip_longest
+from math import inf
 from pathlib import Path
 from typing import Any
 from zlib import crc32
 
 from playground import consent
 from playground.maelstrom import runtimes, sources
-from playground.maelstrom.errors import CannotRun, excerpt
+from playground.maelstrom.errors import CannotRun, SlowStart, excerpt
 from playground.maelstrom.messages import JsonMessage, parse_line
 from playground.maelstrom.process import (
+    REAL_SETUP_LIMIT,
     Process,
     Reaction,
     Stimulus,
@@ -40,6 +42,12 @@ EPOCH, LIFETIME_SECONDS = 1_700_000_000, 3_600
 
 SETUP_CLIENT = "c99"
 """The sender of `init` and `topology`."""
+
+IDS_PER_LIFE, ID_STRIDE = 1 << 24, 32
+"""Each life of a node has its own envelope ids, so they are unique and follow from its past."""
+
+OWN_THREADS = {"Python": 1, "JavaScript": inf}
+"""With at most this many threads, nothing could end a busy loop.  Other runtimes hide that."""
 
 _processes: dict[Past, Process] = {}
 _latest_programs: dict[tuple[Path, tuple[str, ...], str], Program] = {}
@@ -60,6 +68,8 @@ class Program:
     workload  selects among the binaries of a project
     kinds     the classes of the messages seen so far
     counts    of process starts, replayed inputs and new inputs
+    unseen    a way in which it has waited that virtual time does not cover, but real time does
+    opened    whether a cluster has started, after which `sends_ids` must not change
     """
 
     def __init__(self, path: Path, arguments: tuple[str, ...] = (), workload: str = "") -> None:
@@ -69,22 +79,25 @@ class Program:
         self.fingerprint = sources.fingerprint(path)
         self.kinds: dict[type[JsonMessage], None] = {}
         self.counts = Counter[str]()
-        self._roots: dict[Origin, Past] = {}
+        self._roots: dict[tuple[Origin, bool], Past] = {}
         self._commands: dict[bool, list[str]] = {}
         self._spares: dict[Origin, Process] | None = None
-        self.is_patient = True
+        self.is_patient = self.sends_ids = True
+        self.unseen, self.opened = "", False
         _latest_programs[path, arguments, workload] = self
 
     def __repr__(self) -> str:
         return self.path.name
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return _unpickle_program, (self.path, self.arguments, self.workload)
+        state = {"sends_ids": self.sends_ids, "unseen": self.unseen, "opened": self.opened}
+        return _unpickle_program, (self.path, self.arguments, self.workload), state
 
     def root(self, origin: Origin) -> Past:
-        if origin not in self._roots:
-            self._roots[origin] = Past(self, origin, None, "", Reaction())
-        return self._roots[origin]
+        key = origin, self.sends_ids
+        if key not in self._roots:
+            self._roots[key] = Past(self, origin, None, "", Reaction())
+        return self._roots[key]
 
     @contextmanager
     def prefetch_processes(self) -> Iterator[None]:
@@ -121,8 +134,19 @@ class Program:
             self._commands[shimmed] = [*command, *self.arguments]
         seed = crc32(f"{origin.pid} {origin.seed} {origin.life}".encode())
         environment = runtimes.make_environment(seed, EPOCH + origin.life * LIFETIME_SECONDS)
-        kind = VirtualProcess if shimmed else RealTimeProcess
-        return kind(self._commands[shimmed], environment)
+        command, threads = self._commands[shimmed], OWN_THREADS.get(self.language, 0)
+        process = (
+            VirtualProcess(command, environment, self._notice, threads)
+            if shimmed
+            else RealTimeProcess(command, environment)
+        )
+        if self.sends_ids:
+            process.ids = count(origin.life * IDS_PER_LIFE + int(origin.pid[1:]), ID_STRIDE)
+        return process
+
+    def _notice(self, wait: str) -> None:
+        if self.language != "WebAssembly":  # it cannot run in real time
+            self.unseen = self.unseen or wait
 
     def stop(self) -> None:
         """Stop the program's processes.  Its histories stay valid."""
@@ -203,6 +227,11 @@ class Past:
         """Return whether a node that runs in real time may have printed something since."""
         process = _processes.get(self)
         return not isinstance(process, RealTimeProcess) or process.has_news()
+
+    def measure_holdup(self) -> float:
+        """Return for how many seconds the machine has now kept a node in real time from running."""
+        process = _processes.get(self)
+        return process.usage.update().holdup if isinstance(process, RealTimeProcess) else 0
 
     def verify(self) -> None:
         """Raise CannotRun unless a new process reacts in the same way."""
@@ -286,9 +315,11 @@ def _repeat_setup(process: Process, path: list[Past]) -> None:
     for past in path:
         if not isinstance(past.stimulus, Wait):
             reaction = process.react(past.stimulus)
-            for _ in range(5):
-                if not (reaction.lines or reaction.fatal):
-                    reaction = process.react(Wait.OUTPUT)
+            end = reaction.clock + REAL_SETUP_LIMIT
+            while not (reaction.lines or reaction.fatal):
+                if reaction.clock > end:
+                    raise SlowStart(f"{past.origin.pid} did not start again; is this machine busy?")
+                reaction = process.react(Wait.OUTPUT)
             if reaction.fatal:
                 raise CannotRun(f"{past.origin.pid} {reaction.failure}")
 

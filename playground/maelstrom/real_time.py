@@ -16,6 +16,7 @@ from playground.maelstrom.process import (
     Stimulus,
     Wait,
 )
+from playground.maelstrom.usage import Usage
 
 
 class RealTimeProcess(Process):
@@ -33,7 +34,7 @@ class RealTimeProcess(Process):
     def __init__(self, command: Sequence[str], environment: Mapping[str, str]) -> None:
         super().__init__(command, environment)
         self._began = monotonic()
-        self.is_patient = True
+        self.is_patient, self.usage = True, Usage(self._child.pid)
         self._earlier_log, self._logged = "", -inf
 
     def react(self, stimulus: Stimulus) -> Reaction:

@@ -6,8 +6,9 @@ from typing import Any
 from zlib import crc32
 
 from playground.maelstrom.messages import Body, JsonMessage, body_of, encode, from_body, sender_of
-from playground.protocol import Choice, Map, Message, Pid, Role, upon
+from playground.protocol import Choice, Input, Map, Message, Pid, Role, upon
 from playground.protocol.display import Pane, as_pairs, describe, label_as
+from playground.protocol.replies import no_reply
 
 MAX_OLD_VERSIONS = 32
 """Versions of a store that a stale answer may come from, as in Maelstrom."""
@@ -29,6 +30,16 @@ class Answer(Choice):
 
 
 label_as(Answer, lambda answer: f"{answer.stale} behind" if answer.stale else "up to date")
+
+
+@no_reply
+class Lag(Input):
+    """In `finish`, give this many answers in a row from the oldest allowed state."""
+
+    answers: int
+
+
+label_as(Lag, lambda lag: f"for {lag.answers} answers in finish")
 
 
 def _error_body(code: int, text: str) -> Body:
@@ -132,8 +143,18 @@ class StaleKv(LinKv):
     earlier: tuple[tuple[str, Cell], ...] = ()  # what each update replaced, newest first
     version: int = 0
     pending: tuple[Pid, JsonMessage] | None = None
+    _lag: int = 0
 
-    __hidden__ = frozenset({"overflow", "earlier", "version", "pending", "seen"})
+    __hidden__ = frozenset({"overflow", "earlier", "version", "pending", "seen", "_lag"})
+
+    @upon(Lag)
+    def _set_lag(self, answers: int) -> None:
+        """Remember it for `finish`."""
+        self._lag = answers
+
+    def is_lagging(self, answers: float) -> bool:
+        """Return whether `finish` gets an old answer after this many."""
+        return answers < self._lag
 
     def serve(self, client: Pid, request: JsonMessage) -> None:
         self.pending = client, request

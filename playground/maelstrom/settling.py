@@ -6,9 +6,11 @@ fix.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections import Counter
+from collections.abc import Callable, Iterable, Sequence
 from typing import Literal, Protocol
 
+from playground.core import Envelope
 from playground.maelstrom.clients import GiveUp, Operation, Request
 from playground.maelstrom.process import SECOND
 from playground.maelstrom.workloads.base import History, Workload
@@ -23,6 +25,10 @@ PAUSES = (0, SECOND, 4 * SECOND, 5 * SECOND)
 TIMEOUT = 5 * SECOND
 """How long a client waits for an answer, as in Maelstrom."""
 
+MAX_LAG, MAX_HOLDUP = SECOND, 2 * SECOND
+"""If the machine has delayed messages, or kept a node from running, for longer than this, a missing
+answer may not be the program's fault."""
+
 FINAL_PROPERTIES = ("converged", "available", "quiescent")
 """The properties that only the end of a test decides."""
 
@@ -33,6 +39,12 @@ lww-kv, always from its current state."""
 
 class Abandoned(Exception):
     """A run was stopped before its final checks. The text says why, as a clause."""
+
+
+def name_commonest(envelopes: Iterable[Envelope]) -> str:
+    """Return the end of a sentence about too many messages, of which these are in flight."""
+    [(kind, _)] = Counter(type(each.message).__name__ for each in envelopes).most_common(1)
+    return f" (the commonest in flight was {kind})"
 
 
 class Cluster(Protocol):

@@ -80,7 +80,7 @@ class Session:
         model: Model | None = None,
     ) -> None:
         self.setup = dict(setup)
-        self.nodes = protocol.setup(setup)
+        self.nodes = protocol.setup_to_start(setup)
         self.protocol = protocol.over(self.nodes)
         self.properties: tuple[Property, ...] = protocol.properties
         sees = [p.sees for p in self.properties] + [m.sees for m in protocol.measures.values()]

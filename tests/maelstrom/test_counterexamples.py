@@ -8,7 +8,7 @@ import pytest
 
 from playground.why import analysis
 from tests.cli.conftest import Cli
-from tests.maelstrom.conftest import EXAMPLES, echo_program, opened
+from tests.maelstrom.conftest import EXAMPLES, echo_program, opened, violations
 
 STALE_READ = "fuzz", EXAMPLES / "counter_stale_read.py", "-wg-counter", "--nodes=2", "--save=a.toml"
 
@@ -76,3 +76,39 @@ def test_the_report_of_a_storm_names_the_messages_that_go_round(cli: Cli) -> Non
     report = cli("fuzz", "node.py", "-wecho", "--nodes=2", "--save=a.toml").out
     assert "tick keeps being sent" in report and "tock keeps being sent" in report
     assert "hello keeps" not in report and "keeps being sent" in Path("a.toml").read_text()
+
+
+READS_REPEATEDLY = """
+if body["type"] == "add":
+    mine = globals().get("mine", 0) + body["delta"]
+    send(STORE, type="write", key=me, value=mine, msg_id=[src, body, 0])
+elif body["type"] == "read":
+    send(STORE, type="read", key="n1" if me == "n0" else "n0", msg_id=[src, body, READS - 1])
+elif (state := body["in_reply_to"])[2]:
+    send(STORE, type="read", key="n1" if me == "n0" else "n0", msg_id=[*state[:2], state[2] - 1])
+elif body["type"] == "write_ok":
+    send(state[0], type="add_ok", in_reply_to=state[1]["msg_id"])
+else:
+    total = globals().get("mine", 0) + body.get("value", 0)
+    send(state[0], type="read_ok", in_reply_to=state[1]["msg_id"], value=total)
+"""
+
+
+def test_finish_gives_as_many_stale_answers_as_the_service_lags() -> None:
+    program = echo_program(READS_REPEATEDLY.replace("STORE", "'seq-kv'").replace("READS", "3"))
+    for lag, broken in ((2, []), (3, ["converged"])):
+        lines = "ask c0 add delta=1", f"ask seq-kv Lag answers={lag}", "finish"
+        assert [*violations(opened(program, "g-counter", *lines, nodes=2))] == broken
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("store", "reads"), [("seq-kv", 2), ("lww-kv", 1)])
+def test_a_timed_failure_that_needs_more_stale_answers_than_finish_gives_is_confirmed(
+    cli: Cli, store: str, reads: int
+) -> None:
+    echo_program(READS_REPEATEDLY.replace("STORE", repr(store)).replace("READS", str(reads)))
+    options = "--nodes=2", "--time=0", "--time-limit=0.3", "--rate=20", "--save=a.toml", "--json"
+    found = cli("fuzz", "--bin=node.py", "-wg-counter", *options).json
+    assert found["violation"]["confirmed"] and len(found["why"]["stale_answers"]) >= reads
+    assert any(f"ask {store} Lag" in line for line in found["violation"]["trace"])
+    assert cli("play", "a.toml", "--allow-programs").status == 0

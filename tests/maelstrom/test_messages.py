@@ -17,8 +17,10 @@ from playground.maelstrom.messages import (
     line_of,
     parse_line,
 )
+from playground.testing import fuzz, load
 from playground.text.notation import parse_value
 from playground.values import text
+from tests.maelstrom.conftest import echo_program, opened
 
 scalars = st.none() | st.booleans() | st.integers() | st.floats(-1e30, 1e30) | st.text(max_size=5)
 values = st.recursive(
@@ -84,3 +86,25 @@ def test_an_envelope_may_only_add_an_integer_id(field, why):
     assert parse_line(line.replace("FIELD", '"id": 3'), "n0")[0] == "n1"
     with pytest.raises(ValueError, match=why):
         parse_line(line.replace("FIELD", field), "n0")
+
+
+def test_each_envelope_has_an_id_that_no_other_has_and_that_a_replay_repeats() -> None:
+    program = echo_program("""
+        assert list(request) == ["id", "src", "dest", "body"]
+        body["echo"] = request["id"]
+    """)
+    asks = [line for c in ("c0", "c1", "c0") for line in (f"ask {c} echo echo=1", "run fifo 2")]
+    session = opened(program, "echo", *asks, "crash n0", "recover n0", *asks[:2], nodes=2)
+    ids = [request.reply.result for request in session.state.requests]
+    assert len(set(ids)) == 4 and all(type(each) is int for each in ids)
+    for line in ("goto 8", "goto 6", "ask c0 echo echo=2", "run fifo 2"):
+        session.say(line)
+    assert session.state.requests[-1].reply.result == ids[2]
+
+
+def test_a_program_that_refuses_the_id_runs_without_and_is_told() -> None:
+    program = echo_program()
+    strict = "assert len(request) == 3\n    me, src"
+    program.write_text(program.read_text().replace("me, src", strict))
+    result = fuzz(load(f"node:echo:{program}"), steps=20, setup={"nodes": 1}).check()
+    assert "which Maelstrom always sends" in result.notes[0]

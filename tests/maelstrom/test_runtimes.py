@@ -131,7 +131,9 @@ def test_time_is_virtual_and_randomness_depends_on_the_seed(name: str) -> None:
 
     def generated(seed: int) -> Any:
         lines = "ask c0 generate", "deliver *", "run fifo 5"
-        return result(opened(Path(name).resolve(), "unique-ids", *lines, nodes=1, seed=seed))
+        session = opened(Path(name).resolve(), "unique-ids", *lines, nodes=1, seed=seed)
+        assert session.protocol.module.program.unseen == ""
+        return result(session)
 
     first = generated(0)
     assert first[0] == 1_700_003_600

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from itertools import count
 from math import inf
@@ -14,7 +14,9 @@ from playground.fuzz.programs.subject import Subject
 from playground.fuzz.programs.timed_report import TimedReport, complain_of_availability
 from playground.fuzz.programs.timed_sampler import TimedSampler
 from playground.fuzz.result import FuzzResult
+from playground.maelstrom.clients import history
 from playground.maelstrom.node import Node
+from playground.maelstrom.settling import FINAL_PROPERTIES
 from playground.maelstrom.timed.schedule import (
     Load,
     Schedule,
@@ -24,6 +26,7 @@ from playground.maelstrom.timed.schedule import (
 from playground.model_checker.walks.campaign import Budget, Campaign, Status
 from playground.model_checker.walks.tally import Effort
 from playground.search.counterexample import copy_session
+from playground.session.session import Session
 from playground.text.errors import BadInput
 
 Progress = Callable[[Status], None]
@@ -41,9 +44,48 @@ def fuzz_program(
             "go back to before the first delivery, and fuzz from there"
         )
     try:
-        return _ProgramCampaign(subject, budget, progress).run(load)
+        result = _ProgramCampaign(subject, budget, progress).run(load)
+        is_final = result.violation or result.stopped == "interrupt"
+        if is_final or result.verdict == "bounded" or not _is_doubtful(subject):
+            return replace(result, notes=tuple(_list_notes(subject)))
+    except _DoubtfulFailure:
+        pass
     except CannotStep as error:
-        raise BadInput(str(error)) from error
+        if not _is_doubtful(subject):
+            raise BadInput(str(error)) from error
+    return fuzz_program(_move_to_real_time(subject), budget, load, progress)
+
+
+class _DoubtfulFailure(Exception):
+    pass
+
+
+def _is_doubtful(subject: Subject) -> bool:
+    """Return whether virtual time may have kept the program from working."""
+    return bool(subject.program.unseen) and not subject.real_time
+
+
+def _move_to_real_time(subject: Subject) -> Subject:
+    """Raises BadInput."""
+    session, world = subject.session, subject.start.world
+    if world.told(history) or not _is_unused(world):
+        raise BadInput(
+            f"{subject.program} failed, perhaps because virtual time does not cover "
+            f"{subject.program.unseen}; fuzz it from the start, or with --set real_time=true"
+        )
+    subject.program.stop()
+    session = Session(session.protocol, {**session.setup, "real_time": True}, world.rules.model)
+    return Subject(session, copy_session(session), subject.scope)
+
+
+def _list_notes(subject: Subject) -> Iterator[str]:
+    program = subject.program
+    if program.unseen and subject.real_time:
+        yield f"It ran in real time, because virtual time does not cover {program.unseen}."
+    elif program.unseen:
+        yield f"Virtual time does not cover {program.unseen}; also try --set real_time=true."
+    if not program.sends_ids:
+        yield 'It only starts if envelopes lack the key "id", which Maelstrom always sends.'
 
 
 def _is_unused(world: World) -> bool:
@@ -114,7 +156,10 @@ class _ProgramCampaign:
         if subject.workload.name == "echo":  # Maelstrom's checker fails any echo that is not ok
             load = replace(load, availability=1)
         schedule = draw_full_schedule(load, self._nodes, self._model, str(subject.seed))
-        outcome = self._sample_timed([schedule], replace(self._budget, seconds=inf, steps=inf)).last
+        unlimited = replace(self._budget, seconds=inf, steps=inf)
+        outcome = self._sample_timed([schedule], unlimited).last
+        if outcome and outcome.abandoned and outcome.is_delayed and not outcome.violation:
+            outcome = self._sample_timed([schedule], unlimited).last  # the machine may be free now
         if outcome is None or outcome.violation:
             return []
         if outcome.abandoned or outcome.undecided or outcome.measures is None:
@@ -135,6 +180,11 @@ class _ProgramCampaign:
 
     def _conclude(self, campaign: Campaign[Finding]) -> None:
         campaign.sample()
+        failure = campaign.tally.failure
+        # A late timer does not excuse a wrong answer, but it does excuse a missing one.
+        is_excusable = failure and failure.name in (*FINAL_PROPERTIES, "well_behaved")
+        if is_excusable and _is_doubtful(self._subject):
+            raise _DoubtfulFailure
         found, result = campaign.conclude(), self._result
         self._result = replace(
             result,

@@ -1,11 +1,11 @@
-"""A program's failure on its way to a counterexample, which a replay may or may not confirm."""
+"""Shrinks a program's failure, and tries to confirm it by replay."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 
-from playground.core import Deliver, Drop, Duplicate, Fire
+from playground.core import Ask, Deliver, Drop, Duplicate, Fire
 from playground.core.choices import pending_options
 from playground.fuzz.finding import Finding
 from playground.fuzz.programs.fuzzer import Actions, Failure, describe_failure
@@ -19,6 +19,7 @@ from playground.maelstrom.errors import CannotRun
 from playground.maelstrom.finishing import finish
 from playground.maelstrom.node import Node, Wake
 from playground.maelstrom.run import Run, Violated
+from playground.maelstrom.services import Lag, StaleKv
 from playground.maelstrom.settling import Abandoned
 from playground.model_checker.errors import Stopped
 from playground.model_checker.walks.campaign import Poll
@@ -30,6 +31,9 @@ from playground.text.errors import BadInput
 from playground.values import replace
 
 SHRINK_SECONDS = 120
+
+LAGS = (0, 2, 3, 8, 32)
+"""The numbers of stale answers in a row with which the end of a timed run is repeated."""
 
 FINISH_NARRATION = (
     "The faults stop, the cluster gets up to 10 seconds to settle, and each node is asked."
@@ -51,12 +55,19 @@ def limit_time(poll: Poll, clock: Callable[[], float], seconds: float) -> Poll:
 class ProgramReduction:
     def __init__(self, subject: Subject, failure: Failure, clock: Callable[[], float]) -> None:
         self._subject, self._failure, self._clock = subject, failure, clock
-        self._doubt = ""
+        self._doubt, self._has_stale_answers = "", False
 
-    def repeat(self, actions: Actions, poll: Poll) -> None:
-        """Try to cause the failure of a timed run in steps. A node's timers fire when its next
-        message is due.
+    def repeat(self, actions: Actions, poll: Poll, has_stale_answers: bool) -> None:
+        """Try to cause the failure of a timed run in steps. Its services may have given more stale
+        answers than `finish` does by itself.
         """
+        self._has_stale_answers = has_stale_answers
+        for lag in LAGS if has_stale_answers else [0]:
+            if self._failure.world is None and not self._doubt:
+                self._repeat(actions, poll, lag)
+
+    def _repeat(self, actions: Actions, poll: Poll, lag: int) -> None:
+        """A node's timers fire when its next message is due."""
         subject, length = self._subject, None
         run = Run(subject.start.world, [self._failure.property], poll)
         try:
@@ -67,6 +78,8 @@ class ProgramReduction:
                     if find_most_similar(run, action.envelope) is None:
                         apply_if_possible(run, Fire(action.envelope.src, Wake()))
                 apply_if_possible(run, action)
+            for service in run.world.up(StaleKv) if lag else ():
+                apply_if_possible(run, Ask(service.pid, Lag(lag)))
             length = len(run.actions)
             finish(run, subject.workload)
         except Violated as violated:
@@ -78,7 +91,7 @@ class ProgramReduction:
         except (Stopped, KeyboardInterrupt):
             self._doubt = "The replay was stopped before its end."
         finally:
-            if self._failure.world is None:
+            if self._failure.world is None and not lag:
                 self._failure = replace(self._failure, actions=tuple(run.actions[:length]))
 
     def shrink(self, poll: Poll) -> Iterator[int]:
@@ -105,7 +118,8 @@ class ProgramReduction:
         name = failure.property.name
         broken = next((each for each in session.state.broken if each.property == name), None)
         if broken is None and not self._doubt:
-            self._doubt = "The replay did not violate the property; the bug may depend on timing."
+            cause = "which answers are stale, or on timing" if self._has_stale_answers else "timing"
+            self._doubt = f"The replay did not violate the property; the bug may depend on {cause}."
         return Finding(
             "safety",
             failure.property,

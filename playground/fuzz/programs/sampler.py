@@ -15,7 +15,7 @@ from playground.model_checker.walks.tally import Failure as RunFailure
 
 
 class ProgramSampler:
-    """One endless batch of runs. They are too slow to branch."""
+    """One endless batch of runs. Each starts afresh, because branching restarts processes."""
 
     def __init__(self, subject: Subject, clock: Callable[[], float]) -> None:
         self._subject, self._clock = subject, clock

@@ -18,7 +18,7 @@ class Subject:
         if session.state.broken:
             name = session.state.broken[0].property
             raise BadInput(f"{name} is already violated; go back to an earlier step")
-        self.session, self.start, self.seed = session, start, scope.seed
+        self.session, self.start, self.scope, self.seed = session, start, scope, scope.seed
         module = session.protocol.module
         self.program, self.workload = module.program, module.requests
         named = tuple(map(session.protocol.property, scope.properties))

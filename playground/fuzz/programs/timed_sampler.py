@@ -63,6 +63,8 @@ class TimedSampler:
                 self.last, ops, abandoned = outcome, outcome.operations, outcome.abandoned
                 tally.effort = effort = effort + Effort(1, 0, outcome.has_settled)
                 effort.steps = pool.steps
+                if outcome.is_delayed:  # the others must not count as requests that never succeed
+                    ops = [op for op in ops if op.outcome == "ok"]
                 checks.count_history(ops, outcome.undecided)
                 if outcome.has_settled or abandoned:
                     checks.count_ending(ops, abandoned, sees_storms=False)
@@ -108,7 +110,8 @@ class _TimedReduction:
 
     def _repeat(self, poll: Poll, seconds: float) -> None:
         self._stepped = self._prepare_steps()
-        self._stepped.repeat(self._outcome.actions, limit_time(poll, self._clock, seconds))
+        outcome, limited = self._outcome, limit_time(poll, self._clock, seconds)
+        self._stepped.repeat(outcome.actions, limited, outcome.stale_answers > 0)
 
     def confirm(self, minimal: bool) -> Finding:
         return replace(self._stepped.confirm(minimal), timeline=list_timeline(self._outcome))

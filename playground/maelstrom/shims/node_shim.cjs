@@ -1,6 +1,7 @@
 // Virtual time and seeded randomness for `node --require`.
 // The protocol is described in playground/maelstrom/process.py.
 'use strict';
+const asyncHooks = require('async_hooks');
 const crypto = require('crypto');
 const fs = require('fs');
 const timersModule = require('timers');
@@ -55,8 +56,9 @@ globalThis.Date = new Proxy(Date, {
     Reflect.construct(Real, args.length ? args : [unixMillis()], target),
   apply: (Real) => new Real(unixMillis()).toString(),
 });
+Object.defineProperty(performance, 'timeOrigin', { value: EPOCH });
 performance.now = () => readClock() / 1000;
-process.uptime = () => readClock() / 1e6;
+process.uptime = require('os').uptime = () => readClock() / 1e6;
 process.hrtime = ([seconds, nanos] = [0, 0]) => {
   const elapsed = readClock() * 1000 - seconds * 1e9 - nanos;
   return [Math.floor(elapsed / 1e9), elapsed % 1e9];
@@ -71,12 +73,12 @@ let lastId = 0;
 class Timer {
   constructor(callback, millis, args, repeats) {
     Object.assign(this, { callback, args, repeats, id: ++lastId });
-    this.span = Math.round(Math.max(1, Number(millis) || 1) * 1000);
+    this.span = Math.round((millis >= 1 && millis < 2 ** 31 ? Number(millis) : 1) * 1000);
     this.refresh();
   }
   refresh() {
     this.deadline = now + this.span;
-    timers.set(this.id, this);
+    if (!this.isClosed) timers.set(this.id, this);
     return this;
   }
   fire() {
@@ -84,28 +86,67 @@ class Timer {
     else timers.delete(this.id);
     this.callback(...this.args);
   }
-  close() { timers.delete(this.id); return this; }
+  close() { timers.delete(this.id); this.isClosed = true; return this; }
+  [Symbol.dispose ?? 'dispose']() { this.close(); }
   ref() { return this; }
   unref() { return this; }
   hasRef() { return true; }
   [Symbol.toPrimitive]() { return this.id; }
 }
 
-const clear = (timer) => { timers.delete(Number(timer)); };
+const clear = (timer) => { (timer instanceof Timer ? timer : timers.get(Number(timer)))?.close(); };
 const replacements = {
   setTimeout: (callback, millis, ...args) => new Timer(callback, millis, args, false),
   setInterval: (callback, millis, ...args) => new Timer(callback, millis, args, true),
   clearTimeout: clear,
   clearInterval: clear,
 };
-timerPromises.setTimeout = (millis, value) =>
-  new Promise((resolve) => setTimeout(resolve, millis, value));
-timerPromises.setInterval = async function* (millis, value) {
-  for (;;) yield await timerPromises.setTimeout(millis, value);
+timerPromises.setTimeout = (millis, value, { signal } = {}) => new Promise((resolve, reject) => {
+  const abort = () => {
+    timer.close();
+    const error = new Error('The operation was aborted', { cause: signal.reason });
+    reject(Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' }));
+  };
+  const timer = new Timer(() => {
+    signal?.removeEventListener('abort', abort);
+    resolve(value);
+  }, millis, [], false);
+  if (signal?.aborted) abort();
+  else signal?.addEventListener('abort', abort, { once: true });
+});
+timerPromises.setInterval = async function* (millis, value, options) {
+  for (;;) yield await timerPromises.setTimeout(millis, value, options);
+};
+timerPromises.scheduler.wait = (millis, options) =>
+  timerPromises.setTimeout(millis, undefined, options);
+AbortSignal.timeout = (millis) => {
+  const controller = new AbortController();
+  const error = new DOMException('The operation was aborted due to timeout', 'TimeoutError');
+  new Timer(() => controller.abort(error), millis, [], false);
+  return controller.signal;
 };
 replacements.setTimeout[require('util').promisify.custom] = timerPromises.setTimeout;
 Object.assign(globalThis, replacements);
 Object.assign(timersModule, replacements);
+
+// ---- waits that end in real time
+
+const reported = new Set();
+function reportUnseen(what) {
+  if (!reported.has(what)) writeSync(2, `playground: virtual time does not cover ${what}\n`);
+  reported.add(what);
+}
+
+// Node's own timers, workers, sockets and background jobs all announce themselves here.
+const SEEN = /^(PROMISE|FSREQ|FILEHANDLE|DIRHANDLE|PIPEWRAP|TTYWRAP|WRITEWRAP|SHUTDOWN|SIGNALWRAP)/;
+const resources = ['Timeout', ...Object.keys(asyncHooks.asyncWrapProviders ?? {})];
+const unseen = new Set(resources.filter((type) => !SEEN.test(type)));
+const init = (_, type) => unseen.has(type) && reportUnseen(`Node's ${type}`);
+asyncHooks.createHook({ init }).enable();
+for (const name of ['wait', 'waitAsync']) {
+  const real = Atomics[name];
+  if (real) Atomics[name] = (...args) => reportUnseen(`Atomics.${name}`) || real(...args);
+}
 
 // ---- turns
 
@@ -141,11 +182,13 @@ function isBusy() {
 
 // One timer fires per turn, so that its promises settle before the next one.
 let idleTurns = 0;
+let busyTurns = 0;
 function turn() {
   idleTurns = isBusy() ? 0 : idleTurns + 1;
   realImmediate(turn);
+  if (++busyTurns === 10_000) reportUnseen('an event loop that never rests');
   if (idleTurns < 2) return;
-  idleTurns = 0;
+  idleTurns = busyTurns = 0;
   let first;
   for (const timer of timers.values()) {
     if (!first || timer.deadline < first.deadline) first = timer;

@@ -18,6 +18,21 @@ EPOCH = int(os.environ.pop("PLAYGROUND_EPOCH")) * 10**6
 POLLS_AFTER_INPUT, POLLS_AFTER_TIME = 20, 4
 """A busy loop that has polled this often is put to sleep."""
 
+UNSEEN = {
+    "os.fork": "child processes",
+    "os.posix_spawn": "child processes",
+    "os.system": "child processes",
+    "subprocess.Popen": "child processes",
+    "socket.bind": "sockets",
+    "socket.connect": "sockets",
+    "_thread.start_new_thread": "the module _thread",
+    "signal.alarm": "signal.alarm",
+    "signal.setitimer": "signal.setitimer",
+    "os.timerfd_create": "os.timerfd_create",
+    "os.times": "os.times",
+}
+"""Audit events after which the program may wait for something that happens in real time."""
+
 real_select, real_read = select.select, os.read
 
 
@@ -162,6 +177,10 @@ def patch_clocks():
     for name, base in (("time", EPOCH), ("monotonic", 0), ("perf_counter", 0)):
         setattr(time, name, lambda base=base: (base + scheduler.read_clock()) / 1e6)
         setattr(time, f"{name}_ns", lambda base=base: (base + scheduler.read_clock()) * 1000)
+    time.clock_gettime = lambda clock: time.clock_gettime_ns(clock) / 1e9
+    time.clock_gettime_ns = lambda clock: (
+        time.time_ns() if clock == time.CLOCK_REALTIME else time.monotonic_ns()
+    )
     time.sleep = sleep
 
     class VirtualDatetime(datetime.datetime):
@@ -249,6 +268,7 @@ def patch_threads():
     def join(thread, timeout=None):
         scheduler.wait(lambda: thread not in running, timeout)
 
+    run.is_scheduled = True
     threading.Lock = threading._allocate_lock = Lock
     threading.RLock, threading._time = threading._PyRLock, time.monotonic
     threading.Thread.start, threading.Thread.join = start, join
@@ -256,6 +276,22 @@ def patch_threads():
         thread in running or thread is threading.main_thread()
     )
     sys.modules["_queue"] = None  # its SimpleQueue blocks on a real lock
+
+
+def report_unseen_waits():
+    import signal
+
+    def report(event, arguments):
+        if event in UNSEEN and not (arguments and hasattr(arguments[0], "is_scheduled")):
+            os.write(2, f"playground: virtual time does not cover {UNSEEN.pop(event)}\n".encode())
+
+    def audit(event, function):
+        return lambda *args, **options: sys.audit(event) or function(*args, **options)
+
+    sys.addaudithook(report)
+    for module in (signal, os):  # these have no events of their own
+        for name in vars(module).keys() & {"alarm", "setitimer", "timerfd_create", "times"}:
+            setattr(module, name, audit(f"{module.__name__}.{name}", getattr(module, name)))
 
 
 def run_program(path):
@@ -286,6 +322,7 @@ if __name__ == "__main__":
     patch_io()
     patch_randomness()
     patch_threads()
+    report_unseen_waits()
     status = run_program(sys.argv[1])
     has_unflushed_output()
     sys.stderr.flush()

@@ -7,6 +7,7 @@ module VirtualTime
 
   @now = @last_reading = 0 # microseconds
   @alarms = []
+  @waiters = [] # conditions, each with the gate that it opens
   @loaded = false # a thread that loads a file looks asleep, too
   @lines = Queue.new
 
@@ -29,17 +30,39 @@ module VirtualTime
       queue.pop
     end
 
+    # Waits until the block returns true, or for so many seconds.  Returns which it was.
+    def wait_until(seconds, &condition)
+      return true if condition.call
+      queue = Queue.new
+      alarm = after(seconds) { queue << true }
+      @waiters << (waiter = [condition, queue])
+      wait_for(queue) && condition.call
+    ensure
+      cancel(alarm)
+      @waiters.delete_if { |each| each.equal?(waiter) }
+    end
+
+    # Any wait with a real timeout, or for input and output, has this status.
+    def report_unseen_wait
+      thread = Thread.list.find { |each| each.to_s.match?(/ sleep(_timed)?>\z/) } or return
+      @reported = STDERR.write("playground: virtual time does not cover " \
+                               "#{thread.backtrace_locations(0, 1)&.first&.label}\n")
+    end
+
     def run(control, input)
       taken = 0
       partial = +""
       loop do
-        Thread.pass until idle?
+        (@loaded ? Thread.pass : IO.select(nil, nil, nil, 0.005)) until idle?
+        _, queue = @waiters.find { |condition, _| condition.call }
+        next queue << true if queue
         first = @alarms.min_by(&:deadline)
         if first && first.deadline <= @now
           cancel(first)
           first.action.call
           next
         end
+        report_unseen_wait unless @reported
         control.syswrite("#{first ? first.deadline : -1} 0\n")
         @now, length = (control.gets || exit!).split.map(&:to_i)
         partial << input.read(length - taken)
@@ -61,7 +84,8 @@ module VirtualTime
 
     def idle?
       @loaded && Thread.list.all? do |thread|
-        thread == Thread.current || (thread.stop? && !thread.thread_variable_get(:busy))
+        is_busy = thread.thread_variable_get(:busy) || thread.pending_interrupt? # as from Timeout
+        thread == Thread.current || (thread.stop? && !is_busy)
       end
     end
   end
@@ -72,6 +96,7 @@ entropy = Random.new(VirtualTime::SEED + 1)
 Random.define_singleton_method(:urandom) { |size| entropy.bytes(size) }
 def Process.pid = 1000 + VirtualTime::SEED % 30_000
 def Time.now(**options) = at(VirtualTime::EPOCH, VirtualTime.read_clock, **options)
+def Time.new(*args, **options) = args.empty? ? now(**options) : super
 
 def Process.clock_gettime(_clock, unit = :float_second)
   micros = VirtualTime::EPOCH * 1_000_000 + VirtualTime.read_clock
@@ -83,6 +108,17 @@ end
 module Kernel
   private def sleep(seconds = nil) = VirtualTime.wait_for(VirtualTime.gate(seconds)) && seconds.round
   private def gets(...) = STDIN.gets(...)
+  module_function :sleep
+end
+
+[Queue, SizedQueue].each do |kind|
+  kind.prepend(Module.new do
+    %i[pop shift deq].each do |name|
+      define_method(name) do |*args, timeout: nil|
+        super(*args) if !timeout || VirtualTime.wait_until(timeout) { !empty? || closed? }
+      end
+    end
+  end)
 end
 
 class << STDIN
@@ -126,5 +162,8 @@ def Thread.new(*args, &body)
 end
 
 Thread.prepend(Module.new do
-  def join(*) = VirtualTime.wait_for(Queue.new << true) && super
+  def join(seconds = nil)
+    VirtualTime.wait_for(Queue.new << true)
+    super() if !seconds || VirtualTime.wait_until(seconds) { !alive? }
+  end
 end)

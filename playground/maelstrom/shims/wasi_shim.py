@@ -109,7 +109,8 @@ class Wasi:
         cause = next((line for line in lines if line.startswith(b"panic: ")), b"".join(lines[-1:]))
         if status and (found := UNSUPPORTED.search(cause)):
             advice = b"virtual time has no network or files; try --set real_time=true"
-            os.write(2, b"\nfatal error: %s (%s)\n" % (advice, found[0]))
+            os.write(2, b"\nplayground: virtual time does not cover the network and files\n")
+            os.write(2, b"fatal error: %s (%s)\n" % (advice, found[0]))
         os._exit(status)
 
     def fd_write(self, fd, vectors, count, result):

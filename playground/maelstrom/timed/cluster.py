@@ -31,10 +31,10 @@ from playground.maelstrom.node import (
     describe_bad_destination,
     describe_bad_source,
 )
-from playground.maelstrom.process import SECOND, WAKE_LIMIT, Reaction
+from playground.maelstrom.process import REAL_SETUP_LIMIT, SECOND, WAKE_LIMIT, Reaction
 from playground.maelstrom.reactions import SETUP_CLIENT, parse_output
 from playground.maelstrom.services import Answer, SeqKv, Service
-from playground.maelstrom.settling import Abandoned, Staleness
+from playground.maelstrom.settling import MAX_HOLDUP, Abandoned, Staleness, name_commonest
 from playground.maelstrom.timed.hosts import Hosts, RealTimeHosts, VirtualHosts
 from playground.maelstrom.timed.schedule import Partition, Schedule
 from playground.maelstrom.workloads.base import History
@@ -53,6 +53,10 @@ MAX_RECORDED_ACTIONS = 5_000
 class NodeMisbehaved(Exception):
     def __init__(self, pid: Pid, how: str) -> None:
         self.fact = pid, Misbehaved(how)
+
+
+class SlowMachine(Abandoned):
+    pass
 
 
 class TimedCluster:
@@ -100,15 +104,24 @@ class TimedCluster:
         return pair_operations(tuple(self.told))
 
     def boot(self) -> None:
-        """Start the nodes, and wait until each has answered `init` and `topology`."""
-        for node in self._nodes.values():
+        """Start the nodes. As in Maelstrom, all answer `init` before any gets `topology`."""
+        nodes = list(self._nodes.values())
+        for node in nodes:
             self.hosts.start(node, 0)
-        for pid in self._nodes:
-            self._set_up(pid, "init")
-        self.pass_time(WAKE_LIMIT, until=lambda: not self._awaited)
-        for pid, kind in self._awaited.items():
-            log = quote_entry(next(split_log(self._logs.get(pid, "")), ""))
-            raise NodeMisbehaved(pid, f"did not answer {kind} with {kind}_ok{log}")
+        real_time = nodes[0].real_time
+        for kind in ("init",) if nodes[0].topology is None else ("init", "topology"):
+            for node in nodes:
+                self._set_up(node.pid, kind)
+            limit = REAL_SETUP_LIMIT if real_time else WAKE_LIMIT
+            self.pass_time(limit, until=lambda: not self._awaited)
+            for pid in self._awaited:
+                log = quote_entry(next(split_log(self._logs.get(pid, "")), ""))
+                how = f"did not answer {kind} with {kind}_ok{log}"
+                has_started_before = not any(node.awaited for node in nodes)
+                if real_time and (has_started_before or self.hosts.holdup > MAX_HOLDUP):
+                    raise SlowMachine(f"{pid} {how}, perhaps because this machine is busy")
+                raise NodeMisbehaved(pid, how)
+        self.hosts.holdup = 0  # a slow start does not excuse what follows
 
     def restart(self, pid: Pid) -> None:
         self._record(Crash(pid), Recover(pid, False))
@@ -196,7 +209,7 @@ class TimedCluster:
             following = self._nodes[pid].check_setup_reply(self._awaited.pop(pid), message)
         except ValueError as error:
             raise NodeMisbehaved(pid, str(error)) from None
-        if following:
+        if following and self._lives[pid]:
             self._set_up(pid, following)
         else:
             backlog, self._backlog = self._backlog, []
@@ -249,9 +262,11 @@ class TimedCluster:
             self._sent += 1
             heappush(self._in_flight, (self.now + copy * delay, self._sent, envelope))
         if len(self._in_flight) > MAX_IN_FLIGHT:
-            raise Abandoned(f"over {MAX_IN_FLIGHT:,} messages were in flight at once")
+            kind = name_commonest(each for _, _, each in self._in_flight)
+            raise Abandoned(f"over {MAX_IN_FLIGHT:,} messages were in flight at once{kind}")
         if self._sent > MAX_MESSAGES:
-            raise Abandoned(f"the nodes sent over {MAX_MESSAGES:,} messages")
+            kind = name_commonest(each for _, _, each in self._in_flight)
+            raise Abandoned(f"the nodes sent over {MAX_MESSAGES:,} messages{kind}")
 
     def _record(self, *actions: Action) -> None:
         self.steps += len(actions)

@@ -25,10 +25,12 @@ MAX_SLEEP = 20_000
 
 
 class Hosts:
-    """`lag` is the longest time for which the machine kept a message from being routed."""
+    """`lag` is the longest time for which the machine kept a message from being routed, and
+    `holdup` the longest for which it kept a node from running.
+    """
 
     def __init__(self) -> None:
-        self.now = self.lag = 0
+        self.now = self.lag = self.holdup = 0
         self._processes: dict[Pid, Process] = {}
 
     def start(self, node: Node, life: int) -> None:
@@ -110,6 +112,8 @@ class RealTimeHosts(Hosts):
         wait = min(max(limit - self._read_clock(), 0), 1_000 if self._congested else MAX_SLEEP)
         ready = self._pipes.poll(wait / 1_000)
         self.lag = max(self.lag, self._read_clock() - before - wait)
+        for pid in self._processes:
+            self.holdup = max(self.holdup, int(self._get(pid).usage.update().holdup * SECOND))
         for pid in sorted({self._owners[fd] for fd, _ in ready} | self._congested):
             yield pid, self._react(pid, Wait.DEADLINE)
         if any(events & select.POLLHUP for _, events in ready):

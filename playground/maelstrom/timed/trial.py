@@ -21,23 +21,21 @@ from playground.maelstrom.clients import (
     pair_operations,
 )
 from playground.maelstrom.definition import misbehaviour
-from playground.maelstrom.process import SECOND
 from playground.maelstrom.settling import (
     FINAL_PROPERTIES,
+    MAX_HOLDUP,
+    MAX_LAG,
     PAUSES,
     RECOVERY_TIME,
     TIMEOUT,
     Abandoned,
     settle,
 )
-from playground.maelstrom.timed.cluster import NodeMisbehaved, TimedCluster
+from playground.maelstrom.timed.cluster import NodeMisbehaved, SlowMachine, TimedCluster
 from playground.maelstrom.timed.measures import Measures, has_succeeded, measure
 from playground.maelstrom.timed.schedule import Event, Partition, Restart, Schedule
 from playground.maelstrom.workloads.base import History, Undecided, Workload
 from playground.protocol import Pid, Property
-
-MAX_LAG = SECOND
-"""If the machine held up messages for longer, a missing answer may not be the program's fault."""
 
 
 class Violation(NamedTuple):
@@ -58,6 +56,7 @@ class Outcome:
     actions     the run before its end as steps of a session, without the timers
     abandoned   why the run did not reach its final checks, if it did not
     undecided   why a checker gave up, if one did
+    is_delayed  whether the machine may be the cause of missing answers
     """
 
     schedule: Schedule
@@ -70,6 +69,8 @@ class Outcome:
     abandoned: str
     undecided: str
     measures: Measures | None
+    stale_answers: int
+    is_delayed: bool
 
     @property
     def unsuccessful(self) -> list[Operation]:
@@ -116,8 +117,9 @@ class Trial:
     def run(self) -> Outcome:
         """Raises CannotRun."""
         cluster, misbehaved, abandoned, measures = self._cluster, None, "", None
+        hosts, is_slow = cluster.hosts, False
         try:
-            with closing(cluster.hosts):
+            with closing(hosts):
                 cluster.boot()
                 self.has_booted, self._began = True, cluster.now
                 self._play()
@@ -125,7 +127,7 @@ class Trial:
         except NodeMisbehaved as error:
             misbehaved = error.fact
         except Abandoned as error:
-            abandoned = str(error)
+            abandoned, is_slow = str(error), isinstance(error, SlowMachine)
         violation, undecided = None, ""
         try:
             violation = self._find_violation(misbehaved)
@@ -146,11 +148,13 @@ class Trial:
             abandoned,
             undecided,
             measures,
+            cluster.stale_answers,
+            is_slow or hosts.lag > MAX_LAG or hosts.holdup > MAX_HOLDUP,
         )
         lacks_answers = (
             violation.property.name in FINAL_PROPERTIES if violation else not outcome.is_available
         )
-        if lacks_answers and cluster.hosts.lag > MAX_LAG:
+        if lacks_answers and outcome.is_delayed:
             reason = "this machine could not keep up with the messages"
             return replace(outcome, violation=None, has_settled=False, abandoned=reason)
         return outcome

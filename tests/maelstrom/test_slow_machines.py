@@ -1,0 +1,70 @@
+"""A deadline that the machine may have caused a program to miss is not held against it."""
+
+from __future__ import annotations
+
+import pytest
+
+from playground.maelstrom import finishing, settling
+from playground.maelstrom.process import SECOND
+from playground.maelstrom.timed import cluster, trial
+from playground.text.errors import BadInput
+from tests.cli.conftest import Cli
+from tests.maelstrom.conftest import echo_program, opened
+from tests.maelstrom.test_executables import wrap
+
+TIMED_RUN = (
+    "fuzz",
+    "--bin=./run",
+    "--nodes=1",
+    "--time=0",
+    "--time-limit=0.2",
+    "--rate=50",
+    "--json",
+)
+
+SLOW_STARTS = """
+if body["type"] == "topology":
+    with open("starts", "a") as file:
+        file.write("x")
+    if os.path.getsize("starts") in {slow}:
+        time.sleep(3600)
+answer = dict(messages=[*globals().setdefault("seen", [])]) if body["type"] == "read" else dict()
+globals().setdefault("seen", []).extend([body["message"]] if "message" in body else [])
+send(src, type=body["type"] + "_ok", in_reply_to=body["msg_id"], **answer)
+"""
+
+STOPS = "import signal; os.kill(os.getpid(), signal.SIGSTOP)"
+
+
+@pytest.fixture(autouse=True)
+def short_deadlines(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(cluster, "REAL_SETUP_LIMIT", 2 * SECOND)
+    monkeypatch.setattr(trial, "RECOVERY_TIME", 0)
+    for module in (settling, trial):
+        monkeypatch.setattr(module, "TIMEOUT", SECOND // 4)
+    monkeypatch.setattr(settling.settle, "__defaults__", ((0, SECOND),))
+    monkeypatch.setattr(trial, "PAUSES", (0, SECOND))
+    for module in (finishing, trial):
+        monkeypatch.setattr(module, "MAX_HOLDUP", SECOND // 10)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("slow", "status"), [("[2]", 0), ("range(2, 99)", 3)])
+def test_a_slow_start_is_retried_and_then_inconclusive(cli: Cli, slow: str, status: int) -> None:
+    wrap(echo_program(SLOW_STARTS.format(slow=slow)))
+    ran = cli(*TIMED_RUN, "-wbroadcast")
+    assert (ran.status, ran.json["violation"]) == (status, None)
+    assert "did not answer topology" in ran.json["gave_up_because"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("action", "status"), [(STOPS, 3), ("continue", 1)])
+def test_silence_only_counts_if_the_node_could_run(cli: Cli, action: str, status: int) -> None:
+    wrap(echo_program(action))
+    assert cli(*TIMED_RUN, "-wecho").status == status
+
+
+def test_finish_gives_up_on_a_node_that_is_stopped() -> None:
+    session = opened(wrap(echo_program(STOPS)), nodes=1)
+    with pytest.raises(BadInput, match="this machine kept the nodes from running"):
+        session.say("finish")
