@@ -18,22 +18,11 @@ EPOCH = int(os.environ.pop("PLAYGROUND_EPOCH")) * 10**6
 POLLS_AFTER_INPUT, POLLS_AFTER_TIME = 20, 4
 """A busy loop that has polled this often is put to sleep."""
 
-UNSEEN = {
-    "os.fork": "child processes",
-    "os.posix_spawn": "child processes",
-    "os.system": "child processes",
-    "subprocess.Popen": "child processes",
-    "socket.bind": "sockets",
-    "socket.connect": "sockets",
-    "_thread.start_new_thread": "the module _thread",
-    "signal.alarm": "signal.alarm",
-    "signal.setitimer": "signal.setitimer",
-    "os.timerfd_create": "os.timerfd_create",
-    "os.times": "os.times",
-}
-"""Audit events after which the program may wait for something that happens in real time."""
+UNSEEN_EVENTS = {"os.fork", "os.posix_spawn", "subprocess.Popen", "socket.bind", "socket.connect"}
+UNSEEN_FUNCTIONS = {"alarm", "setitimer", "timerfd_create", "times", "start_new_thread"}
+"""After these audit events and calls, a program may wait for something in real time."""
 
-real_select, real_read = select.select, os.read
+real_select, real_read, real_start = select.select, os.read, _thread.start_new_thread
 
 
 class Scheduler:
@@ -248,7 +237,7 @@ def patch_threads():
             raise RuntimeError("threads can only be started once")
         thread._started.set()
         running.append(thread)
-        _thread.start_new_thread(run, (thread, scheduler.enqueue(lambda: True)))
+        real_start(run, (thread, scheduler.enqueue(lambda: True)))
 
     def run(thread, gate):
         gate.acquire()
@@ -268,7 +257,6 @@ def patch_threads():
     def join(thread, timeout=None):
         scheduler.wait(lambda: thread not in running, timeout)
 
-    run.is_scheduled = True
     threading.Lock = threading._allocate_lock = Lock
     threading.RLock, threading._time = threading._PyRLock, time.monotonic
     threading.Thread.start, threading.Thread.join = start, join
@@ -279,19 +267,20 @@ def patch_threads():
 
 
 def report_unseen_waits():
+    import functools
     import signal
 
-    def report(event, arguments):
-        if event in UNSEEN and not (arguments and hasattr(arguments[0], "is_scheduled")):
-            os.write(2, f"playground: virtual time does not cover {UNSEEN.pop(event)}\n".encode())
+    @functools.cache
+    def report(name):
+        os.write(2, f"playground: virtual time does not cover {name}\n".encode())
 
-    def audit(event, function):
-        return lambda *args, **options: sys.audit(event) or function(*args, **options)
+    def wrap(name, function):
+        return lambda *args, **options: report(name) or function(*args, **options)
 
-    sys.addaudithook(report)
-    for module in (signal, os):  # these have no events of their own
-        for name in vars(module).keys() & {"alarm", "setitimer", "timerfd_create", "times"}:
-            setattr(module, name, audit(f"{module.__name__}.{name}", getattr(module, name)))
+    sys.addaudithook(lambda event, _: event in UNSEEN_EVENTS and report(event))
+    for module in (signal, os, _thread):
+        for name in vars(module).keys() & UNSEEN_FUNCTIONS:
+            setattr(module, name, wrap(f"{module.__name__}.{name}", getattr(module, name)))
 
 
 def run_program(path):
