@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from contextlib import closing
+
 import pytest
 
 from playground.maelstrom import finishing, settling
 from playground.maelstrom.process import SECOND
 from playground.maelstrom.timed import cluster, trial
+from playground.maelstrom.timed.schedule import Load, Schedule
 from playground.text.errors import BadInput
 from tests.cli.conftest import Cli
 from tests.maelstrom.conftest import echo_program, opened
@@ -68,3 +71,29 @@ def test_finish_gives_up_on_a_node_that_is_stopped() -> None:
     session = opened(wrap(echo_program(STOPS)), nodes=1)
     with pytest.raises(BadInput, match="this machine kept the nodes from running"):
         session.say("finish")
+
+
+@pytest.mark.slow
+def test_a_start_that_outlasts_the_budget_is_no_pass(cli: Cli) -> None:
+    wrap(echo_program(SLOW_STARTS.format(slow="range(2, 99)")))
+    assert cli("fuzz", "./run", "-wbroadcast", "--nodes=1", "--time=1").status == 3
+
+
+def test_no_node_gets_its_topology_before_all_have_answered_init() -> None:
+    """A message that follows from the topology would overtake the set-up of a slow node."""
+    program = echo_program("""
+        if body["type"] == "topology":
+            send("n1", type="hello", early=time.monotonic() < 1)
+        assert not body.get("early"), "n0 had its topology before n1 was ready"
+        answer = {"messages": []} if body["type"] == "read" else {}
+        if "msg_id" in body:
+            send(src, type=body["type"] + "_ok", in_reply_to=body["msg_id"], **answer)
+    """)
+    slow = 'if body["type"] == "init":\n        time.sleep(me == "n1")'
+    program.write_text(program.read_text().replace('if body["type"] == "init":', slow))
+    session = opened(program, "broadcast", nodes=2)
+    timed = cluster.TimedCluster(session.world, Schedule((), 0, "seed", Load()), lambda: None)
+    with closing(timed.hosts):
+        timed.boot()
+        timed.pass_time(SECOND)
+    assert timed.messages == 2

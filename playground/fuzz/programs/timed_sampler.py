@@ -55,7 +55,8 @@ class TimedSampler:
             poll()
 
         def is_wanted(trial: Trial) -> bool:
-            return self.stopped != "seconds" or trial.is_settling
+            is_first = self.last is None and budget.seconds > 0  # or a slow start would be a pass
+            return self.stopped != "seconds" or trial.is_settling or is_first
 
         schedules = takewhile(lambda _: self.stopped is None, self._schedules)
         with closing(pool.run(schedules, count_and_poll, is_wanted)) as outcomes:
