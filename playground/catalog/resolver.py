@@ -128,15 +128,19 @@ def find_candidates(
         related = [_find_related(match(name, others), accepted, listed) for match in matchers]
         yield from sorted(related, key=lambda found: len(found) > 1)
 
-    for matchers in (NAME_MATCHERS, TITLE_MATCHERS, (match_slide, _match_family, _match_words)):
+    for match in (*NAME_MATCHERS, _match_topic):
+        if found := match(name, accepted):
+            return found
+    loose = (match_slide, _match_family, _match_words)
+    for matchers in (NAME_MATCHERS, TITLE_MATCHERS, loose, (_match_topic,)):
         if found := next(filter(None, try_each(matchers)), None):
             return found
     return []
 
 
 def match_whole_name(name: str, listed: Sequence[Entry]) -> list[Entry]:
-    """Return the entries that have this name, alias or title, best first."""
-    matchers = (*NAME_MATCHERS, *TITLE_MATCHERS)
+    """Return the entries that have this name, alias, topic or title, best first."""
+    matchers = (*NAME_MATCHERS, _match_topic, *TITLE_MATCHERS)
     return [*dict.fromkeys(e for match in matchers for e in match(name, listed))]
 
 
@@ -215,7 +219,7 @@ def _match_topic(name: str, listed: Sequence[Entry]) -> list[Entry]:
     return _match_any(name, listed, lambda entry: entry.topics)
 
 
-NAME_MATCHERS = (_match_name, _match_alias, _match_topic)
+NAME_MATCHERS = (_match_name, _match_alias)
 TITLE_MATCHERS = (_match_title, _match_subtitle)
 
 
@@ -303,6 +307,7 @@ def _relate(entry: Entry, accepted: Sequence[Entry], listed: Sequence[Entry]) ->
         other
         for other in accepted
         if other.more != entries.INDEX_LABEL
+        and (other.name != courses.SEMESTER or entry.kind == "scenario")
         for part in other.parts
         if part in names
     )

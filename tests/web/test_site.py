@@ -164,6 +164,21 @@ def test_two_tabs_that_continue_one_run_keep_their_own(site: Site, new_tab: NewT
         assert tab.link().endswith(f"do=crash+{node}")
 
 
+def test_lessons_finished_in_two_tabs_are_both_remembered(site: Site, new_tab: NewTab) -> None:
+    first = new_tab()
+    first.open(f"{site.address}?open=remote_call&until=4")
+    second = new_tab(beside=first)
+    second.open(f"{site.address}?open=happens_before&until=4")
+    for tab, presses in ((first, 2), (second, 1)):  # the first answers a question
+        for _ in range(presses):
+            tab.press("Space")
+        tab.sees("Conclusion:")
+    third = new_tab(beside=first)
+    third.open(site.address, "Continue week 2")
+    third.sees("1 of 5 done")
+    third.sees("1 of 6 done")
+
+
 def test_a_run_in_the_browsers_storage_survives_a_second_folder_and_a_correction(
     chromium: Any, home: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
