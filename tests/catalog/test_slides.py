@@ -57,7 +57,7 @@ def test_each_slide_leads_to_a_narrated_step_of_an_installed_lesson(name: str) -
         ("2PC: Phase 2", "logs COMMIT"),
         ("A Paxos Round", "point of no return"),
         ("Phase 2-3: Leading a Round", "(2a)"),
-        ("Synod OFCons III", "decides on the first ACK"),
+        ("Synod OFCons III", "decides on the first Ack"),
         ("Time Complexity", "four message delays"),
         ("Potential Issues?", "slots 13, 15 and 16"),
     ],
