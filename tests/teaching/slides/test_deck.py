@@ -81,15 +81,17 @@ def test_the_slides_of_every_course_fit(name: str) -> None:
 
 def test_a_question_is_answered_on_the_next_slide_and_a_violation_shown_when_it_happens() -> None:
     slides = make_deck(scenarios.find("rf_figure8")).slides
-    title, _, _, asked, answered, committed, overwritten, summary = map(read_prose, slides)
-    assert "Is x committed?" in asked and "(2) no, p3 can" in asked
+    title, *told, summary = map(read_prose, slides)
+    asked, answered, committed, _, _, elected, *_, overwritten = told[4:]
+    assert "still win an election?" in asked and "(2) no, every majority" in asked
     assert "✓" not in asked and "outranks" not in asked
-    assert "✓ no, p3 can" in answered and "outranks" in answered
-    assert "violated" not in committed and "✓ State Machine Safety" in committed
-    assert "✗ State Machine Safety is violated" in overwritten and "BUG" in overwritten
-    assert "✓ State Machine Safety" not in overwritten
+    assert "✓ yes, even with" in answered and "outranks" in answered
+    assert "violated" not in committed and "✓ Leader Completeness" in committed
+    assert "✗ Leader Completeness is violated" in elected and "BUG" in elected
+    assert "✓ Leader Completeness" not in overwritten
+    assert "overwrites x" in overwritten and "p3 ★ LEADER" in read_figure(slides[-2])
     assert "still be overwritten" in summary and "still be overwritten" not in title
-    assert "p1 ★ LEADER" in read_figure(slides[1]) and "logs by slot" in read_figure(slides[1])
+    assert "p1 ★ LEADER" in read_figure(slides[2]) and "logs by slot" in read_figure(slides[2])
 
 
 @pytest.mark.parametrize(
