@@ -129,8 +129,8 @@ def find_candidates(
         yield from sorted(related, key=lambda found: len(found) > 1)
 
     for match in (*NAME_MATCHERS, _match_topic):
-        if found := match(name, accepted):
-            return found
+        if named := match(name, accepted):
+            return named
     loose = (match_slide, _match_family, _match_words)
     for matchers in (NAME_MATCHERS, TITLE_MATCHERS, loose, (_match_topic,)):
         if found := next(filter(None, try_each(matchers)), None):

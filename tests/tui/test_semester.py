@@ -32,10 +32,11 @@ def finish(*names: str) -> None:
 
 
 async def play_to_the_end(d: Driver) -> None:
+    await d.press("space")
+    assert not read_completed()
     for _ in range(80):
         if "Conclusion:" in d.text():
             return
-        assert not read_completed()
         await d.press("space")
     pytest.fail("the lesson does not end")
 

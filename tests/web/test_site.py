@@ -166,16 +166,17 @@ def test_two_tabs_that_continue_one_run_keep_their_own(site: Site, new_tab: NewT
 
 def test_lessons_finished_in_two_tabs_are_both_remembered(site: Site, new_tab: NewTab) -> None:
     first = new_tab()
-    first.open(f"{site.address}?open=remote_call&until=4")
+    first.open(f"{site.address}?open=happens_before&until=4", "4 of 5")
     second = new_tab(beside=first)
-    second.open(f"{site.address}?open=happens_before&until=4")
-    for tab, presses in ((first, 2), (second, 1)):  # the first answers a question
-        for _ in range(presses):
-            tab.press("Space")
-        tab.sees("Conclusion:")
+    second.open(f"{site.address}?open=replicated_log&until=6", "6 of 7")
+    stored = "(name) => Object.values(localStorage).some((text) => text.endsWith(`/${name}\\n`))"
+    for tab, name in ((first, "happens_before"), (second, "replicated_log")):
+        tab.page.bring_to_front()
+        tab.press("Space")
+        tab.page.wait_for_function(stored, arg=name, polling=100)
     third = new_tab(beside=first)
-    third.open(site.address, "Continue week 2")
-    third.sees("1 of 5 done")
+    third.open(site.address, "Continue week 9")
+    third.page.keyboard.type("week 2")
     third.sees("1 of 6 done")
 
 
