@@ -157,4 +157,7 @@ def _replay(
         if loses and (lost := (yield from find_lost_state(replayer, fault))):
             found.lost.append(lost)
     for index, wait in enumerate(found.waits):
-        found.waits[index] = yield from find_enough(replayer, wait, found.faults, needed)
+        assert stalled is not None
+        found.waits[index] = yield from find_enough(
+            replayer, wait, stalled.last.world, found.faults, needed
+        )

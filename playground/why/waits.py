@@ -109,7 +109,7 @@ def _choose_awaited(
     acted = [
         (route, taken)
         for route, taken in missing
-        if route.dst not in world.down | world.corrupt
+        if route.dst not in {*world.down, *world.corrupt, *world.rules.memory}
         and (taken.before.world.nodes != taken.result.state.world.nodes or _count_outputs([taken]))
     ]
     direct = [route for route, _ in acted if is_affected(route)]
@@ -132,7 +132,7 @@ def _count_outputs(steps: Iterable[Taken]) -> Counter[tuple[Pid, type]]:
 
 
 def find_enough(
-    replayer: Replayer, wait: Wait, faults: list[Fault], needed: list[Fault]
+    replayer: Replayer, wait: Wait, stalled: World, faults: list[Fault], needed: list[Fault]
 ) -> Slices[Wait]:
     """Add to a wait which of its senders would do, by replaying without their faults alone."""
     senders, enough = wait.senders, list[tuple[Pid, ...]]()
@@ -151,7 +151,11 @@ def find_enough(
             return wait
         undone = [fault for fault in relevant if concerns(fault, back)]
         changes = [undo_others(faults, relevant), *(undo_for(fault, back) for fault in undone)]
-        if (yield from replayer.is_remedy(combine(changes))):
+        outcome = yield from replayer.replay(combine(changes))
+        # The goal may also need the senders that stay cut off, although these nodes do not.
+        rest, goal = {*senders} - {*back}, replayer.property
+        helps = _holds(goal, outcome.last.world, rest) and not _holds(goal, stalled, rest)
+        if not outcome.error and (helps or not outcome.fails):
             enough.append(back)
     return wait._replace(enough=tuple(enough))
 

@@ -56,6 +56,14 @@ def test_all_nodes_that_wait_are_named_and_none_that_is_done(name, waiting):
     assert {pid for wait in explain(lesson(name)).waits for pid in wait.pids} == waiting
 
 
+def test_a_quorum_is_enough_although_the_goal_also_needs_the_nodes_that_stay_cut_off():
+    cut = "cut {p1} | {p2,a1,a2,a3}"
+    found = explain(played("consensus/paxos", cut, PROPOSE, "run fifo 40"), "decided")
+    assert "p1 waits for Promise from any 2 of a1, a2 and a3" in map(str.strip, found.lines)
+    found = explain(played("replication/raft", "cut {p1} | {p2} | {p3}", "run fifo 60"))
+    assert all(len(enough) == 1 for wait in found.waits for enough in wait.enough)
+
+
 def test_a_block_that_has_ended_is_explained_with_its_end():
     session = lesson("tpc_block")
     found = explain(session)
