@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from typing_extensions import override
 
 from playground.catalog.catalog import load
 from playground.session.session import Session
@@ -108,6 +109,7 @@ def test_faults_that_are_only_counted_add_up():
 
 def test_an_override_under_a_former_name_is_compared_with_the_renamed_rule():
     class NeverCommits(raft.Server):
+        @override
         def commit_what_many_have(self):
             pass
 
