@@ -27,6 +27,7 @@ from playground.core.monitor import Monitor
 from playground.core.perfect_detector import crash_reports
 from playground.core.ranks import canonical_key, is_overtaking
 from playground.protocol import Model, Property
+from playground.protocol.detector import Oracle
 from playground.protocol.model import CARRIED, Assumption
 from playground.protocol.properties import LOST_GOAL_HINT
 from playground.session.environment import unsubmitted_requests
@@ -439,11 +440,14 @@ def livelocked_goals(
         old, world = world.nodes, state.world
         if world.nodes is not old:
             changed |= {pid: step for pid, node in world.nodes.items() if node != old.get(pid)}
-        asked = step if isinstance(history.action(step), Ask) else asked
-        if not is_progress(history.action(step)):  # a fault or a choice breaks the cycle
+        if isinstance(action := history.action(step), Ask):
+            asked = step
+            if isinstance(action.input, Oracle) and changed[action.pid] == step:
+                livelocked.difference_update(reachable)  # until a state recurs despite the report
+        if not is_progress(action):  # a fault or a choice breaks the cycle
             seen.clear()
             livelocked.clear()
-        if rounds and not isinstance(history.action(step), Tick):  # compare only the ends of rounds
+        if rounds and not isinstance(action, Tick):  # compare only the ends of rounds
             continue
         form = canonical_key(state.world)
         recurs = form != last and form in seen and not is_overtaking(seen[form][1], state.world)
