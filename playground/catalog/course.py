@@ -275,8 +275,5 @@ def _find_places(script: Path) -> Iterator[CoursePlace]:
             continue
         with suppress(BadInput):  # the error is reported when the course is opened
             if re.search(rf'[/"]{re.escape(script.stem)}["\.]', read_text(path)):
-                file = parse(path)
-                scripts = map(file.script, range(len(file.course.part)))
-                yield from (
-                    CoursePlace(file, n) for n, found in enumerate(scripts) if found == script
-                )
+                named = (p for p in parse(path).places if Path(p.part.play).stem == script.stem)
+                yield from (place for place in named if place.script == script)

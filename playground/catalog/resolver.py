@@ -128,9 +128,9 @@ def find_candidates(
         related = [_find_related(match(name, others), accepted, listed) for match in matchers]
         yield from sorted(related, key=lambda found: len(found) > 1)
 
-    for match in (*NAME_MATCHERS, _match_topic):
-        if named := match(name, accepted):
-            return named
+    if topic := _match_topic(name, accepted):  # before the many lessons of a course of that name
+        exact = (match(name, accepted) for match in (*NAME_MATCHERS, _match_title))
+        return next(filter(None, exact), topic)
     loose = (match_slide, _match_family, _match_words)
     for matchers in (NAME_MATCHERS, TITLE_MATCHERS, loose, (_match_topic,)):
         if found := next(filter(None, try_each(matchers)), None):

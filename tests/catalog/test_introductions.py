@@ -86,6 +86,7 @@ def test_a_topic_plays_its_introduction(lesson: str) -> None:
 
 def test_a_topic_that_is_no_name_or_alias_opens_its_introduction_on_the_screen() -> None:
     assert opened("linearizability") == ["one_register"] and opened("sharding") == ["chord_lookup"]
+    assert opened("atomic commit") == ["commit"]  # the title of a course
 
 
 def test_a_topic_does_not_choose_among_the_protocols_of_a_subject() -> None:

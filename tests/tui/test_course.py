@@ -34,6 +34,8 @@ async def test_space_leads_through_a_course_and_m_back_to_its_parts() -> None:
         assert d.where == "Play"
         while d.play.opened.scripted or d.play.narrator.open:
             await d.press("space")
+        while "Conclusion:" not in d.text():
+            await d.press("space")
         assert not d.notices() and d.play.opened.following is not None
         await d.press("space")
         assert d.where == "Compare" and d.app.opened is None
@@ -70,7 +72,7 @@ async def test_an_index_opens_the_lesson_of_a_slide_at_its_step() -> None:
         await d.press("enter")
         assert d.where == "Play" and "3 of 8" in d.text()
         await d.press("m", "down")
-        assert "One of three generals is a traitor" in d.text()  # and not its conclusion
+        assert "The commander c orders its lieutenants" in d.text()  # and not its conclusion
         await d.press("enter")
         assert d.where == "Compare" and "In round 1 the commander" in d.text()
         await d.press("m", "home", "pagedown")
