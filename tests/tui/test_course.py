@@ -74,7 +74,7 @@ async def test_an_index_opens_the_lesson_of_a_slide_at_its_step() -> None:
         await d.press("m", "down")
         assert "The commander c orders its lieutenants" in d.text()  # and not its conclusion
         await d.press("enter")
-        assert d.where == "Compare" and "In round 1 the commander" in d.text()
+        assert d.where == "Compare" and "step 2 of" in d.text()
         await d.press("m", "home", "pagedown")
         assert d.where == "Contents" and "▸ Agenda" in d.text()
         await d.press("space")
