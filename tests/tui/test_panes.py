@@ -68,6 +68,16 @@ async def test_a_refused_or_rejected_forgery_is_visible() -> None:
 
 
 @on_screen
+async def test_a_lesson_that_is_not_about_detector_classes_has_their_badges_in_the_details() -> (
+    None
+):
+    async with playing("mp_steady", until=1) as d:
+        assert "detector so far" not in d.text()
+        await d.press("tab")
+        assert "detector so far" in d.text()
+
+
+@on_screen
 async def test_badges_show_the_detector_classes_that_fit_the_outputs() -> None:
     async with playing("detectors/scripted") as d:
         await d.command("leader * p1")

@@ -207,7 +207,8 @@ class Play(QuizScreen):
         session, details = self.opened.session, self.panes.details
         rows, notes = self._verdicts_shown = self.verdicts.list_rows(), self.verdicts.list_notes()
         outside = session.outside(self.selection.state)
-        possible = self._witness.classes() if self._witness.needed else None
+        classifies = self._witness.needed and (details or self.opened.is_about_detectors)
+        possible = self._witness.classes() if classifies else None
         # The valence might give away the answer to an open question.
         valence = "" if self.narrator.open or self.narrator.wave else self.gestures.valence.words
         badges = detector_badges(possible) if possible is not None else ()

@@ -12,7 +12,7 @@ from playground.folders import data_folder
 FIRST_LESSONS = (
     "commit/tutorial",
     "consensus/px_duel",
-    "commit/tpc_block",
+    "compare/cap_tour",
     "synchronous/om1_n4_commander",
 )
 """The tutorial and the three scenarios that show best what the playground does."""

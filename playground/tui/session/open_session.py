@@ -205,6 +205,16 @@ class OpenSession:
         return self.scripted and script is not None and script.left is None and not script.passed
 
     @cached_property
+    def is_about_detectors(self) -> bool:
+        """Whether a failure detector's classes are of interest. In a lesson that expects nothing of
+        them, they would be unexplained marks.
+        """
+        if self.playback is None or not self.playback.total:
+            return True
+        script = self.playback.scenario
+        return "detector" in script.end or any("detector" in step.expect for step in script.step)
+
+    @cached_property
     def attempt(self) -> attempts.Attempt | None:
         """The attempt at a challenge, if this session plays one or continues a saved attempt."""
         if self.playback is None or not self.playback.file.solves:
