@@ -98,8 +98,22 @@ def test_a_missing_retry_is_found_among_runs_that_wait_together(cli):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("fault", ["crashes", "duplicates"])
-def test_restarts_and_duplicates_reach_a_program_in_real_time(fault):
+def test_restarts_reach_a_program_in_real_time():
     protocol = load(f"node:lin-kv:{EXAMPLES / 'kv.py'}")
-    found = fuzz(protocol, seconds=300, setup={"real_time": True, fault: True}).violation
+    found = fuzz(protocol, seconds=300, setup={"real_time": True, "crashes": True}).violation
     assert found.property.name == "linearizable"
+
+
+@pytest.mark.slow
+def test_duplicates_reach_a_program_in_real_time():
+    program = echo_program("""
+        if body["type"] == "echo":
+            for copy in range(10):
+                send("n1" if me == "n0" else "n0", type="once", name=f"{body['msg_id']} {copy}")
+        else:
+            assert body["name"] not in globals(), "it came twice"
+            globals()[body["name"]] = True
+    """)
+    setup = {"nodes": 2, "real_time": True, "duplicates": True}
+    found = fuzz(load(f"node:echo:{program}"), seconds=100, setup=setup).violation
+    assert "it came twice" in found.why
