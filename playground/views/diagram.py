@@ -121,9 +121,14 @@ class StepLog:
             return False
         between = (self[n] for n in range(max(cause, step - LOOKBACK_STEPS) + 1, step))
         return any(
-            m.event.action == "tick" or (m.event.dst == dst and (m.cause or 0) > cause)
+            m.event.action == "tick" or (m.event.dst == dst and self._find_send(m) > cause)
             for m in between
         )
+
+    def _find_send(self, moment: DiagramStep) -> int:
+        # A crash that cuts the preceding step short is the cause of that step's messages.
+        cause = moment.cause or 0
+        return cause - 1 if cause and self[cause].event.action == "crash" else cause
 
     def _drop_stale_caches(self) -> None:
         """Clear the caches if a failed command has rolled the history back."""

@@ -464,6 +464,8 @@ def awaited(site: Site, leaders: set[Pid]) -> set[Pid]:
     """Return the sites whose message this site is waiting for."""
     if site.state == "q" or site.decided():
         return set()
+    if isinstance(site, Participant) and site.leads == "asks":
+        return set()  # it goes on at the next tick, whoever has replied
     if site.away or site.leads == "asks":
         return site.others()
     if site.leads == "moves":

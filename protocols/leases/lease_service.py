@@ -134,7 +134,7 @@ class Holder(Role):
 
     def have(self, epoch: Epoch, expiry: Instant) -> None:
         left = expiry - self.local_time()
-        if epoch != self.epoch:
+        if epoch != self.epoch or not self.renew:  # a requested renewal needs its answer too
             self.output(Acquired(epoch))
         self.epoch, self.expiry, self.wanted = epoch, expiry, self.renew
         self.set_timer(Expire(), after=left)

@@ -20,7 +20,7 @@ from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
-from protocols.leases.lease_service import Acquire, GiveUp
+from protocols.leases.lease_service import Acquire, Acquired, GiveUp
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, Report, explore
 from tests.protocols.searches import verify
@@ -51,6 +51,13 @@ def test_a_renewal_costs_2_messages_and_no_write() -> None:
     costs = cost(run(*GRANT, "ask h1 Acquire", "deliver * *>*", "deliver * *>*").state)
     assert costs["messages"] == {"LeaseGrant": 2, "LeaseReq": 1, "Renew": 1}
     assert costs["stable_writes"] == 1
+
+
+def test_a_requested_renewal_is_answered_when_it_is_granted() -> None:
+    renewing = run(*GRANT, "ask h1 Acquire", "deliver Renew h1>g")
+    assert [request.pending for request in renewing.state.requests] == [False, True]
+    renewing.say("deliver LeaseGrant g>h1")
+    assert [request.reply for request in renewing.state.requests] == [Acquired(1), Acquired(1)]
 
 
 # ---- every run of a small system, counted

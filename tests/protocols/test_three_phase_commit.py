@@ -6,6 +6,7 @@ import pytest
 
 from playground.session.state import cost
 from playground.testing import BadInput, Faults, load, simulate
+from protocols.commit.three_phase_commit import Site, awaited
 from tests.helpers import played, session
 from tests.protocols.searches import search
 
@@ -20,6 +21,14 @@ def test_it_costs_5n_messages_5_delays_and_6_writes_in_a_row(n: int, termination
     costs = cost(played(NAME, "ask c Begin", "finish", setup=setup).state)
     assert (costs["total"], costs["delays"]) == (5 * n, 5)
     assert costs["write_delays"] == 6
+
+
+def test_a_new_coordinator_is_not_shown_waiting_for_sites_that_have_replied() -> None:
+    votes = ("ask c Begin", "deliver CanCommit c>*", "crash c", "tick", "tick")
+    run = played(NAME, *votes, "deliver StateReq p1>*", "deliver StateIs *>p1")
+    p1, p2 = run.world.nodes["p1"], run.world.nodes["p2"]
+    assert isinstance(p1, Site) and isinstance(p2, Site) and p1.leads == "asks"
+    assert (awaited(p1, {"p1"}), awaited(p2, {"p1"})) == (set(), {"p1"})
 
 
 def test_whoever_refuses_aborts_all() -> None:

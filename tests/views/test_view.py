@@ -368,6 +368,15 @@ def test_a_message_that_others_have_overtaken_is_late() -> None:
     assert [log.row(n).late for n in range(1, 7)] == [False, False, False, True, False, False]
 
 
+def test_a_message_of_a_step_that_was_cut_short_overtakes_none_of_that_step() -> None:
+    playback = Playback(scenario.load(scenarios.find("flood_short")))
+    for _ in playback.play():
+        pass
+    log = StepLog(playback.session)
+    assert log[6].cause == 5 and log[7].cause == 4  # both were sent in the tick, step 4
+    assert not any(log.row(n).late for n in range(1, len(log) + 1))
+
+
 def test_a_message_that_has_missed_its_round_is_late() -> None:
     playback = Playback(scenario.load(scenarios.find("om_async")))
     for _ in playback.play():
