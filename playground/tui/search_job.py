@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import time
+from collections.abc import Callable
 from contextlib import suppress
 from typing import Any, Literal, NamedTuple
 
@@ -84,18 +85,16 @@ def serve() -> None:
         os.nice(5)  # give the screen priority
     parent, searcher = connect_to_parent(), Searcher()
     while True:
-        parent.send(searcher.answer(parent.receive(), _ProgressSender(parent)))
+        parent.send(searcher.answer(parent.receive(), _make_progress_sender(parent)))
 
 
-class _ProgressSender:
-    """Sends progress updates, at most one every PROGRESS_INTERVAL seconds."""
+def _make_progress_sender(parent: Channel) -> Callable[[Progress], None]:
+    due = 0.0
 
-    def __init__(self, parent: Channel) -> None:
-        self._parent = parent
-        self._next = 0.0
+    def send(progress: Progress) -> None:
+        nonlocal due
+        if (now := time.monotonic()) >= due:
+            due = now + PROGRESS_INTERVAL
+            parent.send(SearchUpdate("progress", progress))
 
-    def __call__(self, progress: Progress) -> None:
-        now = time.monotonic()
-        if now >= self._next:
-            self._next = now + PROGRESS_INTERVAL
-            self._parent.send(SearchUpdate("progress", progress))
+    return send

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import shutil
 import signal
@@ -10,6 +11,7 @@ import subprocess
 import sys
 import threading
 import time
+from contextlib import suppress
 from pathlib import Path
 
 import psutil
@@ -149,6 +151,10 @@ def rig(shared_rig):
     for file in shared_rig.folder.glob("*.busy"):
         file.unlink()
     yield shared_rig
+    for part in shared_rig.parts.values():
+        for child in psutil.Process(part.pid).children():  # it would work on for a minute
+            with suppress(psutil.NoSuchProcess):
+                child.kill()
     shared_rig.send(signal.SIGCONT, list(shared_rig.parts))
     if "scheduler" not in shared_rig.parts:
         shared_rig.stop()
@@ -177,6 +183,7 @@ def test_a_command_ends_and_names_the_part_that_failed(
     if moment == "before":
         striker.join()
     ran = cli(*COMMANDS[command], endless, "--time", "12", "--cluster", rig.address, "--json")
+    gc.collect()  # what the client has left open warns now
     assert not striker.is_alive()
     assert ran.status == (0 if part == "one" else 2), ran
     cause = "scheduler" if part == "scheduler" else "worker"

@@ -75,6 +75,7 @@ def test_a_protocol_from_a_file_is_searched_there(
     assert cli("play", "found.toml").status == 0
 
 
+@pytest.mark.slow
 def test_the_same_file_may_change_between_two_searches(
     cli: Cli, cluster: str, tmp_path: Path
 ) -> None:
@@ -85,7 +86,7 @@ def test_the_same_file_may_change_between_two_searches(
         assert (ran.status, ran.json["states"]) == (int(count == 5), (2**count + 1) ** 2)
 
 
-@pytest.mark.parametrize("how", [(), ("--walks", "20")])
+@pytest.mark.parametrize("how", [(), pytest.param(("--walks", "20"), marks=pytest.mark.slow)])
 def test_the_run_to_a_failing_handler_is_reported(
     cli: Cli, cluster: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, how: tuple[str, ...]
 ) -> None:

@@ -9,7 +9,7 @@ import subprocess
 import sys
 import time
 from dataclasses import replace
-from importlib import import_module
+from importlib import import_module, reload
 from pathlib import Path
 from types import ModuleType
 from typing import Any
@@ -28,7 +28,7 @@ from protocols.leases import lease_service
 from protocols.registers import abd_atomic
 from protocols.synchronous import flood_set
 from tests.cli.conftest import environment
-from tests.cli.test_cluster_faults import EDITS, edit, install
+from tests.cli.test_cluster_faults import edit, install
 from tests.helpers import session
 from tests.model_checker.models import Proposer, agreement, paxos
 
@@ -99,6 +99,7 @@ def test_every_part_of_a_world_reaches_the_workers(
     assert there.behaviour.effective == here.behaviour.effective
 
 
+@pytest.mark.slow
 def test_each_choice_of_traitors_is_a_search_of_its_own(cluster: str) -> None:
     quarry = SearchOptions(corrupt=1, forgeries=1)
     here, there = (
@@ -109,6 +110,7 @@ def test_each_choice_of_traitors_is_a_search_of_its_own(cluster: str) -> None:
     assert there.never_taken() == here.never_taken() and there.never_run() == here.never_run()
 
 
+@pytest.mark.slow
 def test_the_stubborn_leader_is_found_after_18_steps_on_a_cluster(cluster: str) -> None:
     result = search(paxos(bug=True), [agreement], ANY, cluster=cluster)
     broken = result.violation
@@ -116,6 +118,7 @@ def test_the_stubborn_leader_is_found_after_18_steps_on_a_cluster(cluster: str) 
     assert broken.property is agreement and len(broken.trace) == 18
 
 
+@pytest.mark.slow
 def test_a_property_that_raises_is_named(cluster: str) -> None:
     with pytest.raises(SearchError, match="the property cautious raised ValueError: somebody has"):
         search(paxos(), [cautious], ANY, cluster=cluster)
@@ -152,6 +155,22 @@ def test_a_worker_that_is_killed_costs_work_and_not_the_result(
     assert facts(there) == facts(search(paxos(), [agreement], ANY, walks=2_000))
 
 
+def test_a_suspended_worker_is_named_and_does_not_block_the_end(local_cluster, cluster):
+    address, victim = next((w.worker_address, w.pid) for w in local_cluster.workers.values())
+
+    def hear(progress: Progress) -> None:
+        if progress.states:
+            os.kill(victim, signal.SIGSTOP)
+            raise Stopped
+
+    try:
+        result = search(paxos(), [agreement], ANY, walks=10**8, cluster=cluster, progress=hear)
+    finally:
+        os.kill(victim, signal.SIGCONT)
+    assert result.cluster_problems == (f"the worker {address} stopped answering",)
+    assert result.stopped == "interrupt" and result.states > 0
+
+
 @pytest.mark.parametrize(
     ("bounds", "stopped"),
     [
@@ -165,6 +184,7 @@ def test_every_bound_ends_a_distributed_search(cluster: str, bounds: Bounds, sto
     assert result.frontier > 0
 
 
+@pytest.mark.slow
 def test_a_progress_callback_may_stop_a_distributed_search(cluster: str) -> None:
     def hear(progress: Progress) -> None:
         if progress.states > 1_000:
@@ -245,7 +265,7 @@ def test_local_workers_find_the_properties_of_a_script(tmp_path, guard, expected
     assert expected in (done.stdout or done.stderr.splitlines()[-1])
 
 
-@pytest.mark.parametrize("what", EDITS)
+@pytest.mark.parametrize("what", ["import", pytest.param("protocol", marks=pytest.mark.slow)])
 def test_a_client_whose_module_was_edited_after_its_import_gets_no_verdict(
     tmp_path, monkeypatch, what
 ):
@@ -256,5 +276,7 @@ def test_a_client_whose_module_was_edited_after_its_import_gets_no_verdict(
         edit(tmp_path, what)
         with pytest.raises(SearchError, match="as it was before its last edit; start again"):
             search(module, cluster="local")
+        reload(sys.modules["pick_rule"])
+        assert search(reload(module), cluster="local").violation
     finally:
         del sys.modules["pick"], sys.modules["pick_rule"]

@@ -137,8 +137,7 @@ class Cluster:
         return replace(result, cluster_problems=problems)
 
     def close(self) -> None:
-        with suppress(RuntimeError):
-            self._loop.call_soon_threadsafe(self._main.cancel)
+        self._loop.call_soon_threadsafe(self._main.cancel)
         self._thread.join(GRACE_SECONDS)
 
     def _note(self, who: str, what: str) -> None:
@@ -171,16 +170,16 @@ class Cluster:
         drivers: dict[str, asyncio.Task[None]] = {}
         address = self._scheduler.address
         try:
-            try:
-                await self._ask(address, self._scheduler.open())
-                await self._watch(drivers)
-            except Exception as error:  # noqa: BLE001 - another service on that port may send anything
-                self._problems.clear()
-                how = "stopped answering" if isinstance(error, TimeoutError) else "was lost"
-                self.failure = f"the scheduler at {address} {how}; restart it and its workers"
-                if not drivers:
-                    self.failure = f"no Dask scheduler answers at {address}; {START_HINT}"
+            await self._ask(address, self._scheduler.open())
+            await self._watch(drivers)
             await asyncio.Event().wait()
+        except Exception as error:  # noqa: BLE001 - another service on that port may send anything
+            self._problems.clear()
+            how = "stopped answering" if isinstance(error, TimeoutError) else "was lost"
+            lost = f"the scheduler at {address} {how}; restart it and its workers"
+            absent = f"no Dask scheduler answers at {address}; {START_HINT}"
+            self.failure = lost if drivers else absent
+            await asyncio.Event().wait()  # for `close`, which must not interrupt the cleaning up
         finally:
             for driver in drivers.values():
                 driver.cancel()

@@ -131,10 +131,6 @@ class DistributedSearch:
             self._collect()
         return self._merge_results(stopped)
 
-    @property
-    def _seconds(self) -> float:
-        return time.monotonic() - self._began
-
     def _collect(self) -> None:
         """Read what has arrived. A search that is repeated keeps what its first attempt covered."""
         for share, task in list(self._left.items()):
@@ -168,7 +164,7 @@ class DistributedSearch:
             transitions=sum(p.transitions for p in heard),
             depth=max((p.depth for p in heard), default=0),
             frontier=sum(p.frontier for p in heard),
-            seconds=self._seconds,
+            seconds=time.monotonic() - self._began,
         )
 
     def _merge_results(self, stopped: Bound | None) -> Result:
@@ -192,7 +188,7 @@ class DistributedSearch:
             outcome="violation" if violation else "bounded" if stopped else whole.outcome,
             violation=violation,
             stopped=None if violation else stopped or whole.stopped,
-            seconds=self._seconds,
+            seconds=time.monotonic() - self._began,
             calls=behaviour.calls,
             workers=len({task.worker for task in self._tasks.values() if task.worker}),
             behaviour=None if self._left.keys() & self._heard.keys() else behaviour,

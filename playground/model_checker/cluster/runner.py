@@ -1,6 +1,6 @@
 """The child process that runs a worker's tasks. It is new for each command, so no module is stale.
 
-It receives pickled tasks, and numbers that limit the running one.
+It receives pickled tasks, and numbers that limit the running one. Each reply names its code.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from math import inf
 from typing import Literal
 
 from playground.children import connect_to_parent
-from playground.model_checker.cluster.sources import PYTHON, Sources, hash_new_modules
+from playground.model_checker.cluster.sources import PYTHON, hash_new_modules
 from playground.model_checker.errors import SearchError
 
 Tell = Callable[[bytes], float]
@@ -20,11 +20,6 @@ Tell = Callable[[bytes], float]
 
 Work = Callable[[Tell], bytes]
 """A picklable task. Its reports and answer are pickles that may need the protocol to be loaded."""
-
-Kind = Literal["report", "answer", "failure"]
-
-Reply = tuple[str, Sources, Kind, bytes]
-"""The Python, the modules loaded since the last reply, and what they have produced."""
 
 REPORT_SECONDS = 0.1
 """The time between two reports of a task."""
@@ -36,7 +31,7 @@ def serve() -> None:
     # Other modules that are loaded by now belong to the installation, not to a task.
     unsent = {n: s for n, s in hash_new_modules().items() if n.partition(".")[0] == "playground"}
 
-    def reply(kind: Kind, data: bytes) -> None:
+    def reply(kind: Literal["report", "answer", "failure"], data: bytes) -> None:
         parent.send((PYTHON, {**unsent, **hash_new_modules()}, kind, data))
         unsent.clear()
 

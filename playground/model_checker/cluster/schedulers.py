@@ -8,7 +8,7 @@ import socket
 import time
 import warnings
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import contextmanager
 from importlib import import_module
 from typing import Any
 
@@ -29,8 +29,9 @@ class Scheduler:
         cores = getattr(os, "sched_getaffinity", lambda _: range(os.cpu_count() or 1))(0)
         self._size = size or len(cores)
 
-    def silence(self) -> AbstractContextManager[None]:
-        return nullcontext()
+    @contextmanager
+    def silence(self) -> Iterator[None]:
+        yield
 
     async def open(self) -> None:
         pass
@@ -77,10 +78,9 @@ class DaskScheduler(Scheduler):
     @contextmanager
     def silence(self) -> Iterator[None]:
         """Silence Dask's logs about lost workers and other versions; the result reports them."""
-        known = ("asyncio", "tornado", *logging.root.manager.loggerDict)
-        names = [name for name in known if name.startswith(("asyncio", "distributed", "tornado"))]
-        levels = {name: logging.getLogger(name).level for name in names}
-        for name in names:
+        known, noisy = logging.root.manager.loggerDict, ("asyncio", "distributed", "tornado")
+        levels = {n: logging.getLogger(n).level for n in (*known, *noisy) if n.startswith(noisy)}
+        for name in levels:
             logging.getLogger(name).setLevel(logging.CRITICAL + 1)
         try:
             with warnings.catch_warnings():
@@ -108,4 +108,7 @@ class DaskScheduler(Scheduler):
 
     async def close(self) -> None:
         self._placeholders.clear()
-        await self._client.close()
+        try:
+            await self._client.close()
+        finally:  # if a silent scheduler made that time out, its finalizer must not try again
+            self._client.status = "closed"

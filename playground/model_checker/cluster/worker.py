@@ -7,7 +7,7 @@ from dataclasses import replace
 from itertools import islice
 from math import inf
 from time import monotonic
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from playground.core import Action
 from playground.model_checker.cluster.job import Job, unpickle_job
@@ -107,14 +107,11 @@ def _collect_findings(job: Job, result: Result) -> Findings:
 
 def unpickle_findings(answer: bytes) -> Findings:
     """Unpickle a worker's reply, and re-raise the error if its search failed."""
-    match pickle.loads(answer):
-        case SearchError() as error:
-            raise error
-        case Findings() as found:
-            return found
-        case (str(said), moment, actions):
-            raised = Raised(said, moment[-1])
-            raised.moment, raised.actions = moment, actions
-            raise raised
-        case strange:
-            raise SearchError(f"unexpected reply from a worker: {strange!r}")
+    found: Findings | SearchError | tuple[str, Any, Any] = pickle.loads(answer)
+    if isinstance(found, Findings):
+        return found
+    if isinstance(found, SearchError):
+        raise found
+    raised = Raised(found[0], found[1][-1])
+    _, raised.moment, raised.actions = found
+    raise raised
