@@ -57,6 +57,8 @@ def elide(label: str, columns: int) -> str:
 
 def fit_listing(listing: Listing, columns: int) -> str:
     """Format as many whole entries as fit into `columns`, and count the rest."""
+    if listing.brackets == "()" and listing.total == 2:  # "(0,+1)" would read as another ballot
+        return elide(make_visible(listing.shortened(2)), columns)
     for count in range(min(len(listing.items), max(columns, 0) // 2 + 1), 0, -1):
         if width(shown := make_visible(listing.shortened(count))) <= columns:
             return shown

@@ -316,12 +316,23 @@ def block_tree(system: System) -> Table:
     for above, branch in zip([(), *branches], branches, strict=False):
         fork = count_shared(above, branch)  # the height of the last block that is drawn above
         own = [n for n in nodes if len(n.chain) > fork or not rows]
-        names = " ".join(n.pid for n in own if n.chain == branch[: len(n.chain)])
+        names = _name_followers(own, branch)
         blocks = [Cell(describe_fully(block), "" if names else "dim") for block in branch[fork:]]
         start = [*[""] * fork, FORK] if rows else ["G"]
         cells = [*start, *blocks, *[""] * (height - len(branch)), names or Cell("stale", "dim")]
         rows.append([f"fork {len(rows)}" if rows else "chain", *cells[first:]])
     return Table(["height", *map(str, range(first, height + 1)), "followed by"], rows)
+
+
+def _name_followers(nodes: list[Node], branch: Chain) -> str:
+    """Name the nodes on a branch, and the last block of those behind: "a; b shop at A1"."""
+    groups = []
+    for chain in sorted({node.chain for node in nodes}, key=len, reverse=True):
+        if chain == branch[: len(chain)]:
+            names = " ".join(node.pid for node in nodes if node.chain == chain)
+            last = describe(chain[-1]) if chain else "G"
+            groups.append(names if chain == branch else f"{names} at {last}")
+    return "; ".join(groups)
 
 
 def describe_fully(block: Block) -> str:
@@ -331,12 +342,13 @@ def describe_fully(block: Block) -> str:
 
 
 def describe_tip(message: NewBlock) -> str:
-    """Name the last block of a chain, its parent and its payments, as in "B2 on A1"."""
+    """Name the last block of a chain, its parent and its payments, as in "B2 · on A1"."""
     if not message.chain:
         return "empty"
     *ancestors, tip = message.chain
-    parent = f" on {describe(ancestors[-1])}" if ancestors else ""
-    return phrase(describe(tip) + parent, *map(describe, tip.payments))
+    # The parent is a part of its own, so that a shortened label keeps the new block's name.
+    parent = f"on {describe(ancestors[-1])}" if ancestors else ""
+    return phrase(describe(tip), parent, *map(describe, tip.payments))
 
 
 label_as(Payment, lambda payment: f"{'+'.join(payment.coins)} to {payment.payee}")

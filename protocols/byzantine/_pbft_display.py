@@ -30,7 +30,8 @@ def show_replica(replica: "BaseReplica") -> Pane:
     p = current.get(min(unexecuted, default=replica.executed))
     slot = prepares = commits = ""
     if replica.changing:
-        slot = f"new view {tally([*replica.views.values()].count(replica.v), replica.quorum())}"
+        votes = tally([*replica.views.values()].count(replica.v), replica.quorum())
+        slot = f"{votes} view changes"  # shortened, "view 4" would read as the view's number
     elif p is not None:
         slot = f"#{p.n} {describe(p.m.body) if p.m else p.d}"
         backups = replica.signers(replica.log, Prepare(p.v, p.n, p.d)) - {replica.primary()}

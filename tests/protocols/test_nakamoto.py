@@ -13,7 +13,17 @@ from playground.protocol.events import Send
 from playground.protocol.roles import acted, turned
 from playground.session.state import cost
 from playground.session.verdicts import bugs, is_guaranteed
-from protocols.blockchain.nakamoto import FORK, Mine, Pay, block_tree, list_payments, setup
+from playground.views.message_labels import fit_content
+from protocols.blockchain.nakamoto import (
+    FORK,
+    Block,
+    Mine,
+    NewBlock,
+    Pay,
+    block_tree,
+    list_payments,
+    setup,
+)
 from protocols.blockchain.nakamoto_traitor import DoubleSpender, Selfish
 from tests.helpers import played, session
 
@@ -88,6 +98,20 @@ def test_the_picture_draws_each_block_once_and_each_fork_below_its_parent():
         ["fork 1", "", FORK, "C2", "", "stale"],
         ["fork 2", FORK, "B1", "", "", "stale"],
     ]
+
+
+def test_the_picture_says_where_a_node_is_that_lacks_the_newest_block():
+    run = played(NAME, "ask a Mine")
+    assert block_tree.draw(run.world).rows[0][-1] == "a; b c shop at G"
+    for line in ["deliver NewBlock a>b,c", "ask b Mine"]:
+        run.say(line)
+    assert block_tree.draw(run.world).rows[0][-1] == "b; a c at A1; shop at G"
+
+
+def test_a_shortened_label_names_the_new_block_before_its_parent():
+    message = NewBlock((Block("a", 1, ()), Block("b", 2, ())))
+    for columns in range(2, 12):
+        assert fit_content(message, columns).text.startswith("B2")
 
 
 # ---- probabilities

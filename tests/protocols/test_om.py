@@ -16,6 +16,7 @@ from playground.core import Ask, Corrupt, Envelope, Forge, Tick, World, step
 from playground.core.assumptions import tolerated_traitors
 from playground.protocol import Pid
 from playground.protocol.byzantine import Command, Decided, Value
+from playground.protocol.display import pane_of
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.transitions import EditInFlight
@@ -340,3 +341,11 @@ def test_the_picture_blames_nobody_for_what_a_traitor_claims_to_have_heard():
     picture = run.protocol.pictures[0].draw(run.world)
     assert [row[:2] for row in picture.rows] == [["to l1", "ATTACK"], ["to l2", "ATTACK"]]
     assert "l3 ☠" in picture.head
+
+
+def test_a_new_round_changes_no_row_of_a_card_so_the_orders_stay_in_view():
+    run = played("synchronous/om", "ask c Command value=ATTACK", "tick", "deliver Order c>*")
+    before = pane_of(run.world.all(Lieutenant)[0])
+    run.say("tick")
+    after = pane_of(run.world.all(Lieutenant)[0])
+    assert (after.status, after.rows) == ("lieutenant · round 2", before.rows)

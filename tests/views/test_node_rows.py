@@ -58,3 +58,9 @@ def test_every_change_is_visible_in_ten_columns(name):
                 old = {row.name: fit_value(row, 10) for row in node_view(pid, None, before).rows}
                 changed = [row for row in node_view(pid, before, now).rows if row.was is not None]
                 assert all(fit_value(row, 10) != old[row.name] for row in changed)
+
+
+@pytest.mark.parametrize("ballot", [(0, ""), (12, "p10")])
+def test_a_ballot_is_not_shortened_to_what_looks_like_another(ballot):
+    for columns in range(1, 8):
+        assert "+" not in fit(ballot, ballot, columns)
