@@ -83,9 +83,9 @@ def test_a_question_is_answered_on_the_next_slide_and_a_violation_shown_when_it_
     slides = make_deck(scenarios.find("rf_figure8")).slides
     title, *told, summary = map(read_prose, slides)
     asked, answered, committed, _, _, elected, *_, overwritten = told[4:]
-    assert "still win an election?" in asked and "(2) no, every majority" in asked
+    assert "who would vote for it?" in asked and "(2) p1 as well as p2" in asked
     assert "✓" not in asked and "outranks" not in asked
-    assert "✓ yes, even with" in answered and "outranks" in answered
+    assert "✓ p1 as well as p2" in answered and "outranks" in answered
     assert "violated" not in committed and "✓ Leader Completeness" in committed
     assert "✗ Leader Completeness is violated" in elected and "BUG" in elected
     assert "✓ Leader Completeness" not in overwritten
