@@ -103,7 +103,7 @@ class Playground(BaseApp):
 
     async def on_event(self, event: events.Event) -> None:
         """End what is moving before a key or a click acts. The footer's keys act on the waves."""
-        if isinstance(event, events.Key) and not event.is_forwarded:
+        if isinstance(event, events.Key):  # also as it bubbles back, since keys may be typed ahead
             self.end_motion(event.key)
         elif isinstance(event, events.MouseDown) and event.screen_y < self.size.height - 1:
             self.end_motion()

@@ -54,7 +54,7 @@ def refused(ran: Ran) -> str:
         ("play ./nowhere.py", "there is no file ./nowhere.py"),
         ("play px_happy --speed fast", "'fast' is not a number"),
         ("play px_happy --speed nan", "--speed should be a number of events per second"),
-        ("play px_happy --until x", "'x' is not an integer"),
+        ("play px_happy --until x", "'x' is not a step"),
         ("play px_happy --sped 2", "no such option: --sped (did you mean --speed?)"),
         ("play", "missing argument"),
         ("simulate paxos --schedule fifi", "did you mean fifo?"),

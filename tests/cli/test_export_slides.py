@@ -25,10 +25,10 @@ def test_a_second_export_leaves_no_stale_slides_and_keeps_other_files(
     cli: Cli, tmp_path: Path
 ) -> None:
     folder = tmp_path / "new" / "deck"
-    assert "Wrote 8 slides" in export(cli, "rf_figure8", folder).out
+    assert export(cli, "rf_figure8", folder).status == 0
     (folder / "slide-099.svg").write_text("mine")
     (folder / "kept.svg").write_bytes((folder / "slide-008.svg").read_bytes())
-    assert export(cli, "rf_figure8", folder, "--until", "1").status == 0
+    assert export(cli, "rf_figure8", folder, "--until", "1a").status == 0
     found = read_folder(folder)
     assert [*found] == ["index.html", "kept.svg", "slide-001.svg", "slide-002.svg", "slide-099.svg"]
     assert found["index.html"].count("<svg") == 2

@@ -67,7 +67,7 @@ async def test_each_side_of_a_partition_shows_availability_and_consistency(
 ) -> None:
     async with starting(beside(), size) as d:
         assert "space starts the script" in d.text()
-        await go_on(d, 5)
+        await go_on(d, 6)
         unnamed = [
             re.sub(r"(?<=[⊘↻] ).*: |(?<=✗ )[A-Z].* (?=violated)", "", row) for row in verdicts(d)
         ]
@@ -153,8 +153,8 @@ async def test_completions_appear_below_the_command_line() -> None:
 @on_screen
 async def test_the_script_ends_and_says_so() -> None:
     async with starting(beside("coordinator_dies")) as d:
-        await go_on(d, 4)
-        assert "End of the script" in d.text()
+        await go_on(d, 5)
+        assert "Conclusion: " in d.text() and "End of the script" in d.text()
         await d.press("space")
         assert "the script has ended" in d.notices()
 
@@ -205,7 +205,7 @@ async def test_esc_stops_a_long_run_at_the_same_step_in_all_lanes() -> None:
         assert "all running lanes took the same number of steps" in d.notices()
         assert "in all lanes: seed 7 random " in d.text() and "1000000" not in d.text()
         await d.press("u")
-        assert steps(d) == before and "1 of 4" in d.text()
+        assert steps(d) == before and "1a of 4" in d.text()
 
 
 @on_screen
@@ -311,7 +311,7 @@ async def test_spare_rows_go_to_pictures_and_diagrams() -> None:
 @on_screen
 async def test_an_expected_end_shows_no_warning_and_the_narration_can_be_copied() -> None:
     async with starting(beside("coordinator_dies")) as d:
-        await go_on(d, 4)
+        await go_on(d, 5)
         assert not d.notices()
         await d.press("Y")
         assert "End of the script. Continue on your own." in d.app.clipboard
@@ -384,7 +384,7 @@ async def test_a_projector_shows_all_four_stores_and_the_question() -> None:
         await d.press("space", "space")
         assert "1 ABD" in d.text() and "4 Paxos" in d.text() and "pick 1-" in d.text()
         await d.press("space")
-        assert "✓ two" in d.text() and "step 2 of 8" in d.text()
+        assert "✓ on side 2" in d.text() and "step 2 of 8" in d.text()
 
 
 @pytest.mark.parametrize(

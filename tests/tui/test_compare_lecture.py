@@ -28,10 +28,10 @@ async def test_a_comparison_is_presented_and_the_audience_votes(
             await d.press("space")
             await d.until(lambda number=number: f"{number} of 8" in d.text())  # type: ignore[misc]
         await d.press("1", "1")
-        assert "A client on each side now writes." in d.text() and "▇▇ 2" in d.text()
+        assert "Where can ABD finish a write?" in d.text() and "▇▇ 2" in d.text()
         assert "side 1" not in d.pane("table")  # no request since the partition
         await d.press("space")
-        assert "✓  two" in d.text() and "2 of 8" in d.text()
+        assert "✓  on side 2" in d.text() and "2 of 8" in d.text()
         await d.press("pageup")
         assert "1 of 8" in d.text()
         await d.press("escape")
@@ -64,7 +64,7 @@ async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None
         assert "▶ 3 Read one" in d.pane("lane-3")
     async with starting(Playground(first=Audience), (80, 24)) as d:
         await d.until(lambda: d.where == "WatchedComparison")
-        assert "✓  two" in seen
+        assert "✓  on side 2" in seen
         await d.until(lambda: d.text().endswith(seen) and "2 of 8 \n" in d.text())
         await d.press("space", "q", "down", "ctrl+p")  # they can only watch
         assert d.where == "WatchedComparison" and d.text().endswith(seen)
@@ -73,11 +73,11 @@ async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None
     publish(LecturePlace(str(find("cap_tour")), 2))
     async with starting(Playground(first=Notes), (80, 24)) as d:
         assert "four stores in one partition" in d.text() and "step 2 of 8" in d.text()
-        assert "Have the class vote before any client writes." in d.text()
-        assert "the answer: two" in d.text() and "Side 1 writes B." in d.text()
+        assert "The letters in the names say" in d.text()
+        assert "the answer: on side 2" in d.text() and "Side 1 writes B" in d.text()
         publish(LecturePlace("", course=str(courses.find("cap")), part=0))
         await d.until(lambda: "part 1 of 8, 0′ to 3′" in d.text())
-        assert "then ABD: majority quorums intersect" in d.text()
+        assert "then ABD: a write and a read" in d.text()
         publish(LecturePlace("", course=str(courses.find("cap")), part=7))
         await d.until(lambda: "37′ to 40′" in d.text())
         await d.press("r")

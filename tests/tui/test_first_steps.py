@@ -55,7 +55,7 @@ async def test_the_first_entry_of_the_menu_teaches_each_action(size):
         world, requests = d.session.world, d.session.state.requests
         assert not (world.cuts or world.down or d.session.outside()) and "safe so far" in d.text()
         assert [request.pending for request in requests] == [False, False]
-        assert "N to open the next lesson: Nodes" in plain_text(narrator.lines()[-1])
+        assert "N to open a lesson: Nodes" in plain_text(narrator.lines()[-1])
         await d.press("N")
         assert d.play.opened.title == "Nodes, messages and timers: one remote call"
         assert d.play.narrator.taught_actions is None
@@ -120,7 +120,7 @@ async def test_a_lesson_opens_at_step_1_from_the_menu_and_with_a_recap_by_name()
     async with playing(size=(80, 24), until=None) as d:
         assert "4 of 11" in d.text() and "So far: p1 won" in d.text()
     async with starting(Playground(lanes=open_comparison("cap_tour"))) as d:
-        assert "So far: Four stores" in d.text()
+        assert "step 2 of 8" in d.text() and "J from the start" in d.text()
 
 
 @on_screen

@@ -88,7 +88,7 @@ async def test_a_question_is_large_also_above_choices_too_long_for_that() -> Non
         assert written_large(d, "After which event", MEDIUM_FONT)
         narration = d.app.screen.query_one(Narration)
         [(rows, columns, _), (below, _, number), *_] = narration.places()
-        assert "when p1 has sent its Accepts" in d.text() and below[0] == rows[-1] + 1
+        assert "the first acceptor stores A" in d.text() and below[0] == rows[-1] + 1
         await d.pilot.click(narration, offset=(columns[len(columns) // 2], below[0]))
         assert lecture(d).narrator.votes == {number: 1}
 
@@ -194,7 +194,7 @@ async def test_a_long_narration_has_only_its_start_in_large_letters() -> None:
     async with playing(size=(100, 30)) as d:
         await d.press("L", "space")
         assert written_large(d, "p1 wants to propose A.", MEDIUM_FONT)
-        assert "They are still in flight." in " ".join(d.text().split())
+        assert "so p1 sends them A in Accept requests." in " ".join(d.text().split())
 
 
 @on_screen
@@ -216,14 +216,14 @@ async def test_in_a_course_back_leads_from_the_first_step_to_the_part_before() -
 @on_screen
 async def test_the_answer_shows_the_step_that_proves_it() -> None:
     for keys in (["L"], []):
-        async with playing("consensus/of_happy", (120, 40)) as d:
-            await d.press(*keys, *["space"] * 4)
+        async with playing(size=(120, 40), until=8) as d:
+            await d.press(*keys)
             diagram = d.app.screen.query_one(SpaceTime)
             there = diagram.step
             assert "◆" not in d.text()
             await d.press("space")
-            assert diagram.step == 6 and "◆" in d.text()
-            assert diagram.step_log[6].event.changes[-1].field == "estimate"
+            assert diagram.step == 14 and "◆" in d.text()
+            assert diagram.step_log[14].event.kind == "Promise"
             await d.press("space")
             assert diagram.step > there and "◆" not in d.text()
 
@@ -260,7 +260,7 @@ async def test_auto_advance_waits_under_a_dialog_and_ends_with_the_script() -> N
         await d.press("escape")
         script = d.play.opened.playback
         assert script is not None
-        for _ in range(11 + len([each for each in script.scenario.step if each.ask])):
+        for _ in range(script.total + sum(bool(each.ask) for each in script.scenario.step) + 1):
             assert lecture(d)._auto is not None
             lecture(d)._advance()
             await d.pilot.pause()
@@ -419,9 +419,11 @@ async def test_a_blank_screen_hides_no_step_back() -> None:
 @on_screen
 async def test_a_question_is_shown_without_markdown_syntax() -> None:
     async with playing("available/cs_lost_ring", SMALL) as d:
-        await d.press("L", "space", "space", "space")
+        await d.press("L")
+        while "posts does" not in getattr(lecture(d).narrator.question, "question", ""):
+            await d.press("space")
         told = " ".join(d.text().split())
-        assert "Now found arrives at p3, and lost does not. What does p3 show?" in told
+        assert "Now found arrives, but not lost. How many posts does p3 then show?" in told
 
 
 @on_screen

@@ -176,7 +176,7 @@ async def test_a_repeated_notification_is_shown_once() -> None:
 @on_screen
 async def test_the_end_of_the_script_says_how_to_continue() -> None:
     async with playing("consensus/px_happy") as d:
-        while d.play.opened.scripted or d.play.narrator.open:
+        while d.play.opened.scripted or d.play.narrator.has_more:
             assert "End of the script" not in d.text()
             await d.press("space")
         step = d.step

@@ -116,12 +116,13 @@ async def test_markup_and_escape_codes_are_shown_literally(home: Path) -> None:
     async with playing("hostile.toml") as d:
         text = d.text()
         assert "[red]Duel[/red] ␛[31m \\u202e" in text
-        assert "[bold]x[/bold] [@click=app.quit]y[/]" in text
         await d.press("space")
         text = d.text()
         assert "␛]0;owned␇ [blink]z[/blink] bold" in text
         assert '"[red]A[/red]' in text
         assert "\x1b" not in text and "\x07" not in text
+        await d.press("space")
+        assert "[bold]x[/bold] [@click=app.quit]y[/]" in d.text()
         await d.press("enter", "o")
         assert "\x1b" not in d.text()
 

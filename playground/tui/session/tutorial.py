@@ -178,7 +178,7 @@ class TutorialNarrator(ScriptNarrator):
             f"`{key_of('details')}` shows the details, and `{key_of('help')}` lists all keys."
         )
         if following := find_next_lesson(self._opened):
-            lesson = f"open the next lesson: {make_visible(following.title)}"
+            lesson = f"open a lesson: {make_visible(following.title)}"
             return [done, more, _key_prompt("app.following", lesson)]
         return [done, more, _key_prompt("menu", "choose a lesson from the menu")]
 
