@@ -62,7 +62,8 @@ def test_a_violation_is_marked_at_its_event(cli: Cli) -> None:
 
 
 def test_the_trace_is_much_shorter_than_the_sentences(cli: Cli) -> None:
-    trace, sentences = (cli("play", "rf_figure8", *more).out for more in ([], ["--verbose"]))
+    whole = "play", "rf_figure8", "--until", "5"
+    trace, sentences = cli(*whole).out, cli(*whole, "--verbose").out
     assert "p2: term was 0, is now 1." in sentences
     assert len(trace) < 0.6 * len(sentences)
 
