@@ -262,10 +262,13 @@ LETTERS = {
 
 
 class Scene(Record):
-    """One step of a run: the running processes, and the new (process, output) pairs."""
+    """One step of a run: the running processes, and the new (process, output) pairs. `clients`
+    have no detector, and so follow no leader.
+    """
 
     up: frozenset[Pid]
     told: tuple[tuple[Pid, Output], ...] = ()
+    clients: frozenset[Pid] = frozenset()
 
 
 def satisfied(run: Iterable[Scene]) -> frozenset[Claim]:
@@ -294,6 +297,7 @@ class Opinions:
         self.suspected: set[tuple[Pid, Pid]] = set()  # (observer, suspect)
         self.leaders: dict[Pid, Pid] = {}
         self.wronged: set[Pid] = set()  # suspected without having crashed
+        self._clients: frozenset[Pid] = frozenset()
         self._crashed: dict[Pid, set[Pid]] = {}  # by observer: down since it last trusted them
 
     def copy(self) -> Opinions:
@@ -307,6 +311,7 @@ class Opinions:
 
     def hear(self, scene: Scene) -> None:
         self.all |= scene.up
+        self._clients |= scene.clients
         self.up = scene.up
         down = self.all - scene.up
         for pid in down:
@@ -333,7 +338,7 @@ class Opinions:
     def claims(self) -> frozenset[Claim]:
         down = self.all - self.up
         mistaken = {q for p, q in self.suspected if p in self.up} & self.up
-        leaders = {self.leaders.get(pid) for pid in self.up}
+        leaders = {self.leaders.get(pid) for pid in self.up - self._clients}
         claims: dict[Claim, bool] = {
             "complete": all((p, q) in self.suspected for p in self.up for q in down),
             "accurate": not self.wronged,

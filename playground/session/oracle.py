@@ -26,7 +26,8 @@ def _initial_scene(history: History) -> Scene:
     """Return the detectors' initial outputs."""
     first = history.at(0).world
     leaders = tuple((d.pid, Leader(d.leader)) for d in first.all(Detector) if d.leader)
-    return Scene(frozenset(first.rules.pids) - first.down, leaders)
+    pids = frozenset(first.rules.pids)
+    return Scene(pids - first.down, leaders, pids - {d.pid for d in first.all(Detector)})
 
 
 def _scenes_from(history: History, first: int) -> Iterator[Scene]:

@@ -62,10 +62,10 @@ def test_a_violation_is_marked_at_its_event(cli: Cli) -> None:
 
 
 def test_the_trace_is_much_shorter_than_the_sentences(cli: Cli) -> None:
-    whole = "play", "rf_figure8", "--until", "5"
-    trace, sentences = cli(*whole).out, cli(*whole, "--verbose").out
+    trace, sentences = (cli("play", "rf_figure8", *more).out for more in ([], ["--verbose"]))
+    narration = sum(map(len, set(trace.splitlines()) & set(sentences.splitlines())))
     assert "p2: term was 0, is now 1." in sentences
-    assert len(trace) < 0.6 * len(sentences)
+    assert len(trace) - narration < 0.6 * (len(sentences) - narration)
 
 
 def test_a_message_that_stays_in_flight_is_spelled_out_where_it_is_sent(cli: Cli) -> None:

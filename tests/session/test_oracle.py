@@ -4,12 +4,20 @@ from __future__ import annotations
 
 import pytest
 
+from playground.session.oracle import DetectorChecker
 from tests.helpers import played
 
 
 def leaders(*lines: str) -> list[str | None]:
     run = played("detectors/scripted", *lines, "finish")
     return [vars(run.world.nodes[pid])["leader"] for pid in ("p1", "p2", "p3")]
+
+
+def test_a_client_without_a_detector_does_not_rule_out_omega() -> None:
+    run = played("replication/state_machine", "leader * p1", setup={"clients": 1})
+    assert "Omega" in DetectorChecker(run.history).classes()
+    run.say("leader p2 p2")
+    assert "Omega" not in DetectorChecker(run.history).classes()
 
 
 def test_a_leader_that_all_follow_stays_if_it_is_up() -> None:
