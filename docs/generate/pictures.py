@@ -96,7 +96,7 @@ PICTURES = (
         "cap",
         "compare/cap_tour",
         SIZE,
-        ("space",) * 6,
+        ("space",) * 8,
         ("four stores in one partition", "✗ unavailable", "✗ inconsistent", "… Write B waits",
          "step 5 of 8"),
     ),

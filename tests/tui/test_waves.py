@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 from playground.session.journal.journal import resume
+from playground.session.playback.save import as_scenario
 from playground.session.waves import split_waves
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground, open_comparison
@@ -139,3 +140,21 @@ async def test_a_challenge_opens_with_its_task_and_names_a_broken_rule_at_once()
         assert script.done == 1 and "allowed" in d.text() and "Conclusion" not in d.text()
         await d.command("crash B")
         assert "allows no crashes" in " ".join(d.text().split())
+
+
+@on_screen
+async def test_a_challenge_offers_its_inputs_and_no_forbidden_fault():
+    async with playing("reply_before_post", (80, 24), until=None) as d:
+        offered = {action.id for action in d.play.offer_keys()}
+        assert "a ask" in d.text() and not offered & {"drop", "forge", "crash", "cut"}
+        await d.press("a", "enter", "a", "enter")
+        assert d.log()[-2:] == ["ask p2 Get key=post", "ask p2 Put value=A key=reply"]
+        await d.command("finish")
+        assert "waiting for the script" not in d.text() and "does not count" not in d.text()
+
+
+def test_a_saved_run_keeps_the_parts_of_its_steps(tmp_path):
+    opened = OpenSession.open(write(tmp_path), "2a")
+    opened.close()
+    saved = as_scenario(opened.session, "Saved", "", opened.playback.executed)
+    assert [step.continues for step in saved.step] == [False, True, False]

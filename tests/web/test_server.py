@@ -6,6 +6,7 @@ import asyncio
 import json
 import re
 import socket
+import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
@@ -160,7 +161,7 @@ async def test_the_page_works_below_a_path_whether_or_not_the_proxy_removes_it()
 async def test_an_app_that_fails_to_start_closes_its_tab_and_frees_its_place(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(child, "COMMAND", "raise SystemExit(7)")
+    monkeypatch.setattr(child, "make_command", lambda *_: [sys.executable, "-c", "exit(7)"])
     async with serving(Visitors("", SharedFiles()), limit=1) as served:
         for _ in range(2):
             tab = await served.tab()

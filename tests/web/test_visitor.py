@@ -210,7 +210,7 @@ async def test_a_solution_is_downloaded_and_graded_and_nothing_else_is_written(
 async def test_a_link_to_a_part_of_an_index_opens_the_step_of_its_slide(browser: Browser) -> None:
     place = next(slide.place for slide in slides.find_all() if slide.title == "2PC: Phase 2")
     async with browser.visiting(f"?open=courses/chase&part={place.number + 1}") as d:
-        assert "The votes are unanimous." in d.text()
+        assert "4b of 5" in d.text() and "Phase 2 begins" in d.text()
 
 
 @on_screen

@@ -126,9 +126,10 @@ def _merge_steps(
     for taken, step in _drop_undone(executed, len(lines)):
         first, last = taken.start - 1, taken.stop - 1
         steps += _user_steps(lines, here, first, ends)
-        steps.append(
-            ScenarioStep(say=step.say, ask=step.ask, notes=step.notes, do=list(lines[first:last]))
-        )
+        kept = ScenarioStep(say=step.say, ask=step.ask, notes=step.notes, summary=step.summary)
+        kept.do = list(lines[first:last])
+        kept.continues = step.continues and first == here and bool(steps)
+        steps.append(kept)
         here = last
     return [*steps, *_user_steps(lines, here, len(lines), ends)] or [ScenarioStep()]
 

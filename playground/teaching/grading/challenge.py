@@ -12,7 +12,7 @@ from __future__ import annotations
 import sys
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import chain
+from itertools import chain, islice
 from typing import NamedTuple
 
 from playground.catalog.scenario import Challenge, ScenarioFile
@@ -138,6 +138,18 @@ class Task:
             known = [name for name in known if name != "recoveries"]
         moves += [f"{name} {format_limit(self.limits[name])}" for name in known]
         return f"{', '.join(moves)}; {self._describe_inputs()}"
+
+    @property
+    def forbidden(self) -> frozenset[str]:
+        """The commands that no solution may use."""
+        verbs = {verb for verb, name in BUDGET_OF_VERB.items() if self.limits.get(name, 0) == 0}
+        return frozenset({*verbs, "cut", *(() if self._inputs else ("ask",))})
+
+    def suggest_input(self, session: Session) -> Ask | None:
+        """Return an allowed input, if possible one that the run has not had."""
+        given = {(request.pid, request.input) for request in session.state.requests}
+        allowed = [ask for rule in self._inputs for ask in islice(rule.examples(), 1)]
+        return min(allowed, key=lambda ask: (ask.pid, ask.input) in given, default=None)
 
     def _describe_inputs(self) -> str:
         waiting = [

@@ -121,7 +121,7 @@ class AutoRun(Part):
 
     @property
     def _script_is_next(self) -> bool:
-        return self.play.opened.scripted and self.play.opened.left is None
+        return self.play.opened.has_commands and self.play.opened.left is None
 
     def _next_action(self) -> SessionAction | None:
         session = self.play.opened.session

@@ -57,7 +57,8 @@ class FaultGestures(Part):
 
     def action_ask(self) -> None:
         pid = self.play.selection.node
-        self.gestures.dialogs.open_form(messages.ask_form, {"pid": pid} if pid else {})
+        values = {"pid": pid} if pid else self.play.narrator.request_values
+        self.gestures.dialogs.open_form(messages.ask_form, values)
 
     def action_fire(self) -> None:
         self.gestures.dialogs.open_form(faults.fire_form, {"pid": self.node})

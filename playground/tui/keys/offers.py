@@ -46,6 +46,7 @@ class Situation(NamedTuple):
     solvers   whether searches are allowed
     taught    the only actions to offer, in a tutorial, most relevant first
     edited    whether the protocol or the scenario has changed on disk
+    forbidden the actions that a challenge's rules exclude
     midway    whether the script has opened after its first steps
     concluding whether the lesson's conclusion comes next
     """
@@ -61,6 +62,7 @@ class Situation(NamedTuple):
     solvers: bool = True
     taught: tuple[str, ...] | None = None
     edited: bool = False
+    forbidden: frozenset[str] = frozenset()
     midway: bool = False
     concluding: bool = False
 
@@ -92,6 +94,8 @@ def offer_actions(situation: Situation) -> list[UserAction]:
     model, taught = situation.selection.state.world.rules.model, situation.taught
     free = situation.running or not (situation.script or situation.challenge)
     priorities = SITUATION_PRIORITIES | (FREE_PLAY_PRIORITIES if free else {})
+    if situation.challenge:
+        priorities["ask"] = FREE_PLAY_PRIORITIES["ask"]
     if model.byzantine:
         priorities["corrupt"] = 85 if free else 86
     # In free play, `enter` ends the round or advances time once nothing else can happen.
@@ -154,6 +158,7 @@ def _find_possible(situation: Situation) -> dict[str, bool]:
         "again": state.step > 0 and (situation.midway or not (moves or situation.script or faulty)),
         "picture": bool(session.protocol.pictures),
         "app.following": situation.taught is not None,
+        **dict.fromkeys(situation.forbidden, False),
     }
 
 

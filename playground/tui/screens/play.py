@@ -308,6 +308,7 @@ class Play(QuizScreen):
             solvers=opened.solvers_allowed,
             taught=narrator.taught_actions,
             edited=self.gestures.restart.has_edits,
+            forbidden=narrator.forbidden,
             midway=narrator.opens_midway,
             concluding=narrator.concludes_next,
         )

@@ -15,6 +15,7 @@ from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import PlayedStep
 from playground.text.elision import elide
 from playground.text.markdown import parse_paragraphs
+from playground.text.notation import fields_of
 from playground.text.styled_text import (
     Line,
     line,
@@ -29,6 +30,7 @@ from playground.tui.session.divergence import Divergence
 from playground.tui.session.first_lessons import record_completed
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.questions import Questions
+from playground.values import text
 
 if TYPE_CHECKING:
     from playground.catalog.catalog import ProtocolFile
@@ -297,6 +299,20 @@ class ScriptNarrator(Questions):
     def form_values(self) -> dict[str, str]:
         """The values with which a tutorial's exercise starts a form."""
         return {}
+
+    @property
+    def forbidden(self) -> frozenset[str]:
+        """The commands that the rules of an unsolved challenge exclude."""
+        return self._task.forbidden if self._task and not self.solved else frozenset()
+
+    @property
+    def request_values(self) -> dict[str, str]:
+        """The values with which the form for a request starts in a challenge."""
+        ask = self._task.suggest_input(self._opened.session) if self._task else None
+        if ask is None:
+            return {}
+        fields = {f"field.{n}": text(getattr(ask.input, n)) for n in fields_of(type(ask.input))}
+        return {"pid": ask.pid, "input": type(ask.input).__name__, **fields}
 
     @property
     def asking(self) -> bool:

@@ -200,9 +200,19 @@ class OpenSession:
 
     @property
     def script_is_next(self) -> bool:
-        """Whether the script has steps left, and it alone has led to the current state."""
+        """Whether the script has commands left, and it alone has led to the current state."""
         script = self.playback
-        return self.scripted and script is not None and script.left is None and not script.passed
+        return (
+            self.has_commands and script is not None and script.left is None and not script.passed
+        )
+
+    @property
+    def has_commands(self) -> bool:
+        """Whether the lesson has steps left, other than a challenge's hints."""
+        script = self.playback
+        if script is not None and script.scenario.challenge is not None:
+            return any(step.do for step in script.scenario.step[script.done :])
+        return self.scripted
 
     @cached_property
     def is_about_detectors(self) -> bool:

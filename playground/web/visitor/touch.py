@@ -14,7 +14,7 @@ from playground.tui.widgets.bars import Buttons, Hint
 KEY_PREFIX = "key "
 """Marks the page's message for a button; the action follows."""
 
-COLUMNS = 120
+COLUMNS = 140
 """The buttons are those of a footer this wide, since they may take several rows."""
 
 LECTURE_KEYS = ("forward", "back", "leave")
