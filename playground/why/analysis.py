@@ -61,7 +61,8 @@ def _explain(session: Session, name: str | None) -> Generator[int | None, None, 
         failures |= {name: word for name, word in verdicts.items() if word in FAILURES}
     chosen = wanted or next(iter(failures), "")
     if chosen not in failures:
-        return (yield from _explain_earlier(session, wanted))
+        earlier = yield from _explain_earlier(session, wanted)
+        return earlier and replace(earlier, others=tuple(failures))  # not those of that time
     failed = next(p for p in session.properties if p.name == chosen)
     broken = next((b for b in session.state.broken if b.property == chosen), None)
     last = broken.step if broken else session.state.step

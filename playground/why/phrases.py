@@ -161,7 +161,7 @@ def describe_move(move: Move) -> str:
             return "time passes"
         case SetClock(pid, rate, offset):
             changes = [f"runs at rate {text(rate)}"] if rate is not None else []
-            changes += [f"is set by {text(offset)}"] if offset else []
+            changes += [f"jumps by {text(offset)}"] if offset else []
             return f"{pid}'s clock {join_with(changes) or 'is set to real time'}"
     return spell(move.before, move.action)
 

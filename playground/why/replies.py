@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from playground.core import Ask, Envelope, Fire
+from playground.core import Ask, Envelope, Fire, Forge, Replay
 from playground.protocol import Output
 from playground.why.facts import Fact
 from playground.why.run import Run, trace_causes
@@ -31,10 +31,11 @@ def find_replies(run: Run, facts: list[Fact]) -> list[Replies]:
         last = next((i for i, m in enumerate(moves) if m.step in ends[:1]), len(moves) - 1)
         heard: list[Envelope] = []
         for cause, each in zip(causes[first : last + 1], moves[first:], strict=False):
-            timer, envelope = moves[cause].action, each.delivered
+            origin, envelope = moves[cause].action, each.delivered
             involved = {ask.pid, *(e.dst for e in heard if e.src == ask.pid)}
-            is_retry = cause > first and isinstance(timer, Fire) and timer.pid in involved
-            if envelope and (cause == first or is_retry):
+            is_retry = cause > first and isinstance(origin, Fire) and origin.pid in involved
+            is_fake = isinstance(origin, Forge | Replay) and envelope and envelope.dst == ask.pid
+            if envelope and (cause == first or is_retry or is_fake):
                 heard += [envelope] * each.result.step.has_effect(each.before.world, envelope.dst)
         if ends:
             found.append(Replies(ends[0], _list_answers(heard, ask.pid), True))

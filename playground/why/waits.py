@@ -117,7 +117,13 @@ def _choose_awaited(
     near = [route for route in direct if _is_near(last, route, clients)]
     replies = {*_list_replies(repaired)}
     best = [route for route in near if route in replies] or near or direct
+    lost = {route_of(flight.envelope)[:3] for flight in last.flights.values()}
+    if best and not near and (best[0].dst, best[0].src, best[0].kind) in lost:
+        # Its receiver sends the same request, as rival candidates do, and so waits for a reply.
+        best = [route for route in direct if route in replies] or best
     chosen = {route.dst: route for route in near or direct if route.kind == best[0].kind}
+    # Clients may be in different phases, so each waits for its own first reply.
+    chosen |= {route.dst: route for route in reversed(best) if route.dst in clients & {*chosen}}
     for route, taken in acted:
         if owed & {*_count_outputs([taken])} or (route.dst in clients and route in direct):
             own = [r for r in direct if r.dst == route.dst]

@@ -33,6 +33,9 @@ FIVE = {"acceptors": 5}
          "p1 waits for Reply from p2 and p3"),
         ("byzantine/pbft", {}, "crash r2; crash r3; ask c1 Call f=write value=A",
          "r0 and r1 wait for ViewChange from r2 or r3"),
+        ("registers/abd_atomic", {}, "crash S1; crash S2; ask w1 Write value=A; ask r1 Read",
+         "r1 waits for Present from S1 or S2"),
+        ("replication/raft", {}, "cut {p1} | {p2,p3}; crash p3", "p2 waits for Vote from p1 or p3"),
     ],
 )  # fmt: skip
 def test_a_wait_says_which_senders_would_do(protocol, setup, lines, sentence):
@@ -134,3 +137,18 @@ def test_each_operation_of_a_stale_read_names_its_replicas(name, links):
 )
 def test_what_the_model_excludes_is_a_noun_phrase(breach, noun):
     assert name_breach(breach) == noun
+
+
+def test_an_ended_failure_suggests_no_property_that_has_nothing_to_explain():
+    session = lesson("omega_stabilises")
+    found = explain(session)
+    assert found.ended and all(explain(session, name) for name in found.others)
+
+
+def test_a_forged_reply_is_among_those_that_a_read_saw():
+    (read,) = [each for each in explain(lesson("abd_forge_value")).lines if "Returned X" in each]
+    assert "Present X · t 9 · op (0,1) from S2" in read
+
+
+def test_a_clock_that_is_set_jumps():
+    assert explain(lesson("pc_skew")).lines[-1].endswith("p1's clock jumps by 5")
