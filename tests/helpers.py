@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from inspect import signature
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -67,3 +68,13 @@ def blocks(page: str) -> list[Block]:
     source = (ROOT / page).read_text(encoding="utf-8")
     found = re.findall(r"^```(\w+)(?: title=(\S+))?\n(.*?)^```$", source, re.MULTILINE | re.DOTALL)
     return [Block(*each) for each in found]
+
+
+def make_stand_in(method):
+    """Return a method with the same parameters, which returns "overridden"."""
+
+    def stand_in(*_):
+        return "overridden"
+
+    stand_in.__signature__ = signature(method)
+    return stand_in

@@ -182,6 +182,10 @@ def load(path: Path) -> CourseFile:
             raise BadInput(
                 "needs may list only earlier weeks", found.place("week", number, "needs")
             )
+        for name in week.deeper:
+            known = courses.exists(courses.NAME_PREFIX + name) or courses.exists(name)
+            if not (known or (path.parent / name).is_file()):
+                raise BadInput(f"there is no course {name}", found.place("week", number, "deeper"))
     for number, part in enumerate(found.course.part):
         if problem := _find_problem(part, found.is_index, len(found.course.week)):
             raise BadInput(problem, found.place("part", number))

@@ -75,6 +75,7 @@ def test_a_scenario_is_followed_by_the_next_part_of_a_course_that_has_it() -> No
         ('play = "px_duel"\nweek = 1', "c.toml:2:1: add a [[week]] table, or remove week"),
         ('play = "px_duel"\n[[week]]\ntitle = "W"', "c.toml:2:1: week must be from 1 to 1"),
         ('[[week]]\ntitle = "W"\nneeds = [1]', "c.toml:6:1: needs may list only earlier weeks"),
+        ('[[week]]\ntitle = "W"\ndeeper = ["nope"]', "c.toml:6:1: there is no course nope"),
         ('title = "Hello"', "c.toml:2:1: a part needs exactly one of play and text"),
     ],
 )

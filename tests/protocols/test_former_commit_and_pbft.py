@@ -10,6 +10,7 @@ from playground.core.crash_bounds import role_members
 from playground.model_checker.exhaustive.call_graph import find_names, list_attributes
 from protocols.byzantine import pbft, pbft_mac, pbft_tentative
 from protocols.commit import two_phase_commit
+from tests.helpers import make_stand_in
 
 METHODS = {
     two_phase_commit.Coordinator: """begin() begin_with(src) collect(src,vote) give_up() answer(src)
@@ -57,6 +58,7 @@ FIELDS = {
 }
 
 
+@pytest.mark.filterwarnings("ignore:Mine.* overrides")  # it might also be an unused helper
 @pytest.mark.parametrize("role", METHODS)
 def test_an_override_under_a_former_name_replaces_the_method_that_the_role_uses(role):
     called = find_names(method for _, method in list_attributes(role))
@@ -66,7 +68,7 @@ def test_an_override_under_a_former_name_replaces_the_method_that_the_role_uses(
         assert ",".join([*inspect.signature(method).parameters][1:]) == parameters, former
         assert method.__name__ in {*called, *role.handlers.values(), "recover"}, former
 
-        mine = type("Mine", (role,), {former: lambda self: None})
+        mine = type("Mine", (role,), {former: make_stand_in(method)})
         assert getattr(mine, method.__name__) is vars(mine)[former], former
 
 

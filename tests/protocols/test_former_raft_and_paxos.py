@@ -6,6 +6,7 @@ import pytest
 
 from protocols.consensus import paxos
 from protocols.replication import raft
+from tests.helpers import make_stand_in
 
 NAMES = {
     raft: """
@@ -58,13 +59,14 @@ def test_every_former_name_can_be_imported(module):
     assert set(NAMES[module].split()) - set(vars(module)) == set()
 
 
+@pytest.mark.filterwarnings("ignore:Mine.* overrides")  # it might also be an unused helper
 @pytest.mark.parametrize("role", METHODS)
 def test_every_former_method_keeps_its_parameters_and_can_be_overridden(role):
     for declaration in METHODS[role].split():
         name = declaration.partition("(")[0]
         method = getattr(role, name)
         assert f"{name}({','.join([*signature(method).parameters][1:])})" == declaration
-        subclass = type("Mine", (role,), {name: lambda self: "overridden"})
+        subclass = type("Mine", (role,), {name: make_stand_in(method)})
         assert getattr(subclass, method.__name__)(None) == "overridden"
 
 

@@ -158,3 +158,12 @@ def test_a_saved_run_keeps_the_parts_of_its_steps(tmp_path):
     opened.close()
     saved = as_scenario(opened.session, "Saved", "", opened.playback.executed)
     assert [step.continues for step in saved.step] == [False, True, False]
+
+
+@on_screen
+async def test_undone_steps_do_not_answer_a_question(tmp_path):
+    async with playing(write(tmp_path), until=2) as d:
+        await d.press("J", "space")
+        assert d.play.narrator.open and "Accept" not in d.pane("diagram").replace(
+            "sends Accept", ""
+        )

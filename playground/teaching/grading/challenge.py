@@ -214,7 +214,7 @@ class Task:
         if self._exceeds_horizon(session, reached):
             wrong = f"it takes longer than {self.limits['horizon']}, the challenge's horizon"
         if reached is None:
-            wrong = wrong or f"{NOT_REACHED}: {self.goal}"
+            wrong = wrong or f"{NOT_REACHED} (goal: {self.goal})"
         return Grade(moves, par, wrong, reached is not None)
 
     def prove(self) -> Grade | None:

@@ -157,6 +157,8 @@ class Compare(QuizScreen, CommandScreen):
         limit = rows - PROMPT_ROWS * (self.app.size.height >= ROOMY_ROWS)
         self.board.redraw(columns, rows - prompt_rows - self.typing, limit, self.narrator.wave)
         keys = offer_lane_actions(bool(before) and lanes.done > 1, self.narrator.concludes_next)
+        if self.place is None and lanes.over and not self.narrator.has_more:
+            keys = [key for key in keys if key.id not in ("next", "wave")]
         self.query_one(KeyBar).set_content(offer_during_waves(keys) if self.narrator.wave else keys)
         if self.app.screen is self and (self.place is not None or self.narrator.lectured):
             look = leading.DEFAULT_SETTINGS._replace(selected=self.board.chosen)

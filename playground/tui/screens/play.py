@@ -162,6 +162,8 @@ class Play(QuizScreen):
             self.lecture.sync(self.since)
             return
         self.stage_panes.show_state(self.since, wave)
+        if self.narrator.open:  # undone steps might answer the question
+            self.stage_panes.diagram.follow(step)
         self.verdicts.follow(self.selection.state, self.gestures.auto.moving)
         if wave is None:
             self.gestures.valence.schedule()
