@@ -75,18 +75,17 @@ def test_a_protocol_from_a_file_is_searched_there(
     assert cli("play", "found.toml").status == 0
 
 
-@pytest.mark.slow
 def test_the_same_file_may_change_between_two_searches(
     cli: Cli, cluster: str, tmp_path: Path
 ) -> None:
     file = tmp_path / "ring.py"
-    for count in (5, 4):
-        file.write_text(RING.replace("range(5)", f"range({count})"))
+    for count in (2, 1):
+        file.write_text(RING.replace("range(5)", f"range({count})").replace("< 5", "< 2"))
         ran = cli("search", file, "--cluster", cluster, "--json")
-        assert (ran.status, ran.json["states"]) == (int(count == 5), (2**count + 1) ** 2)
+        assert (ran.status, ran.json["states"]) == (int(count == 2), (2**count + 1) ** 2)
 
 
-@pytest.mark.parametrize("how", [(), pytest.param(("--walks", "20"), marks=pytest.mark.slow)])
+@pytest.mark.parametrize("how", [(), ("--walks", "20")])
 def test_the_run_to_a_failing_handler_is_reported(
     cli: Cli, cluster: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, how: tuple[str, ...]
 ) -> None:

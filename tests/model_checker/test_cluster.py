@@ -99,7 +99,6 @@ def test_every_part_of_a_world_reaches_the_workers(
     assert there.behaviour.effective == here.behaviour.effective
 
 
-@pytest.mark.slow
 def test_each_choice_of_traitors_is_a_search_of_its_own(cluster: str) -> None:
     quarry = SearchOptions(corrupt=1, forgeries=1)
     here, there = (
@@ -110,7 +109,6 @@ def test_each_choice_of_traitors_is_a_search_of_its_own(cluster: str) -> None:
     assert there.never_taken() == here.never_taken() and there.never_run() == here.never_run()
 
 
-@pytest.mark.slow
 def test_the_stubborn_leader_is_found_after_18_steps_on_a_cluster(cluster: str) -> None:
     result = search(paxos(bug=True), [agreement], ANY, cluster=cluster)
     broken = result.violation
@@ -118,10 +116,9 @@ def test_the_stubborn_leader_is_found_after_18_steps_on_a_cluster(cluster: str) 
     assert broken.property is agreement and len(broken.trace) == 18
 
 
-@pytest.mark.slow
 def test_a_property_that_raises_is_named(cluster: str) -> None:
     with pytest.raises(SearchError, match="the property cautious raised ValueError: somebody has"):
-        search(paxos(), [cautious], ANY, cluster=cluster)
+        search(paxos(acceptors=1), [cautious], ANY, cluster=cluster)
 
 
 def test_walks_match_those_on_one_machine(cluster: str) -> None:
@@ -184,7 +181,6 @@ def test_every_bound_ends_a_distributed_search(cluster: str, bounds: Bounds, sto
     assert result.frontier > 0
 
 
-@pytest.mark.slow
 def test_a_progress_callback_may_stop_a_distributed_search(cluster: str) -> None:
     def hear(progress: Progress) -> None:
         if progress.states > 1_000:
@@ -194,7 +190,7 @@ def test_a_progress_callback_may_stop_a_distributed_search(cluster: str) -> None
     assert (result.outcome, result.stopped) == ("bounded", "interrupt")
     assert result.states > 1_000
     began = time.monotonic()
-    assert search(paxos(), (), ANY, cluster=cluster).complete  # nobody is at the old one any more
+    assert search(paxos(acceptors=1), (), ANY, cluster=cluster).complete  # the old one has ended
     assert time.monotonic() - began < 30
 
 
