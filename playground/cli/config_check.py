@@ -26,10 +26,10 @@ def _check_config() -> None:
     from playground import config
 
     settings = config.load()
+    own = sorted(path.stem for path in config.load_theme_files())
     if not (settings.keys or settings.theme):
         return
     # Checking these imports Textual, which would double the time of a short command.
-    own = sorted(path.stem for path in config.themes_path().glob("*.toml"))
     checked, valid = state_folder() / "valid_config", ascii((__version__, settings, own))
     with suppress(OSError):
         if checked.read_bytes() == valid.encode():

@@ -38,3 +38,9 @@ def test_a_valid_file_is_checked_again_after_an_edit(cli, file):
     assert cli("--version").err == cli("--version").err == ""
     file.write_text('theme = "nord"\n[keys]\n"message.drop" = "no key"')
     assert "is not a key" in cli("--version").err
+
+
+def test_an_invalid_theme_file_gets_a_warning(cli, file):
+    config.themes_path().mkdir()
+    (theme := config.themes_path() / "mine.toml").write_text("primary = 3")
+    assert cli("--version").err.count(f"warning: {theme}:1") == 1
