@@ -38,10 +38,12 @@ end
 """,
 }
 
-IMPORTS = "import asyncio, queue, sched, select, signal, subprocess, threading, _thread\n"
+IMPORTS = "import asyncio, os, queue, sched, select, signal, subprocess, threading, _thread\n"
 
 POLLS = """e = threading.Event(); threading.Timer(0.1, e.set).start()
 while not e.is_set(): select.poll().poll(20)"""
+
+NONBLOCKING = "os.set_blocking(0, False)\nwhile time.monotonic() < 2: {}\nos.set_blocking(0, True)"
 
 VIRTUAL = [
     ("js", "AbortSignal.timeout(2000).onabort = done"),
@@ -53,6 +55,10 @@ VIRTUAL = [
     ("js", "until(() => performance.timeOrigin + performance.now() > 1700000002e3).then(done)"),
     ("py", "while time.clock_gettime(time.CLOCK_MONOTONIC) < 2: time.sleep(0.1)"),
     ("py", "s = sched.scheduler(); s.enter(2, 0, int); s.run()"),
+    ("py", "while time.gmtime() < time.gmtime(1_700_000_002): time.sleep(0.1)"),
+    ("py", "while time.strftime('%S') != '22' or ':22 ' not in time.ctime(): time.sleep(0.1)"),
+    ("py", NONBLOCKING.format("sys.stdin.buffer.read(); time.sleep(0.1)")),
+    ("py", NONBLOCKING.format("sys.stdin.readline(); time.sleep(0.1)")),
     ("py", "asyncio.run(asyncio.sleep(2))"),
     ("py", "threading.Semaphore(0).acquire(timeout=2)"),
     ("rb", "Queue.new.pop(timeout: 2)"),
@@ -120,6 +126,19 @@ def test_any_other_wait_is_fuzzed_in_real_time(suffix: str, wait: str, impatient
     assert "available" in result.checked and "It ran in real time" in result.notes[0]
 
 
+@pytest.mark.parametrize(
+    ("suffix", "wait"),
+    mark([("py", "select.poll()"), ("js", "performance.mark('a'); done()"),
+          ("js", "done(new Event('a').timeStamp)")], slow=False),
+)  # fmt: skip
+def test_a_real_clock_is_noticed_without_blocking(suffix: str, wait: str) -> None:
+    lines = "ask c0 echo echo=1", "deliver *", "deliver *"
+    session = opened(write_program(suffix, wait), "echo", *lines, nodes=1)
+    assert session.state.requests[-1].reply.result == 1
+    unseen = session.protocol.module.program.unseen
+    assert unseen and unseen in wait.replace("('a').", ".")
+
+
 @pytest.mark.slow
 def test_a_wrong_program_is_still_caught_in_real_time(cli: Cli, impatient: None) -> None:
     write_program("py", POLLS + "\nbody['echo'] = 'wrong'")
@@ -127,6 +146,13 @@ def test_a_wrong_program_is_still_caught_in_real_time(cli: Cli, impatient: None)
     assert (ran.status, ran.json["violation"]["property"]) == (1, "echoed")
     assert "real time" in ran.json["notes"][0]
     assert "real_time = true" in Path("node_failure.toml").read_text()
+
+
+def test_a_loop_that_polls_stdin_without_sleeping_rests(impatient: None) -> None:
+    program = write_program("py", NONBLOCKING.format("sys.stdin.readline()"))
+    lines = "ask c0 echo echo=1", "deliver *", "fire n0 Wake"
+    session = opened(program, "echo", *lines, nodes=1)
+    assert violations(session) == {} and session.world.nodes["n0"].clock >= 2e6
 
 
 def test_an_endless_loop_without_other_threads_is_no_wait(impatient: None) -> None:

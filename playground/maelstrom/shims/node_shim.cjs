@@ -148,6 +148,14 @@ for (const name of ['wait', 'waitAsync']) {
   if (real) Atomics[name] = (...args) => reportUnseen(`Atomics.${name}`) || real(...args);
 }
 
+// These read the real clock inside Node.
+const { mark } = performance;
+performance.mark = (...args) => reportUnseen('performance.mark') || mark.apply(performance, args);
+const readStamp = Object.getOwnPropertyDescriptor(Event.prototype, 'timeStamp').get;
+Object.defineProperty(Event.prototype, 'timeStamp', {
+  get() { return reportUnseen('Event.timeStamp') || readStamp.call(this); },
+});
+
 // ---- turns
 
 const reply = Buffer.alloc(64);

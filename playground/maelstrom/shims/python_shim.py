@@ -20,6 +20,7 @@ POLLS_AFTER_INPUT, POLLS_AFTER_TIME = 20, 4
 
 UNSEEN_EVENTS = {"os.fork", "os.posix_spawn", "subprocess.Popen", "socket.bind", "socket.connect"}
 UNSEEN_FUNCTIONS = {"alarm", "setitimer", "timerfd_create", "times", "start_new_thread"}
+UNSEEN_FUNCTIONS |= {"poll", "epoll", "kqueue"}
 """After these audit events and calls, a program may wait for something in real time."""
 
 real_select, real_read, real_start = select.select, os.read, _thread.start_new_thread
@@ -103,8 +104,11 @@ class Stdin(io.RawIOBase):
         return 0
 
     def readinto(self, buffer):
-        scheduler.wait(has_input)
-        return os.readv(0, [buffer])
+        await_input()
+        try:
+            return os.readv(0, [buffer])
+        except BlockingIOError:
+            return None
 
 
 raw_stdout = Stdout(1, "w", closefd=False)
@@ -125,9 +129,17 @@ def has_input():
     return bool(real_select([0], [], [], 0)[0])
 
 
-def virtual_read(fd, count):
-    if fd == 0 and os.get_blocking(0):
+def await_input():
+    """Wait as a read of stdin does. One that must not block counts as a poll."""
+    if os.get_blocking(0):
         scheduler.wait(has_input)
+    else:
+        virtual_select([0], [], [], 0)
+
+
+def virtual_read(fd, count):
+    if fd == 0:
+        await_input()
     return real_read(fd, count)
 
 
@@ -171,6 +183,12 @@ def patch_clocks():
         time.time_ns() if clock == time.CLOCK_REALTIME else time.monotonic_ns()
     )
     time.sleep = sleep
+    for name in ("gmtime", "localtime", "ctime"):
+        real = getattr(time, name)
+        setattr(time, name, lambda at=None, real=real: real(time.time() if at is None else at))
+    strftime, asctime = time.strftime, time.asctime
+    time.strftime = lambda pattern, at=None: strftime(pattern, at or time.localtime())
+    time.asctime = lambda at=None: asctime(at or time.localtime())
 
     class VirtualDatetime(datetime.datetime):
         @classmethod
@@ -278,7 +296,7 @@ def report_unseen_waits():
         return lambda *args, **options: report(name) or function(*args, **options)
 
     sys.addaudithook(lambda event, _: event in UNSEEN_EVENTS and report(event))
-    for module in (signal, os, _thread):
+    for module in (signal, os, select, _thread):
         for name in vars(module).keys() & UNSEEN_FUNCTIONS:
             setattr(module, name, wrap(f"{module.__name__}.{name}", getattr(module, name)))
 
