@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import socket
+import subprocess
 import sys
 from pathlib import Path
 
@@ -154,3 +155,12 @@ def test_a_local_cluster_needs_no_dask(cli, monkeypatch):
     search = ["search", "sm", "--set", "n=3", "--corrupt", "1", "--forgeries", "1", "--json"]
     alone, shared = cli(*search).json, cli(*search, "--cluster", "local").json
     assert shared["complete"] and shared["states"] == alone["states"]
+
+
+def test_local_workers_do_not_repeat_a_warning(tmp_path: Path) -> None:
+    (tmp_path / "ring.py").write_text(RING + "import warnings; warnings.warn('dou' + 'btful')")
+    command = [sys.executable, "-m", "playground", "search", "./ring.py", "--depth=1"]
+    done = subprocess.run(
+        [*command, "--cluster=local"], cwd=tmp_path, env=environment(), capture_output=True
+    )
+    assert done.returncode == 0 and done.stderr.count(b"doubtful") == 1

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pickle
 import sys
+import warnings
 from collections.abc import Callable
 from math import inf
 from typing import Literal
@@ -28,6 +29,7 @@ REPORT_SECONDS = 0.1
 def serve() -> None:
     parent, limit = connect_to_parent(), inf
     sys.stdout = sys.stderr  # what a protocol prints must not mix with the report
+    warnings.simplefilter("ignore", UserWarning)  # the client has loaded the same, and has warned
     # Other modules that are loaded by now belong to the installation, not to a task.
     unsent = {n: s for n, s in hash_new_modules().items() if n.partition(".")[0] == "playground"}
 
