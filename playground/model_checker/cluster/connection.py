@@ -120,7 +120,7 @@ class Cluster:
         for who in {self._scheduler.address} & silent or sorted(silent):
             self._note(who, "stopped answering")
         if is_late and (self._scheduler.address in silent or not self._ready - silent):
-            self.failure = self.failure or "no worker is left"
+            self.failure = self.failure or "no worker answers"
         return self._list_problems()
 
     def review(self, result: Result) -> Result:
