@@ -138,6 +138,9 @@ async def test_a_challenge_opens_with_its_task_and_names_a_broken_rule_at_once()
     async with playing("alone_at_dawn", until=None) as d:
         script = d.play.opened.playback
         assert script.done == 1 and "allowed" in d.text() and "Conclusion" not in d.text()
+        task = d.pane("story")
+        await d.press("space")
+        assert d.pane("story") == task and "Hint" in d.pane("prompt")
         await d.command("crash B")
         assert "allows no crashes" in " ".join(d.text().split())
 

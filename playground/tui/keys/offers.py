@@ -95,7 +95,7 @@ def offer_actions(situation: Situation) -> list[UserAction]:
     free = situation.running or not (situation.script or situation.challenge)
     priorities = SITUATION_PRIORITIES | (FREE_PLAY_PRIORITIES if free else {})
     if situation.challenge:
-        priorities["ask"] = FREE_PLAY_PRIORITIES["ask"]
+        priorities |= dict.fromkeys(("ask", "fire"), FREE_PLAY_PRIORITIES["ask"])
     if model.byzantine:
         priorities["corrupt"] = 85 if free else 86
     # In free play, `enter` ends the round or advances time once nothing else can happen.

@@ -30,9 +30,7 @@ from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.screens.quiz import QuizScreen
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.first_lessons import record_completed
-from playground.tui.session.narrator import (
-    END_LINE,
-    Page,
+from playground.tui.session.narration_text import (
     answer_hint,
     conclusion_lines,
     failure_line,
@@ -41,6 +39,7 @@ from playground.tui.session.narrator import (
     question_lines,
     recap,
 )
+from playground.tui.session.narrator import END_LINE, Page
 from playground.tui.session.pacing import PacedScreen
 from playground.tui.session.waves import WavePlayer
 from playground.tui.widgets.backdrop import set_height

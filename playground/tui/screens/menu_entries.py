@@ -24,11 +24,11 @@ from playground.tui.session.first_lessons import (
 if TYPE_CHECKING:
     from playground.catalog import scenario
     from playground.text import markdown
-    from playground.tui.session import narrator
+    from playground.tui.session import narration_text
 else:
     markdown = lazy_import("playground.text.markdown")
     scenario = lazy_import("playground.catalog.scenario")
-    narrator = lazy_import("playground.tui.session.narrator")
+    narration_text = lazy_import("playground.tui.session.narration_text")
 
 RESUME_ENTRY = ":resume"
 
@@ -138,7 +138,7 @@ def _describe_protocol(entry: Entry) -> list[Line]:
     head = [line((entry.name, "strong")), line((roles, "dim")), (), style_prose(protocol.title)]
     titles = ", ".join(short_titles(protocol.properties).values())
     checked = [(), line(("Properties. ", "strong"), make_visible(titles))] if titles else []
-    return head + narrator.docstring_lines(protocol) + checked
+    return head + narration_text.docstring_lines(protocol) + checked
 
 
 def _describe_comparison(entry: Entry) -> list[Line]:
@@ -152,7 +152,7 @@ def _describe_comparison(entry: Entry) -> list[Line]:
             line(("  ", ""), (make_visible(lane.name), "strong"), (f"  {lane.protocol}", "dim"))
         )
     lines.append(line((f"{_count_steps(found.step)} steps", "dim")))
-    return lines + narrator.format_sources(found.seeds)
+    return lines + narration_text.format_sources(found.seeds)
 
 
 def _count_steps(parts: Sequence[Part]) -> int:
@@ -163,7 +163,7 @@ def _count_steps(parts: Sequence[Part]) -> int:
 
 def _conclude(entry: Entry, lesson: str) -> list[Line]:
     """Return a lesson's conclusion, which would spoil it for a user who has not finished it."""
-    return [*narrator.conclusion_lines(lesson), ()] if entry.done else []
+    return [*narration_text.conclusion_lines(lesson), ()] if entry.done else []
 
 
 def _describe_week(week: int) -> list[Line]:
@@ -206,4 +206,4 @@ def _describe_scenario(entry: Entry) -> list[Line]:
     lines.append(line((", ".join(length), "dim")))
     if found.step:
         lines += [(), line(("First step:", "dim")), *markdown.parse_paragraphs(found.step[0].say)]
-    return lines + narrator.format_sources(found.seeds)
+    return lines + narration_text.format_sources(found.seeds)

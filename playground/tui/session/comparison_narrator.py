@@ -8,7 +8,7 @@ from playground.text.english import join_words
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui.session.divergence import CONTRADICTION_LINE, divergence_line
-from playground.tui.session.narrator import conclusion_lines
+from playground.tui.session.narration_text import conclusion_lines
 from playground.tui.session.questions import Questions
 from playground.views.hues import Hues
 

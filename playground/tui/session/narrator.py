@@ -1,62 +1,54 @@
-"""The text of the narration pane: the current step, its question and unmet expectations."""
+"""Chooses the narration of one run: a script's step, a challenge's task or a search's trace."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from functools import cached_property
 from itertools import chain
 from typing import TYPE_CHECKING, NamedTuple
 
-from playground.catalog.parts import Numbering
-from playground.catalog.protocol_index import ALIASES_LABEL
-from playground.catalog.scenario import Question, Scenario
+from playground.catalog.scenario import Question
 from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import PlayedStep
-from playground.text.elision import elide
 from playground.text.markdown import parse_paragraphs
 from playground.text.notation import fields_of
 from playground.text.styled_text import (
     Line,
     line,
-    line_width,
     make_visible,
     plain_text,
-    style_prose,
 )
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.session.divergence import Divergence
 from playground.tui.session.first_lessons import record_completed
+from playground.tui.session.narration_text import (
+    answer_hint,
+    conclusion_lines,
+    docstring_lines,
+    failure_line,
+    format_sources,
+    next_part_hint,
+    question_lines,
+    recap,
+    trace_lines,
+)
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.questions import Questions
 from playground.values import text
 
 if TYPE_CHECKING:
-    from playground.catalog.catalog import ProtocolFile
-    from playground.catalog.comparison import Comparison
-    from playground.catalog.course import CoursePlace
-    from playground.search.report import SearchReport, Trail
+    from playground.search.report import Trail
     from playground.session.state import State
     from playground.teaching.grading import challenge as grading
     from playground.teaching.grading.challenge import Grade, Task
-    from playground.views.explain import page_text
 else:
     grading = lazy_import("playground.teaching.grading.challenge")
-    page_text = lazy_import("playground.views.explain.page_text")
 
 MAX_GRADED_STEPS = 200
 """The length in steps up to which a challenge attempt is graded after every step."""
 
-RECAP_LENGTH = 140
-"""The maximum width of the commands that stand in for a missing recap."""
-
-BRIGHT_TAGS = {"": "strong", "strong": "kind", "code": "kind"}
-
 END_LINE = line(("End of the script. Continue on your own.", "kind"))
-
-MAX_SHORT_LENGTH = 45
-"""The total width up to which choices share a line; every narration pane is wider."""
 
 
 class Page(NamedTuple):
@@ -345,6 +337,11 @@ class ScriptNarrator(Questions):
                 return Page([], self._rule_lines() or self.current_text(), [start])
             about = self._rule_lines() or parse_paragraphs(playback.conclusion)  # it has no steps
             return Page([], about or self.current_text(), [])
+        steps = playback.scenario.step[: playback.done]
+        if self._task and len(steps) > 1 and not steps[-1].do:  # a hint appears beside the task
+            task = next((step for step in reversed(steps) if step.do), steps[0])
+            hint = [*self.current_text(), *question_lines(self), *self._rule_lines()]
+            return Page([], parse_paragraphs(task.say), hint)
         end = [END_LINE] if self.finished and not (self._task or self.has_more) else []
         return Page(
             recap(playback.scenario, playback.done)
@@ -378,114 +375,3 @@ class ScriptNarrator(Questions):
             "lists all keys.",
         )
         return [hint, (), *lines]
-
-
-def recap(script: Scenario | Comparison, done: int) -> list[Line]:
-    """Summarize the steps that were skipped, if the script opens at step `done`."""
-    if not script.start or done != Numbering(script.step).count(script.start):
-        return []
-    if not (done > 1 or script.recap):
-        return []
-    commands = " · ".join(each for step in script.step[: done - 1] for each in step.do)
-    summary = parse_paragraphs(script.recap) if script.recap else []
-    first, *rest = summary or [
-        line(elide(make_visible(commands), RECAP_LENGTH) or "only narration.")
-    ]
-    return [line(("So far: ", "now"), *first), *rest]
-
-
-def conclusion_lines(lesson: str) -> list[Line]:
-    paragraphs = parse_paragraphs(lesson)
-    return [line(("Conclusion: ", "kind"), *paragraphs[0]), *paragraphs[1:]] if paragraphs else []
-
-
-def question_lines(narrator: Questions, columns: int = MAX_SHORT_LENGTH) -> list[Line]:
-    """Return the current step's question and its choices, which share a line within `columns`."""
-    question = narrator.question
-    if question is None:
-        return []
-    choices = [_choice_line(narrator, question, n + 1) for n in range(len(question.choices))]
-    beside = line(*chain.from_iterable(choices))
-    together = [beside] if line_width(beside) <= columns else choices
-    asking = line(("? ", "now"), *brighten(style_prose(question.question)))
-    return [_feedback_line(narrator, question), asking, *together]
-
-
-def _choice_line(narrator: Questions, question: Question, number: int) -> Line:
-    choice = question.choices[number - 1]
-    if not narrator.answered:
-        return line("  ", (str(number), "key"), " ", make_visible(choice))
-    if choice == question.answer:
-        return line((f"  ✓ {make_visible(choice)}", "good"))
-    if number == narrator.picked:
-        return line((f"  ✗ {make_visible(choice)}", "bad"))
-    return line(("  · ", "dim"), make_visible(choice))
-
-
-def _feedback_line(narrator: Questions, question: Question) -> Line:
-    """Return a line that says whether the user's answer is correct, and explains the right one."""
-    if narrator.picked is None:
-        return style_prose(question.why) if narrator.answered else ()
-    if question.choices[narrator.picked - 1] == question.answer:
-        return line(("Correct. ", "good"), *style_prose(question.why))
-    return line(("Incorrect. ", "bad"), *style_prose(question.why or "✓ marks the answer."))
-
-
-def answer_hint(narrator: Questions, reveal_key: str) -> str:
-    """Return the keys for the open question."""
-    choices = min(len(narrator.question.choices), 9) if narrator.question else 0
-    return f"pick 1-{choices} · {reveal_key} shows the answer"
-
-
-def format_sources(seeds: Iterable[str]) -> list[Line]:
-    """Return a script's sources, without line codes such as A:404, which readers cannot resolve."""
-    named = [make_visible(seed) for seed in seeds if not re.fullmatch(r"[A-Z]:[\d-]+", seed)]
-    return [(), line((f"From {', '.join(named)}.", "dim"))] if named else []
-
-
-def brighten(paragraph: Line) -> Line:
-    """Brighten a paragraph, so that the current narration stands out on the screen."""
-    return tuple((text, BRIGHT_TAGS.get(tag, tag)) for text, tag in paragraph)
-
-
-def docstring_lines(protocol: ProtocolFile) -> list[Line]:
-    """Return a protocol's docstring, with a line for each paragraph and section."""
-    lines: list[Line] = []
-    for label, texts in page_text.split_sections(protocol.doc):
-        if label == ALIASES_LABEL:
-            continue
-        head = line((f"{label}. " if label else "", "strong"))
-        lines += [(), (*head, *style_prose(texts[0])), *map(style_prose, texts[1:])]
-    return lines
-
-
-def trace_lines(answer: SearchReport, done: int) -> list[Line]:
-    """Describe a position in a search's trace: the last step and the next one."""
-    total = len(answer.sentences)
-    head = line((make_visible(answer.head), "bad" if answer.bug else "strong"))
-    lines = [style_prose(answer.sentences[done - 1])] if done else [head]
-    if done < total:
-        following = (make_visible(answer.lines[done]), "code"), (f", {done + 1} of {total}", "dim")
-        return [*lines, (), line((f"{key_of('next')} ", "key"), *following)]
-    grounds = [line((make_visible(each.text), "dim")) for each in answer.grounds]
-    return [
-        *lines,
-        (),
-        head,
-        *grounds,
-        line((f"{key_of('undo')} ", "key"), "goes back, step by step."),
-    ]
-
-
-def next_part_hint(following: CoursePlace | None) -> str:
-    """Return the hint that leads to the next part of a course, or "" if there is none."""
-    return f"{key_of('app.following')} next: {make_visible(following.title)}" if following else ""
-
-
-def failure_line(expected: Expectation) -> Line:
-    return line(
-        ("✗ expected ", "bad"),
-        f"{make_visible(expected.subject)} = {make_visible(expected.expected)}, ",
-        ("but got ", "bad"),
-        make_visible(expected.got),
-    )

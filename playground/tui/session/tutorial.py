@@ -21,7 +21,8 @@ from playground.tui.session.first_lessons import (
     lesson_name,
     record_completed,
 )
-from playground.tui.session.narrator import Page, ScriptNarrator, brighten
+from playground.tui.session.narration_text import brighten
+from playground.tui.session.narrator import Page, ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 
 if TYPE_CHECKING:

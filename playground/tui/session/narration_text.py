@@ -1,0 +1,153 @@
+"""The lines of a narration: recaps, questions, conclusions, hints and unmet expectations."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from itertools import chain
+from typing import TYPE_CHECKING
+
+from playground.catalog.parts import Numbering
+from playground.catalog.protocol_index import ALIASES_LABEL
+from playground.catalog.scenario import Question, Scenario
+from playground.session.playback.expectations import Expectation
+from playground.text.elision import elide
+from playground.text.markdown import parse_paragraphs
+from playground.text.styled_text import (
+    Line,
+    line,
+    line_width,
+    make_visible,
+    style_prose,
+)
+from playground.tui.keys.actions import key_of
+from playground.tui.lazy import lazy_import
+from playground.tui.session.questions import Questions
+
+if TYPE_CHECKING:
+    from playground.catalog.catalog import ProtocolFile
+    from playground.catalog.comparison import Comparison
+    from playground.catalog.course import CoursePlace
+    from playground.search.report import SearchReport
+    from playground.views.explain import page_text
+else:
+    page_text = lazy_import("playground.views.explain.page_text")
+
+RECAP_LENGTH = 140
+"""The maximum width of the commands that stand in for a missing recap."""
+
+BRIGHT_TAGS = {"": "strong", "strong": "kind", "code": "kind"}
+
+MAX_SHORT_LENGTH = 45
+"""The total width up to which choices share a line; every narration pane is wider."""
+
+
+def recap(script: Scenario | Comparison, done: int) -> list[Line]:
+    """Summarize the steps that were skipped, if the script opens at step `done`."""
+    if not script.start or done != Numbering(script.step).count(script.start):
+        return []
+    if not (done > 1 or script.recap):
+        return []
+    commands = " · ".join(each for step in script.step[: done - 1] for each in step.do)
+    summary = parse_paragraphs(script.recap) if script.recap else []
+    first, *rest = summary or [
+        line(elide(make_visible(commands), RECAP_LENGTH) or "only narration.")
+    ]
+    return [line(("So far: ", "now"), *first), *rest]
+
+
+def conclusion_lines(lesson: str) -> list[Line]:
+    paragraphs = parse_paragraphs(lesson)
+    return [line(("Conclusion: ", "kind"), *paragraphs[0]), *paragraphs[1:]] if paragraphs else []
+
+
+def question_lines(narrator: Questions, columns: int = MAX_SHORT_LENGTH) -> list[Line]:
+    """Return the current step's question and its choices, which share a line within `columns`."""
+    question = narrator.question
+    if question is None:
+        return []
+    choices = [_choice_line(narrator, question, n + 1) for n in range(len(question.choices))]
+    beside = line(*chain.from_iterable(choices))
+    together = [beside] if line_width(beside) <= columns else choices
+    asking = line(("? ", "now"), *brighten(style_prose(question.question)))
+    return [_feedback_line(narrator, question), asking, *together]
+
+
+def _choice_line(narrator: Questions, question: Question, number: int) -> Line:
+    choice = question.choices[number - 1]
+    if not narrator.answered:
+        return line("  ", (str(number), "key"), " ", make_visible(choice))
+    if choice == question.answer:
+        return line((f"  ✓ {make_visible(choice)}", "good"))
+    if number == narrator.picked:
+        return line((f"  ✗ {make_visible(choice)}", "bad"))
+    return line(("  · ", "dim"), make_visible(choice))
+
+
+def _feedback_line(narrator: Questions, question: Question) -> Line:
+    """Return a line that says whether the user's answer is correct, and explains the right one."""
+    if narrator.picked is None:
+        return style_prose(question.why) if narrator.answered else ()
+    if question.choices[narrator.picked - 1] == question.answer:
+        return line(("Correct. ", "good"), *style_prose(question.why))
+    return line(("Incorrect. ", "bad"), *style_prose(question.why or "✓ marks the answer."))
+
+
+def answer_hint(narrator: Questions, reveal_key: str) -> str:
+    """Return the keys for the open question."""
+    choices = min(len(narrator.question.choices), 9) if narrator.question else 0
+    return f"pick 1-{choices} · {reveal_key} shows the answer"
+
+
+def format_sources(seeds: Iterable[str]) -> list[Line]:
+    """Return a script's sources, without line codes such as A:404, which readers cannot resolve."""
+    named = [make_visible(seed) for seed in seeds if not re.fullmatch(r"[A-Z]:[\d-]+", seed)]
+    return [(), line((f"From {', '.join(named)}.", "dim"))] if named else []
+
+
+def brighten(paragraph: Line) -> Line:
+    """Brighten a paragraph, so that the current narration stands out on the screen."""
+    return tuple((text, BRIGHT_TAGS.get(tag, tag)) for text, tag in paragraph)
+
+
+def docstring_lines(protocol: ProtocolFile) -> list[Line]:
+    """Return a protocol's docstring, with a line for each paragraph and section."""
+    lines: list[Line] = []
+    for label, texts in page_text.split_sections(protocol.doc):
+        if label == ALIASES_LABEL:
+            continue
+        head = line((f"{label}. " if label else "", "strong"))
+        lines += [(), (*head, *style_prose(texts[0])), *map(style_prose, texts[1:])]
+    return lines
+
+
+def trace_lines(answer: SearchReport, done: int) -> list[Line]:
+    """Describe a position in a search's trace: the last step and the next one."""
+    total = len(answer.sentences)
+    head = line((make_visible(answer.head), "bad" if answer.bug else "strong"))
+    lines = [style_prose(answer.sentences[done - 1])] if done else [head]
+    if done < total:
+        following = (make_visible(answer.lines[done]), "code"), (f", {done + 1} of {total}", "dim")
+        return [*lines, (), line((f"{key_of('next')} ", "key"), *following)]
+    grounds = [line((make_visible(each.text), "dim")) for each in answer.grounds]
+    return [
+        *lines,
+        (),
+        head,
+        *grounds,
+        line((f"{key_of('undo')} ", "key"), "goes back, step by step."),
+    ]
+
+
+def next_part_hint(following: CoursePlace | None) -> str:
+    """Return the hint that leads to the next part of a course, or "" if there is none."""
+    return f"{key_of('app.following')} next: {make_visible(following.title)}" if following else ""
+
+
+def failure_line(expected: Expectation) -> Line:
+    return line(
+        ("✗ expected ", "bad"),
+        f"{make_visible(expected.subject)} = {make_visible(expected.expected)}, ",
+        ("but got ", "bad"),
+        make_visible(expected.got),
+    )
