@@ -98,7 +98,7 @@ PICTURES = (
         SIZE,
         ("space",) * 8,
         ("four stores in one partition", "✗ unavailable", "✗ inconsistent", "… Write B waits",
-         "step 5 of 8"),
+         "step 5b of 8"),
     ),
 )  # fmt: skip
 

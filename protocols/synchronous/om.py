@@ -37,7 +37,7 @@ from typing import get_args
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, System, Tick, Verdict
 from playground.protocol import byzantine, pids, showpiece, upon
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
-from playground.protocol.display import Listing, Pane, as_list, label_as, phrase
+from playground.protocol.display import Listing, Pane, as_list, label_as
 from playground.protocol.pictures import Cell, Table, picture
 
 Path = tuple[Pid, ...]  # the route of an order, from the commander to its sender
@@ -136,7 +136,7 @@ class Lieutenant(byzantine.Lieutenant):
 
         # As a row, the round would change with every tick, and push the orders off a small card.
         return Pane(
-            phrase("lieutenant", f"round {self.r}") if self.r else "",
+            f"round {self.r}" if self.r else "",
             ATTACK=sources("ATTACK"),
             RETREAT=sources("RETREAT"),
             decision=self.decision,

@@ -348,4 +348,4 @@ def test_a_new_round_changes_no_row_of_a_card_so_the_orders_stay_in_view():
     before = pane_of(run.world.all(Lieutenant)[0])
     run.say("tick")
     after = pane_of(run.world.all(Lieutenant)[0])
-    assert (after.status, after.rows) == ("lieutenant · round 2", before.rows)
+    assert (after.status, after.rows) == ("round 2", before.rows)

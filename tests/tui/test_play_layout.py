@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 
 import pytest
@@ -210,10 +209,10 @@ async def test_the_diagram_is_beside_the_picture_if_its_lanes_fit() -> None:
 
 
 @on_screen
-async def test_the_end_of_a_round_marks_its_changes_and_a_forged_value_has_a_colour() -> None:
+async def test_the_end_of_a_round_shows_on_the_cards_and_a_forged_value_has_a_colour() -> None:
     async with playing("om1_n4_commander", until=None) as d:
         await d.command("tick")
-        assert re.search(r"round +▸", d.text())
+        assert "l1 round 2" in d.text()
     async with playing("om1_n3", until=5) as d:
         assert d.play.hues.paint((("RETREAT", ""),)) == (("RETREAT", "hue2"),)
         assert "excludes 1 traitor (it allows none here)" in d.text()
