@@ -12,10 +12,10 @@ import pytest
 
 from playground import consent
 from playground.catalog import catalog
+from playground.children import make_command
 from playground.session.journal.journal import Journal, resume
 from playground.text.errors import BadInput
 from playground.tui.screens.menu_preview import first_screen
-from playground.web.server import child
 from tests.cli.conftest import Cli, environment
 from tests.maelstrom.conftest import echo_program, opened
 
@@ -101,7 +101,7 @@ def test_a_visitor_of_serve_cannot_consent(cli: Cli, monkeypatch: pytest.MonkeyP
 def test_the_process_of_a_visitor_refuses_a_listed_scenario() -> None:
     arrival = {"width": 80, "height": 24, "link": "?open=run.toml"}
     start = {"arrival": arrival, "listed": ["run.toml"], "files": ["run.toml", "node.py"]}
-    command, pipe = [sys.executable, "-c", child.COMMAND, *sys.path], subprocess.PIPE
+    command, pipe = make_command("playground.web.server.main", "main"), subprocess.PIPE
     with subprocess.Popen(command, stdin=pipe, stdout=pipe, text=True) as visitor:
         print(json.dumps(["visitor", start]), file=visitor.stdin, flush=True)
         place = next(value for kind, value in map(json.loads, visitor.stdout) if kind == "place")
