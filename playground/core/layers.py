@@ -55,6 +55,8 @@ class LayerCall(Record):
 TICK = "the end of a round"
 """A pseudo handler name that stands for the Tick handler of each layer."""
 
+FOR_ALL_LAYERS = ("start", "recover", TICK)
+
 START = LayerCall("start")
 RECOVER = LayerCall("recover")
 
@@ -85,12 +87,12 @@ def run_call(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Role, 
         place, path = place_of(node, call.path)
         return _run_below(node, place, replace(call, path=path), clock)
     done: list[Effect] = []
-    if call.handler in ("start", "recover", TICK):  # bottom up: layers build on those below
+    if call.handler in FOR_ALL_LAYERS:  # bottom up: layers build on those below
         for place, _ in below(node):
             node, effects = _run_below(node, place, call, clock)
             done += effects
     node, effects = _run_in_role(node, call, clock)
-    node, effects = _route_effects(node, effects, clock)
+    node, effects = route_effects(node, effects, clock)
     return node, done + effects
 
 
@@ -106,7 +108,7 @@ def _run_below(
 ) -> tuple[Role, list[Effect]]:
     """Run a call in a lower layer, and pass its outputs to the layers above."""
     node, effects = _run_in_sublayer(node, place, call, clock)
-    return _route_effects(node, effects, clock)
+    return route_effects(node, effects, clock)
 
 
 def _run_in_sublayer(
@@ -124,7 +126,7 @@ def _run_in_sublayer(
     return with_layer(node, place, layer), list(_lift_effects(node, place, begun + effects))
 
 
-def _route_effects(
+def route_effects(
     node: Role, effects: Iterable[Effect], clock: Instant | None
 ) -> tuple[Role, list[Effect]]:
     """Process the effects that pass between a role and its direct sublayers: run the handlers for

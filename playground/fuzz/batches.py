@@ -51,7 +51,8 @@ class ProtocolSampler:
         if number > 1:
             gc.collect()  # the collector is paused, and an earlier batch may have left cycles
         try:
-            self.fuzzer.run_batch(self._seed, number, tally, poll)
+            with self.fuzzer.meter.lines.monitor():
+                self.fuzzer.run_batch(self._seed, number, tally, poll)
         finally:
             tally.reach = self.fuzzer.meter.read()
 

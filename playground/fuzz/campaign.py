@@ -105,7 +105,8 @@ def _fuzz_protocol(
     healing = (Heal(),) if session.world.cuts else ()
     with convert_errors(copy_session(session), healing), pause_gc():
         sampler, campaign, problems = _sample_protocol(start, scope, budget, progress)
-        found = campaign.conclude()
+        with sampler.fuzzer.meter.lines.monitor():
+            found = campaign.conclude()
     if found and healing:
         found = replace(found, first=session.state.step)
     fuzzer, reach = sampler.fuzzer, campaign.tally.reach

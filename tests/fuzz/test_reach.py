@@ -1,6 +1,7 @@
 """The lines that the fuzzer reports as never run did not run."""
 
 import sys
+from contextlib import nullcontext
 
 import pytest
 
@@ -34,3 +35,12 @@ def test_no_line_that_ran_is_reported(name, monkeypatch):
         sys.settrace(before)
     assert ran.isdisjoint((line.function, line.file, line.number) for line in reached.lines)
     assert bool(ran) == bool(functions)
+
+
+@pytest.mark.parametrize("name", ["raft", "multi_paxos", "lease_service"])
+def test_the_report_is_that_of_tracing_every_call(name, monkeypatch):
+    scope, budget = Scope(), campaign.Budget(600, steps=300)
+    reached = campaign.fuzz(session(name), scope, budget).reached
+    monkeypatch.setattr(LineTracer, "monitor", lambda _: nullcontext())
+    monkeypatch.setattr(LineTracer, "_may_run_new_lines", lambda *_: True)
+    assert campaign.fuzz(session(name), scope, budget).reached == reached

@@ -19,6 +19,9 @@ class Base(Role):
     def inherited(self):
         return self.leaf()
 
+    def replaced(self):
+        return helper(self)
+
 
 class Node(Base):
     @property
@@ -27,6 +30,9 @@ class Node(Base):
 
     def inherited(self):
         return super().inherited()
+
+    def replaced(self):
+        return self.leaf()
 
     def nested(self):
         return sorted((self.size for _ in "ab"), key=self.inherited)
@@ -54,10 +60,16 @@ class Node(Base):
         ("leaf", ["leaf"]),
         ("inherited", ["inherited", "inherited", "leaf"]),
         ("size", ["leaf", "size"]),
+        ("replaced", ["leaf", "replaced"]),
     ],
 )
 def test_calls_through_self_are_followed(method, callees):
     assert sorted(each.__name__ for each in find_callees(Node, method)) == callees
+
+
+def test_nothing_is_certain_once_another_role_is_read():
+    assert find_callees(Node, "size", holders=["count"]) is None
+    assert find_callees(Node, "size", holders=["other"]) is not None
 
 
 def test_calls_in_nested_code_are_not_missed():

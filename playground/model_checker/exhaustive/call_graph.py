@@ -5,12 +5,13 @@ from __future__ import annotations
 import dis
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from functools import lru_cache
 from itertools import pairwise
 from types import CodeType, FunctionType
 
 from playground.protocol import Role
 
-_GENERATED_METHODS = frozenset({"__init__", "__eq__", "__hash__", "__repr__"})
+_GENERATED_METHODS = frozenset({"__init__", "__eq__", "__hash__", "__repr__", "__replace__"})
 
 _IMPLICIT_METHODS = frozenset({"__getattr__", "__getattribute__", "__setattr__"})
 
@@ -29,27 +30,35 @@ def list_attributes(role: type[Role]) -> Iterator[tuple[str, object]]:
                 yield name, value.fget if plain else value
 
 
-def find_callees(role: type[Role], method: str) -> list[FunctionType] | None:
+def find_callees(
+    role: type[Role], method: str, holders: Iterable[str] = ()
+) -> list[FunctionType] | None:
     """Return every method of a role that may run when this one is called, or None if that is not
-    certain. It is certain as long as `self` is used only to name its attributes.
+    certain. It is certain as long as `self` is used only to name its attributes, and none of them
+    is among the `holders` of other roles.
     """
     attributes = list(list_attributes(role))
-    names = {method, *_IMPLICIT_METHODS}
+    visible = dict(reversed(attributes))
+    names, inherited = {method, *_IMPLICIT_METHODS}, set[str]()
     found: list[FunctionType] = []
-    while named := [value for name, value in attributes if name in names]:
-        attributes = [(name, value) for name, value in attributes if name not in names]
-        for value in named:
+    while named := [
+        (n, v) for n, v in attributes if n in (names if v is visible[n] else inherited)
+    ]:
+        attributes = [each for each in attributes if each not in named]
+        for _, value in named:
             if isinstance(value, FunctionType):
                 code = value.__code__
                 if not code.co_argcount or _is_passed_on(code.co_varnames[0], code):
                     return None
                 found.append(value)
-                names.update(_list_names(code))
+                names.update(used := set(_list_names(code)))
+                inherited.update(used if "super" in used else ())
             elif hasattr(value, "__get__") and not isinstance(value, staticmethod | classmethod):
                 return None
-    return None if "blank" in names else found  # `blank` calls the functions of `initially`
+    return found if names.isdisjoint({"blank", *holders}) else None  # `blank` runs `initially`
 
 
+@lru_cache(maxsize=1024)
 def _is_passed_on(variable: str, code: CodeType) -> bool:
     """Return whether code uses a variable for anything but access to an attribute."""
     # `self.x += 1` copies `self` before it loads the attribute.

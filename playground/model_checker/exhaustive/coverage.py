@@ -5,15 +5,19 @@ from __future__ import annotations
 import dis
 import linecache
 import sys
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
+from threading import get_ident
 from types import CodeType, FrameType, FunctionType
 from typing import Any, NamedTuple, TypeVar
 
+from playground.core.layers import FOR_ALL_LAYERS, LayerCall, route_effects, run_call
 from playground.model_checker.exhaustive.call_graph import find_callees, find_names, list_attributes
 from playground.model_checker.packed.behaviour import Behaviour
-from playground.protocol import Message, Role
-from playground.protocol.roles import kinds
+from playground.protocol import Instant, Map, Message, Role
+from playground.protocol.events import Effect, Request
+from playground.protocol.roles import acted, kinds
 
 T = TypeVar("T")
 
@@ -25,6 +29,11 @@ MAX_RERUNS = 20_000
 
 MAX_HURRIED_RERUNS = 2_000
 """The maximum number of handler calls that are rerun once the search's time limit has passed."""
+
+_MONITORING: Any = getattr(sys, "monitoring", None)
+
+_TOOL_IDS = (4, 3) if _MONITORING else ()
+"""The ids in `sys.monitoring` that are not reserved for debuggers, coverage tools and profilers."""
 
 
 class Line(NamedTuple):
@@ -64,8 +73,9 @@ def find_unrun_lines(behaviour: Behaviour, hurried: bool = False) -> tuple[Line,
         return ()
     tracer = LineTracer(_first_states(behaviour))
     try:
-        for each in searches:
-            tracer.trace(each.rerun)
+        with tracer.monitor():
+            for each in searches:
+                each.rerun(tracer.run_call, tracer.trace)
     except KeyboardInterrupt:  # the search is over, and its verdict is still to be printed
         return ()
     return tracer.list_unrun_lines(tracer.unrun)
@@ -75,6 +85,7 @@ class LineTracer:
     """Records which lines of the nodes' methods run.
 
     A method is traced only until all its lines have run, so that tracing costs little in the end.
+    Within `monitor`, each line costs something only the first time.
     """
 
     def __init__(self, nodes: Iterable[Role]) -> None:
@@ -87,6 +98,8 @@ class LineTracer:
         # By identity, because hashing a code object reads all of it.
         self._missing = {key: _list_line_numbers(code) for key, code in codes.items()}
         self._reachable: dict[tuple[type[Role], str], list[set[int]]] = {}
+        self._monitored: int | None = None  # the thread that is in `monitor`
+        self._is_recording = False
         find_missing = self._missing.get
 
         def follow(frame: FrameType, _event: str, _arg: Any) -> Any:
@@ -102,12 +115,24 @@ class LineTracer:
 
         self._enter = enter
 
-    def may_run_new_lines(self, node: Role, handler: str) -> bool:
+    def run_call(
+        self, node: Role, call: LayerCall, clock: Instant | None
+    ) -> tuple[Role, list[Effect]]:
+        """Run a handler as `core.layers.run_call` does, and record its lines."""
+        is_stacked = node.layers and (call.path or call.handler in FOR_ALL_LAYERS)
+        if is_stacked or self._monitored or self._may_run_new_lines(node, call.handler):
+            return self.trace(run_call, node, call, clock)
+        after, effects = acted(node, call.handler, call.args, clock, call.original)
+        if node.layers and Request in map(type, effects):
+            return self.trace(route_effects, after, effects, clock)
+        return after, effects
+
+    def _may_run_new_lines(self, node: Role, handler: str) -> bool:
         """Return whether a call of this handler needs to be traced, which makes it much slower."""
         missing = self._reachable.get((type(node), handler))
         if missing is None:
-            alone = not node.layers and len(list(kinds(node))) == 1
-            callees = find_callees(type(node), handler) if alone else None
+            holders = [name for name, value in vars(node).items() if _holds_roles(value)]
+            callees = find_callees(type(node), handler, [*node.layers, *holders])
             codes = self._codes if callees is None else [each.__code__ for each in callees]
             missing = [self._missing[id(code)] for code in codes if id(code) in self._missing]
             self._reachable[type(node), handler] = missing
@@ -115,12 +140,50 @@ class LineTracer:
 
     def trace(self, work: Callable[..., T], *given: Any) -> T:
         """Call a function, and record the lines that run until it ends."""
+        if self._monitored == get_ident():
+            outer, self._is_recording = self._is_recording, True
+            try:
+                return work(*given)
+            finally:
+                self._is_recording = outer
         before = sys.gettrace()
         sys.settrace(self._enter)
         try:
             return work(*given)
         finally:
             sys.settrace(before)
+
+    @contextmanager
+    def monitor(self) -> Iterator[None]:
+        """Let `trace` use `sys.monitoring` (Python 3.12), if it has a free id.
+
+        A line is switched off for one id in all threads, so tracers cannot share an id.
+        """
+        with ExitStack() as stack:
+            if not self._monitored and (tool := _claim_tool_id()) is not None:
+                events = _MONITORING.events
+                stack.callback(_MONITORING.free_tool_id, tool)
+                for event in (events.PY_START, events.LINE):
+                    stack.callback(_MONITORING.register_callback, tool, event, None)
+                _MONITORING.register_callback(tool, events.PY_START, self._note_call)
+                _MONITORING.register_callback(tool, events.LINE, self._note_line)
+                for code in self._codes:
+                    stack.callback(_MONITORING.set_local_events, tool, code, 0)
+                    _MONITORING.set_local_events(tool, code, events.PY_START | events.LINE)
+                stack.callback(setattr, self, "_monitored", None)
+                self._monitored = get_ident()
+            yield
+
+    def _note_call(self, code: CodeType, _offset: int) -> object:
+        return self._note_line(code, code.co_firstlineno)
+
+    def _note_line(self, code: CodeType, number: int) -> object:
+        if self._monitored != get_ident():
+            return None
+        missing = self._missing[id(code)]
+        if self._is_recording:
+            missing.discard(number)
+        return None if number in missing else _MONITORING.DISABLE
 
     @property
     def unrun(self) -> frozenset[Place]:
@@ -147,6 +210,18 @@ class LineTracer:
     def find_methods_used(self, functions: Iterable[object]) -> set[str]:
         """Return the names of the methods that these functions may call, however indirectly."""
         return find_names(functions, self._methods) & {each.__name__ for each in self._methods}
+
+
+def _holds_roles(value: object) -> bool:
+    return any(isinstance(v, Role) for v in (value.values() if isinstance(value, Map) else [value]))
+
+
+def _claim_tool_id() -> int | None:
+    for tool in _TOOL_IDS:
+        with suppress(ValueError):  # it is in use
+            _MONITORING.use_tool_id(tool, "playground")
+            return tool
+    return None
 
 
 def _list_line_numbers(code: CodeType) -> set[int]:

@@ -29,7 +29,8 @@ from playground.core import (
 )
 from playground.core.clocks import Clock, Time
 from playground.core.errors import nondeterminism_message
-from playground.core.handling import delivery_steps, is_ignored
+from playground.core.handling import RunCall, delivery_steps, is_ignored, run_handlers
+from playground.core.layers import RECOVER, LayerCall, call_for
 from playground.core.network import Network
 from playground.core.world import Program
 from playground.model_checker.errors import Raised, SearchError
@@ -37,11 +38,13 @@ from playground.model_checker.packed.fields import Facts
 from playground.model_checker.packed.identity import Collisions, Numbering
 from playground.model_checker.packed.networks import Traces
 from playground.protocol import Choice, Event, Instant, Message, Pid, Role, Timer
+from playground.protocol import Tick as TickEvent
 from playground.protocol.channels import Arrived, opened
 from playground.protocol.containment import describe_exception
+from playground.protocol.crypto import unproved
 from playground.protocol.events import Indicate, Request, Send
 from playground.protocol.observations import NodeStep, Observation, Trace
-from playground.protocol.roles import stack
+from playground.protocol.roles import stack, taker
 from playground.values import Map
 from playground.values import replace as replace_record
 
@@ -131,6 +134,8 @@ class Behaviour:
             Trace(o.kind, o.of) if isinstance(o, Trace) else o for o in start.rules.observed
         )
         self._rules = replace_record(start.rules, model=unbounded, observed=heard)
+        self._auth = unbounded.auth if unbounded.auth in ("mac", "sig") else None
+        self._is_plain = not (start.tampered or start.cuts)
         self._ids = [Numbering() for _ in self.pids]
         self.bodies: list[list[Body]] = [ids.values for ids in self._ids]
         self.earlier: list[Behaviour] = []  # of the same search with other traitors, for coverage
@@ -269,10 +274,44 @@ class Behaviour:
             self._elsewhere[i, *question] = None
             self._calls[i] += isinstance(action, HANDLER_ACTIONS)
 
-    def rerun(self) -> None:
-        """Run every recorded transition again, so that a tracer can measure line coverage."""
-        for i, body, action, now in [*self._asked, *self._elsewhere]:
-            self._perform(i, self.bodies[i][body], action, now)
+    def rerun(self, run: RunCall, trace: Callable[..., object]) -> None:
+        """Repeat every recorded transition to measure line coverage: only its handlers, through
+        `run`, or else all of it, through `trace`.
+        """
+        for i, number, action, now in [*self._asked, *self._elsewhere]:
+            body = self.bodies[i][number]
+            if not body.program and (found := self._find_call(body, action, now)):
+                run_handlers(body.role, *found, run)
+            else:
+                trace(self._perform, i, body, action, now)
+
+    def _find_call(
+        self, body: Body, action: Action, now: Instant | None
+    ) -> tuple[Event | None, LayerCall, Instant | None] | None:
+        """Return the event of an ordinary action, the call that handles it, and the local time."""
+        node, down, call = body.role, body.down, None
+        if down != (type(action) is Recover) or body.crash_point is not None or not self._is_plain:
+            return None
+        event: Event | None = None
+        if type(action) is Deliver:
+            e = action.envelope
+            event = e.message
+            if e.genuine and not (self._auth and unproved(event, self._auth, e.dst) is not None):
+                call = call_for(node, event, e.src, path=e.path)
+        elif type(action) is Fire:
+            event = action.timer.bare
+            if action.timer in body.timers and not isinstance(event, Choice):
+                call = call_for(node, event, path=action.timer.path)
+        elif type(action) is Ask:
+            event = action.input
+            if not (action.then or body.program) and (path := taker(node, type(event))) is not None:
+                call = call_for(node, event, path=path)
+        elif type(action) is Tick and self._rules.model.timing == "rounds":
+            call = call_for(node, event := TickEvent())
+        elif type(action) is Recover and not action.amnesia:
+            call = RECOVER
+        clock = body.clock.shows(now) if body.clock and now is not None else None
+        return None if call is None else (event, call, clock)
 
     def isolate_node(
         self, i: int, body: Body, network: Network | None = None, now: Instant | None = None

@@ -14,19 +14,14 @@ from typing import Any
 
 from playground.core import (
     Action,
-    Ask,
     CannotStep,
     Crash,
-    Deliver,
     Envelope,
     Fire,
-    Recover,
-    Tick,
     World,
 )
 from playground.core.errors import nondeterminism_message
 from playground.core.handling import run_handlers
-from playground.core.layers import RECOVER, LayerCall, call_for, run_call
 from playground.core.network import sort_envelopes
 from playground.core.step import sent_signatures
 from playground.model_checker.errors import SearchError
@@ -35,21 +30,18 @@ from playground.model_checker.packed.fields import Facts
 from playground.model_checker.packed.identity import Collisions
 from playground.model_checker.packed.networks import Traces
 from playground.model_checker.walks.reach import Meter
-from playground.protocol import Choice, Event, Instant, Role
-from playground.protocol import Tick as TickEvent
-from playground.protocol.crypto import unproved
+from playground.protocol import Instant, Role
 from playground.protocol.events import (
     CancelTimer,
     Choose,
     Crashed,
-    Effect,
     Emit,
     Send,
     SetTimer,
     Write,
 )
 from playground.protocol.observations import NodeStep, is_blind
-from playground.protocol.roles import acted, forgotten, taker
+from playground.protocol.roles import forgotten
 
 MAX_CACHED_REACTIONS = 40_000
 """The number of cached transitions at which the tables are emptied."""
@@ -71,8 +63,6 @@ class Transitions(Behaviour):
         self.meter = meter
         self._cached = 0
         model = start.rules.model
-        self._auth = model.auth if model.auth in ("mac", "sig") else None
-        self._is_plain = not (start.tampered or start.cuts)
         self._links = {
             pid: set(self.pids if model.graph is None else model.graph.get(pid, ())) & {*self.pids}
             for pid in self.pids
@@ -108,22 +98,15 @@ class Transitions(Behaviour):
     ) -> Reaction | None:
         """Return the transition, or None if only the core can compute it."""
         body = self.bodies[i][number]
-        if (
-            body.down != (type(action) is Recover)
-            or body.crash_point is not None
-            or not self._is_plain
-        ):
-            return None
         if type(action) is Crash:
             return self._crash(i, body, action)
         try:
-            found = self._find_handler(body, action)
+            found = self._find_call(body, action, now)
             if found is None:
                 return None
-            clock = body.clock.shows(now) if body.clock and now is not None else None
-            steps = run_handlers(body.role, *found, clock, self._run_call)
+            steps = run_handlers(body.role, *found, self.meter.lines.run_call)
             calls = self._calls[i]
-            if not calls % SAMPLE_INTERVAL and steps != run_handlers(body.role, *found, clock):
+            if not calls % SAMPLE_INTERVAL and steps != run_handlers(body.role, *found):
                 raise SearchError(nondeterminism_message(self.pids[i], body.role, found[0]))
             reaction = self._apply(i, number, action, now, steps)
         except (CannotStep, TypeError):  # a handler raised, or a message holds a mutable value
@@ -132,6 +115,8 @@ class Transitions(Behaviour):
         return reaction
 
     def _crash(self, i: int, body: Body, crash: Crash) -> Reaction | None:
+        if body.down or body.crash_point is not None or not self._is_plain:
+            return None
         if crash.after is not None:
             return Reaction(
                 self.body_id(i, body._replace(crash_point=crash.after)), None, (), (), 0
@@ -145,38 +130,6 @@ class Transitions(Behaviour):
         facts, traced = self._observe([NodeStep(crash.pid, Crashed(), body.role, body.role, ())])
         after = self.body_id(i, Body(left, down=True, clock=body.clock))
         return Reaction(after, facts, traced, (), 0)
-
-    def _run_call(
-        self, node: Role, call: LayerCall, clock: Instant | None
-    ) -> tuple[Role, list[Effect]]:
-        if self.meter.lines.may_run_new_lines(node, call.handler):
-            return self.meter.lines.trace(run_call, node, call, clock)
-        if node.layers:
-            return run_call(node, call, clock)
-        return acted(node, call.handler, call.args, clock, call.original)
-
-    def _find_handler(self, body: Body, action: Action) -> tuple[Event | None, LayerCall] | None:
-        """Return the event of an ordinary action, and the call that handles it."""
-        node, call = body.role, None
-        event: Event
-        if type(action) is Deliver:
-            e = action.envelope
-            event = e.message
-            if e.genuine and not (self._auth and unproved(event, self._auth, e.dst) is not None):
-                call = call_for(node, event, e.src, path=e.path)
-        elif type(action) is Fire:
-            event = action.timer.bare
-            if action.timer in body.timers and not isinstance(event, Choice):
-                call = call_for(node, event, path=action.timer.path)
-        elif type(action) is Ask:
-            event = action.input
-            if not (action.then or body.program) and (path := taker(node, type(event))) is not None:
-                call = call_for(node, event, path=path)
-        elif type(action) is Tick and self._rules.model.timing == "rounds":
-            call = call_for(node, event := TickEvent())
-        elif type(action) is Recover and not action.amnesia:
-            return None, RECOVER
-        return None if call is None else (event, call)
 
     def _apply(
         self, i: int, number: int, action: Action, now: Instant | None, steps: list[NodeStep]
