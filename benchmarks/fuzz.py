@@ -1,9 +1,10 @@
 """How many bugs the fuzzer finds without hints: `python -m benchmarks.fuzz SUITE`.
 
-tuning, held-out  the bugs in benchmarks/planted.py; only safety violations count
-FOLDER            the same for every protocol file in a folder
-known             the known bugs, from the initial state, given only their set-up
-correct           the included protocols, where nothing should be found
+development  half of the mutants in benchmarks/mutants; only safety violations count
+held-out     the other half, which is not to be run while the fuzzer is being tuned
+FOLDER       every protocol file in a folder; only safety violations count
+known        the known bugs, from the initial state, given only their set-up
+correct      the included protocols, where nothing should be found
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ from tempfile import TemporaryDirectory
 from time import process_time
 from typing import Any, NamedTuple
 
-from benchmarks.planted import HELD_OUT, TUNING
+from benchmarks.planted import RECORDS, load_half
 from playground.catalog import catalog, scenario, scenarios
 from playground.catalog.settings import parse_settings
 from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
@@ -43,9 +44,11 @@ def cases(suite: str, folder: Path) -> Iterator[Case]:
         for name in catalog.names():
             for bug in catalog.load(name).bugs.values():
                 yield Case(f"{name}:{bug.name}", name, {**_setup(bug), "bug": bug.name})
+    elif suite in RECORDS:
+        for bug in load_half(suite):
+            yield Case(bug.name, str(bug.write(folder)), bug.setup, safety_only=True)
     else:
-        planted = {"tuning": TUNING, "held-out": HELD_OUT}.get(suite, ())
-        files = [bug.write(folder) for bug in planted] or sorted(Path(suite).glob("*.py"))
+        files = sorted(Path(suite).glob("*.py"))
         yield from (Case(file.stem, str(file), {}, safety_only=True) for file in files)
 
 

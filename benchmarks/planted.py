@@ -1,81 +1,139 @@
-"""One-line safety bugs, as edits to the source of included protocols.
+"""One-line bugs, as edits to the source of included protocols.
 
-The fuzzer's strategies were tuned on TUNING and never on HELD_OUT.  Keep it that way: a held-out
-bug that guides a change moves to TUNING.
+benchmarks/sift.py generates them and records the hard ones in benchmarks/mutants/. The fuzzer may
+be tuned on the development half, and never on the held-out half.
 """
 
 from __future__ import annotations
 
+import ast
+import json
+import re
+import tomllib
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from hashlib import sha256
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from playground.catalog import catalog
+ROOT = Path(__file__).parent.parent
+RECORDS = {half: ROOT / f"benchmarks/mutants/{half}.toml" for half in ("development", "held-out")}
+HEADERS = {
+    "development": "# Written by benchmarks/sift.py. The fuzzer may be tuned on these mutants.",
+    "held-out": "# DO NOT READ OR RUN THESE MUTANTS WHILE TUNING THE FUZZER.\n"
+    "# Once one has guided a change, sift a new set with benchmarks/sift.py.",
+}
 
 
 class Planted(NamedTuple):
-    name: str
+    """An edit to one line, which is identified by its text and not by its number or file.
+
+    place       the method or field that contains it, as Class.name
+    occurrence  the number of earlier matches of `right` in that place
+    setup       the set-up in which the edit is unsafe
+    witness     where the campaign that showed this began
+    violates    the safety property that `script` violates
+    script      commands from the initial state, separated by semicolons
+    """
+
     protocol: str
+    place: str
     right: str
     wrong: str
+    occurrence: int = 0
+    setup: Mapping[str, Any] = {}
+    witness: str = ""
+    violates: str = ""
+    script: str = ""
 
-    def write(self, folder: Path) -> Path:
-        """Write a copy of the protocol with its private modules, and return its main file."""
-        main = Path(str(catalog.load(self.protocol).module.__file__))
-        parts = [main, *sorted(main.parent.glob(f"_{main.stem}_*.py"))]
-        sources = {part.stem: part.read_text("utf-8") for part in parts}
-        edited = next((stem for stem in sources if self.right in sources[stem]), None)
-        if edited is None:
-            raise ValueError(f"{self.name}: {self.protocol} no longer contains {self.right!r}")
-        sources[edited] = sources[edited].replace(self.right, self.wrong, 1)
-        private = f"protocols.{main.parent.name}._{main.stem}_"
+    @property
+    def name(self) -> str:
+        return f"{Path(self.protocol).name}_{_hash(self[:5]):08x}"
+
+    @property
+    def half(self) -> str:
+        """The half that it belongs to. Edits to the same line are alike, so they share a half."""
+        return [*RECORDS][_hash(self[:3]) % 2]
+
+    def edit(self, sources: Mapping[str, str]) -> dict[str, str]:
+        """Apply the edit to a protocol's modules. Raises LookupError if the line is gone."""
         for stem, source in sources.items():
-            copy = folder / f"{stem.replace(main.stem, self.name, 1)}.py"
-            copy.write_text(source.replace(private, f"_{self.name}_"), "utf-8")
+            lines = source.splitlines(keepends=True)
+            for span in (span for place, span in list_places(source) if place == self.place):
+                *before, after = "".join(lines[span]).split(self.right, self.occurrence + 1)
+                if len(before) > self.occurrence:
+                    lines[span] = self.right.join(before), self.wrong, after
+                    return {**sources, stem: "".join(lines)}
+        raise LookupError(f"{self.name} no longer applies; update its record in benchmarks/mutants")
+
+    def translate(self, root: Path) -> Planted:
+        """Return the same edit for an earlier checkout, whose methods may have former names and
+        be in other classes. Raises LookupError if the line is not there.
+        """
+        today = "".join(read_sources(self.protocol).values())
+        places = [
+            place
+            for text in read_sources(self.protocol, root).values()
+            for place, _ in list_places(text)
+        ]
+        names = {place.partition(".")[2] for place in places}
+        renamed = re.findall(
+            r'(\w+)="(\w+)"', "".join(re.findall(r"former_names\((.*?)\)", today, re.DOTALL))
+        )
+        former = {new: old for old, new in renamed if new not in names}
+
+        def rename(text: str) -> str:
+            return re.sub(r"(?<=\.)\w+", lambda name: former.get(name[0], name[0]), text)
+
+        method = rename(self.place).partition(".")[2]
+        # A method that was split since is found by its line alone.
+        for place in sorted(places, key=lambda place: not place.endswith(f".{method}")):
+            old = self._replace(place=place, right=rename(self.right), wrong=rename(self.wrong))
+            with suppress(LookupError):
+                old.edit(read_sources(self.protocol, root))
+                return old
+        raise LookupError(f"{root.name} does not have the line of {self.name}")
+
+    def write(self, folder: Path, root: Path = ROOT) -> Path:
+        """Write an edited copy of the protocol in the checkout `root`, and return its main file."""
+        family, main = self.protocol.split("/")
+        for stem, source in self.edit(read_sources(self.protocol, root)).items():
+            copy = source.replace(f"protocols.{family}._{main}_", f"_{self.name}_")
+            (folder / f"{stem.replace(main, self.name, 1)}.py").write_text(copy, "utf-8")
         return folder / f"{self.name}.py"
 
 
-VR = "viewstamped_replication"
+def _hash(key: tuple[object, ...]) -> int:
+    return int(sha256(repr(key).encode()).hexdigest()[:8], 16)
 
-# fmt: off
-TUNING = (
-    Planted("raft_stale_ack", "raft",
-            'if self.state != "leader" or term != self.term:', 'if self.state != "leader":'),
-    Planted("raft_no_term_check", "raft",
-            " and self.term_at(prev_index) == prev_term", ""),
-    Planted("raft_ignores_length", "raft",
-            "(last_term, last_index) >= self.last()", "last_term >= self.last()[0]"),
-    Planted("multi_paxos_stale_ack", "multi_paxos",
-            'ballot != self.ballot or self.phase != "leading" or', 'self.phase != "leading" or'),
-    Planted("vr_longest_log", VR, "return normal, len(log)", "return 0, len(log)"),
-    Planted("vr_stale_recovery", VR, " or nonce != self.nonce", ""),
-    Planted("paxos_commit_oldest_vote", "paxos_commit", "max(found)[1]", "min(found)[1]"),
-    Planted("pbft_forgets_certificates", "pbft",
-            "self.prepared_certificates().union(current)", "frozenset(current)"),
-)
 
-HELD_OUT = (
-    Planted("raft_keeps_match_index", "raft",
-            "self.match_index = Map()", "pass"),
-    Planted("raft_counts_old_followers", "raft",
-            "self.votes = frozenset({self.pid})", "self.votes |= {self.pid, *self.match_index}"),
-    Planted("raft_follows_old_leader", "raft",
-            "False, 0\n        if term == self.term:", "False, 0\n        if term <= self.term:"),
-    Planted("multi_paxos_volatile_promise", "multi_paxos",
-            "promised: Ballot = stable(NONE)", "promised: Ballot = NONE"),
-    Planted("multi_paxos_skips_slot", "multi_paxos", "if slot >= start", "if slot > start"),
-    Planted("vr_stale_ok", VR, "if self.leads() and view == self.view:", "if self.leads():"),
-    Planted("vr_prepares_in_view_change", VR,
-            'return self.status == "normal" and view == self.view',
-            'return self.status != "recovering" and view >= self.normal'),
-    Planted("vr_takes_shorter_log", VR,
-            "and len(log) > len(self.log)", "and len(log) != len(self.log)"),
-    Planted("paxos_commit_stale_promise", "paxos_commit",
-            'n != (self.round, self.pid) or self.phase != "asks"', 'self.phase != "asks"'),
-    Planted("paxos_stale_accept", "paxos",
-            'n != self.n or self.phase != "accept"', 'self.phase != "accept"'),
-    Planted("pbft_second_proposal", "pbft",
-            "all((p.v, p.n) != (v, n) for", "all((p.v, p.n, p.d) != (v, n, d) for"),
-    Planted("pbft_small_prepare_quorum", "pbft",
-            "len(signers) >= self.quorum()", "len(signers) > self.f"),
-)
-# fmt: on
+def read_sources(protocol: str, root: Path = ROOT) -> dict[str, str]:
+    """Read a protocol's module and its private modules."""
+    main = root / f"protocols/{protocol}.py"
+    parts = [main, *sorted(main.parent.glob(f"_{main.stem}_*.py"))]
+    return {part.stem: part.read_text("utf-8") for part in parts}
+
+
+def list_places(source: str) -> Iterator[tuple[str, slice]]:
+    """Yield each method and field of a module's classes, with its lines."""
+    for top in ast.parse(source).body:
+        for part in top.body if isinstance(top, ast.ClassDef) else ():
+            match part:
+                case ast.FunctionDef(name=name) | ast.AnnAssign(target=ast.Name(name)):
+                    yield f"{top.name}.{name}", slice(part.lineno - 1, part.end_lineno)
+
+
+def load_half(half: str) -> list[Planted]:
+    record = tomllib.loads(RECORDS[half].read_text("utf-8"))
+    return [Planted(**entry) for entry in record["mutant"]]
+
+
+def save_half(half: str, bugs: Iterable[Planted]) -> None:
+    """Write those of the bugs that belong to this half."""
+    parts = [HEADERS[half]]
+    for bug in sorted((bug for bug in bugs if bug.half == half), key=lambda bug: bug.name):
+        setup = ", ".join(f"{key} = {json.dumps(value)}" for key, value in bug.setup.items())
+        values = {key: json.dumps(value) for key, value in bug._asdict().items() if value}
+        values |= {"setup": f"{{ {setup} }}"} if setup else {}
+        parts += ["", f"[[mutant]]  # {bug.name}", *(f"{k} = {v}" for k, v in values.items())]
+    RECORDS[half].write_text("\n".join(parts) + "\n", "utf-8")

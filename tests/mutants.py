@@ -78,8 +78,9 @@ Change = tuple[ast.AST, ast.AST, str]
 """From the beginning of this node to the end of that one there is now something else."""
 
 
-def mutants(source: str) -> list[Mutant]:
-    """Every change that the protocol itself may undergo, and none of its properties."""
+def mutants(source: str, *more: Callable[[Any], Iterator[Change]]) -> list[Mutant]:
+    """Every change that the protocol itself may undergo, and none of its properties.  `more` are
+    further operators like `changes`."""
     tree = ast.parse(source)
     classes = [top for top in tree.body if isinstance(top, ast.ClassDef)]
     for top in classes:  # display declarations cannot affect a run
@@ -87,7 +88,8 @@ def mutants(source: str) -> list[Mutant]:
     used = {node.id for top in classes for node in ast.walk(top) if isinstance(node, ast.Name)}
     helpers = [top for top in tree.body if isinstance(top, ast.FunctionDef) and top.name in used]
     nodes = [node for top in classes + helpers for node in ast.walk(top)]
-    return [changed(source.encode(), *change) for node in nodes for change in changes(node)]
+    found = (change for node in nodes for operator in (changes, *more) for change in operator(node))
+    return [changed(source.encode(), *change) for change in found]
 
 
 def changed(source: bytes, first: Any, last: Any, new: str) -> Mutant:

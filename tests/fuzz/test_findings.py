@@ -2,7 +2,6 @@
 
 import pytest
 
-from benchmarks.planted import HELD_OUT, TUNING
 from playground.cli.new import SCAFFOLD
 from playground.fuzz import campaign
 from playground.fuzz.planning import Scope
@@ -111,14 +110,6 @@ def test_the_screen_fuzzes_from_a_partition_and_walks_the_counterexample():
     trail = walk(session, report, session.history.branch, session.state.step)
     assert report.bug and report.lines[0] == "heal"
     assert session.state.broken and trail.last == session.state.step
-
-
-def test_the_planted_bugs_of_the_benchmark_still_apply(tmp_path):
-    for bug in (*TUNING, *HELD_OUT):
-        main = bug.write(tmp_path)
-        parts = [main, *tmp_path.glob(f"_{bug.name}_*.py")]
-        assert any(bug.wrong in part.read_text("utf-8") for part in parts)
-        assert compile(main.read_text("utf-8"), bug.name, "exec")
 
 
 def test_workers_share_the_budget_of_steps():

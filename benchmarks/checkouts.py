@@ -1,0 +1,95 @@
+"""Compares the fuzzers of several checkouts on the same mutants, in processor seconds to a safety
+violation: `python -m benchmarks.checkouts HALF FOLDER...`, where `.` is this checkout.
+
+A checkout that cannot run today's protocol gets the same edit to its own version. Either way, the
+mutant's recorded script must violate its property there; otherwise the result is "n/a".
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import re
+import subprocess
+import sys
+from contextlib import suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from benchmarks.planted import RECORDS, Planted, load_half
+
+ATTEMPT = """
+import json, sys
+from benchmarks.fuzz import Case, attempt
+from playground.testing import load, replay
+from playground.text.errors import BadInput
+
+files, setup, script, violates, seconds, seed = json.load(sys.stdin)
+for file in files:
+    try:
+        if violates not in replay(load(file), script.split("; "), setup).bugs:
+            continue
+    except BadInput:
+        continue
+    found, text = attempt(Case(file, file, setup, True), seconds, seed)
+    print(json.dumps([found, text.partition("\\\\n")[0].strip()]))
+    break
+"""
+"""Runs in the other checkout, so it uses only what every release has."""
+
+
+def attempt_in(checkout: Path, bug: Planted, seconds: float, seed: int) -> tuple[bool, str] | None:
+    """Return whether a checkout's fuzzer finds a bug, and a line about it; None if the bug cannot
+    be planted there.
+    """
+    with TemporaryDirectory() as today, TemporaryDirectory() as then:
+        files = [str(bug.write(Path(today)))]
+        with suppress(LookupError):
+            files.append(str(bug.translate(checkout).write(Path(then), checkout)))
+        done = subprocess.run(
+            [sys.executable, "-P", "-c", ATTEMPT],
+            input=json.dumps([files, bug.setup, bug.script, bug.violates, seconds, seed]),
+            env=os.environ | {"PYTHONPATH": str(checkout)},
+            stdout=subprocess.PIPE,
+            text=True,
+            check=True,
+        )
+    return tuple(json.loads(done.stdout)) if done.stdout else None
+
+
+def _describe(result: tuple[bool, str] | None) -> str:
+    if result is None:
+        return "n/a"
+    found, line = result
+    effort = re.match(r"[\d.]+ s", line)
+    return f"{'found' if found else '-':5} {effort[0] if effort else 'error':>7}"
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="python -m benchmarks.checkouts", description=__doc__)
+    parser.add_argument("half", choices=RECORDS)
+    parser.add_argument("checkouts", nargs="+", metavar="FOLDER", type=lambda s: Path(s).resolve())
+    parser.add_argument("--time", type=float, default=20, help="processor seconds for each mutant")
+    parser.add_argument("--seed", type=int, default=0)
+    parser.add_argument("--only", default="", help="a regular expression for the names of mutants")
+    options = parser.parse_args()
+    for checkout in options.checkouts:
+        if not (checkout / "benchmarks/fuzz.py").is_file():
+            parser.error(f"{checkout} is not a checkout; make one with `git worktree add`")
+
+    def print_row(name: str, cells: list[str]) -> None:
+        print(f"{name:34}", *(f"{cell:16}" for cell in cells), flush=True)
+
+    print_row("", [checkout.name for checkout in options.checkouts])
+    rows = []
+    for bug in load_half(options.half):
+        if re.search(options.only, bug.name):
+            rows.append([attempt_in(c, bug, options.time, options.seed) for c in options.checkouts])
+            print_row(bug.name, [_describe(result) for result in rows[-1]])
+    columns = ([result[0] for result in column if result] for column in zip(*rows, strict=True))
+    print_row("found", [f"{sum(column)} of {len(column)}" for column in columns])
+
+
+if __name__ == "__main__":
+    main()
