@@ -84,6 +84,7 @@ def simulate(
     seed      the seed of the first run; later runs count up from it
     """
     plan = Plan(protocol, setup, asks, schedule, Odds(loss, duplicate, crash))
+    protocol.find_mask(setup).warn()
     return simulation.simulate(plan, runs, seed)
 
 
@@ -109,6 +110,7 @@ def fuzz(
     if any(limit is not None and not limit > 0 for limit in (steps, seconds)):
         raise BadInput("steps and seconds must be positive")
     session = Session(protocol, setup)
+    session.mask.warn()
     scope = Scope(search_inputs.parse_inputs(session, asks), not asks, tuple(properties), seed)
     budget = campaign.Budget(seconds or inf, steps or (inf if seconds else 20_000))
     result = campaign.fuzz(session, scope, budget)
@@ -149,6 +151,7 @@ def replay(
            other refusal, such as an unknown name or an exception in a handler, raises BadInput
     """
     session = Session(protocol, setup)
+    session.mask.warn()
     refused, lines = None, list(lines)
     named = set(re.findall(r"\w+", " ".join(lines)))
     for line in lines:

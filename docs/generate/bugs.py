@@ -40,6 +40,7 @@ These are the searches that find them. To see a run, put the options after the n
     playground search consensus/paxos --set bug=no_log_round ...
 
 Where the options begin with the name of a scenario, use it in place of the protocol.
+Some bugs [need other settings](#masked-bugs) than the defaults.
 
 | Column | Meaning |
 |---|---|
@@ -57,6 +58,19 @@ TABLE = """
 
 | bug | breaks | steps | states | options of `playground search` |
 |---|---|---:|---:|---|
+"""
+
+MASKED = """
+## Masked bugs
+
+Most settings in the tables only make a search smaller. The bugs below need theirs: with the default
+set-up, they cannot violate their properties. Commands and the screen say so, and change nothing:
+
+    The bug tie_own cannot violate Agreement with n=4; use --set n=5.
+
+They also know some other settings that mask a bug, such as `sloppy=false` for `forgets_hints`.
+Silence is no promise: a cluster smaller than the default, such as `n=1`, masks many more bugs.
+
 """
 
 LIMIT = "--states 400000 --time 600"
@@ -160,6 +174,11 @@ def page(renewed: Collection[str] = ()) -> str:
     for protocol in (name for name in names() if load(name).bugs):
         kept = protocol not in renewed and old.get(protocol)
         text += kept or section(protocol)
+    text += MASKED
+    for file in map(load, names()):
+        for name in file.bugs:
+            if needs := file.find_mask({"bug": name}).spell():
+                text += f"- {file.name} {name}: `{needs}`\n"
     text += "\n## Beyond these searches\n\n"
     text += "Scripts in `tests/protocols` show these:\n\n"
     for (protocol, bug, broken), why in BEYOND.items():

@@ -5,6 +5,7 @@ from __future__ import annotations
 import inspect
 import sys
 from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
@@ -17,6 +18,7 @@ from playground.catalog.adopted_pictures import adopt_pictures
 from playground.catalog.arguments import convert_argument
 from playground.catalog.injection import describe_foreign_base, inject_bug
 from playground.catalog.lost_messages import warn_of_lost_messages
+from playground.catalog.masks import Mask, find_mask
 from playground.catalog.modules import (
     import_bundled,
     import_file,
@@ -51,7 +53,7 @@ from playground.protocol import (
 from playground.protocol.containment import location
 from playground.protocol.measures import Measure
 from playground.protocol.pictures import Picture
-from playground.protocol.roles import kinds
+from playground.protocol.roles import Needs, kinds
 from playground.protocol.setups import Below, assumed, with_layers
 from playground.protocol.showpieces import Showpiece
 from playground.text.errors import (
@@ -85,6 +87,7 @@ class Bug(Record):
     role: type[Role]
     breaks: tuple[str, ...]
     search: str = ""
+    needs: Needs = ""
 
     def command(self, protocol: str, broken: str) -> str:
         """Return the search command that finds a violation of the property `broken`."""
@@ -226,16 +229,25 @@ class ProtocolFile:
         found = [c for c in own if isinstance(c, type) and "__breaks__" in vars(c)]
         bugs = {
             (n := to_snake_case(c.__name__)): Bug(
-                n, c, vars(c)["__breaks__"], vars(c)["__found_by__"]
+                n, c, vars(c)["__breaks__"], vars(c)["__found_by__"], vars(c)["__needs__"]
             )
             for c in found
         }
-        for name, broken in ((bug.name, p) for bug in bugs.values() for p in bug.breaks):
-            try:
-                self.property(broken)
-            except BadInput as error:
-                raise BadInput(f"{self.name}, bug {name}: {error}") from None
+        for bug in bugs.values():
+            self._find_mask(bug, {})  # checks the names of its properties and needs
         return bugs
+
+    def find_mask(self, setup: Mapping[str, Any]) -> Mask:
+        """Return what keeps the known bug of a set-up from showing. Raises BadInput."""
+        bug = self.bugs.get(str(setup["bug"])) if "bug" in setup else None
+        return self._find_mask(bug, setup) if bug else Mask()
+
+    def _find_mask(self, bug: Bug, setup: Mapping[str, Any]) -> Mask:
+        try:
+            with report_errors(sys.modules.get(bug.role.__module__, self.module), "needs"):
+                return find_mask(self, bug, setup)
+        except BadInput as error:
+            raise BadInput(f"{self.name}, bug {bug.name}: {error}") from None
 
     def whole(self) -> ProtocolFile:
         """Import the known bugs and Byzantine strategies, so that any node can be unpickled, and
@@ -286,10 +298,9 @@ class ProtocolFile:
         """The arguments of `setup`, each with its default."""
         return dict(inspect.signature(self.module.setup).parameters)
 
-    def setup(self, arguments: Mapping[str, Any] = Map()) -> Nodes:
-        """Create the nodes. String arguments are parsed as notation; `bug` selects a bug."""
-        given = dict(arguments)
-        bug = given.pop("bug", None)
+    def convert(self, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the arguments without `bug`, as the types of setup(). Raises BadInput."""
+        given = {name: value for name, value in arguments.items() if name != "bug"}
         with report_errors(self.module, "setup"):
             hints = get_type_hints(self.module.setup, include_extras=True)
         for name, argument in given.items():
@@ -298,7 +309,11 @@ class ProtocolFile:
                 raise BadInput(describe_unknown(f"setup argument of {self.name}", name, known))
             if hints.get(name) is not Layers:
                 given[name] = self._convert_argument(name, argument, hints.get(name))
-        given = with_layers(self.module.setup, given, self._load_layers)
+        return given
+
+    def setup(self, arguments: Mapping[str, Any] = Map()) -> Nodes:
+        """Create the nodes. String arguments are parsed as notation; `bug` selects a bug."""
+        given = with_layers(self.module.setup, self.convert(arguments), self._load_layers)
         with report_errors(self.module, "setup"):
             try:
                 nodes = self.module.setup(**given)
@@ -308,7 +323,7 @@ class ProtocolFile:
             raise self.locate_problem("setup", f"setup() returned {nodes!r}, not a list of nodes")
         if not nodes:
             raise BadInput(f"{self.name} can't be set up: setup() returned no nodes")
-        return self._with_bug(nodes, bug) if bug else nodes
+        return self._with_bug(nodes, arguments) if arguments.get("bug") else nodes
 
     def setup_to_start(self, arguments: Mapping[str, Any]) -> Nodes:
         """Create the nodes of a session. For a real program, this already starts processes."""
@@ -342,10 +357,20 @@ class ProtocolFile:
         parts = {type(part): None for node in nodes for part in kinds(node)}
         return replace(self, below=tuple(r for r in parts if r not in self.roles))
 
-    def _with_bug(self, nodes: Nodes, name: Any) -> Nodes:
-        if str(name) not in self.bugs:
-            raise BadInput(describe_unknown(f"bug of {self.name}", str(name), self.bugs))
-        return inject_bug(name, self.bugs[name].role, nodes)
+    def _with_bug(self, nodes: Nodes, arguments: Mapping[str, Any]) -> Nodes:
+        if (name := str(arguments["bug"])) not in self.bugs:
+            raise BadInput(describe_unknown(f"bug of {self.name}", name, self.bugs))
+        try:
+            return inject_bug(name, self.bugs[name].role, nodes)
+        except BadInput as error:
+            mask = self.find_mask(arguments)
+            fix = mask.why and f"; use {mask.spell('form')} (in a shell, {mask.spell()})"
+            for setting in () if fix else arguments:  # one of them may select another role
+                rest = {k: v for k, v in arguments.items() if k not in (setting, "bug")}
+                with suppress(BadInput):
+                    inject_bug(name, self.bugs[name].role, self.setup(rest))
+                    fix = f"; leave out the setting {setting}"
+            raise BadInput(error.sentence + fix) from None
 
     def model(self, nodes: Nodes) -> Model:
         """Return the protocol's model, combined with the models of its layers."""

@@ -9,6 +9,7 @@ import typer
 from playground.catalog import comparisons, course, courses, scenario, scenarios
 from playground.catalog.resolver import AmbiguousName, describe_candidates, find_exact_kind
 from playground.cli import names
+from playground.cli.compare import open_comparison
 from playground.cli.interrupts import PartialResult
 from playground.cli.listing import JSON
 from playground.cli.out import print_error, print_json, print_text
@@ -107,9 +108,7 @@ def _validate(name: str) -> None:
 
             Task(file)
         return
-    from playground.teaching.compare.lanes import SideBySide
-
-    SideBySide(comparisons.find(name))
+    open_comparison(name)
 
 
 def _validate_syntax(name: str) -> None:

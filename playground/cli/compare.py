@@ -12,7 +12,7 @@ from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.interrupts import PartialResult
 from playground.cli.listing import JSON
-from playground.cli.out import print_json
+from playground.cli.out import print_json, print_warning
 from playground.cli.play import UntilOption, Verbose, check_speed
 from playground.text.errors import BadInput
 
@@ -53,19 +53,26 @@ def command(
 
     Exits with 0 if all expectations are met, with 1 if any is not, and with 2 on bad input.
     """
-    from playground.catalog.comparisons import find
-    from playground.teaching.compare.lanes import SideBySide
-
     check_speed(speed, "steps")
     lane = lane or []
     if not script:
         script, *lane = _require_script(lane)
-    side_by_side = SideBySide(find(script), lane)
+    side_by_side = open_comparison(script, lane)
     if not as_json:
         return print_comparison(side_by_side, speed, until, verbose)
     found = comparison_json(script, side_by_side, until)
     print_json(found)
     return int(found["verdict"] == "fail")
+
+
+def open_comparison(script: str, lanes: list[str] | None = None) -> SideBySide:
+    from playground.catalog.comparisons import find
+    from playground.teaching.compare.lanes import SideBySide
+
+    side_by_side = SideBySide(find(script), lanes)
+    for name, session in side_by_side.sessions.items():
+        print_warning(session.mask.describe("file"), f"lane {name}")
+    return side_by_side
 
 
 def _require_script(words: list[str]) -> list[str]:
@@ -154,6 +161,7 @@ def _lane_json(side_by_side: SideBySide, name: str) -> dict[str, Any]:
         "properties": session.verdicts(),
         "outside": session.outside(),
         "cost": cost(session.state),
+        **session.mask.report(),
     }
 
 

@@ -82,9 +82,7 @@ def _play(script: str, verbose: bool) -> int:
 
     if not comparisons.exists(script):
         return play.print_playback(play.open_playback(script), verbose=verbose)
-    from playground.teaching.compare.lanes import SideBySide
-
-    return compare.print_comparison(SideBySide(comparisons.find(script)), verbose=verbose)
+    return compare.print_comparison(compare.open_comparison(script), verbose=verbose)
 
 
 def _print_paragraphs(text: str, indent: int = 0) -> None:

@@ -15,6 +15,7 @@ import typer
 from playground.catalog import comparisons, courses
 from playground.catalog.parts import Until
 from playground.cli import names
+from playground.cli.compare import open_comparison
 from playground.cli.out import is_terminal, print_error, print_text
 from playground.cli.play import UntilOption, open_playback, scenario_json
 from playground.formats.export.recognition import is_export
@@ -73,9 +74,7 @@ class ExportSubject:
         return comparisons.exists(self.name)
 
     def side_by_side(self) -> SideBySide:
-        from playground.teaching.compare.lanes import SideBySide
-
-        return SideBySide(comparisons.find(self.name))
+        return open_comparison(self.name)
 
 
 def as_json(wanted: ExportSubject) -> str:

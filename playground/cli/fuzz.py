@@ -154,6 +154,7 @@ def command(
         print_json(report)
     else:
         _print_result(result, save if saved else None, verbose)
+        shared.print_mask(session, target)
     if result.stopped == "interrupt":
         return 130
     return STATUS[result.verdict] if saved and result.stopped != "cluster" else 2

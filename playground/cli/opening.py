@@ -13,7 +13,7 @@ from typing import Any, Literal
 from playground.catalog import comparisons, courses, resolver, scenarios
 from playground.catalog.entries import KINDS
 from playground.catalog.parts import Until
-from playground.cli.out import is_dumb_terminal
+from playground.cli.out import is_dumb_terminal, print_warning
 from playground.cli.resolving import resolve_name
 from playground.cli.table import COMMANDS, COMPLETION_VARIABLE
 from playground.text.errors import BadInput
@@ -138,6 +138,7 @@ def _play_as_text(name: str, until: Until | None, setup: dict[str, Any]) -> int:
     from playground.session.playback.outline import outline
     from playground.session.playback.playback import Playback
 
-    scenario = outline(load(name), setup)
+    scenario = outline(protocol := load(name), setup)
+    print_warning(protocol.find_mask(setup).describe())
     here = Path(Path(name).name)  # the protocol's path starts at the working directory
     return PlaybackPrinter(Playback(parse(dump(scenario), here))).play()

@@ -123,6 +123,11 @@ def print_error(sentence: str, status: int) -> int:
     return status
 
 
+def print_warning(sentence: str, about: str = "") -> None:
+    if sentence:
+        print_error(f"warning: {about and f'{about}: '}{sentence}", 0)
+
+
 def discard_output(stream: TextIO) -> None:
     """Redirect a stream that can't be written, so that flushing it at exit does not fail again."""
     os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())

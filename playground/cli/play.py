@@ -13,7 +13,7 @@ from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.interrupts import PartialResult, report_interrupt
 from playground.cli.listing import JSON
-from playground.cli.out import MAX_ERROR_LENGTH, print_error, print_json
+from playground.cli.out import MAX_ERROR_LENGTH, print_error, print_json, print_warning
 from playground.cli.until import until_option
 from playground.text.errors import BadInput, shorten
 
@@ -126,7 +126,7 @@ def scenario_json(name: str, until: Until | None = None, seed: int | None = None
     except KeyboardInterrupt:
         sentence = f"Interrupted at step {playback.place}."
         raise PartialResult(sentence, report(name, playback, compared)) from None
-    return report(name, playback, compared)
+    return report(name, playback, compared) | playback.session.mask.report()
 
 
 def print_playback(
@@ -157,4 +157,6 @@ def open_playback(name: str, seed: int | None = None) -> Playback:
     ):
         hint = f"try playground simulate {name}, or playground new scenario NAME --of {name}"
         raise BadInput(f"{name} is a protocol, not a scenario; {hint}")
-    return Playback(load(scenarios.find(name)), seed)
+    playback = Playback(load(scenarios.find(name)), seed)
+    print_warning(playback.session.mask.describe("file"), name)
+    return playback

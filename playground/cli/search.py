@@ -92,6 +92,7 @@ def command(
             print_text()
             print_text("To repeat this search:")
             print(f"  {again}")  # unwrapped, so that it can be pasted
+        shared.print_mask(session, target)
     if "interrupt" in (found.result.stopped, found.auto and found.auto.stopped):
         return 130
     if found.result.stopped == "cluster":

@@ -11,6 +11,7 @@ from pathlib import Path
 from time import monotonic
 from typing import TYPE_CHECKING, TypeVar
 
+from playground.catalog import scenarios
 from playground.catalog.parts import Until
 from playground.catalog.settings import parse_settings
 from playground.cli.interrupts import report_exception
@@ -52,7 +53,7 @@ def starting_point(
     """Return the session to search from, the inputs that the search may submit, and the seconds
     of the time limit that setting up a large cluster has used.
     """
-    from playground.catalog import catalog, scenario, scenarios
+    from playground.catalog import catalog, scenario
     from playground.search.inputs import parse_inputs, remaining_inputs
     from playground.search.outcome import is_large
     from playground.session.playback.playback import Playback
@@ -136,6 +137,12 @@ def progress_line(describe: Callable[[P], str]) -> Iterator[Callable[[P], None]]
 def print_sentences(sentences: Iterable[Sentence]) -> None:
     for text, tone, indent in sentences:
         print_text(text, tone, indent, hang=2)
+
+
+def print_mask(session: Session, target: str) -> None:
+    """End a report with what masks its bug, where a long list cannot scroll it away."""
+    if session.mask.why:
+        print_text(session.mask.describe("file" if scenarios.exists(target) else "shell"), "warn")
 
 
 def print_exception(failing: FailingRun, save: Path | None, verbose: bool, as_json: bool) -> int:

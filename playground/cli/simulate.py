@@ -14,7 +14,7 @@ from playground.cli.explain import Protocol
 from playground.cli.interrupts import PartialResult
 from playground.cli.listing import JSON
 from playground.cli.open_tui import SetOptions
-from playground.cli.out import is_terminal, print_json
+from playground.cli.out import is_terminal, print_json, print_warning
 from playground.text.english import format_count
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.numbers import parse_by_role
@@ -126,6 +126,8 @@ def command(
                 advance()
     done = sum(map(len, outcomes.values()))
     summaries = {n: Summary.of(plans[n], seed, found) for n, found in outcomes.items() if found}
+    for summary in summaries.values():
+        print_warning(summary.mask.describe())
     if summaries and not as_json:
         print_summaries(plan, summaries, drawn, verbose)
     if done < total:

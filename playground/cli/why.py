@@ -44,7 +44,8 @@ def command(
         pass
     found = explain(playback.session, prop)
     if as_json:
-        print_json({"scenario": scenario, "why": found.to_json() if found else None})
+        why = found.to_json() if found else None
+        print_json({"scenario": scenario, "why": why, **playback.session.mask.report()})
     elif found is None:
         print_text(describe_no_failure(prop))
     else:

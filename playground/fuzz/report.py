@@ -12,7 +12,7 @@ from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import Progress
 from playground.search.failing_run import FailingRun
-from playground.search.report import SearchReport, exception_report, warn_of_repeats
+from playground.search.report import SearchReport, exception_report, list_warnings
 from playground.search.request import SearchRequest, default_limits
 from playground.search.sentences import Sentence, describe_cluster
 from playground.session.session import Session
@@ -60,7 +60,7 @@ def fuzz_report(
         report = exception_report(failing)
         return replace(report, grounds=report.grounds[:1])  # it need not be a shortest run
     head, *rest = describe_verdict(result)
-    grounds = (*rest, Sentence(result.summary()), *warn_of_repeats(request))
+    grounds = (*list_warnings(session, request), *rest, Sentence(result.summary()))
     found = result.violation
     if found is None and (outside := result.outside):
         grounds = (*map(Sentence, outside.describe()), *grounds)

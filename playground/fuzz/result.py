@@ -199,6 +199,7 @@ class FuzzResult:
             "checked": list(self.checked),
             "not_checked": self.unchecked,
             "workload_goals": list(self.workload_goals),
+            **self.session.mask.report(),
             **({"cluster_problems": [*self.cluster_problems]} if self.cluster_problems else {}),
             **({"complaints": list(self.complaints)} if self.complaints else {}),
             **(self._report_checks() if is_program(self.session.protocol.name) else {}),

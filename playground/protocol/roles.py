@@ -58,6 +58,7 @@ else:
 
 R = TypeVar("R", bound="Role")
 B = TypeVar("B")
+Needs = str | Callable[..., str]
 
 _MUTABLE_TYPES: dict[type[Any], str] = {
     list: "a tuple",
@@ -595,7 +596,7 @@ def _reset(node: Role, names: Iterable[str]) -> None:
 
 
 def breaks(
-    *properties: str, search: str = "", byzantine: bool = False
+    *properties: str, search: str = "", byzantine: bool = False, needs: Needs = ""
 ) -> Callable[[type[R]], type[R]]:
     """Declare a known bug: a subclass of a role that violates the named properties (or ids).
 
@@ -603,13 +604,15 @@ def breaks(
 
     search     options of `playground search` that find it, if `--timers 0` alone does not
     byzantine  the class models a traitor, not a mistake: its nodes count as Byzantine
+    needs      settings without which it can't violate them, such as "noop=false n>=4", or a
+               function from some of setup()'s arguments to such settings
     """
     if not all(isinstance(p, str) for p in properties):
         raise TypeError('@breaks needs the names of properties, as in @breaks("agreement")')
 
     def mark(cls: type[R]) -> type[R]:
         cls.__breaks__ = properties  # type: ignore[attr-defined]
-        cls.__found_by__ = search  # type: ignore[attr-defined]
+        cls.__found_by__, cls.__needs__ = search, needs  # type: ignore[attr-defined]
         if byzantine:  # subclasses inherit it
             cls.__byzantine__ = True  # type: ignore[attr-defined]
         return cls

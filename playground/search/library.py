@@ -90,6 +90,9 @@ def search(
         raise SearchError(f"search takes a protocol as load() returns it, not {start!r}")
     if isinstance(start, ModuleType) and not start.__name__.startswith("protocols."):
         warn_of_lost_messages(start, ProtocolFile(start.__name__, start).roles)
+    with suppress(BadInput):  # setting up reports it
+        if isinstance(start, ModuleType):
+            _ImportedProtocol(start.__name__, start).find_mask(setup).warn()
     if auto:
         options = SearchOptions(
             duplicates=None if copies else 0, bounds=bounds, exact=exact, symmetry=symmetry,

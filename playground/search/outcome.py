@@ -128,6 +128,7 @@ class SearchOutcome:
             "never_judged": list(result.unseen),
             "untried": list(result.untried),
             "assumed": list(result.assumed),
+            **self.session.mask.report(),
             **({"no_effect": idle} if idle else {}),
             **({"auto": self.auto.to_json()} if self.auto else {}),
             **({"cluster_problems": [*result.cluster_problems]} if result.cluster_problems else {}),

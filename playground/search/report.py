@@ -91,7 +91,7 @@ def answer(session: Session, request: SearchRequest, found: SearchOutcome) -> Se
     else:
         grounds.insert(0, Sentence(f"Bounds: {_list_limits(session, request)}."))
     grounds += sentences.describe_effort(found)
-    grounds += warn_of_repeats(request)
+    grounds[:0] = list_warnings(session, request)
     first = session.state.step
     report = SearchReport(
         name, head.text, tuple(grounds), found.trace, found.sentences, found.bug, first
@@ -99,8 +99,9 @@ def answer(session: Session, request: SearchRequest, found: SearchOutcome) -> Se
     return report.with_run(run) if run else report
 
 
-def warn_of_repeats(request: SearchRequest) -> list[Sentence]:
-    return [Sentence(warning, "warn") for warning in request.describe_repeats()]
+def list_warnings(session: Session, request: SearchRequest) -> list[Sentence]:
+    warnings = session.mask.describe("screen"), *request.describe_repeats()
+    return [Sentence(warning, "warn") for warning in warnings if warning]
 
 
 def _list_limits(session: Session, request: SearchRequest) -> str:

@@ -82,6 +82,7 @@ class Session:
         self.setup = dict(setup)
         self.nodes = protocol.setup_to_start(setup)
         self.protocol = protocol.over(self.nodes)
+        self.mask = protocol.find_mask(setup)
         self.properties: tuple[Property, ...] = protocol.properties
         sees = [p.sees for p in self.properties] + [m.sees for m in protocol.measures.values()]
         sees += [p.sees for p in self.protocol.pictures]

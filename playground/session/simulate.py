@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import Any, Literal, NamedTuple
 
 from playground.catalog.catalog import ProtocolFile
+from playground.catalog.masks import Mask
 from playground.core import CannotStep
 from playground.core.assumptions import describe_breaches
 from playground.core.monitor import evaluate_measure
@@ -95,10 +96,12 @@ class Summary:
     seed: int
     outcomes: list[Outcome]
     labels: Mapping[str, str] = Map()  # by property name
+    mask: Mask = Mask()
 
     @classmethod
     def of(cls, plan: Plan, seed: int, outcomes: list[Outcome]) -> Summary:
-        return cls(seed, outcomes, Map({p.name: p.label for p in plan.protocol.properties}))
+        labels = Map({p.name: p.label for p in plan.protocol.properties})
+        return cls(seed, outcomes, labels, plan.protocol.find_mask(plan.setup))
 
     @property
     def violations(self) -> list[BrokenInRun]:
@@ -165,6 +168,7 @@ class Summary:
                 for v in self.violations
             ],
             **more,
+            **self.mask.report(),
         }
 
 

@@ -46,6 +46,7 @@ class ForgetsStore(Replica):
     "read_your_writes",
     search="--set n=2 --set clients=1 --ask 'c1 Put key=x value=A' --ask 'c1 Move to=p2' "
     "--ask 'c1 Get key=x' --timers 0",
+    needs="clients>=1",
 )
 class NoSessionVt(Client):
     """The client sends no vector clock, so a new replica may return older data than it has seen."""

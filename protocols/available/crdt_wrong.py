@@ -8,6 +8,7 @@ from protocols.available.crdt import Dot, GCounter, LwwRegister, OrSet, State, V
     "merges",
     "as_meant",
     search="--set type=g_counter --ask 'p1 Update verb=increment value=1' --duplicates 1",
+    needs="type=g_counter",
 )
 class AddMerge(GCounter):
     """Merge adds the entries instead of taking the maximum, so a duplicate counts twice."""
@@ -21,6 +22,7 @@ class AddMerge(GCounter):
     "convergent",
     search="--set type=lww_register --ask 'p1 Update verb=assign value=A' "
     "--ask 'p2 Update verb=assign value=B' --timers 2",
+    needs="type=lww_register",
 )
 class NoName(LwwRegister):
     """Equal timestamps have no tie-breaker, so each replica keeps its own value."""

@@ -13,6 +13,7 @@ SMALL = "--set n=2 --set N=1 --set R=1 --set W=1 --set readers=0"
     "nothing_lost",
     search="--set n=2 --set N=2 --set R=1 --set W=1 --set writers=2 --set readers=0 "
     "--ask 'w1 Put value=A key=x' --ask 'w2 Put value=B key=x' --timers 0",
+    needs="writers>=2",
 )
 class LastWriterWins(Node):
     """A node keeps only one of two concurrent writes, as if it superseded the other."""
@@ -23,7 +24,11 @@ class LastWriterWins(Node):
         self.store |= {key: frozenset({last})}
 
 
-@breaks("nothing_lost", search=f"{SMALL} --ask 'w1 Put value=A key=y' --timers 1 --crashes 1")
+@breaks(
+    "nothing_lost",
+    search=f"{SMALL} --ask 'w1 Put value=A key=y' --timers 1 --crashes 1",
+    needs="sloppy=true",
+)
 class ForgetsHints(Node):
     """Hinted writes are kept only in memory, so a crash loses them."""
 
@@ -33,6 +38,7 @@ class ForgetsHints(Node):
 @breaks(
     "on_w_nodes",
     search="--set n=3 --set N=2 --set R=1 --set readers=0 --ask 'w1 Put value=A key=y' --timers 2",
+    needs="sloppy=true W>=2",
 )
 class CountsTwice(Node):
     """An owner and its substitute both count toward W, although the handoff leaves one copy."""

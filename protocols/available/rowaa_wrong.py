@@ -12,7 +12,11 @@ class NoValidate(Server):
         pass
 
 
-@breaks("RW.S1", search="rowaa_majority_unordered --until 2 --ask 'c3 Read' --timers 0")
+@breaks(
+    "RW.S1",
+    search="rowaa_majority_unordered --until 2 --ask 'c3 Read' --timers 0",
+    needs="quorum=true",
+)
 class StoresWhatComes(QuorumServer):
     """With a quorum, a server overwrites its value with an older write. Majorities are not enough
     unless servers can tell which write is newer.

@@ -18,7 +18,7 @@ class IgnoresGaps(Process):
         return True
 
 
-@breaks("uniform_total_order", search=f"--set uniform=true {NEW_VIEW}")
+@breaks("uniform_total_order", search=f"--set uniform=true {NEW_VIEW}", needs="uniform=true")
 class OneAckIsEnough(Uniform):
     """The sequencer declares a message stable after one acknowledgment, which may be its own."""
 

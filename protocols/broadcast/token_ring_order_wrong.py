@@ -19,6 +19,7 @@ class NoHop(Process):
     "uniform_total_order",
     search="--set uniform=true --ask 'p1 Broadcast m=a' --ask 'p2 Broadcast m=b' "
     "--ask 'p2 NewView members=(p2, p3)' --crashes 1 --timers 0",
+    needs="uniform=true",
 )
 class TrustsItself(Uniform):
     """The holder delivers its own messages immediately, before the other members have them."""

@@ -40,7 +40,11 @@ class JoinAtF(Process):
         return self.f
 
 
-@breaks("BB.S1", search="--set n=5 --corrupt s --forgeries 10 --walks 20000")
+@breaks(
+    "BB.S1",
+    search="--set n=5 --corrupt s --forgeries 10 --walks 20000",
+    needs=lambda n, f: "n=5 f=1" if (n + f) // 2 == n // 2 else "",
+)
 class Majorities(Process):
     """A node uses simple majorities as quorums. Two majorities may share only a Byzantine node."""
 

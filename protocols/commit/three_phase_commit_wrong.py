@@ -49,7 +49,9 @@ class NeverAway(Participant):
         self.away = False
 
 
-@breaks("AC.S1", search="3pc_two_leaders --until 2 --crashes 2 --recoveries 0")
+@breaks(
+    "AC.S1", search="3pc_two_leaders --until 2 --crashes 2 --recoveries 0", needs="participants>=4"
+)
 class RestartsTimeout(Participant):
     """A site restarts its timeout on a state request. If the request reaches only some sites, two
     of them can take over in the same round.

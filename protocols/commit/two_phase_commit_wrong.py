@@ -23,7 +23,12 @@ class VoteBeforeLog(Participant):
         super().send_vote(first)
 
 
-@breaks("AC.S1", "AC.S5", search="--set participants=2 --set cooperative=true --timers 1")
+@breaks(
+    "AC.S1",
+    "AC.S5",
+    search="--set participants=2 --set cooperative=true --timers 1",
+    needs="cooperative=true participants>=2",
+)
 class CoopGuess(Participant):
     """An uncertain participant that reaches only uncertain peers concludes that no site has
     committed, and aborts.
@@ -62,6 +67,7 @@ class LostLocks(Participant):
     "AC.S3",
     search="--set participants=2 --set presume=commit --ask 'p1 PrepareNow' --ask 'p2 Refuse' "
     "--crashes 1",
+    needs="presume=commit",
 )
 class EagerPrepare(Participant):
     """Under presumed commit, the participant prepares without being asked. The coordinator has no
@@ -76,6 +82,7 @@ class EagerPrepare(Participant):
     "AC.S1",
     search="--set participants=2 --set presume=abort --set cooperative=true --ask 'c Begin' "
     "--ask 'p2 ReadOnly' --crashes 1",
+    needs="cooperative=true participants>=2",
 )
 class ReaderTestifies(Participant):
     """A participant with an empty log tells its peers that the transaction aborted. But it may have
@@ -156,7 +163,12 @@ class BeginsAgain(Coordinator):
         self.phase = "idle"
 
 
-@breaks("AC.S1", "AC.S3", search="--set participants=2 --set presume=commit --crashes 1")
+@breaks(
+    "AC.S1",
+    "AC.S3",
+    search="--set participants=2 --set presume=commit --crashes 1",
+    needs="presume=commit",
+)
 class CollectsUnlogged(Coordinator):
     """Presumed commit without logging COLLECT. After a crash in phase 1, the coordinator has no
     record and presumes a commit.

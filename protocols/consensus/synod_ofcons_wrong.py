@@ -21,6 +21,7 @@ class SkipAll(Process):
     "OF.S5",
     search="--set skip_first_read=true --ask 'p1 Propose value=A' --ask 'p2 Propose value=B' "
     "--timers 0",
+    needs=lambda idempotent_read: "" if idempotent_read else "skip_first_read=true",
 )
 class IdsFromZero(Process):
     """Processes are numbered from 0, so a value imposed in ballot 0 looks like no value."""
@@ -37,6 +38,7 @@ class IdsFromZero(Process):
     "OF.S2",
     search="--set skip_first_read=true --ask 'p1 Propose value=A' --ask 'p1 Propose value=B' "
     "--timers 0 --crashes 1",
+    needs=lambda idempotent_read: "" if idempotent_read else "skip_first_read=true",
 )
 class ForgottenBallot(Process):
     """A process does not store its ballot on disk. After a crash it reuses the number for another

@@ -14,7 +14,7 @@ class SureOfItself(Process):
         return True
 
 
-@breaks("all_alike", search="--set coins=false")
+@breaks("all_alike", search="--set coins=false", needs="coins=false")
 class Named(Process):
     """The processes use their names: p1 draws a higher number, which breaks the symmetry."""
 

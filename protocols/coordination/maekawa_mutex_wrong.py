@@ -4,7 +4,7 @@ from playground.protocol import breaks
 from protocols.coordination.maekawa_mutex import Process
 
 
-@breaks("mutual_exclusion")
+@breaks("mutual_exclusion", needs="yields=true")
 class Generous(Process):
     """A process yields a vote on INQUIRE even while it is in the critical section."""
 

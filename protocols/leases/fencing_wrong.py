@@ -19,6 +19,7 @@ class NoFencing(Storage):
     "FN.S1",
     search="--set policy=kill --set retry=14 --ask 'c1 Store value=A' --ask 'c2 Store value=B' "
     "--horizon 14",
+    needs="policy=kill",
 )
 class NoGate(Gate):
     """The storage does not block a client that has been declared dead, and still accepts its

@@ -31,6 +31,7 @@ class TermFromReceipt(Holder):
 @breaks(
     "LS.S1",
     search="--set rho=0.5 --ask 'h1 Acquire' --ask 'h2 Acquire' --drifts 1 --horizon 12",
+    needs=lambda rho: "" if rho else "rho=0.5",
 )
 class FullTerm(Holder):
     """The holder uses the full term, without allowing for clock drift."""

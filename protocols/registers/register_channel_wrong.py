@@ -15,7 +15,13 @@ class Impatient(Process):
         self.request("registers", self.pid, Write(Log(self.sent[-1:])))
 
 
-@breaks("in_order", search="--set kind=regular --timers 3")
+@breaks(
+    "in_order",
+    search="--set kind=regular --timers 3",
+    needs=lambda kind, memory: (
+        "kind=regular" if (kind, memory) == ("atomic", "shared_registers") else ""
+    ),
+)
 class Forgetful(Process):
     """The receiver assumes that a log only grows.  A regular register may return the new log and
     then the old one, so the entries in between are delivered twice.

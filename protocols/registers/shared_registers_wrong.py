@@ -5,7 +5,12 @@ from playground.protocol.registers import Value, Write, Written
 from protocols.registers.shared_registers import Begun, Reader, Stored, Writer
 
 
-@breaks("safe", "regular", search="--set kind=regular --ask 'w1 Write value=A' --ask 'r1 Read'")
+@breaks(
+    "safe",
+    "regular",
+    search="--set kind=regular --ask 'w1 Write value=A' --ask 'r1 Read'",
+    needs=lambda kind: "kind=regular" if kind == "atomic" else "",
+)
 class Hasty(Writer):
     """The writer reports its write as complete as soon as it has started."""
 

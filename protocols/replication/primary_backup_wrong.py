@@ -22,7 +22,11 @@ class AnswerFirst(Replica):
             super().submit(command)
 
 
-@breaks("PB.S3", search="pb_late_update --until 2 --timers 0")
+@breaks(
+    "PB.S3",
+    search="pb_late_update --until 2 --timers 0",
+    needs=lambda detector: "detector=detectors/scripted" if detector == "fixed_timeout" else "",
+)
 class AnyEpoch(Replica):
     """A replica accepts updates from an earlier epoch.  A delayed update from the old primary can
     overwrite an entry of the new one.
@@ -34,7 +38,9 @@ class AnyEpoch(Replica):
         self.send(Updated(self.epoch, slot), to=src)
 
 
-@breaks("PB.S3", search="pb_lease_alone --until 2")
+@breaks(
+    "PB.S3", search="pb_lease_alone --until 2", needs=lambda lease: "" if lease else "n=2 lease=20"
+)
 class GoOnAlone(Leased):
     """A primary that holds the lease continues without a suspected backup.  When the lease expires,
     that backup takes over without the commands committed meanwhile.

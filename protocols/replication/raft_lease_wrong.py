@@ -27,7 +27,12 @@ class VoteAfterRestart(Server):
         Careful.recover(self)
 
 
-@breaks("one_leader_with_a_lease", "RF.S5", search="rf_slow_clock --until 2 --horizon 1")
+@breaks(
+    "one_leader_with_a_lease",
+    "RF.S5",
+    search="rf_slow_clock --until 2 --horizon 1",
+    needs=lambda rho: "" if rho else "rho=0.5",
+)
 class FullTimeout(Server):
     """The leader does not shorten its lease to allow for clock drift."""
 

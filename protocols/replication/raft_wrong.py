@@ -8,7 +8,7 @@ from protocols.replication.raft import RequestVote, Server, Term, Vote
 TWO_TERMS = "--set n=3 --set noop=false --ask 'p1 Submit command=A' --timers 2 "
 
 
-@breaks("RF.S4", "RF.S3", search="rf_figure8 --until 4 --timers 1")
+@breaks("RF.S4", "RF.S3", search="rf_figure8 --until 4 --timers 1", needs="noop=false")
 class CountOldTerms(Server):
     """The leader commits an entry of an earlier term as soon as a majority stores it (figure 8).  A
     later leader may lack the entry and overwrite it.
@@ -55,7 +55,11 @@ class AlwaysCut(Server):
         self.log = kept | dict(enumerate(entries, start=prev_index + 1))
 
 
-@breaks("RF.S3", search="rf_membership --until 2 --timers 1")
+@breaks(
+    "RF.S3",
+    search="rf_membership --until 2 --timers 1",
+    needs=lambda n, spare: "n=4" if n + spare < 4 else "",
+)
 class ChangeBeforeCommit(Server):
     """A new leader starts a membership change before it has committed an entry of its term.  It may
     be unaware of a change begun by another leader, so two majorities can be disjoint (found in

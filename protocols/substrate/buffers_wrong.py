@@ -12,7 +12,11 @@ class IgnoresCredits(Sender):
         return True
 
 
-@breaks("fair", search="--timers 0")
+@breaks(
+    "fair",
+    search="--timers 0",
+    needs=lambda discipline: "discipline=round_robin" if discipline == "fifo" else "",
+)
 class StartsOver(Switch):
     """The switch always starts with the first sender, which turns round robin into priority."""
 

@@ -7,7 +7,11 @@ from playground.protocol.transports import Arrived
 from protocols.substrate.routing import Packet, Router
 
 
-@breaks("no_deadlock", search="--timers 0")
+@breaks(
+    "no_deadlock",
+    search="--timers 0",
+    needs=lambda rule: "rule=dateline" if rule == "e_cube" else "",
+)
 class NoDateline(Router):
     """Packets stay on their lane when they pass the dateline, so the cycle of links remains."""
 

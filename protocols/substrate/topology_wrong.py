@@ -4,7 +4,9 @@ from playground.protocol import breaks
 from protocols.substrate.topology import Packet, Router
 
 
-@breaks("no_detour", search="--timers 0")
+@breaks(
+    "no_detour", search="--timers 0", needs=lambda shape: "shape=ring" if shape == "one_way" else ""
+)
 class NextNeighbour(Router):
     """A router forwards every packet to its first neighbor, regardless of the destination."""
 
@@ -13,7 +15,9 @@ class NextNeighbour(Router):
         self.send(on, to=self.graph[self.pid][0])
 
 
-@breaks("genuine", search="--timers 0")
+@breaks(
+    "genuine", search="--timers 0", needs=lambda shape: "shape=ring" if shape == "one_way" else ""
+)
 class Floods(Router):
     """A router floods each packet to all its neighbors, so the packet arrives more than once."""
 

@@ -26,6 +26,7 @@ class OnlyRoundOne(Process):
     "plain_agreement",
     search="--set opt=true --ask 'p1 Propose value=C' --ask 'p2 Propose value=B' "
     "--ask 'p3 Propose value=A' --crashes 1",
+    needs="opt=true",
 )
 class FirstTwo(Thrifty):
     """A process sends only two values, although a third may be the minimum. Two are enough only if

@@ -5,7 +5,11 @@ from playground.protocol.byzantine import Value
 from protocols.synchronous.om import Lieutenant, Order, Path
 
 
-@breaks("IC1", search="--set n=5 --corrupt c --forgeries 2 --walks 20000 --seed 5")
+@breaks(
+    "IC1",
+    search="--set n=5 --corrupt c --forgeries 2 --walks 20000 --seed 5",
+    needs=lambda n, m: "n=5 m=1" if m == 0 or (m == 1 and n % 2 == 0) else "",
+)
 class TieOwn(Lieutenant):
     """A lieutenant breaks ties in favor of the order that it received itself, although others
     received a different one.

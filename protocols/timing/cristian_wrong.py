@@ -15,7 +15,11 @@ class AnyReply(Client):
         super().estimate(src, self.attempt, time)
 
 
-@breaks("within_bound", search="--set rho=0.1 --drifts 1 --horizon 10 --grain 5")
+@breaks(
+    "within_bound",
+    search="--set rho=0.1 --drifts 1 --horizon 10 --grain 5",
+    needs=lambda rho: "" if rho else "rho=0.1",
+)
 class IgnoresDrift(Client):
     """The client keeps the error bound of its last reading, although the clocks drift apart."""
 

@@ -8,6 +8,7 @@ from protocols.timing.lockstep_rounds import MOMENT, Process
     "nothing_late",
     "silence_is_death",
     search="--set n=2 --set rho=0.2 --set D=1 --drifts 2 --horizon 12 --timers any",
+    needs=lambda rho: "" if rho else "rho=0.2",
 )
 class EqualRounds(Process):
     """Every round is as long as the first, although the clocks drift further and further apart."""

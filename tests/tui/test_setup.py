@@ -87,3 +87,20 @@ async def test_the_menu_sets_up_the_highlighted_protocol():
         await d.type("raft")
         await d.press("ctrl+o", "5", "shift+tab", "f", "enter")
         assert d.session.setup == {"n": 5, "bug": "forget_vote"}
+
+
+@on_screen
+async def test_the_screen_names_the_settings_that_a_masked_bug_needs():
+    async with playing("raft", (80, 24)) as d:
+        await d.press("O", "shift+tab", "right")
+        assert "with noop=true; use noop=false." in d.text()
+        await d.press("enter")
+        fix = ":setup bug=count_old_terms noop=false"
+        await d.until(lambda: fix in d.notices())
+        await d.command("search states=20")
+        await d.until(lambda: "Bounds:" in d.text())
+        assert f"Completeness with noop=true; use {fix}." in d.text()
+        await d.press("escape")
+        await d.command(fix[1:])
+        await d.press("O")
+        assert "cannot violate" not in d.text() + d.notices()

@@ -85,4 +85,9 @@ def setup_preview(protocol: ProtocolFile, form: Form, values: Values) -> list[Li
     if bug := protocol.bugs.get(setup.get("bug", "")):
         broken = full_titles(map(protocol.property, bug.breaks))
         about = f"{bug.doc} Violates {', '.join(broken.values())}."
-    return [nodes, style_prose(" ".join(about.split()))]
+    masked = make_visible(protocol.find_mask(setup).describe("form"))
+    return [
+        *([line((masked, "warn"))] if masked else []),
+        nodes,
+        style_prose(" ".join(about.split())),
+    ]

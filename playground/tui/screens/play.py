@@ -101,6 +101,8 @@ class Play(QuizScreen):
         self.gestures.commands.report_journal_error()
         self.gestures.restart.watch_files(self._show_focus)
         self.call_after_refresh(self.mount_inputs)
+        if masked := self.opened.session.mask.describe("screen"):
+            self.call_after_refresh(self.notice, masked)
 
     async def on_unmount(self) -> None:
         self._log.end()

@@ -165,6 +165,7 @@ def _describe_bug(protocol: ProtocolFile, bug: Bug) -> dict[str, Any]:
         "breaks": list(bug.breaks),
         "labels": list(short_titles(map(protocol.property, bug.breaks)).values()),
         "doc": bug.doc,
+        "needs": protocol.find_mask({"bug": bug.name}).spell(),
         "search": bug.command(protocol.name, bug.breaks[0]),
     }
 

@@ -210,6 +210,7 @@ def _render_search(page: ProtocolPage) -> Iterator[str]:
 def _render_bugs(page: ProtocolPage) -> Iterator[str]:
     lines = [
         f"- **{b['name']}**, breaks {_escape(join_words(b['labels']))}: {_fold(b['doc'])}"
+        + (b["needs"] and f" The default set-up masks it; use `{b['needs']}`.")
         for b in page.bugs
     ]
     if lines:
