@@ -23,7 +23,16 @@ import msgspec
 from msgspec.structs import replace
 
 from playground.catalog import comparisons, scenario
-from playground.catalog.scenario import Assumptions, Conclusion, Continues, Question, Stop, Summary
+from playground.catalog.scenario import (
+    Assumptions,
+    Conclusion,
+    Continues,
+    Fields,
+    Figures,
+    Question,
+    Stop,
+    Summary,
+)
 from playground.catalog.scenarios import LANE_PATTERN
 from playground.text.encodings import read_text
 from playground.text.errors import BadInput, Place
@@ -54,6 +63,11 @@ class ComparisonStep(msgspec.Struct, forbid_unknown_fields=True):
     continues: Continues = False
     summary: Summary = False
     stop: Stop = False
+    figure: Figures = None
+    fields: Fields = None
+    lanes: Annotated[
+        list[str] | None, msgspec.Meta(description="the lanes that get slides of their own")
+    ] = None
 
 
 class Comparison(msgspec.Struct, forbid_unknown_fields=True):

@@ -30,6 +30,14 @@ Summary = Annotated[bool, msgspec.Meta(description="many events, shown only by t
 Stop = Annotated[bool, msgspec.Meta(description="the lesson ends here, before the later steps")]
 Conclusion = Annotated[str, msgspec.Meta(description="the conclusion, shown after the last step")]
 
+FigureName = Literal["diagram", "picture", "stage"]
+Figures = Annotated[
+    FigureName | list[FigureName] | None, msgspec.Meta(description="what the step's slides show")
+]
+Fields = Annotated[
+    list[str] | None, msgspec.Meta(description="the fields that diagrams show from this step on")
+]
+
 
 class Question(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     """A question to the audience."""
@@ -52,6 +60,8 @@ class ScenarioStep(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=Tru
     continues: Continues = False
     summary: Summary = False
     stop: Stop = False
+    figure: Figures = None
+    fields: Fields = None
 
 
 class Assumptions(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):

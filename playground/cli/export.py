@@ -121,9 +121,9 @@ def _format_verdicts(lanes: SideBySide) -> str:
 
 def as_svg(wanted: ExportSubject) -> str:
     """Return the space-time diagram as SVG."""
-    from playground.formats.export.drawing import stacked_svg
+    from playground.teaching.slides.whole_run import draw_comparison, draw_scenario
 
-    return stacked_svg(wanted.sessions())
+    return draw_comparison(wanted.lanes) if wanted.compared else draw_scenario(wanted.playback)
 
 
 def as_mermaid(wanted: ExportSubject) -> str:

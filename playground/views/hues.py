@@ -85,6 +85,14 @@ class Hues:
         """Colour the values and ballots in a line. In `prose`, "A" may be an article."""
         return self._paint_line(cells, prose) if self._values else cells
 
+    def find(self, text: str) -> str:
+        """Return the colour of the first value or ballot in a text, or ""."""
+        return next((tag for _, tag in self.paint(((text, ""),)) if tag), "")
+
+    def of_leader(self, pid: str) -> str:
+        """Return the colour of the first value that a node was asked to propose, or ""."""
+        return self._leaders.get(pid, "")
+
     def _paint_cells(self, cells: Line, prose: bool) -> Line:
         return tuple(part for cell in cells for part in self._paint_cell(cell, prose))
 

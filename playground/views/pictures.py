@@ -176,10 +176,15 @@ def draw_figure(
 # ---- tables
 
 
-def _draw_table(now: Table, then: Table, columns: int) -> Iterator[Line]:
+def list_cells(now: Table, then: Table) -> list[list[Cell]]:
+    """Return the heading and the rows of a table, with its changes marked."""
     known = {_row_name(row): dict(zip(then.head, row, strict=False)) for row in then.rows}
     grid = [[(f" {name}" if x else name, "dim") for x, name in enumerate(now.head)]]
-    grid += [_draw_row(now.head, row, known.get(_row_name(row), {})) for row in now.rows]
+    return grid + [_draw_row(now.head, row, known.get(_row_name(row), {})) for row in now.rows]
+
+
+def _draw_table(now: Table, then: Table, columns: int) -> Iterator[Line]:
+    grid = list_cells(now, then)
     table = [*zip(*grid, strict=True)]
     extras = [now.head.index(name) for name in now.extras if name in now.head[1:]]
     widths, left_out = _fit_columns(table, columns, extras)

@@ -127,6 +127,7 @@ def _merge_steps(
         first, last = taken.start - 1, taken.stop - 1
         steps += _user_steps(lines, here, first, ends)
         kept = ScenarioStep(say=step.say, ask=step.ask, notes=step.notes, summary=step.summary)
+        kept.figure, kept.fields = step.figure, step.fields
         kept.do = list(lines[first:last])
         kept.continues = step.continues and first == here and bool(steps)
         steps.append(kept)

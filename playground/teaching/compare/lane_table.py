@@ -55,7 +55,7 @@ def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:
     names = [line(("  available, consistent?" if phases else "", "dim"))]
     names += [name_lane(n, name, "▶ " if n == chosen else "  ") for n, name in enumerate(sessions)]
     brief, full = (
-        [[*_list_verdicts(*each, named)] for each in zip(views, sessions.values(), strict=True)]
+        [[*list_verdicts(*each, named)] for each in zip(views, sessions.values(), strict=True)]
         for named in (False, True)
     )
     # The phases already tell what clients notice, so the worst news is enough beside them.
@@ -90,7 +90,7 @@ def name_lane(index: int, name: str, mark: str) -> Line:
     return line(*zip((f"{mark}{index + 1} ", make_visible(name)), tags, strict=True))
 
 
-def _list_verdicts(lane: LaneSummary, session: Session, named: bool) -> Iterator[Cell]:
+def list_verdicts(lane: LaneSummary, session: Session, named: bool) -> Iterator[Cell]:
     """Yield a lane's verdicts, worst first. With `named`, they name the failed properties."""
     if lane.broken:
         yield f"✗ {(', '.join(map(lane.short_title, lane.broken)) + ': ') * named}violated", "bad"

@@ -249,7 +249,7 @@ class SideBySide:
                 found += [(lane.name, e) for e in compared]
             found += [
                 (lane.name, e)
-                for e in expectations.unexpected_bugs(session, self._expectation_tables(lane))
+                for e in expectations.unexpected_bugs(session, self.list_expectations(lane))
             ]
         return found
 
@@ -260,11 +260,11 @@ class SideBySide:
         return [f"{name}: {e.warning}" for name, e in checked if e.warning] + [
             f"{lane.name}: {warning}"
             for lane in self.lanes
-            for warning in further(self.sessions[lane.name], self._expectation_tables(lane))
+            for warning in further(self.sessions[lane.name], self.list_expectations(lane))
             + expectations.describe_unknown_exemptions(self.sessions[lane.name])
         ]
 
-    def _expectation_tables(self, lane: Lane) -> list[dict[str, object]]:
+    def list_expectations(self, lane: Lane) -> list[dict[str, object]]:
         return [lane.end, *(step.expect.get(lane.name, {}) for step in self.file.comparison.step)]
 
     def _expand_line(self, lane: Lane, line: str, *keys: str | int) -> list[str]:
@@ -304,9 +304,10 @@ class SideBySide:
             if step.ask and step.ask.answer not in step.ask.choices:
                 where = self.file.place("step", number, "ask", "answer")
                 raise BadInput(f"the answer {step.ask.answer!r} is not one of the choices", where)
-            for name in step.expect:
+            named = [("expect", name) for name in step.expect]
+            for key, name in [*named, *(("lanes", name) for name in step.lanes or ())]:
                 if name not in self._numbers:
-                    where = self.file.place("step", number, "expect", name)
+                    where = self.file.place("step", number, key, name)
                     raise BadInput(describe_unknown("lane", name, self._numbers), where)
             for lane in self.lanes:
                 for i, written in enumerate(step.do):

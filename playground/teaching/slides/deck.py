@@ -8,13 +8,21 @@ from pathlib import Path
 from playground.catalog import comparisons, scenario
 from playground.catalog.course import CourseFile
 from playground.catalog.parts import Until
+from playground.protocol.pictures import Network
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
-from playground.teaching.slides.frames import Frame, record_comparison, record_scenario
+from playground.teaching.slides.figures import draw_picture, list_pictures
+from playground.teaching.slides.frames import (
+    Frame,
+    parse_narration,
+    record_comparison,
+    record_scenario,
+)
 from playground.teaching.slides.layout import HEADING_HEIGHT, draw_heading, lay_out
 from playground.teaching.slides.prose import measure_height, paginate, place_rows, wrap_paragraphs
 from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Slide
-from playground.text.markdown import parse_paragraphs
+from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.slides.why_slides import draw_why
 from playground.text.styled_text import Line, line
 
 PAGE_MARGIN = 140
@@ -68,7 +76,7 @@ class Deck:
             title, place = file.title(number), f"Part {number + 1} of {len(course.part)}"
             script = file.script(number)
             if script is None:
-                self.slides += _draw_page(title, place, parse_paragraphs(part.text))
+                self.slides += _draw_page(title, place, parse_narration(part.text))
             elif file.is_index and script in first_slides:
                 pointer = f"This lesson begins on slide {first_slides[script]}."
                 self.slides += _draw_title(title, part.slide, pointer)
@@ -86,8 +94,10 @@ class Deck:
         """Add a title slide, the steps and the conclusion, if there is one."""
         self.slides += _draw_title(title, caption, "")
         self.slides += lay_out(title, frames)
-        if lesson.strip():
-            self.slides += _draw_page(title, "conclusion", parse_paragraphs(lesson))
+        for run, explanation in frames[-1].failures:
+            self.slides += draw_why(title, run, explanation)
+        if paragraphs := parse_narration(lesson):
+            self.slides += _draw_conclusion(title, paragraphs, frames[-1].runs)
         self.unmet += [
             f"{title}, step {frame.place}: {text}" for frame in frames for text in frame.unmet
         ]
@@ -96,11 +106,28 @@ class Deck:
 def _draw_title(title: str, caption: str, lesson: str) -> Iterator[Slide]:
     above = wrap_paragraphs([line((caption, "dim"))] * bool(caption), CAPTION_SIZE, PAGE_WIDTH)
     heading = wrap_paragraphs([line((" ".join(title.split()), "title"))], TITLE_SIZE, PAGE_WIDTH)
-    below = wrap_paragraphs(parse_paragraphs(lesson), SUBTITLE_SIZE, PAGE_WIDTH)
+    below = wrap_paragraphs(parse_narration(lesson), SUBTITLE_SIZE, PAGE_WIDTH)
     below[:1] = [row._replace(gap=SUBTITLE_SIZE) for row in below[:1]]
     for rows in paginate([above, heading, below], PAGE_HEIGHT):
         text = place_rows(rows, PAGE_MARGIN, (HEIGHT - measure_height(rows)) * 9 // 20)
         yield Slide(title, [Band(0, HEIGHT, "narration"), Band(0, 10, "rule"), *text])
+
+
+def _draw_conclusion(
+    title: str, paragraphs: Sequence[Line], runs: Sequence[Snapshot]
+) -> Iterator[Slide]:
+    """Show the conclusion above the protocol's last picture, if there is room for all of that."""
+    rows, run = wrap_paragraphs(paragraphs, SUBTITLE_SIZE, PAGE_WIDTH), runs[0]
+    top = PAGE_TOP + measure_height(rows) + MARGIN
+    pictures = list_pictures(run._replace(before=run.track.start))
+    telling = any(now != then or isinstance(now, Network) for now, then in pictures)
+    if telling and not runs[1:] and top < HEIGHT // 2:
+        figure = draw_picture(run._replace(before=run.state), top, HEIGHT - MARGIN)
+        if not figure.remarks:
+            text = place_rows(rows, PAGE_MARGIN, PAGE_TOP)
+            elements = [*draw_heading(title, "conclusion"), *text, *figure.elements]
+            return iter([Slide(title, elements, figure)])
+    return _draw_page(title, "conclusion", paragraphs)
 
 
 def _draw_page(title: str, place: str, paragraphs: Sequence[Line]) -> Iterator[Slide]:

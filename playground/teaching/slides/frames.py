@@ -3,189 +3,175 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
-from typing import NamedTuple
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from playground.catalog.comparison import ComparisonStep
 from playground.catalog.parts import Numbering, Until
-from playground.catalog.scenario import Question, ScenarioStep
-from playground.session.events import StepRecord
-from playground.session.playback.expectations import Expectation
+from playground.catalog.scenario import FigureName, Question, ScenarioStep
+from playground.session.playback.expectations import Expectation, flatten
+from playground.session.playback.fields import split_field_name
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
-from playground.session.state import State
-from playground.teaching.compare.lane_table import draw_lane_table, name_lane
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.grading.challenge import Task
-from playground.teaching.slides.slide import GRID_FONTS
-from playground.text.errors import BadInput
+from playground.teaching.slides.lane_overview import VerdictRows, tabulate_verdicts
+from playground.teaching.slides.snapshots import Recorder, Snapshot
+from playground.text.errors import BadInput, Place, describe_unknown
 from playground.text.markdown import parse_paragraphs
-from playground.text.styled_text import Line, line
-from playground.values import replace
-from playground.views.diagram import DiagramStep, StepLog
+from playground.text.styled_text import Line, line, plain_text, slice_line
 from playground.views.hues import Hues
-from playground.views.pictures import Drawings, drawings
 from playground.views.stage.captions import describe_step
-from playground.views.view import NodeView, NodeViews, PropertyRow, event_text, property_rows
-
-MAX_EVENTS = 32
-"""The most events of a step that are kept; no slide has more rows."""
+from playground.why import Explanation, explain
 
 MAX_UNNARRATED_STEPS = 300
 """The most steps of a script without any narration, each of which gets a slide."""
 
+MAX_NAMED_LANES = 2
+"""Narration that names more lanes than this is about the comparison as a whole."""
 
-class Snapshot(NamedTuple):
-    """A run after a step of the script, with the changes since the previous slide marked.
-
-    name     the heading of its lane, in a comparison
-    events   the last of the `taken` events since the previous slide
-    outside  the assumptions that the run has violated
-    asked    if the step has a question, the run as it is shown until that is answered
-    """
-
-    name: Line
-    state: State
-    views: list[NodeView]
-    hues: Hues
-    picture_title: str
-    pictures: Drawings
-    events: list[DiagramStep]
-    taken: int
-    verdicts: list[PropertyRow]
-    outside: list[str]
-    asked: Snapshot | None = None
+_KEY_HINT = re.compile(r"\b[Pp]ress ?\0")
+_SENTENCE = re.compile(r".+?(?:[.?!]['\")]*(?:\s+|$)|$)")
 
 
 class Frame(NamedTuple):
     """A narrated step.
 
-    place  its position in the script, such as "3 of 8"
-    runs   one for a scenario, and one for each lane of a comparison
-    table  the verdicts of a comparison: a heading, and a row for each lane
-    unmet  the expectations that failed since the previous frame
+    place     its position in the script, such as "3 of 8"
+    runs      one for a scenario, and one for each lane of a comparison
+    featured  the indexes of those that get `figures` of their own
+    table     the verdicts of a comparison
+    unmet     the expectations that failed since the previous frame
+    failures  at the end of a lesson, the explanation of each run that has failed
     """
 
     place: str
     narration: list[Line]
     question: Question | None
     runs: list[Snapshot]
-    table: list[Line]
-    unmet: list[str]
+    featured: Sequence[int] = (0,)
+    figures: Sequence[FigureName] = ()
+    table: VerdictRows = ()
+    unmet: Sequence[str] = ()
+    failures: Sequence[tuple[Snapshot, Explanation]] = ()
 
 
-class _Recorder:
-    """Takes the snapshots of one session."""
-
-    def __init__(self, session: Session, hues: Hues, name: Line = ()) -> None:
-        self._session, self._hues, self._name = session, hues, name
-        self._log, self._views = StepLog(session), NodeViews()
-        self._before, self._branch = session.state, session.history.branch
-        hues.complete(session.protocol)
-
-    def take(self, question: Question | None = None) -> Snapshot:
-        session, before = self._session, self._before
-        state, branch = session.state, session.history.branch
-        shared = min(before.step, state.step)
-        while shared and branch.owner(shared) is not self._branch.owner(shared):
-            shared -= 1  # the script went back, and took another path from there
-        taken = range(shared + 1, state.step + 1)
-        self._before, self._branch = state, branch
-        run = self._describe(before, state, taken)._replace(
-            verdicts=property_rows(session, session.verdicts()), outside=session.outside()
-        )
-        return run._replace(asked=self._withhold(question, before, taken)) if question else run
-
-    def _describe(self, before: State, state: State, taken: range) -> Snapshot:
-        """Return a snapshot without verdicts."""
-        pictures = self._session.protocol.pictures
-        return Snapshot(
-            self._name,
-            state,
-            self._views.of(before, state),
-            self._hues,
-            " · ".join(picture.name.replace("_", " ") for picture in pictures),
-            drawings(self._session, before, state),
-            [self._log.row(n) for n in taken[-MAX_EVENTS:]],
-            len(taken),
-            verdicts=[],
-            outside=[],
-        )
-
-    def _withhold(self, question: Question, before: State, taken: range) -> Snapshot:
-        """Return the run without what might answer a question.
-
-        Many steps ask for the result of their own commands, so the run is paused before that
-        result. Whatever judges the run, such as a picture's note, is left out too.
-        """
-        telling = (n for n in taken if _may_answer(self._log[n].event, question, n == taken[-1]))
-        taken = range(taken.start, next(telling, taken.stop))
-        run = self._describe(before, self._session.history.at(taken.stop - 1), taken)
-        return run._replace(
-            pictures=[(replace(now, note=""), then) for now, then in run.pictures],
-            events=[each._replace(event=replace(each.event, outside=())) for each in run.events],
-        )
+def follow_scenario(playback: Playback) -> list[Recorder]:
+    script = playback.scenario
+    hues = Hues(command for step in script.step for command in step.do)
+    return [_follow(playback.session, hues, [*(step.expect for step in script.step), script.end])]
 
 
-def _may_answer(event: StepRecord, question: Question, last: bool) -> bool:
-    """Check for a violation, or an output that ends its step or shares a word with the answer."""
-    outputs = " ".join(event_text(output) for _, output in event.told)
-    shared = {*re.findall(r"\w+", outputs)} & {*re.findall(r"\w+", question.answer)}
-    return bool(event.broken or shared or (outputs and last))
+def follow_comparison(lanes: SideBySide) -> list[Recorder]:
+    hues = Hues(lanes.list_commands())
+    return [
+        _follow(lanes.sessions[lane.name], hues, lanes.list_expectations(lane), lane.name)
+        for lane in lanes.lanes
+    ]
+
+
+def _follow(
+    session: Session, hues: Hues, expected: Iterable[Mapping[str, Any]], name: str = ""
+) -> Recorder:
+    keys = (key for table in expected for key, _ in flatten(session, table))
+    fields = (split_field_name(session, key) for key in keys)
+    return Recorder(session, hues, {field[1] for field in fields if field}, name)
+
+
+def _check_figures(
+    steps: Sequence[ScenarioStep | ComparisonStep],
+    recorders: Collection[Recorder],
+    locate: Callable[..., Place],
+) -> None:
+    """Refuse a picture that no run has, and a field that none has had. Raises BadInput."""
+    chosen = any(step.fields for step in steps)
+    known = {name: None for each in recorders if chosen for name in each.list_fields()}
+    pictured = any(each.session.protocol.pictures for each in recorders)
+    for number, step in enumerate(steps):
+        if unknown := [name for name in step.fields or () if name not in known]:
+            where = locate("step", number, "fields")
+            raise BadInput(describe_unknown("field", unknown[0], known), where)
+        if "picture" in _list_figures(step) and not pictured:
+            where = locate("step", number, "figure")
+            raise BadInput('the protocol has no picture; choose "diagram" or "stage"', where)
 
 
 def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
     """Play a scenario up to step `until`. A challenge stops at its task. Raises BadInput."""
-    steps = playback.scenario.step
-    hues = Hues(command for step in steps for command in step.do)
-    recorder = _Recorder(playback.session, hues)
+    script, [recorder] = playback.scenario, follow_scenario(playback)
+    steps, hues = script.step, recorder.hues
     shown = _choose_steps(steps, playback.numbering, until)
     rules = _describe_challenge(playback)
     unmet: list[str] = []
     if not shown:
-        yield Frame("", rules, None, [recorder.take()], [], [])
+        yield Frame("", rules, None, [recorder.take(ScenarioStep(), {}, last=True)])
     last = max(shown, default=0)
     for number, step, _, expectations in playback.play(until):
         unmet += _describe_unmet(expectations)
         if number == len(steps):
             unmet += _describe_unmet(playback.end())
+        recorder.choose_fields([step])
         if number in shown:
-            run = recorder.take(step.ask)
+            expected = {**script.end, **step.expect} if number == len(steps) else step.expect
+            run = recorder.take(step, expected, number == last)
             narration = _narrate(step, hues) or _describe_commands(step, run)
-            yield Frame(playback.place, [*narration, *rules], step.ask, [run], [], unmet)
+            concludes = number == last and playback.over and not script.challenge
+            failures = [*_explain_failure(run, script.end, step.expect)] if concludes else []
+            frame = Frame(playback.place, [*narration, *rules], step.ask, [run], unmet=unmet)
+            yield frame._replace(figures=_list_figures(step), failures=failures)
             unmet = unmet if number == last else []  # the last frame also reports on the tail
+    if playback.over:
+        _check_figures(steps, [recorder], playback.file.place)
 
 
 def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]:
     """Play a comparison up to step `until`. Raises BadInput."""
-    steps, hues = lanes.comparison.step, Hues(lanes.list_commands())
-    recorders = [
-        _Recorder(session, hues, name_lane(n, name, ""))
-        for n, (name, session) in enumerate(lanes.sessions.items())
-    ]
-
-    def take(question: Question | None = None) -> tuple[list[Snapshot], list[Line]]:
-        table = draw_lane_table(lanes, -1, GRID_FONTS[-1].columns)
-        return [recorder.take(question) for recorder in recorders], table
-
+    recorders = dict(zip(lanes.sessions, follow_comparison(lanes), strict=True))
+    steps, hues = lanes.comparison.step, recorders[lanes.lanes[0].name].hues
     shown = _choose_steps(steps, lanes.numbering, until)
     last = max(shown, default=0)
     unmet: list[str] = []
     if not shown:
-        yield Frame("", [], None, *take(), [])
+        runs = [recorder.take(ScenarioStep(), {}) for recorder in recorders.values()]
+        yield Frame("", [], None, runs, (), table=tabulate_verdicts(lanes))
     for row in lanes.play(until):
         step = steps[row.number - 1]
         checked = [*row.expectations, *(lanes.end() if row.number == len(steps) else ())]
         unmet += [f"{name}: {text}" for name, e in checked for text in _describe_unmet([e])]
-        if row.number in shown:
-            narration = _narrate(step, hues) or _describe_commands(step)
-            narration += [
-                line((f"{name} refused: {why}", "warn"))
-                for name, summary in row.views.items()
-                for why in summary.refused
-            ]
-            yield Frame(lanes.place, narration, step.ask, *take(step.ask), unmet)
-            unmet = unmet if row.number == last else []
+        for recorder in recorders.values():
+            recorder.choose_fields([step])
+        if row.number not in shown:
+            continue
+        narration = _narrate(step, hues) or _describe_commands(step)
+        narration += [
+            line((f"{name} refused: {why}", "warn"))
+            for name, summary in row.views.items()
+            for why in summary.refused
+        ]
+        runs = [
+            r.take(step, step.expect.get(n, {}), row.number == last) for n, r in recorders.items()
+        ]
+        failures = [
+            failure
+            for run, lane in zip(runs, lanes.lanes, strict=True)
+            if row.number == last and lanes.over
+            for failure in _explain_failure(run, lane.end, step.expect.get(lane.name, {}))
+        ]
+        featured, table = _choose_lanes(step, runs), tabulate_verdicts(lanes)
+        yield Frame(
+            lanes.place,
+            narration,
+            step.ask,
+            runs,
+            featured,
+            _list_figures(step),
+            table,
+            unmet,
+            failures,
+        )
+        unmet = unmet if row.number == last else []
+    if lanes.over:
+        _check_figures(steps, recorders.values(), lanes.file.place)
 
 
 def _choose_steps(
@@ -196,8 +182,9 @@ def _choose_steps(
     In a script without narration, such as a saved run, every step gets one.
     """
     steps = steps[: numbering.last if until is None else numbering.count(until)]
-    if narrated := {n for n, step in enumerate(steps, 1) if step.say.strip() or step.ask}:
-        return narrated | {len(steps)}
+    if any(step.say.strip() or step.ask for step in steps):
+        chosen = (n for n, s in enumerate(steps, 1) if s.say.strip() or s.ask or s.figure)
+        return {*chosen, len(steps)}
     if len(steps) > MAX_UNNARRATED_STEPS:
         raise BadInput(
             f"none of the script's {len(steps):,} steps is narrated; fill in `say` for those that "
@@ -206,8 +193,54 @@ def _choose_steps(
     return {*range(1, len(steps) + 1)}
 
 
+def _list_figures(step: ScenarioStep | ComparisonStep) -> Sequence[FigureName]:
+    return [step.figure] if isinstance(step.figure, str) else step.figure or ()
+
+
+def _choose_lanes(step: ComparisonStep, runs: Sequence[Snapshot]) -> list[int]:
+    """Return the lanes that a step chooses, or else the active ones that its narration names."""
+    names = [run.name for run in runs]
+    if step.lanes is not None:
+        return [names.index(name) for name in step.lanes if name in names]
+    said = " ".join(step.say.split())
+    named: list[int] = []
+    for name in sorted(names, key=len, reverse=True):  # "Paxos Commit" does not name "Paxos"
+        short = re.escape(re.sub(r"\s*\(.*", "", name) or name)
+        said, count = re.subn(rf"(?<!\w){short}(?!\w)", "", said, flags=re.IGNORECASE)
+        named = sorted([*named, names.index(name)]) if count else named
+    if step.figure and not named:
+        return [*range(len(runs))]
+    active = [n for n in named if runs[n].state is not runs[n].before]
+    return active if len(named) <= MAX_NAMED_LANES else []
+
+
+def _explain_failure(
+    run: Snapshot, *expected: Mapping[str, Any]
+) -> Iterator[tuple[Snapshot, Explanation]]:
+    """Explain a violation, or else a stuck goal that the script expects."""
+    words = {word for table in expected for word in table.values() if isinstance(word, str)}
+    stuck = [row for row in run.verdicts if row.word in words & {"blocked", "livelock"}]
+    try:
+        if run.violation or stuck:
+            found = explain(run.session, (run.violation or stuck[0]).name)
+            yield from [(run, found)] if found else []
+    except BadInput:  # the run is too long to explain, which does not spoil its other slides
+        return
+
+
+def parse_narration(text: str) -> list[Line]:
+    """Return the paragraphs of Markdown, without sentences that tell the user to press a key."""
+    paragraphs = []
+    for cells in parse_paragraphs(text):
+        masked = "".join("\0" * len(words) if tag == "code" else words for words, tag in cells)
+        kept = [s.span() for s in _SENTENCE.finditer(masked) if not _KEY_HINT.search(s[0])]
+        rest = tuple(cell for span in kept for cell in slice_line(cells, *span))
+        paragraphs += [rest] if plain_text(rest).strip() or not masked.strip() else []
+    return paragraphs
+
+
 def _narrate(step: ScenarioStep | ComparisonStep, hues: Hues) -> list[Line]:
-    return [hues.paint(paragraph, prose=True) for paragraph in parse_paragraphs(step.say)]
+    return [hues.paint(paragraph, prose=True) for paragraph in parse_narration(step.say)]
 
 
 def _describe_commands(
@@ -216,8 +249,8 @@ def _describe_commands(
     """Return the text for a step without narration."""
     if step.ask:
         return []
-    if run and run.taken == 1:
-        return [run.hues.paint(describe_step(run.events[0].event))]
+    if run and run.only_event:
+        return [run.track.hues.paint(describe_step(run.only_event))]
     return [line((" · ".join(step.do), "code"))]
 
 

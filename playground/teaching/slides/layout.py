@@ -1,20 +1,24 @@
-"""Places a script's frames on slides: a heading, the figure, the verdicts and the narration.
+"""Places a script's frames on slides: a heading, a figure, the verdicts and the narration.
 
-The narration gets the room that it needs, up to a third of the slide, and continues on a further
-slide beyond that. The figure gets the rest. It is drawn in every style, that is, each font size
-and each arrangement of a comparison's lanes, and a style costs what it omits minus its font size.
-A script keeps its cheapest style, so that cards stay in place while the lecturer steps through
-it; only a slide that would lose much more in that style gets its own.
+All figures of a script get the room that its longest text leaves, so that the diagram stays in
+place from slide to slide. A step with several figures repeats its narration under each, and text
+that is too long continues under the last.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+import re
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from typing import NamedTuple
 
-from playground.catalog.scenario import Question
+from playground.catalog.scenario import FigureName, Question
+from playground.protocol.pictures import Network, Timeline
 from playground.teaching.slides import figures
-from playground.teaching.slides.frames import Frame, Snapshot
+from playground.teaching.slides.diagram.drawing import Focus
+from playground.teaching.slides.diagram.layout import Page
+from playground.teaching.slides.frames import Frame, parse_narration
+from playground.teaching.slides.lane_overview import MAX_COLUMNS, draw_overview
 from playground.teaching.slides.prose import (
     Row,
     abridge,
@@ -26,237 +30,231 @@ from playground.teaching.slides.prose import (
     wrap_paragraphs,
 )
 from playground.teaching.slides.slide import (
-    GRID_FONTS,
     HEIGHT,
     MARGIN,
     TEXT_WIDTH,
     WIDTH,
     Band,
     Element,
-    Grid,
-    GridFont,
+    Figure,
     Slide,
     Text,
 )
-from playground.teaching.slides.verdicts import Strip, draw_strip
-from playground.text.elision import elide_line
-from playground.text.styled_text import Line, line, line_width, style_prose
+from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.slides.verdicts import (
+    FOOTER_HEIGHT,
+    describe_alarms,
+    draw_footer,
+    list_verdicts,
+)
+from playground.text.styled_text import Line, line, plain_text, style_prose
 
-HEADING_HEIGHT, HEADING_SIZE, PLACE_SIZE = 92, 40, 26
+HEADING_HEIGHT, HEADING_SIZE, PLACE_SIZE = 88, 40, 26
 
-NARRATION_SIZES = (36, 32, 30)
-"""The font sizes of narration. A smaller one is used if the text exceeds its usual height."""
+NARRATION_SIZES = (34, 32, 30, 28)
+"""The font sizes of narration. It gets the largest at which it needs only the usual height."""
 
-USUAL_NARRATION_HEIGHT, USUAL_QUESTION_HEIGHT, MAX_NARRATION_HEIGHT = 142, 195, 320
+USUAL_TEXT_HEIGHT, MAX_TEXT_HEIGHT, TEXT_PADDING, ALARM_PADDING = 170, 206, 14, 6
 
-NARRATION_PADDING, STRIP_PADDING = 22, 10
+MAX_LIFELINES = 12
+"""The most nodes in a diagram. A larger run is shown on the stage."""
 
-MIN_LANE_COLUMNS, MIN_RUN_ROWS, LANE_GAP = 44, 9, 3
+_NO_PREDICTION = re.compile(r"\b(why|would|could|should|what if)\b", re.IGNORECASE)
 
-MAX_TABLE_LANES = 6
-"""The most lanes for which each slide has the whole table, not only the rows of its own lanes."""
 
-PAUSED_NOTE, ABRIDGED_NOTE = "paused before the outcome", "some fields are not shown"
+class Shot(NamedTuple):
+    """A figure that still needs its top and bottom, and the run that it shows, if just one."""
 
-OWN_STYLE_COST, EXTRA_SLIDE_COST = 6, 20
-"""What it costs to depart from the script's style, and to spread lanes over one more slide."""
+    draw: Callable[[int, int], Figure]
+    run: Snapshot | None = None
 
 
 class Panel(NamedTuple):
-    """A frame with the text of one slide.
+    """The content of one slide."""
 
-    While it is `asking`, the verdicts are withheld, and the run may be `paused` within its step.
-    """
-
-    frame: Frame
+    shot: Shot
+    place: str
+    alarms: list[Row]
     text: list[Row]
-    strip: Strip
-    remark: str = ""
-    continued: bool = False
-    paused: bool = False
 
     @property
-    def asking(self) -> bool:
-        return self.remark == "question"
+    def alarm_height(self) -> int:
+        return measure_height(self.alarms) + 2 * ALARM_PADDING if self.alarms else 0
 
     @property
-    def text_top(self) -> int:
-        """The upper edge of the narration's background."""
-        height = max(measure_height(self.text), 2 * Row((), NARRATION_SIZES[0]).height)
-        return HEIGHT - height - 2 * NARRATION_PADDING
-
-    @property
-    def strip_top(self) -> int:
-        height = measure_height(self.strip.rows)
-        return self.text_top - height - 2 * STRIP_PADDING * bool(height)
-
-
-class Style(NamedTuple):
-    """A font, and the number of runs side by side and one above the other."""
-
-    font: GridFont
-    across: int = 1
-    down: int = 1
-
-    @property
-    def columns(self) -> int:
-        return (self.font.columns + LANE_GAP) // self.across - LANE_GAP
-
-
-class Fit(NamedTuple):
-    """A panel's figure in one style: the grids of each slide that it takes, and its cost."""
-
-    slides: list[list[Grid]]
-    cost: float
-    lacks_fields: bool = False
+    def height(self) -> int:
+        return self.alarm_height + max(measure_height(self.text), 88) + 2 * TEXT_PADDING
 
 
 def lay_out(title: str, frames: Sequence[Frame]) -> Iterator[Slide]:
     """Yield the slides of a script's frames."""
-    panels = [panel for frame in frames for panel in _make_panels(frame)]
-    fits: dict[Style, list[Fit]] = {}
-    for style in _list_styles(len(frames[0].runs)):
-        lanes = zip(*(frame.runs for frame in frames), strict=True)
-        cards = [max(figures.count_card_rows(run, style.columns) for run in each) for each in lanes]
-        fits[style] = [_fit(panel, style, cards) for panel in panels]
-    usual = min(fits, key=lambda style: sum(min(fit.cost, 100) for fit in fits[style]))
-    for n, panel in enumerate(panels):
-        style = min(fits, key=lambda each: fits[each][n].cost + OWN_STYLE_COST * (each != usual))
-        fit = fits[style][n]
-        for page, grids in enumerate(fit.slides):
-            remarks = panel.frame.place, panel.remark, "continued" * (panel.continued or page > 0)
-            place = " · ".join(filter(None, remarks))
-            notes = PAUSED_NOTE * panel.paused, ABRIDGED_NOTE * fit.lacks_fields
-            heading = draw_heading(title, place, " · ".join(filter(None, notes)))
-            elements = [*heading, *grids, *_draw_text(panel)]
-            yield Slide(f"{title} ({place})" if place else title, elements)
+    panels: list[Panel] = []
+    answer: list[Line] = []
+    for frame, following in zip(frames, [*frames[1:], None], strict=True):
+        if frame.question is None:
+            panels += _make_panels(frame, _list_shots(frame), answer, "answer" if answer else "")
+            answer = []
+            continue
+        panels += _make_panels(frame, _list_shots(frame, asking=True), answer, "question")
+        answer = _describe_answer(frame.question, frame.runs[0])
+        if not _shows_outcome(frame, following):
+            shots = _list_shots(frame)
+            shots = shots if any(run.paused for run in frame.runs) else shots[-1:]
+            panels += _make_panels(
+                frame._replace(narration=[], question=None), shots, answer, "answer"
+            )
+            answer = []
+    return draw_panels(title, panels)
 
 
-def draw_heading(title: str, place: str, note: str = "") -> Iterator[Element]:
-    """Yield a slide's title, and at the right its position above a note."""
-    right = [Text(0, 50, PLACE_SIZE, line((place, "dim"))), Text(0, 80, 20, line((note, "dim")))]
-    right = [t._replace(x=WIDTH - MARGIN - round(measure(t.cells, t.size))) for t in right]
-    cells = line((" ".join(title.split()), "title"))
-    room = min(text.x for text in right) - MARGIN - 2 * HEADING_SIZE
+def draw_panels(title: str, panels: Sequence[Panel]) -> Iterator[Slide]:
+    top = HEIGHT - max(panel.height for panel in panels)
+    for panel in panels:
+        (draw, run), below = panel.shot, top + panel.alarm_height
+        figure = draw(HEADING_HEIGHT, top - FOOTER_HEIGHT)
+        name = f"{title} · {run.name}" if run and run.name else title
+        elements = [
+            *draw_heading(name, panel.place),
+            *figure.elements,
+            *draw_footer(list_verdicts(run) if run else [], figure.remarks, top - FOOTER_HEIGHT),
+            *([Band(top, panel.alarm_height, "alarm")] if panel.alarms else []),
+            *place_rows(panel.alarms, MARGIN, top + ALARM_PADDING),
+            Band(below, HEIGHT - below, "narration"),
+            *place_rows(panel.text, MARGIN, below + TEXT_PADDING),
+        ]
+        yield Slide(f"{name} ({panel.place})" if panel.place else name, elements, figure)
+
+
+def draw_heading(title: str, place: str) -> Iterator[Element]:
+    """Yield a slide's title, and at the right its position."""
+    right = line((place, "dim"))
+    x = WIDTH - MARGIN - round(measure(right, PLACE_SIZE))
+    cells, room = line((" ".join(title.split()), "title")), x - MARGIN - 2 * HEADING_SIZE
     size = next((s for s in (HEADING_SIZE, 34) if measure(cells, s) <= room), 30)
     yield Band(0, 10, "rule")
     for row in abridge(cells, size, 1, room):
-        yield Text(MARGIN, HEADING_HEIGHT - 24, size, row.cells)
-    yield from (text for text in right if text.cells)
-
-
-# ---- text
-
-
-def _make_panels(frame: Frame) -> Iterator[Panel]:
-    """Yield a panel for each page of the narration. A question's answer gets further ones."""
-    question, strip = frame.question, draw_strip(frame)
-    if question is None:
-        for n, page in enumerate(_paginate(frame.narration)):
-            yield Panel(frame, page, strip, continued=n > 0)
-        return
-    open_frame = frame._replace(runs=[run.asked or run for run in frame.runs])
-    paused = any(run.asked and run.asked.taken < run.taken for run in frame.runs)
-    asked = _describe_question(question, answered=False)
-    for n, page in enumerate(_paginate(frame.narration, asked)):
-        yield Panel(open_frame, page, Strip([]), "question", n > 0, paused)
-    why = [frame.runs[0].hues.paint(style_prose(question.why), prose=True)] * bool(question.why)
-    for n, page in enumerate(_paginate([], [*_describe_question(question, answered=True), *why])):
-        yield Panel(frame, page, strip, "answer", n > 0)
-
-
-def _describe_question(question: Question, answered: bool) -> list[Line]:
-    """Return a question and its choices, which share a line if they fit."""
-    choices = [
-        line((f"✓ {choice}", "right"))
-        if answered and choice == question.answer
-        else line((f"({n}) ", "dim" if answered else "key"), (choice, "dim" * answered))
-        for n, choice in enumerate(question.choices, 1)
-    ]
-    together = space_out(choices, 8)
-    asked = tuple((text, tag or "title") for text, tag in style_prose(question.question))
-    return [asked, *([together] if measure(together, NARRATION_SIZES[0]) < TEXT_WIDTH else choices)]
-
-
-def _paginate(paragraphs: Sequence[Line], together: Sequence[Line] = ()) -> list[list[Row]]:
-    """Wrap text into pages. The last paragraphs stay `together` on one, if possible."""
-    usual = USUAL_QUESTION_HEIGHT if together else USUAL_NARRATION_HEIGHT
-    for size in NARRATION_SIZES:
-        blocks = [wrap_paragraphs(each, size) for each in (*([p] for p in paragraphs), together)]
-        if measure_height([row for block in blocks for row in block]) <= usual:
-            break
-    return paginate(blocks, MAX_NARRATION_HEIGHT)
-
-
-def _draw_text(panel: Panel) -> Iterator[Element]:
-    if panel.strip.alarm:
-        yield Band(panel.strip_top, panel.text_top - panel.strip_top, "alarm")
-    yield from place_rows(panel.strip.rows, MARGIN, panel.strip_top + STRIP_PADDING)
-    yield Band(panel.text_top, HEIGHT - panel.text_top, "narration")
-    yield from place_rows(panel.text, MARGIN, panel.text_top + NARRATION_PADDING)
+        yield Text(MARGIN, HEADING_HEIGHT - 22, size, row.cells)
+    yield from [Text(x, HEADING_HEIGHT - 26, PLACE_SIZE, right)] if place else []
 
 
 # ---- figures
 
 
-def _list_styles(runs: int) -> list[Style]:
-    grids = [
-        (across, down)
-        for across in range(1, min(runs, 3) + 1)
-        for down in range(1, min(-(-runs // across), 3) + 1)
+def _list_shots(frame: Frame, asking: bool = False) -> list[Shot]:
+    """Return the figures of the featured runs, and then the overview of a comparison."""
+    runs = [_withhold(run, frame) if asking else run for run in frame.runs]
+    shots = [shot for n in frame.featured for shot in _shoot(runs[n], frame.figures, asking)]
+    slides = -(-len(runs) // MAX_COLUMNS) if frame.table else 0
+    for n in range(slides):
+        lanes = range(n * len(runs) // slides, (n + 1) * len(runs) // slides)
+        shots.append(Shot(partial(draw_overview, runs, () if asking else frame.table, lanes)))
+    return shots
+
+
+def _withhold(run: Snapshot, frame: Frame) -> Snapshot:
+    """Return a run without the verdicts that might answer a question. What an earlier slide or the
+    narration has revealed stays.
+    """
+    said = " ".join(map(plain_text, frame.narration)).lower()
+    known = [
+        row
+        for row in run.verdicts
+        if row.word == "violated" and (row.step <= run.before.step or "violat" in said)
     ]
-    styles = (Style(font, *grid) for font in GRID_FONTS for grid in grids)
-    return [style for style in styles if style.columns >= MIN_LANE_COLUMNS]
+    return run.paused or run._replace(verdicts=known, outside=())
 
 
-def _fit(panel: Panel, style: Style, card_rows: Sequence[int]) -> Fit:
-    """Draw a panel's runs in a style. The cost is infinite if they get too few rows."""
-    frame, font, count = panel.frame, style.font, style.across * style.down
-    bottom = panel.strip_top - STRIP_PADDING
-    slides: list[list[Grid]] = []
-    loss, lacks_fields = 0.0, False
-    for first in range(0, len(frame.runs), count):
-        lanes = range(len(frame.runs))[first : first + count]
-        grids, top = _draw_table(panel, lanes, font)
-        rows = (bottom - top) // font.cell_height // style.down
-        if rows < MIN_RUN_ROWS and style != Style(GRID_FONTS[-1]):
-            return Fit([], float("inf"))
-        slides.append(grids)
-        for n, lane in enumerate(lanes):
-            run = frame.runs[lane]
-            figure = _draw_lane(run, style.columns, rows, card_rows[lane])
-            x = MARGIN + n % style.across * (style.columns + LANE_GAP) * font.cell_width
-            y = top + n // style.across * rows * font.cell_height
-            grids.append(Grid(x, y, font, figure.rows))
-            loss += figure.loss / len(frame.runs)
-            lacks_fields |= figure.lacks_fields
-            if figure.lacks_picture and not frame.table:  # it continues on a slide of its own
-                slides.append(
-                    [Grid(x, y, font, figures.draw_picture(run, font.columns, rows).rows)]
+def _choose_figures(run: Snapshot, pages: Sequence[Page]) -> Sequence[FigureName]:
+    """Show the protocol's picture where the diagram cannot explain: a network before anything has
+    happened in it, and what an exchange has changed that was too dense for any arrow to be drawn.
+    """
+    if not run.state.step:
+        networks = (isinstance(now, Network) for now, _ in figures.list_pictures(run))
+        return ["picture"] if any(networks) else ["diagram"]
+    if pages and pages[-1].remarks and not any(page.arrows for page in pages):
+        pictures = figures.list_pictures(run)
+        if any(now != then and not isinstance(now, Timeline) for now, then in pictures):
+            return ["diagram", "picture"]
+    return ["diagram"]
+
+
+def _shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[Shot]:
+    diagram = run.track.diagram if len(run.track.lanes) <= MAX_LIFELINES else None
+    pages = diagram.pages[run.beat] if diagram else []
+    if not names:
+        names = _choose_figures(run, pages)
+    for name in names:
+        if name == "picture" and run.session.protocol.pictures:
+            yield Shot(partial(figures.draw_picture, run, unjudged=asking), run)
+        elif name == "stage" or diagram is None:
+            yield Shot(partial(figures.draw_stage, run), run)
+        else:
+            for page in pages:
+                last, n = page is pages[-1], diagram.steps[page.steps.stop - 1].n
+                known = [
+                    row
+                    for row in run.verdicts
+                    if last or (row.word == "violated" and row.step <= n)
+                ]
+                focus = Focus(
+                    in_flight=asking and last, judged=max((r.step for r in known), default=0)
                 )
-    return Fit(slides, loss - font.size + EXTRA_SLIDE_COST * (len(slides) - 1), lacks_fields)
+                shown = run._replace(verdicts=known, outside=run.outside if last else ())
+                yield Shot(partial(diagram.draw, page, focus=focus), shown)
 
 
-def _draw_table(panel: Panel, lanes: range, largest: GridFont) -> tuple[list[Grid], int]:
-    """Draw a comparison's verdicts, if they are shown. Also return where the lanes begin."""
-    if not panel.frame.table or panel.asking:
-        return [], HEADING_HEIGHT
-    head, *rows = panel.frame.table
-    rows = [head, *(rows if len(rows) <= MAX_TABLE_LANES else (rows[n] for n in lanes))]
-    rows = [figures.sanitize(cells, GRID_FONTS[-1].columns) for cells in rows]
-    columns = max(map(line_width, rows))
-    font = next(f for f in GRID_FONTS if f.columns >= columns and f.size <= max(largest.size, 22))
-    bottom = HEADING_HEIGHT + len(rows) * font.cell_height + STRIP_PADDING
-    return [Grid(MARGIN, HEADING_HEIGHT, font, rows)], bottom
+# ---- text
 
 
-def _draw_lane(run: Snapshot, columns: int, rows: int, card_rows: int) -> figures.Figure:
-    """Draw a run, below its name if it is a lane of a comparison."""
-    if not run.name:
-        return figures.draw_run(run, columns, rows, card_rows)
-    outside = f"  ! outside the model: {', '.join(run.outside)}" * bool(run.outside)
-    name = figures.sanitize(line(("── ", "wire"), *run.name, (outside, "warn")), 10 * columns)
-    name = elide_line(name, columns - 1)
-    heading = line(*name, (" " + "─" * (columns - line_width(name) - 1), "wire"))
-    figure = figures.draw_run(run, columns, rows - 1, card_rows)
-    return figure._replace(rows=[heading, *figure.rows])
+def _shows_outcome(frame: Frame, following: Frame | None) -> bool:
+    """Check whether a question asks for a prediction, which the next step then plays."""
+    question = frame.question
+    if not (question and following) or question.proof or any(run.paused for run in frame.runs):
+        return False
+    moves = any(run.state.step > run.before.step for run in following.runs)
+    return moves and not _NO_PREDICTION.search(question.question)
+
+
+def _make_panels(
+    frame: Frame, shots: Sequence[Shot], answer: list[Line], remark: str
+) -> Iterator[Panel]:
+    """Put the last answer, the narration and the next question under the figures."""
+    asked = _describe_question(frame.question) if frame.question else []
+    blocks = [[*frame.narration, *asked]] if asked else [[each] for each in frame.narration]
+    if asked and len(_paginate(blocks)) > 1:
+        blocks = [*([each] for each in frame.narration), asked]
+    pages = _paginate([answer, *blocks])
+    before = _paginate([answer, *([each] for each in frame.narration)])[0]
+    pairs = [*((shot, before) for shot in shots[:-1]), *((shots[-1], page) for page in pages)]
+    for n, (shot, text) in enumerate(pairs, 1):
+        early = asked and n < len(pairs) and (n < len(shots) or (answer and n == len(shots)))
+        word = ("answer" if answer else "") if early else remark
+        count = f"{n}/{len(pairs)}" if pairs[1:] else ""
+        place = " · ".join(filter(None, [frame.place, word, count]))
+        yield Panel(shot, place, describe_alarms(shot.run, frame.unmet), text)
+
+
+def _style_question(question: Question) -> Line:
+    return tuple((text, tag or "title") for text, tag in style_prose(question.question))
+
+
+def _describe_question(question: Question) -> list[Line]:
+    """Return a question and its choices, which share a line if they fit."""
+    choices = [line((f"({n}) ", "key"), choice) for n, choice in enumerate(question.choices, 1)]
+    together = space_out(choices, 6)
+    fits = measure(together, NARRATION_SIZES[-1]) < TEXT_WIDTH
+    return [_style_question(question), *([together] if fits else choices)]
+
+
+def _describe_answer(question: Question, run: Snapshot) -> list[Line]:
+    why = [run.track.hues.paint(each, prose=True) for each in parse_narration(question.why)]
+    return [line(*_style_question(question), "  ", (f"✓ {question.answer}", "right")), *why]
+
+
+def _paginate(blocks: Sequence[Sequence[Line]]) -> list[list[Row]]:
+    """Wrap text into pages. The paragraphs of a block stay on one, if possible."""
+    for size in NARRATION_SIZES:
+        wrapped = [wrap_paragraphs(block, size) for block in blocks]
+        if measure_height([row for block in wrapped for row in block]) <= USUAL_TEXT_HEIGHT:
+            break
+    return paginate(wrapped, MAX_TEXT_HEIGHT)

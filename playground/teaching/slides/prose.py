@@ -13,12 +13,15 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from playground.teaching.slides.slide import TEXT_WIDTH, Text
+from playground.text.elision import elide_line
 from playground.text.markdown import BULLET
 from playground.text.styled_text import (
     HUES,
     Cell,
     Line,
+    clip_line,
     line,
+    line_width,
     make_visible,
     merge_cells,
     plain_text,
@@ -30,12 +33,13 @@ from playground.text.styled_text import (
 BOLD_TAGS = frozenset({*HUES, "title", "name", "key", "now", "strong", "bad", "right"})
 
 REGULAR_WIDTHS = {
-    222: "'ijl’", 278: " !,./:;I[\\]ft|·", 333: "()-`r{}", 389: '"*•', 500: "Jcksvxyz^",
+    222: "'ijl’", 278: " !,./:;I[\\]ft|·", 333: "()-`r{}", 389: '"*•', 401: "₀₁₂₃₄₅₆₇₈₉",
+    500: "Jcksvxyz^",
     556: "#$0123456789?L_abdeghnopqu–", 584: "+<=>~×", 611: "FTZ", 667: "&ABEKPSVXY",
     722: "CDHNRUw", 778: "GOQ", 833: "Mm", 944: "%W",
 }  # fmt: skip
 BOLD_WIDTHS = {
-    278: " ',./I\\ijl|’·", 333: "!()-:;[]`ft", 389: "*r{}•", 500: '"z',
+    278: " ',./I\\ijl|’·", 333: "!()-:;[]`ft", 389: "*r{}•", 438: "₀₁₂₃₄₅₆₇₈₉", 500: '"z',
     556: "#$0123456789J_aceksvxy–", 584: "+<=>^~×", 611: "?FLTZbdghnopqu", 667: "EPSVXY",
     722: "&ABCDHKNRU", 778: "GOQw", 833: "M", 889: "%m", 944: "W",
 }  # fmt: skip
@@ -49,12 +53,13 @@ _WORD = re.compile(r"\s*(?:[\u2e80-\u9fff][、。\uff0c]?|[^\s\u2e80-\u9fff]+)")
 
 
 class Row(NamedTuple):
-    """A wrapped line, with the space before it and its font size."""
+    """A wrapped line, with the space before it and its font size. A `mark` hangs in its indent."""
 
     cells: Line
     size: int
     indent: int = 0
     gap: int = 0
+    mark: Line = ()
 
     @property
     def height(self) -> int:
@@ -76,7 +81,12 @@ def _measure_char(char: str, tag: str) -> float:
 
 def measure(cells: Iterable[Cell], size: int) -> float:
     """Return the width of a line in pixels."""
-    return size * sum(_list_advances(cells))
+    return size * sum(map(_measure_cell, cells))
+
+
+@lru_cache(maxsize=4096)
+def _measure_cell(cell: Cell) -> float:
+    return sum(_list_advances([cell]))
 
 
 def _list_advances(cells: Iterable[Cell]) -> Iterator[float]:
@@ -85,6 +95,18 @@ def _list_advances(cells: Iterable[Cell]) -> Iterator[float]:
         for char in split_characters(text):
             yield 0 if char == "\xad" else _measure_char(char, tag)
             yield from [0] * (len(char) - 1)
+
+
+def shorten(cells: Line, size: int, room: float) -> Line:
+    """Fit a line into `room` pixels. If it is longer, it ends with an ellipsis."""
+    whole = short = tuple((make_visible(text), tag) for text, tag in cells)
+    columns = line_width(whole)
+    while (length := measure(short, size)) > room and columns > 1:
+        columns = min(columns - 1, int(columns * room / length) + 1)
+        short = elide_line(whole, columns)
+        if 2 * line_width(short) < columns:  # it would lose a long word altogether
+            short = clip_line(whole, columns)
+    return short
 
 
 def space_out(parts: Iterable[Line], spaces: int) -> Line:
@@ -156,5 +178,8 @@ def place_rows(rows: Sequence[Row], x: int, top: int) -> Iterator[Text]:
     """Yield the rows as text that begins at `top`."""
     y = top - (rows[0].gap if rows else 0)
     for row in rows:
+        if row.mark:
+            left = x + row.indent - row.size * 2 // 3 - round(measure(row.mark, row.size))
+            yield Text(left, y + row.gap + row.size, row.size, row.mark)
         yield Text(x + row.indent, y + row.gap + row.size, row.size, row.cells)
         y += row.height

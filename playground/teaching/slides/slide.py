@@ -32,7 +32,7 @@ class GridFont(NamedTuple):
 
 
 GRID_FONTS = tuple(map(GridFont, (32, 30, 27, 25, 22, 20, 18)))
-"""The sizes of figures. The last is the smallest text that a lecture hall can read."""
+"""The sizes of pictures and stages. The last is the smallest that a lecture hall can read."""
 
 
 class Grid(NamedTuple):
@@ -45,12 +45,17 @@ class Grid(NamedTuple):
 
 
 class Text(NamedTuple):
-    """A line of proportional text, by the start of its baseline."""
+    """A line of proportional text, by the start of its baseline.
+
+    In a font of other widths than were measured, a `centred` line keeps its centre.
+    """
 
     x: int
     y: int
     size: int
     cells: Line
+    centred: bool = False
+    faded: bool = False
 
 
 class Band(NamedTuple):
@@ -61,9 +66,60 @@ class Band(NamedTuple):
     fill: str
 
 
-Element = Grid | Text | Band
+class Shape(NamedTuple):
+    """An SVG path. `name` says what it stands for, and its colours are tags."""
+
+    name: str
+    path: str
+    stroke: str = ""
+    fill: str = ""
+    width: float = 3
+    dashes: str = ""
+    faded: bool = False
+
+
+Element = Grid | Text | Band | Shape
+
+
+class Figure(NamedTuple):
+    """What a slide shows between its heading and its text.
+
+    remarks  what the figure leaves out, or cannot show
+    arrows   the number of emphasised arrows
+    dropped  the number of their labels, and those of emphasised events, that found no room
+    """
+
+    elements: Sequence[Element]
+    remarks: Sequence[str] = ()
+    arrows: int = 0
+    dropped: int = 0
 
 
 class Slide(NamedTuple):
+    """A slide. Its elements include those of its figure."""
+
     title: str
     elements: Sequence[Element]
+    figure: Figure = Figure(())
+
+
+def trace_line(*points: tuple[float, float]) -> str:
+    return "M" + "L".join(f"{x:.0f} {y:.0f}" for x, y in points)
+
+
+def trace_box(x: float, y: float, width: float, height: float, r: int = 6) -> str:
+    """Return the path of a rectangle whose corners have the radius `r`."""
+    r = int(min(r, width / 2, height / 2))
+    w, h = round(width) - 2 * r, round(height) - 2 * r
+    return (
+        f"M{x + r:.0f} {y:.0f}h{w}q{r} 0 {r} {r}v{h}q0 {r} {-r} {r}"
+        f"h{-w}q{-r} 0 {-r} {-r}v{-h}q0 {-r} {r} {-r}z"
+    )
+
+
+def trace_circle(x: float, y: float, r: int) -> str:
+    return f"M{x - r:.0f} {y:.0f}a{r} {r} 0 1 0 {2 * r} 0a{r} {r} 0 1 0 {-2 * r} 0z"
+
+
+def trace_cross(x: float, y: float, r: int) -> str:
+    return f"M{x - r:.0f} {y - r:.0f}l{2 * r} {2 * r}m0 {-2 * r}l{-2 * r} {2 * r}"

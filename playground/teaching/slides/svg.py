@@ -11,11 +11,18 @@ from html import escape
 from itertools import groupby
 
 from playground.teaching.slides.prose import BOLD_TAGS, measure
-from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, Slide, Text
+from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, Shape, Slide, Text
 from playground.teaching.slides.strokes import Point, draw_strokes, is_drawn
-from playground.text.styled_text import FILL_SEPARATOR, Line, make_visible, split_characters, width
+from playground.text.styled_text import (
+    FILL_SEPARATOR,
+    Line,
+    make_visible,
+    plain_text,
+    split_characters,
+    width,
+)
 
-SANS = "Arial, Helvetica, 'Liberation Sans', sans-serif"
+SANS = "Arial, Helvetica, 'Liberation Sans', 'DejaVu Sans Condensed', sans-serif"
 MONOSPACE = "Consolas, Menlo, 'DejaVu Sans Mono', 'Liberation Mono', 'Courier New', monospace"
 
 INK = "#1c1f24"
@@ -27,6 +34,7 @@ COLOURS = {
     "code": "#2c5c70", "now": "#b04a00", "good": "#1d6b34", "warn": "#7d5800",
     "bad": "#b3261e", "refusal": "#b3261e", "dim": "#5a616b", "old": "#5a616b",
     "wire": "#7d8590", "faint": "#cdd2d9", "right": "#1d6b34",
+    "ink": INK, "message": "#3f5068",
 }  # fmt: skip
 """The colour of each tag: the screen's light theme, with more contrast for a projector."""
 
@@ -34,25 +42,72 @@ FILLS = {
     "card": "#f0f2f5", "head": "#d6dce5", "chip": "#dce8f8",
     "leader": "#b5e2bc", "isolated": "#f5dc9a", "traitor": "#f5b9b4",
     "narration": "#edf2f9", "alarm": "#fde6e4", "rule": "#2f5d9b",
+    "paper": "#fff", "step": "#fff8e1",
 }  # fmt: skip
 
 
+DARK_COLOURS = {
+    "ink": "#e4e6ea", "paper": "#14171c", "card": "#232831", "faint": "#3a414c",
+    "hue1": "#c79bf5", "hue2": "#4fd1c5", "hue3": "#f78ac5",
+    "hue4": "#c3d04a", "hue5": "#8fa8ff", "hue6": "#dba876",
+    "title": "#a9c4ee", "key": "#7aa2d8", "code": "#8fc3d8", "now": "#ffa45c",
+    "good": "#7fc98f", "warn": "#e6c07b", "bad": "#ff7b72", "dim": "#a5abb4",
+    "message": "#a8b7cf", "leader": "#2f6b3d", "traitor": "#8a3430", "head": "#323a47",
+    "step": "#2b2718", "alarm": "#4a2220",
+}  # fmt: skip
+"""The colours that replace the others when a single figure is shown on a dark page."""
+
+_PAINTS = COLOURS | FILLS
+
+
 def render(slide: Slide) -> str:
+    return _render_document(slide, WIDTH, HEIGHT, "", [])
+
+
+def render_figure(figure: Slide, width: int, height: int) -> str:
+    """Render a figure of any size. It is light, unless the viewer knows that the page is dark."""
+    rules = [
+        f'    .playground-figure [{key}="{_PAINTS[tag]}"] {{ {key}: {dark}; }}'
+        for tag, dark in DARK_COLOURS.items()
+        for key in ("fill", "stroke")
+    ]
+    style = ["  <style>@media (prefers-color-scheme: dark) {", *rules, "  }</style>"]
+    return _render_document(figure, width, height, ' class="playground-figure" role="img"', style)
+
+
+def _render_document(slide: Slide, width: int, height: int, more: str, style: list[str]) -> str:
     parts = [
-        f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{HEIGHT}" '
-        f'viewBox="0 0 {WIDTH} {HEIGHT}" font-family="{SANS}" fill="{INK}">',
-        f"<title>{escape(make_visible(slide.title))}</title>",
-        f'<rect width="{WIDTH}" height="{HEIGHT}" fill="#fff"/>',
+        f'<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" '
+        f'viewBox="0 0 {width} {height}" font-family="{SANS}"{more}>',
+        f"  <title>{escape(make_visible(slide.title))}</title>",
+        *style,
+        f'<rect width="{width}" height="{height}" fill="{FILLS["paper"]}"/>',
+        f'<g fill="{INK}">',
     ]
     for element in slide.elements:
         match element:
-            case Band(y, height, fill):
-                parts += [f'<rect y="{y}" width="{WIDTH}" height="{height}" fill="{FILLS[fill]}"/>']
+            case Band(y, tall, fill):
+                parts.append(
+                    f'<rect y="{y}" width="{width}" height="{tall}" fill="{FILLS[fill]}"/>'
+                )
+            case Shape():
+                parts.append(_render_shape(element))
             case Text():
-                parts.append(_render_text(element))
+                parts.append(_render_text(element, width))
             case Grid():
                 parts += _render_grid(element)
-    return "\n".join([*parts, "</svg>\n"])
+    return "\n".join([*parts, "</g></svg>\n"])
+
+
+def _render_shape(shape: Shape) -> str:
+    style = f'fill="{_PAINTS[shape.fill] if shape.fill else "none"}"'
+    if shape.stroke:
+        style += f' stroke="{_PAINTS[shape.stroke]}" stroke-width="{shape.width:g}"'
+    if shape.dashes:
+        style += f' stroke-dasharray="{shape.dashes}"'
+    if shape.faded:
+        style += ' opacity="0.4"'
+    return f'<path class="{shape.name}" d="{shape.path}" {style}/>'
 
 
 def _style(tag: str) -> str:
@@ -64,17 +119,22 @@ def _stretch(length: float) -> str:
     return f' textLength="{length:.0f}" lengthAdjust="spacingAndGlyphs"'
 
 
-def _render_text(text: Text) -> str:
+def _render_text(text: Text, page_width: int) -> str:
     spans = []
     for words, tag in text.cells:
-        style = _style(tag) + f' font-family="{MONOSPACE}"' * (tag == "code")
+        style = _style(tag) + (f' font-family="{MONOSPACE}"' if tag == "code" else "")
         content = escape(words, quote=False)
         spans.append(f"<tspan{style}>{content}</tspan>" if style else content)
-    # A line that a wider font could push past the margin is held to its measured length.
     length = measure(text.cells, text.size)
-    held = _stretch(length) if text.x + length * 1.3 > WIDTH - MARGIN else ""
-    place = f'x="{text.x}" y="{text.y}" font-size="{text.size}"'
-    return f'<text {place}{held} xml:space="preserve">{"".join(spans)}</text>'
+    place = (
+        f'x="{text.x + length / 2:.0f}" text-anchor="middle"' if text.centred else f'x="{text.x}"'
+    )
+    place += f' y="{text.y}" font-size="{text.size}"' + (' opacity="0.68"' if text.faded else "")
+    # A line that a wider font could push past its limits is held to its measured length.
+    exact = text.centred and plain_text(text.cells).isascii()
+    if exact or text.x + length * 1.3 > page_width - MARGIN:
+        place += _stretch(length)
+    return f'<text {place} xml:space="preserve">{"".join(spans)}</text>'
 
 
 def _render_grid(grid: Grid) -> Iterator[str]:

@@ -1,75 +1,50 @@
-"""The strip of verdicts above a slide's narration."""
+"""The verdicts on a slide: a violation above the narration, and a row of others above that."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import NamedTuple
+from collections.abc import Iterator, Sequence
 
-from playground.teaching.compare.verdict_table import VERDICT_TAGS
-from playground.teaching.slides.frames import Frame, Snapshot
-from playground.teaching.slides.prose import Row, abridge, measure, space_out
-from playground.teaching.slides.slide import TEXT_WIDTH
+from playground.teaching.slides.prose import Row, abridge, measure, shorten, space_out
+from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, Text
+from playground.teaching.slides.snapshots import Snapshot
 from playground.text.styled_text import Line, line
 
-SIZE, ALARM_SIZE = 24, 26
+SIZE, REMARK_SIZE, ALARM_SIZE = 26, 22, 26
+
+FOOTER_HEIGHT = 38
 
 
-class Strip(NamedTuple):
-    """Rows of verdicts. With `alarm`, a property is violated or an expectation is not met."""
-
-    rows: list[Row]
-    alarm: bool = False
-
-
-def draw_strip(frame: Frame) -> Strip:
-    """Return a scenario's verdicts, and any unmet expectations. A comparison has its own table."""
-    alarms: list[Row] = []
-    if frame.unmet:
-        head = "✗ This run contradicts its script: ", "bad"
-        alarms += abridge(line(head, "; ".join(frame.unmet)), ALARM_SIZE, 2)
-    if frame.table:
-        return Strip(alarms, bool(alarms))
-    [run] = frame.runs
-    violations = [*_describe_violations(run)]
-    rows = [*alarms, *violations, *abridge(_summarize(run), SIZE, 2)]
-    return Strip([row._replace(gap=0) for row in rows if row.cells], bool(alarms or violations))
-
-
-def _describe_violations(run: Snapshot) -> Iterator[Row]:
-    """Explain the most important violation: a bug, or else the first in the protocol's order."""
-    violated = (row for row in run.verdicts if row.word == "violated")
-    if first := min(violated, key=lambda row: not row.blame.bug, default=None):
+def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Row]:
+    """Return the expectations that are not met, and the run's most important violation."""
+    alarms = []
+    if unmet:
+        alarms.append(line(("✗ This run contradicts its script: ", "bad"), "; ".join(unmet)))
+    if run and (first := run.violation):
         # "No deadlock is violated" would read as good news.
         name = f'"{first.caption}"' if first.caption.lower().startswith("no") else first.caption
-        head = line((f"✗ {name} is violated", "bad"), f" since event {first.step}: {first.why}")
-        whole = line(*head, ". ", (first.blame.sentence(), "strong"))
-        if measure(whole, ALARM_SIZE) < 1.8 * TEXT_WIDTH:
-            yield from abridge(whole, ALARM_SIZE, 3)
-        else:
-            yield from abridge(head, ALARM_SIZE, 2)
-            yield from abridge(whole[-1:], ALARM_SIZE, 1)
+        alarms.append(line((f"✗ {name} is violated", "bad"), f": {first.why}"))
+    return [row._replace(gap=0) for alarm in alarms for row in abridge(alarm, ALARM_SIZE, 2)]
 
 
-def _summarize(run: Snapshot) -> Line:
-    """List the other verdicts, worst first. Those that hold are only counted if space is short."""
-    violated = sorted(
-        (row for row in run.verdicts if row.word == "violated"), key=lambda row: not row.blame.bug
+def list_verdicts(run: Snapshot) -> list[Line]:
+    """List the other verdicts, worst first."""
+    facts = (
+        [line((f"! outside the model: {', '.join(run.outside)}", "warn"))] if run.outside else []
     )
-    facts = [line((f"✗ {row.caption}: violated", "bad")) for row in violated[1:]]
-    if run.outside:
-        facts.append(line((f"! outside the model: {', '.join(run.outside)}", "warn")))
-    others = [row for row in run.verdicts if row.word != "violated"]
-    for row in others:
-        if row.goal:
-            tag = VERDICT_TAGS.get(row.word, "bad")
-            facts.append(line((f"{row.sign} {row.caption}: {row.word}", tag)))
-    safe = [row.caption for row in others if not row.goal]
-    for named in range(len(safe), -1, -1):
-        rest = len(safe) - named
-        noun = "more" if named else "other " * bool(violated) + "propert" + ("y", "ies")[rest > 1]
-        texts = [*safe[:named], *[f"{rest} {noun} hold{'s' * (rest == 1)}"] * bool(rest)]
-        parts = [*facts, *(line((f"✓ {text}", "good")) for text in texts)]
-        cells = space_out(parts, 5)
-        if measure(cells, SIZE) <= TEXT_WIDTH:
-            break
-    return cells
+    rows = sorted(run.verdicts, key=lambda row: (row.verdict[1] != "bad", row.goal))
+    others = (row for row in rows if row is not run.violation)
+    return facts + [line((f"{r.sign} {r.caption}: {r.word}", r.verdict[1])) for r in others]
+
+
+def draw_footer(verdicts: Sequence[Line], remarks: Sequence[str], top: int) -> Iterator[Text]:
+    """Draw the verdicts that fit, and at the right what the figure leaves out."""
+    room = TEXT_WIDTH * 5 // 8 if verdicts else TEXT_WIDTH
+    right = shorten(line((" · ".join(remarks), "dim")), REMARK_SIZE, room)
+    length = round(measure(right, REMARK_SIZE)) + 1
+    room, shown = TEXT_WIDTH - length - 30, [*verdicts]
+    while shown[1:] and measure(space_out(shown, 5), SIZE) > room:
+        shown.pop()
+    if shown:
+        yield Text(MARGIN, top + 28, SIZE, shorten(space_out(shown, 5), SIZE, room))
+    if remarks:
+        yield Text(MARGIN + TEXT_WIDTH - length, top + 28, REMARK_SIZE, right)

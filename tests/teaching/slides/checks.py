@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from itertools import combinations
 from pathlib import Path
@@ -15,7 +16,7 @@ from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.slides.deck import Deck
 from playground.teaching.slides.prose import measure
-from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, Slide, Text
+from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, Shape, Slide, Text
 from playground.teaching.slides.svg import render
 from playground.text.styled_text import line_width, plain_text
 
@@ -41,19 +42,41 @@ def make_deck(path: Path, until: int | None = None) -> Deck:
 
 
 def read_prose(slide: Slide) -> str:
-    return " ".join(plain_text(e.cells) for e in slide.elements if isinstance(e, Text))
+    """Return the text around the figure."""
+    inside = {*map(id, slide.figure.elements)}
+    texts = (e for e in slide.elements if isinstance(e, Text) and id(e) not in inside)
+    return " ".join(plain_text(e.cells) for e in texts)
 
 
-def read_figure(slide: Slide) -> str:
-    grids = (e for e in slide.elements if isinstance(e, Grid))
-    return "\n".join(plain_text(row) for grid in grids for row in grid.rows)
+def read_figure(slide: Slide, faded: bool = True) -> str:
+    """Return the rows of the figure. Without `faded`, leave out the labels of earlier steps."""
+    rows = []
+    for e in slide.figure.elements:
+        if isinstance(e, Grid):
+            rows += e.rows
+        elif isinstance(e, Text) and (faded or not e.faded):
+            rows.append(e.cells)
+    return "\n".join(map(plain_text, rows))
+
+
+def list_shapes(slide: Slide, name: str) -> list[Shape]:
+    return [e for e in slide.elements if isinstance(e, Shape) and e.name == name]
+
+
+def list_points(shape: Shape) -> list[tuple[int, int]]:
+    """Return the corners of a line, or the start of any other shape."""
+    return [(int(x), int(y)) for x, y in re.findall(r"[ML](-?\d+) (-?\d+)", shape.path)]
+
+
+def is_legible(slide: Slide) -> bool:
+    return slide.figure.arrows <= 30 and slide.figure.dropped <= 2
 
 
 def list_boxes(slide: Slide) -> Iterator[tuple[float, float, float, float]]:
     """Yield the left, top, right and bottom of each text and grid."""
     for e in slide.elements:
         if isinstance(e, Text):
-            yield e.x, e.y - 0.9 * e.size, e.x + measure(e.cells, e.size), e.y + 0.25 * e.size
+            yield e.x, e.y - 0.9 * e.size, e.x + measure(e.cells, e.size), e.y + 0.22 * e.size
         elif isinstance(e, Grid) and e.rows:
             wide = max(map(line_width, e.rows)) * e.font.cell_width
             yield e.x, e.y, e.x + wide, e.y + len(e.rows) * e.font.cell_height
@@ -64,11 +87,12 @@ def check_slide(slide: Slide) -> None:
     root = ElementTree.fromstring(render(slide))
     assert root.get("viewBox") == "0 0 1920 1080"
     assert min(int(size) for e in root.iter() if (size := e.get("font-size"))) >= 18
+    assert all(e.size >= 22 for e in slide.elements if isinstance(e, Text))
     boxes = [*list_boxes(slide)]
     for left, top, right, bottom in boxes:
         assert left >= MARGIN and right <= WIDTH - MARGIN + 1, slide.title
         assert top >= 0 and bottom <= HEIGHT, slide.title
     for a, b in combinations(boxes, 2):
-        assert a[2] <= b[0] or b[2] <= a[0] or a[3] <= b[1] or b[3] <= a[1], slide.title
+        assert a[2] <= b[0] or b[2] <= a[0] or a[3] <= b[1] or b[3] <= a[1], (slide.title, a, b)
     edges = [e.y for e in slide.elements if isinstance(e, Band)]
     assert not any(top < y < bottom for y in edges for _, top, _, bottom in boxes), slide.title

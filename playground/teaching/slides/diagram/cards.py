@@ -1,0 +1,60 @@
+"""The two ends of a lifeline: the node's name, and a card with its present state."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, Wording, choose_rows
+from playground.teaching.slides.prose import shorten
+from playground.teaching.slides.slide import MARGIN, Element, Shape, Text, trace_box
+from playground.text.styled_text import Line, line
+from playground.views.hues import Hues
+from playground.views.view import NodeView
+
+CARD_WIDTH, MAX_CARD_ROWS = 300, 5
+
+NAME_SIZE, ROLE_SIZE = 32, 22
+
+
+def draw_name(view: NodeView, y: int, room: int, gap: int) -> Iterator[Text]:
+    role = ("traitor", "bad") if view.corrupt else (view.role.partition(",")[0], "dim")
+    two = gap > NAME_SIZE + ROLE_SIZE + 8
+    name = shorten(line((view.pid, "title")), NAME_SIZE, room)
+    yield Text(MARGIN, y + (2 if two else 11), NAME_SIZE, name)
+    if two:
+        yield Text(MARGIN, y + 30, ROLE_SIZE, shorten(line(role), ROLE_SIZE, room))
+
+
+def list_card_rows(
+    view: NodeView, wording: Wording, hues: Hues, fields: Sequence[str] | None, gap: int
+) -> list[tuple[Line, bool]]:
+    """Return the rows that fit, each with whether it has changed. Chosen fields come first."""
+    room, most = CARD_WIDTH - 22, min((gap - 8) // ROW_HEIGHT, MAX_CARD_ROWS)
+    state = ("✗ down", "bad") if not view.up else (view.status, "strong")
+    head = [(line(state), view.status_changed)] if state[0] not in ("", *view.role.split()) else []
+    head += [(line(("☠ traitor", "bad")), False)] if view.corrupt else []
+    head += [(line((f"→ {view.since or view.decision}", "good")), False)] if view.decision else []
+    head += [(line((view.clock, "dim")), False)] if view.clock else []
+    if fields is None:
+        ranks = {r.name: wording.rank(view, r) + (r.was is not None) for r in view.rows}
+        best = sorted(ranks, key=lambda name: -ranks[name])
+        best[2:] = filter(ranks.get, best[2:])
+        kept = best[: max(most - len(head), most > 1)]
+        rows = [row for row in view.rows if row.name in kept]
+    else:
+        rows = choose_rows(view, fields)[:most]
+    head = [(shorten(hues.paint(cells), SIZE, room), new) for cells, new in head]
+    body = [(wording.format_row(row, "dim", room), row.was is not None) for row in rows]
+    return head[: most - len(body)] + body
+
+
+def draw_card(rows: Sequence[tuple[Line, bool]], x: int, y: int) -> Iterator[Element]:
+    top = y - ROW_HEIGHT * len(rows) // 2
+    if rows:
+        yield Shape(
+            "card", trace_box(x, top - 3, CARD_WIDTH, ROW_HEIGHT * len(rows) + 6), "", "card"
+        )
+    for n, (cells, changed) in enumerate(rows):
+        if changed:
+            yield Shape("changed", trace_box(x, top + ROW_HEIGHT * n + 2, 7, 23, 0), fill="now")
+        yield Text(x + 14, top + ROW_HEIGHT * n + 22, SIZE, cells)

@@ -1,0 +1,261 @@
+"""Turns the steps of a run into the events and messages of its diagram."""
+
+from __future__ import annotations
+
+import sys
+from collections import defaultdict
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from itertools import chain
+from typing import Literal
+
+from playground.core import Envelope
+from playground.protocol import Input, Pid
+from playground.protocol.detector import Oracle
+from playground.protocol.events import Emit
+from playground.protocol.replies import is_one_at_a_time
+from playground.session.events import StepRecord, step_record
+from playground.session.state import State
+from playground.session.transitions import (
+    CrashInStep,
+    EditInFlight,
+    MessageAction,
+    SessionAction,
+    Transition,
+)
+from playground.text.styled_text import Line
+from playground.views.view import NodeView, event_text, node_view
+
+Move = tuple[SessionAction, Transition]
+
+Mode = Literal["up", "down", "traitor", "leads", "waits"]
+
+Fate = Literal["in flight", "delivered", "lost", "withdrawn"]
+
+FATES: dict[str, Fate] = {"deliver": "delivered", "drop": "lost", "edit": "withdrawn"}
+
+
+@dataclass(eq=False)
+class Event:
+    """What happens at one node in one step.
+
+    view    the node afterwards, with its changes since it was last up
+    status  its status, if that is new
+    action  the verb of the step if no message set it off, and `cause` says more
+    """
+
+    pid: Pid
+    n: int
+    view: NodeView
+    mode: Mode
+    status: str = ""
+    action: str = ""
+    cause: str = ""
+    outputs: list[str] = field(default_factory=list)
+    received: list[Message] = field(default_factory=list)
+    sent: list[Message] = field(default_factory=list)
+    # These are set by `wording` and `layout`.
+    hue: str = ""
+    heading: list[Line] = field(default_factory=list)
+    notes: list[Line] = field(default_factory=list)
+    shown: bool = False
+    x: float = 0
+
+
+@dataclass(eq=False)
+class Message:
+    """One copy of a message, which is in flight from step `n` until step `end`.
+
+    origin  "forged", "edited", "copy" or "replay", unless its sender simply sent it
+    fate    an edit, and a crash in the middle of the sending step, withdraw a message
+    healed  the step that ended its wait at a partition
+    """
+
+    source: Event
+    envelope: Envelope
+    n: int
+    origin: str = ""
+    fate: Fate = "in flight"
+    end: int = sys.maxsize
+    target: Event | None = None
+    healed: Step | None = None
+    # These are set by `wording` and `layout`. `stub` is the width while it is in flight, and only a
+    # lost message has an `x` of its own.
+    hue: str = ""
+    label: tuple[Line, ...] = ()
+    shown_in_flight: bool = True
+    shown_ended: bool = True
+    stub: float = 0
+    x: float = 0
+
+    @property
+    def kind(self) -> str:
+        return type(self.envelope.message).__name__
+
+    @property
+    def link(self) -> tuple[Pid, Pid]:
+        return self.envelope.src, self.envelope.dst
+
+    def is_shown(self, ended: bool) -> bool:
+        return self.shown_ended and self.fate != "withdrawn" if ended else self.shown_in_flight
+
+
+@dataclass(eq=False)
+class Step:
+    """A step with the state after it. The first of a diagram has no `record`: it is the start.
+
+    `x` is the position of a step that concerns all nodes, and `reach` the rightmost one so far.
+    """
+
+    state: State
+    record: StepRecord | None = None
+    events: dict[Pid, Event] = field(default_factory=dict)
+    sent: list[Message] = field(default_factory=list)
+    ended: list[Message] = field(default_factory=list)
+    x: float | None = None
+    reach: float = 0
+
+    @property
+    def n(self) -> int:
+        return self.state.step
+
+    @property
+    def action(self) -> str:
+        return self.record.action if self.record else ""
+
+    @property
+    def violates(self) -> bool:
+        return bool(self.record and self.record.broken)
+
+
+def find_mode(view: NodeView, state: State) -> Mode:
+    """Return how a node's lifeline is drawn."""
+    if not view.up or view.corrupt or view.leads:
+        return "down" if not view.up else "traitor" if view.corrupt else "leads"
+    own = (request for request in state.requests if request.pid == view.pid)
+    return "waits" if any(r.pending and is_one_at_a_time(r.input) for r in own) else "up"
+
+
+def record_run(start: State, moves: Iterable[Move]) -> list[Step]:
+    """Return the start, which sends the messages that are in flight in it, and then each step."""
+    recorder = _Recorder(start)
+    return [recorder.step, *(recorder.add(*move) for move in moves)]
+
+
+class _Recorder:
+    def __init__(self, start: State) -> None:
+        self.step, self._before = Step(start), start
+        self._last_up: dict[Pid, State] = {}  # of the nodes that are down
+        self._flying = {f.key: self._send(f.envelope) for f in start.in_flight()}
+
+    def add(self, action: SessionAction, result: Transition) -> Step:
+        previous, self._before, after = self.step, self.step.state, result.state
+        record = step_record(self._before, action, result)
+        self.step = step = Step(after, record)
+        self._note_causes(record, result)
+        if isinstance(action, CrashInStep):
+            self._cut_short(previous, result)
+        else:
+            self._move_messages(record, [*result.step.lost])
+        for pid, output in record.told:
+            self._event(pid).outputs.append(event_text(output))
+        for change in record.changes:
+            self._event(change.pid)
+        for pid in after.world.rules.pids if record.action == "advance" else ():
+            self._event(pid)  # a lease ends without any change to its holder
+        if record.unheard and record.pid:
+            self._event(record.pid).status = record.note.partition(":")[0]
+        if record.action == "recover" and record.pid:
+            self._last_up.pop(record.pid, None)
+        return step
+
+    def _move_messages(self, record: StepRecord, lost: list[Envelope]) -> None:
+        step, flights, done = self.step, self.step.state.flights, record.done
+        key = done.key if isinstance(done, MessageAction | EditInFlight) else -1
+        own = self._flying.get(key)
+        if own and record.action == "deliver":
+            own.target = self._event(own.envelope.dst)
+            own.target.received.append(own)
+        if own and key not in flights:
+            self._end(self._flying.pop(key), FATES[record.action])
+        for key in [key for key in self._flying if key not in flights] if lost else ():
+            lost.remove(self._flying[key].envelope)
+            self._end(self._flying.pop(key), "lost")
+        for flight in record.sent:
+            source = own.source if own and flight.origin else None
+            origin = flight.origin.partition(" ")[0]
+            self._flying[flight.key] = self._send(flight.envelope, source, origin)
+        for envelope in lost:  # as they were sent
+            self._end(self._send(envelope), "lost")
+        if healed := self._before.world.cuts - step.state.world.cuts:
+            for message in self._flying.values():
+                message.healed = step if message.link in healed else message.healed
+
+    def _cut_short(self, previous: Step, result: Transition) -> None:
+        """Take back what a crash kept the previous step from doing. Its messages get new keys."""
+        flying: dict[Envelope, list[Message]] = defaultdict(list)
+        for message in self._flying.values():
+            flying[message.envelope].append(message)
+        flights = sorted(result.state.flights.items())
+        self._flying = {key: flying[flight.envelope].pop(0) for key, flight in flights}
+        for message in chain(*flying.values()):
+            self._end(message, "withdrawn")
+        for message in previous.sent:
+            if message.fate == "lost" and message.envelope not in result.step.lost:
+                message.fate = "withdrawn"
+        for pid, event in previous.events.items():
+            effects = (
+                e for done in result.step.node_steps if done.pid == pid for e in done.effects
+            )
+            event.outputs = [event_text(e.output) for e in effects if isinstance(e, Emit)]
+
+    def _end(self, message: Message, fate: Fate) -> None:
+        message.end, message.fate = self.step.n, fate
+        self.step.ended.append(message)
+
+    def _note_causes(self, record: StepRecord, result: Transition) -> None:
+        crashed = result.state.world.down - self._before.world.down
+        # `crash ... after=N` only prepares a crash.
+        if record.pid and record.src is None and (record.action != "crash" or crashed):
+            event = self._event(record.pid)
+            event.action = record.action
+            if record.what is None or isinstance(record.what, Oracle):
+                event.cause = record.command.replace(f" {record.pid}", "", 1)
+            else:
+                event.cause = event_text(record.what)
+        again = isinstance(record.done, CrashInStep)
+        for done in () if again else result.step.node_steps:  # the next input of a sequence
+            if isinstance(done.event, Input) and not (event := self._event(done.pid)).action:
+                event.action, event.cause = "ask", event_text(done.event)
+        for pid in crashed:
+            event = self._event(pid)
+            partly = again or event.action != "crash"
+            crash = "crash in mid-step" if partly else "crash"
+            own = event.cause if event.action != "crash" else ""
+            event.action, event.cause = "crash", f"{own}, {crash}" if own else crash
+            self._last_up[pid] = self._before
+
+    def _event(self, pid: Pid) -> Event:
+        step = self.step
+        if pid not in step.events:
+            before = self._last_up.get(pid, self._before)
+            view = node_view(pid, before, step.state)
+            event = step.events[pid] = Event(pid, step.n, view, find_mode(view, step.state))
+            if view.status_changed and pid in before.world.nodes:
+                old, word = node_view(pid, None, before), view.status.partition(" · ")[0]
+                if view.leads and not old.leads:
+                    event.status = view.status
+                elif word not in (
+                    old.status.partition(" · ")[0],
+                    f"round {step.state.ticks}",
+                    view.role,
+                ):
+                    event.status = word
+        return step.events[pid]
+
+    def _send(self, envelope: Envelope, source: Event | None = None, origin: str = "") -> Message:
+        message = Message(source or self._event(envelope.src), envelope, self.step.n, origin)
+        if source is None:
+            message.source.sent.append(message)
+        self.step.sent.append(message)
+        return message

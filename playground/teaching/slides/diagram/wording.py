@@ -1,0 +1,175 @@
+"""Chooses the few words that a diagram has room for: on its arrows, and beside its events."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+
+from playground.protocol.labels import SEPARATOR
+from playground.protocol.roles import one_of_many
+from playground.teaching.slides.diagram.record import Event, Message, Step
+from playground.teaching.slides.prose import measure, shorten
+from playground.text.styled_text import Line, line
+from playground.views.hues import Hues
+from playground.views.node_rows import VariableRow, fit_value
+from playground.views.view import REFUSAL_WORDS, NodeView, event_text, is_refusal
+
+SIZE, ROW_HEIGHT = 24, 28
+
+PART_WIDTH, JOINED_WIDTH, NOTE_WIDTH = 220, 130, 290
+"""The widest part of a message, the widest row that holds two parts, and the widest note."""
+
+CAUSE_TAGS = {"ask": "strong", "fire": "dim", "choose": "dim", "crash": "bad", "corrupt": "bad"}
+
+
+class Wording:
+    """Labels the messages of a run, and ranks the fields of its nodes.
+
+    `expected` are the fields that the script checks, and `narrated` the words of its narration.
+    """
+
+    def __init__(
+        self,
+        steps: Sequence[Step],
+        hues: Hues,
+        expected: Collection[str],
+        narrated: Collection[str],
+    ) -> None:
+        self._hues = hues
+        self._ranks = self._rank_rows(steps, expected, narrated)
+        self._least: dict[str, int] = defaultdict(int)  # the rank that a note needs, by role
+        for (role, _), rank in self._ranks.items():
+            self._least[role] = max(self._least[role], min(rank, 2))
+        times = [step.state.world.time for step in steps]
+        self._skewed = any(t.local(pid) != t.now for t in times if t for pid in t.clocks)
+        self._label_messages(steps)
+
+    # ---- messages
+
+    def _label_messages(self, steps: Sequence[Step]) -> None:
+        parts = {m: _split_message(m) for step in steps for m in step.sent}
+        constant: dict[str, set[str]] = {}  # the parts that all messages of a kind share
+        for message, own in parts.items():
+            constant[message.kind] = constant.get(message.kind, {*own}) & {*own}
+        for step in steps:
+            for event in step.events.values():
+                inherited = (m.hue for m in event.received if m.hue != "bad")
+                led = self._hues.of_leader(event.pid) if event.action else ""
+                event.hue = self._hues.find(event.cause) or next(inherited, "") or led
+            for message in step.sent:
+                echoed = {part for cause in message.source.received for part in parts[cause]}
+                own, shared = parts[message], constant[message.kind]
+                worth = {part: self._weigh(part, message, shared, echoed) for part in own}
+                best = sorted((p for p in own if worth[p] > 0), key=lambda p: -worth[p])[:2]
+                best = best or [part for part in own if worth[part] == 0][:1]
+                message.label = self._stack(message, best)
+                tampered = "bad" if message.origin in ("forged", "edited") else ""
+                message.hue = self._hues.find(" ".join(own)) or tampered or message.source.hue
+
+    def _weigh(self, part: str, message: Message, constant: set[str], echoed: set[str]) -> int:
+        """Prefer values and ballots, then what varies and does not just repeat the request."""
+        if self._hues.find(part):
+            return 3
+        if re.fullmatch(r"\w+ \(\d+,\d+\)", part) or part.endswith((f" {message.link[0]}", " -")):
+            return -1  # an operation's id, the sender's name, or nothing
+        if part in constant or part in echoed:
+            return 0
+        return 1 if part.endswith(" 0") else 2
+
+    def _stack(self, message: Message, parts: Sequence[str]) -> tuple[Line, ...]:
+        event = message.envelope.message
+        refused = is_refusal(event) or event_text(event).split()[-1] in REFUSAL_WORDS
+        rows = [shorten(line((message.kind, "bad" if refused else "strong")), SIZE, NOTE_WIDTH)]
+        for part in parts:
+            cells = shorten(self._hues.paint(line(part)), SIZE, PART_WIDTH)
+            joined = line(*rows[-1], " ", *cells)
+            rows[-1:] = [joined] if measure(joined, SIZE) < JOINED_WIDTH else [rows[-1], cells]
+        return (line((message.origin, "bad")), *rows) if message.origin else tuple(rows)
+
+    # ---- nodes
+
+    def _rank_rows(
+        self, steps: Sequence[Step], expected: Collection[str], narrated: Collection[str]
+    ) -> dict[tuple[str, str], int]:
+        """A row matters if the script names it, if it holds a value, or if it changes whenever an
+        expected field does, as a row "ballot" may for the field `n`.
+        """
+        rows: dict[tuple[str, str], set[Event]] = defaultdict(set)
+        fields: dict[tuple[str, str], set[Event]] = defaultdict(set)
+        valued = set()
+        for step in steps:
+            for change in step.record.changes if step.record else ():
+                event = step.events[change.pid]
+                if change.field in expected and not event.status:
+                    fields[_name_role(event.view), change.field].add(event)
+            for event in step.events.values():
+                for row in (row for row in event.view.rows if row.was is not None):
+                    rows[key := (_name_role(event.view), row.name)].add(event)
+                    valued |= {key} if self._hues.find(row.now) else set()
+        unnamed = [events for key, events in fields.items() if key not in rows]
+        return {
+            key: (4 if key[1] in expected else 0)
+            + (2 if key in valued else 0)
+            + (1 if key[1] in narrated else 0)
+            + (2 if any(events <= at and 4 * len(events) > len(at) for at in unnamed) else 0)
+            for key, events in rows.items()
+        }
+
+    def rank(self, view: NodeView, row: VariableRow) -> int:
+        return self._ranks.get((_name_role(view), row.name), 0)
+
+    def annotate(self, event: Event, fields: Sequence[str] | None, most: int) -> None:
+        """Give an event its heading, which is its cause, and at most `most` rows of changes."""
+        view, paint = event.view, self._hues.paint
+        cause = line((event.cause, CAUSE_TAGS.get(event.action, "warn")))
+        event.heading = [shorten(paint(cause), SIZE, NOTE_WIDTH)] if event.cause else []
+        if fields is None:
+            rows = [r for r in view.rows if self.rank(view, r) >= self._least[_name_role(view)]]
+            # A client's fields only repeat its request and the reply.
+            rows = [] if event.action == "ask" and event.mode == "waits" else rows
+            said = {*re.findall(r"\w+", " ".join([event.cause, *event.outputs]).lower())}
+            said |= {"-"} if event.outputs else set()
+            rows = [r for r in rows if not {*re.findall(r"\w+|^-$", r.now.lower())} <= said]
+            rows.sort(key=lambda row: -self.rank(view, row))
+        else:
+            rows, most = choose_rows(view, fields), len(fields) + 1
+        changes = [self.format_row(row, "") for row in rows if row.was is not None and view.up]
+        status = [line((event.status, "now"))] if event.status else []
+        notes = status + changes if view.leads else changes + status
+        outputs = [paint(line(("→ ", "good"), (text, "good"))) for text in event.outputs[-2:]]
+        if len(event.outputs) > 2:
+            outputs[0] = line((f"→ {len(event.outputs) - 1} outputs, then", "good"))
+        notes = outputs + notes[: most - bool(outputs)]
+        timely = event.action in ("ask", "fire", "clock") or event.outputs or event.status
+        if self._skewed and view.clock and timely:
+            event.heading.insert(0, line((view.clock, "dim")))
+        event.notes = [shorten(note, SIZE, NOTE_WIDTH) for note in notes]
+
+    def format_row(self, row: VariableRow, tag: str, room: int = NOTE_WIDTH) -> Line:
+        """Return a field's name and as much of its value as fits."""
+        for columns in range(26, 5, -2):
+            value = "(none)" if row.now == "-" else fit_value(row, columns)
+            cells = self._hues.paint(line((f"{row.name}: ", tag), value))
+            if measure(cells, SIZE) <= room:
+                return cells
+        return shorten(cells, SIZE, room)
+
+
+def choose_rows(view: NodeView, fields: Sequence[str]) -> list[VariableRow]:
+    """Return those of the named rows and fields that a node has."""
+    rows = {row.name: row for row in view.rows}
+    if not rows.keys() >= {*fields}:
+        rows = {row.name: row for row in view.fields} | rows
+    return [rows[name] for name in fields if name in rows]
+
+
+def _name_role(view: NodeView) -> str:
+    return view.role.partition(",")[0]
+
+
+def _split_message(message: Message) -> list[str]:
+    parts = event_text(message.envelope.message).removeprefix(message.kind).strip()
+    node = message.source.view.node
+    layer = one_of_many(node, message.envelope.path) if node and message.envelope.path else ""
+    return [part for part in (*parts.split(SEPARATOR), layer) if part]

@@ -1,0 +1,191 @@
+"""Follows a session while its script plays, and keeps what the figures of each step need."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Any, NamedTuple
+
+from playground.catalog.comparison import ComparisonStep
+from playground.catalog.scenario import Question, ScenarioStep
+from playground.protocol import Pid
+from playground.session.events import StepRecord, step_record
+from playground.session.session import Session
+from playground.session.state import State
+from playground.session.verdicts import Status
+from playground.teaching.slides.diagram.drawing import Diagram, order_lanes
+from playground.teaching.slides.diagram.record import Move, Step, record_run
+from playground.teaching.slides.diagram.summary import Beat
+from playground.views.hues import Hues
+from playground.views.view import PropertyRow, event_text, node_view, property_rows
+
+MAX_SHARED_STEPS = 200
+"""How much of the past a diagram keeps when its script goes back and takes another path."""
+
+STUCK = ("blocked", "livelock")
+
+
+@dataclass
+class Track:
+    """One path through a run. It is laid out when it is first drawn, and must be complete then."""
+
+    start: State
+    hues: Hues
+    expected: Collection[str]
+    moves: list[Move] = field(default_factory=list)
+    beats: list[Beat] = field(default_factory=list)
+
+    @cached_property
+    def steps(self) -> list[Step]:
+        return record_run(self.start, self.moves)
+
+    @cached_property
+    def lanes(self) -> list[Pid]:
+        return order_lanes(self.steps)
+
+    @cached_property
+    def diagram(self) -> Diagram:
+        return Diagram(self.steps, self.beats, self.hues, self.expected)
+
+    def extend(self, session: Session, last: int) -> None:
+        """Add the steps of the session's current branch up to `last`."""
+        first, history = self.start.step + len(self.moves) + 1, session.history
+        walk = history.walk(first, last) if first <= last else ()
+        self.moves += [(history.action(n), result) for n, result in walk]
+
+    def get_state(self, step: int) -> State:
+        return (
+            self.moves[step - self.start.step - 1][1].state
+            if step > self.start.step
+            else self.start
+        )
+
+    def make_record(self, step: int) -> StepRecord:
+        return step_record(self.get_state(step - 1), *self.moves[step - self.start.step - 1])
+
+
+class Snapshot(NamedTuple):
+    """A run after a step of the script, which is a `beat` of its track, and `before` that step.
+
+    name      that of its lane, in a comparison
+    verdicts  those worth showing: violations, stuck goals, and what the step expects
+    outside   the assumptions that the run has violated
+    paused    the run before the output that answers the step's question, if there is one
+    """
+
+    name: str
+    session: Session
+    track: Track
+    beat: int
+    before: State
+    state: State
+    verdicts: Sequence[PropertyRow] = ()
+    outside: Sequence[str] = ()
+    paused: Snapshot | None = None
+
+    @property
+    def violation(self) -> PropertyRow | None:
+        """The most important violation: a bug, or else the first in the protocol's order."""
+        violated = (row for row in self.verdicts if row.word == "violated")
+        return min(violated, key=lambda row: not row.blame.bug, default=None)
+
+    @property
+    def only_event(self) -> StepRecord | None:
+        beats, last = self.track.beats, self.state.step
+        first = beats[self.beat - 1].last if self.beat else self.track.start.step
+        return self.track.make_record(last) if last == first + 1 else None
+
+
+def list_words(text: str) -> frozenset[str]:
+    """Return the words of a text, each also without a plural "s"."""
+    words = re.findall(r"\w+", text)
+    return frozenset([*words, *(word.removesuffix("s") for word in words)])
+
+
+class Recorder:
+    """Takes the snapshots of one session. `expected` are the fields that its script checks."""
+
+    def __init__(
+        self, session: Session, hues: Hues, expected: Collection[str], name: str = ""
+    ) -> None:
+        hues.complete(session.protocol)
+        self.session, self._name, self._stuck = session, name, False
+        self._track = Track(session.history.at(0), hues, expected)
+        self._before, self._branch = self._track.start, session.history.branch
+        self._fields: Sequence[str] | None = None
+        self.hues = hues
+
+    def choose_fields(self, steps: Iterable[ScenarioStep | ComparisonStep]) -> None:
+        """Show the fields that the last of these steps to name any has chosen."""
+        for step in steps:
+            self._fields = self._fields if step.fields is None else step.fields
+
+    def list_fields(self) -> Iterator[str]:
+        """Yield the names of the nodes' fields, and of the rows that their cards have had."""
+        state = self.session.state
+        views = [node_view(pid, None, state) for pid in state.world.rules.pids]
+        yield from (row.name for view in views for row in view.fields)
+        views += (event.view for step in self._track.steps for event in step.events.values())
+        yield from (row.name for view in views for row in view.rows)
+
+    def take(
+        self, step: ScenarioStep | ComparisonStep, expected: Mapping[str, Any], last: bool = False
+    ) -> Snapshot:
+        session, before = self.session, self._before
+        state, first = session.state, self._rewind() + 1
+        track = self._track
+        track.extend(session, state.step)
+        words = list_words(f"{step.say} {step.ask.question if step.ask else ''}")
+        beat = Beat(state.step, words, self._fields, 1 if step.summary else 3)
+        run = Snapshot(self._name, session, track, len(track.beats), before, state)
+        if step.ask and (answered := self._find_answer(step.ask, first)):
+            paused = run._replace(state=track.get_state(answered - 1))
+            run = run._replace(beat=run.beat + 1, before=paused.state, paused=paused)
+            track.beats.append(beat._replace(last=answered - 1))
+        track.beats.append(beat)
+        self._before, self._branch = state, session.history.branch
+        verdicts = [*self._judge(expected, last)]
+        self._stuck = any(row.word in STUCK for row in verdicts)
+        return run._replace(verdicts=verdicts, outside=session.outside())
+
+    def _rewind(self) -> int:
+        """Return the last step that has stayed. If the script went back, begin a new track."""
+        history, old = self.session.history, self._track
+        shared = min(self._before.step, history.step)
+        while shared and history.branch.owner(shared) is not self._branch.owner(shared):
+            shared -= 1
+        if shared < self._before.step:
+            first = max(shared - MAX_SHARED_STEPS, 0)
+            kept = [beat for beat in old.beats if first <= beat.last < shared]
+            cut = next(beat for beat in old.beats if beat.last >= shared)._replace(last=shared)
+            self._track = Track(history.at(first), old.hues, old.expected, beats=[*kept, cut])
+        return shared
+
+    def _find_answer(self, question: Question, first: int) -> int | None:
+        """Return the step with the last output, if that spells the answer to the question.
+
+        A question that names only other nodes refers to that output, and does not ask for it.
+        """
+        steps = range(self.session.state.step, first - 1, -1)
+        record = next((r for r in map(self._track.make_record, steps) if r.told), None)
+        answer, asked = list_words(question.answer.lower()), list_words(question.question)
+        named = asked & self.session.world.nodes.keys()
+        for pid, output in record.told if record and answer else ():
+            spelled = list_words(event_text(output).lower())
+            if record and answer <= spelled and (pid in named or not named):
+                return record.n
+        return None
+
+    def _judge(self, expected: Mapping[str, Any], last: bool) -> Iterator[PropertyRow]:
+        """Finding a stuck goal takes a long continuation, so only seek one where it is likely."""
+        session = self.session
+        words: Mapping[str, Status] = dict.fromkeys((p.name for p in session.properties), "holds")
+        words = {**words, **{broken.property: "violated" for broken in session.state.broken}}
+        if judged := last or self._stuck or any(word in STUCK for word in expected.values()):
+            words = session.verdicts()
+        for row in property_rows(session, words):
+            named = not expected.keys().isdisjoint((row.name, row.label, *row.ids))
+            if row.word in ("violated", *STUCK) or (named and (judged or not row.goal)):
+                yield row

@@ -1,0 +1,72 @@
+"""A single figure of whole runs. A diagram that is wider than a slide continues in further rows."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from playground.catalog.comparison import ComparisonStep
+from playground.catalog.scenario import ScenarioStep
+from playground.session.playback.playback import Playback
+from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.slides import figures
+from playground.teaching.slides.diagram.drawing import Focus
+from playground.teaching.slides.frames import follow_comparison, follow_scenario
+from playground.teaching.slides.prose import abridge, measure_height, place_rows
+from playground.teaching.slides.slide import MARGIN, WIDTH, Band, Element, Slide
+from playground.teaching.slides.snapshots import Recorder, Snapshot
+from playground.teaching.slides.svg import render_figure
+from playground.teaching.slides.verdicts import (
+    FOOTER_HEIGHT,
+    describe_alarms,
+    draw_footer,
+    list_verdicts,
+)
+from playground.text.styled_text import line
+
+TITLE_SIZE, PICTURE_SIZE, SPACING = 36, 28, 16
+
+
+def draw_scenario(playback: Playback) -> str:
+    """Return an SVG of a scenario, as far as it has been played."""
+    [recorder] = follow_scenario(playback)
+    return _draw_runs({playback.scenario.title: recorder}, playback.scenario.step[: playback.done])
+
+
+def draw_comparison(lanes: SideBySide) -> str:
+    """Return an SVG with each lane of a comparison below its name."""
+    recorders = dict(zip(lanes.sessions, follow_comparison(lanes), strict=True))
+    return _draw_runs(recorders, lanes.comparison.step[: lanes.done])
+
+
+def _draw_runs(runs: Mapping[str, Recorder], steps: Sequence[ScenarioStep | ComparisonStep]) -> str:
+    elements: list[Element] = []
+    y, whole = SPACING, ScenarioStep(" ".join(step.say for step in steps))
+    for title, recorder in runs.items():
+        recorder.choose_fields(steps)
+        run = recorder.take(whole, {}, last=True)
+        run.track.beats[:] = [run.track.beats[0]._replace(pages=None)]
+        heading = abridge(line((title, "title")), TITLE_SIZE, 2)
+        elements += place_rows(heading, MARGIN, y)
+        y = _add_run(elements, run._replace(before=run.state), y + measure_height(heading))
+    return render_figure(Slide(", ".join(runs), elements), WIDTH, y)
+
+
+def _add_run(elements: list[Element], run: Snapshot, y: int) -> int:
+    """Add the diagram, the verdicts and the protocol's picture. Return where they end."""
+    diagram = run.track.diagram
+    [pages], gaps = diagram.pages, len(diagram.lanes) - 1
+    height = 140 + gaps * min(max(560 // max(gaps, 1), 100), 210)
+    for page in pages:
+        figure = diagram.draw(page, y, y + height, Focus(alone=True))
+        verdicts = list_verdicts(run) if page is pages[-1] else []
+        elements += [*figure.elements, *draw_footer(verdicts, figure.remarks, y + height)]
+        y += height + (FOOTER_HEIGHT if verdicts or figure.remarks else 0) + SPACING
+    if alarms := describe_alarms(run, ()):
+        tall = measure_height(alarms) + SPACING
+        elements += [Band(y, tall, "alarm"), *place_rows(alarms, MARGIN, y + SPACING // 2)]
+        y += tall + SPACING
+    if run.session.protocol.pictures:
+        tall = figures.measure_picture(run, PICTURE_SIZE)
+        elements += figures.draw_picture(run, y, y + tall).elements
+        y += tall + SPACING
+    return y

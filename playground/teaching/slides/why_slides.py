@@ -1,0 +1,80 @@
+"""The slides that close a failed run: what `why` says, under a diagram of the cited steps."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import partial
+
+from playground.teaching.slides import figures
+from playground.teaching.slides.diagram.drawing import Focus
+from playground.teaching.slides.diagram.summary import Beat
+from playground.teaching.slides.layout import MAX_LIFELINES, Panel, Shot, draw_panels
+from playground.teaching.slides.prose import Row, measure_height, wrap_paragraphs
+from playground.teaching.slides.slide import TEXT_WIDTH, Slide
+from playground.teaching.slides.snapshots import Snapshot, Track, list_words
+from playground.text.styled_text import line, plain_text
+from playground.why import Explanation, wording
+
+SIZE, TEXT_HEIGHT, CROWDED_TEXT_HEIGHT = 25, 330, 270
+"""The text leaves a diagram of many nodes more room."""
+
+STEP_INDENT, CODE_INDENT = 130, 250
+
+
+def draw_why(title: str, run: Snapshot, found: Explanation) -> Iterator[Slide]:
+    """Yield the facts and the faults first, and the decisive step last."""
+    sections: list[list[wording.Row]] = []
+    for row in found.rows():
+        sections += [[]] if row.indent < wording.MARGIN else []
+        sections[-1].append(row)
+    sections.sort(key=lambda rows: any(row.indent > wording.MARGIN for row in rows))
+    most = TEXT_HEIGHT if len(run.track.lanes) < 8 else CROWDED_TEXT_HEIGHT
+    pages: list[list[wording.Row]] = [[]]
+    for section in sections:
+        for rows in [section] if measure_height(_wrap(section, run)) <= most else zip(section):
+            if pages[-1] and measure_height(_wrap([*pages[-1], *rows], run)) > most:
+                pages.append([])
+            pages[-1] += rows
+    for n, rows in enumerate(pages, 1):
+        place = f"why · {n}/{len(pages)}" if pages[1:] else "why"
+        text = _wrap(rows, run)[: most // Row((), SIZE).height]
+        yield from draw_panels(title, [Panel(_shoot(run, found, rows), place, [], text)])
+
+
+def _wrap(rows: Sequence[wording.Row], run: Snapshot) -> list[Row]:
+    """Wrap rows, with the number of a cited step or the version of a rule in the margin."""
+    wrapped = []
+    for row in rows:
+        cells, mark, indent = row.text, line(), 0
+        if row.indent >= wording.MARGIN:
+            (text, tag), cells = cells[0], cells[1:]
+            indent = CODE_INDENT if row.indent > wording.MARGIN else STEP_INDENT
+            text = text.strip()
+            mark = line((f"step {text}" if text.isdecimal() else text, tag))
+        cells = cells if indent == CODE_INDENT else run.track.hues.paint(cells, prose=True)
+        lines = wrap_paragraphs([cells], SIZE, TEXT_WIDTH - indent)
+        wrapped += [Row(r.cells, SIZE, indent, mark=() if n else mark) for n, r in enumerate(lines)]
+    return wrapped
+
+
+def _shoot(run: Snapshot, found: Explanation, rows: Sequence[wording.Row]) -> Shot:
+    """Return the run up to its failure on one page, which has the first decisive step if any."""
+    old, bare = run.track, run._replace(verdicts=(), outside=())
+    if len(old.lanes) > MAX_LIFELINES:
+        return Shot(partial(figures.draw_stage, run), bare)
+    listed = (row for row in rows if row.indent == wording.MARGIN or found.verdict == "violated")
+    cited = frozenset(n for row in listed for n in (row.step, *row.also) if n)
+    last = max(min(max(found.step, *cited, 0), run.state.step), old.start.step)
+    words = list_words(" ".join(plain_text(row.text) for row in rows))
+    beat = Beat(last, words, old.beats[run.beat].fields, 1, cited)
+    moves = old.moves[: last - old.start.step]
+    diagram = Track(old.start, old.hues, old.expected, moves, [beat]).diagram
+    decisive = [n for n in found.decisive[:1] if n in cited]
+
+    def count_cited(steps: range) -> tuple[bool, int, int]:
+        own = {diagram.steps[index].n for index in steps}
+        return not own.isdisjoint(decisive), len(own & cited), steps.stop
+
+    page = max(diagram.pages[0], key=lambda page: count_cited(page.steps))
+    focus = Focus(alone=True, rings=tuple((n, "decisive step") for n in decisive))
+    return Shot(partial(diagram.draw, page, focus=focus), bare)
