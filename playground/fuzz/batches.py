@@ -22,6 +22,7 @@ from playground.model_checker.exhaustive.coverage import LineTracer
 from playground.model_checker.walks.campaign import Batch, Poll, Report, run_within
 from playground.model_checker.walks.tally import Failure, Tally
 from playground.search.cluster import make_loader
+from playground.search.counterexample import copy_session
 from playground.search.snapshot import SessionSnapshot
 from playground.session.session import Session
 from playground.text.errors import BadInput
@@ -30,7 +31,7 @@ from playground.text.errors import BadInput
 def fuzzer_for(session: Session, scope: Scope) -> Fuzzer:
     """Plan a fuzzer. Handlers also run outside its runs, and no line of theirs may go unnoticed."""
     lines = LineTracer(session.world.nodes.values())
-    plan = lines.trace(make_plan, session, scope)
+    plan = lines.trace(make_plan, copy_session(session), scope)  # a copy has no cached runs
     plan = replace(plan, forgeries=cache(partial(lines.trace, plan.forgeries)))
     fuzzer = Fuzzer(plan, partial(lines.trace, confirm_stall, session))
     fuzzer.meter.lines = lines

@@ -11,13 +11,13 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress
 from enum import Enum
 from fractions import Fraction
-from functools import partial
+from functools import lru_cache, partial
 from itertools import islice
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, NamedTuple, Union, get_args, get_origin
 
 from playground.core import Envelope
-from playground.protocol import Map, Message, Pid, Role, Signed
+from playground.protocol import Map, Message, Model, Pid, Role, Signed
 from playground.protocol.roles import one_of_many, stack
 from playground.session.session import Session
 from playground.session.simulate import workload
@@ -45,7 +45,7 @@ UNUSED_TEXT = "Z"
 
 def derive_forgeries(session: Session, corrupt: Collection[Pid]) -> Iterator[Envelope]:
     """Yield forgeries from these Byzantine nodes or, without any, from an external attacker."""
-    nodes, seen = session.world.nodes, list(_honest_messages(session))
+    nodes, seen = session.world.nodes, _list_honest_messages(session, session.world.rules.model)
     candidates = Candidates(
         [e.message for e in seen], nodes, sorted(corrupt), _literal_types(session)
     )
@@ -93,10 +93,12 @@ def _handled_kinds(node: Role) -> list[type[Message]]:
     return [e for _, part in stack(node) for e in part.handlers if issubclass(e, Message)]
 
 
-def _honest_messages(session: Session) -> Iterator[Envelope]:
-    """Yield the messages of honest nodes, in a failure-free run and in a run with contention."""
+@lru_cache(maxsize=1)  # they are the same for every choice of traitors
+def _list_honest_messages(session: Session, model: Model) -> list[Envelope]:
+    """Return the messages of honest nodes, in a failure-free run and in a run with contention."""
+    seen: list[Envelope] = []
     for crowd in ((), tuple(session.world.nodes)):
-        run = Session(session.protocol, session.setup, session.world.rules.model)
+        run = Session(session.protocol, session.setup, model)
         for line in workload(run):
             ask = parse(line)
             assert isinstance(ask, AskCommand)
@@ -104,8 +106,8 @@ def _honest_messages(session: Session) -> Iterator[Envelope]:
         _try_commands(
             run, RunCommand("random", MAX_HONEST_STEPS, seed=1) if crowd else FinishCommand()
         )
-        for step in run.past():
-            yield from (flight.envelope for flight in step.sent)
+        seen += [flight.envelope for step in run.past() for flight in step.sent]
+    return seen
 
 
 def _try_commands(run: Session, *commands: Command) -> None:

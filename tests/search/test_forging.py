@@ -96,3 +96,10 @@ def test_nobody_forges_in_the_name_of_shared_memory():
     run = session("consensus/ofcons_registers")
     assert not any(map(run.world.rules.accesses, derive_forgeries(run, ())))
     assert {e.src for e in derive_forgeries(run, ["p2"])} == {"p2"}
+
+
+def test_other_traitors_get_the_forgeries_that_a_new_session_would():
+    run = session("pbft")
+    for traitors in (["r0"], ["r1"]):
+        cached = list(derive_forgeries(run, traitors))
+    assert cached == list(derive_forgeries(session("pbft"), traitors)) != []
