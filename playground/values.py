@@ -215,13 +215,13 @@ def text(value: Any) -> str:
     if type(value) is int or isinstance(value, Record):  # the most common values
         return repr(value)
     match value:
+        case str():
+            value = str.__str__(value)  # a plain str, also for a subclass or a StrEnum
+            return value if _BARE.fullmatch(value) and value not in _RESERVED else quoted(value)
         case None:
             return "-"
         case bool():
             return "true" if value else "false"
-        case str():
-            value = str.__str__(value)  # a plain str, also for a subclass or a StrEnum
-            return value if _BARE.fullmatch(value) and value not in _RESERVED else quoted(value)
         case Fraction():
             return _decimal(value)
         case tuple():

@@ -41,6 +41,11 @@ def bounded(run: Callable[[], T], inputs: object = None) -> T:
     outer = sys.gettrace()
     if outer is None:
         return _run_with_limit(run, inputs)
+    if inputs is None and getattr(outer, "__module__", None) == __name__:
+        try:
+            return run()  # a property calls another, within its own limit
+        finally:
+            sys.settrace(outer)  # an Overrun removes it
     # Python has one tracer per thread, so the code trace or a debugger sees a second call.
     try:
         _run_with_limit(run, inputs)

@@ -90,6 +90,8 @@ def signatures(value: Any) -> Iterator[Signed]:
     if isinstance(value, Signed):
         yield value
     match value:
+        case str() | int() | None:  # most values
+            pass
         case tuple() | frozenset():
             for part in value:
                 yield from signatures(part)

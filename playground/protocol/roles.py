@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import MISSING, dataclass, field, fields
+from itertools import islice
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar, dataclass_transform, overload
 from warnings import warn
 
@@ -430,7 +431,7 @@ def stack(node: Role) -> Iterator[tuple[Path, Role]]:
     """Yield the node and all its layers from the top down, each with its path."""
     yield (), node
     for place, lower in below(node) if node.layers else ():
-        for path, part in stack(lower):
+        for path, part in stack(lower) if lower.layers else [((), lower)]:
             yield (*place, *path), part
 
 
@@ -438,8 +439,9 @@ def compared(before: Role, after: Role) -> Iterator[tuple[Role, Role]]:
     """Yield (before, after) for the node and each layer. A layer created in the step is paired with
     its initial state.
     """
-    for path, part in stack(after):
-        yield (layer_at(before, path) or part) if path else before, part
+    yield before, after
+    for path, part in islice(stack(after), 1, None) if after.layers else ():
+        yield layer_at(before, path) or part, part
 
 
 def taker(node: Role, event: type[Event]) -> Path | None:
@@ -455,22 +457,22 @@ def kinds(node: Role) -> Iterator[Role]:
     """
     yield node
     parts = [part for _, part in below(node)]
-    for held in vars(node).values():
-        parts += [v for v in (held.values() if isinstance(held, Map) else [held]) if _is_role(v)]
+    parts += [part for held in vars(node).values() for part in roles_in(held)]
     for part in dict.fromkeys(parts):
         yield from kinds(part)
 
 
-def _is_role(value: object) -> bool:
-    return isinstance(value, Role)
+def roles_in(held: object) -> list[Role]:
+    return [v for v in (held.values() if isinstance(held, Map) else [held]) if isinstance(v, Role)]
 
 
 def variables(node: Role, hidden: bool = False) -> Iterator[tuple[str, Any, bool]]:
     """Yield (name, value, is stable) for each variable. A layer's variables have dotted names."""
     for path, part in stack(node):
-        for name in part.variables():
+        prefix = f"{dotted(path)}." if path else ""
+        for name in part._first_values:
             if hidden or name not in part.__hidden__:
-                yield dotted((*path, name)), getattr(part, name), name in part.stable_fields
+                yield prefix + name, getattr(part, name), name in part.stable_fields
 
 
 def place_of(node: Role, path: Path) -> tuple[Path, Path]:

@@ -15,9 +15,9 @@ from typing import Any, NamedTuple, TypeVar
 from playground.core.layers import FOR_ALL_LAYERS, LayerCall, route_effects, run_call
 from playground.model_checker.exhaustive.call_graph import find_callees, find_names, list_attributes
 from playground.model_checker.packed.behaviour import Behaviour
-from playground.protocol import Instant, Map, Message, Role
+from playground.protocol import Instant, Message, Role
 from playground.protocol.events import Effect, Request
-from playground.protocol.roles import acted, kinds
+from playground.protocol.roles import acted, kinds, roles_in
 
 T = TypeVar("T")
 
@@ -31,9 +31,6 @@ MAX_HURRIED_RERUNS = 2_000
 """The maximum number of handler calls that are rerun once the search's time limit has passed."""
 
 _MONITORING: Any = getattr(sys, "monitoring", None)
-
-_TOOL_IDS = (4, 3) if _MONITORING else ()
-"""The ids in `sys.monitoring` that are not reserved for debuggers, coverage tools and profilers."""
 
 
 class Line(NamedTuple):
@@ -91,9 +88,8 @@ class LineTracer:
     def __init__(self, nodes: Iterable[Role]) -> None:
         self._roles = _role_classes(nodes)
         defined = (value for role in self._roles for _, value in list_attributes(role))
-        methods = [value for value in defined if isinstance(value, FunctionType)]
-        codes = {id(method.__code__): method.__code__ for method in methods}
-        self._methods = methods
+        self._methods = [value for value in defined if isinstance(value, FunctionType)]
+        codes = {id(method.__code__): method.__code__ for method in self._methods}
         self._codes = list(codes.values())
         # By identity, because hashing a code object reads all of it.
         self._missing = {key: _list_line_numbers(code) for key, code in codes.items()}
@@ -107,8 +103,7 @@ class LineTracer:
             return frame.f_trace
 
         def enter(frame: FrameType, event: str, arg: Any) -> Any:
-            missing = find_missing(id(frame.f_code))
-            if not missing:
+            if not (missing := find_missing(id(frame.f_code))):
                 return None
             missing.discard(frame.f_code.co_firstlineno)
             return follow
@@ -131,7 +126,7 @@ class LineTracer:
         """Return whether a call of this handler needs to be traced, which makes it much slower."""
         missing = self._reachable.get((type(node), handler))
         if missing is None:
-            holders = [name for name, value in vars(node).items() if _holds_roles(value)]
+            holders = [name for name, value in vars(node).items() if roles_in(value)]
             callees = find_callees(type(node), handler, [*node.layers, *holders])
             codes = self._codes if callees is None else [each.__code__ for each in callees]
             missing = [self._missing[id(code)] for code in codes if id(code) in self._missing]
@@ -161,15 +156,14 @@ class LineTracer:
         """
         with ExitStack() as stack:
             if not self._monitored and (tool := _claim_tool_id()) is not None:
-                events = _MONITORING.events
+                start, line = _MONITORING.events.PY_START, _MONITORING.events.LINE
                 stack.callback(_MONITORING.free_tool_id, tool)
-                for event in (events.PY_START, events.LINE):
+                for event, note in ((start, self._note_call), (line, self._note_line)):
                     stack.callback(_MONITORING.register_callback, tool, event, None)
-                _MONITORING.register_callback(tool, events.PY_START, self._note_call)
-                _MONITORING.register_callback(tool, events.LINE, self._note_line)
+                    _MONITORING.register_callback(tool, event, note)
                 for code in self._codes:
                     stack.callback(_MONITORING.set_local_events, tool, code, 0)
-                    _MONITORING.set_local_events(tool, code, events.PY_START | events.LINE)
+                    _MONITORING.set_local_events(tool, code, start | line)
                 stack.callback(setattr, self, "_monitored", None)
                 self._monitored = get_ident()
             yield
@@ -212,12 +206,8 @@ class LineTracer:
         return find_names(functions, self._methods) & {each.__name__ for each in self._methods}
 
 
-def _holds_roles(value: object) -> bool:
-    return any(isinstance(v, Role) for v in (value.values() if isinstance(value, Map) else [value]))
-
-
 def _claim_tool_id() -> int | None:
-    for tool in _TOOL_IDS:
+    for tool in (4, 3) if _MONITORING else ():  # the others are for debuggers and similar tools
         with suppress(ValueError):  # it is in use
             _MONITORING.use_tool_id(tool, "playground")
             return tool

@@ -32,7 +32,7 @@ from playground.core.world import in_flight_indices
 from playground.model_checker.errors import Raised
 from playground.model_checker.packed.behaviour import Behaviour, Body, Reaction
 from playground.model_checker.packed.forgeries import Forgery, prepare_forgery
-from playground.model_checker.walks.safety import Checker, Snapshot
+from playground.model_checker.walks.safety import Checker, Snapshot, Strategies
 from playground.model_checker.walks.transitions import Transitions
 from playground.protocol import Choice, Instant, Pid
 from playground.protocol.observations import Trace
@@ -139,6 +139,7 @@ class Run:
         self.down, self.corrupt = start.down, start.corrupt
         self.now = start.time.now if start.time else None
         self.tampered = start.tampered
+        self.strategies: Strategies = ()
         self.log: list[Action] = []
         self.changes: list[Change] = []
         self._changed = False
@@ -154,7 +155,13 @@ class Run:
     def snapshot(self) -> Snapshot:
         network = tuple(self.network) if self.runner.observes_network else ()
         return Snapshot(
-            tuple(self.bodies), self.ghosts, self.corrupt, self.now, network, self.tampered
+            tuple(self.bodies),
+            self.ghosts,
+            self.corrupt,
+            self.now,
+            network,
+            self.tampered,
+            self.strategies,
         )
 
     def body(self, pid: Pid) -> Body:
@@ -334,6 +341,7 @@ class Run:
             case Corrupt(pid, strategy):
                 self.tampered |= is_byzantine(self.body(pid).role, strategy)
                 self.corrupt |= {pid}
+                self.strategies += ((pid, strategy),) if strategy else ()
         return self._react(node_of(action), action)
 
     def _elapse(self, by: Instant) -> None:

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable
-from operator import itemgetter
-from typing import Any, NamedTuple, TypeVar
+from itertools import compress, count
+from operator import itemgetter, ne
+from typing import Any, TypeVar
 
 from playground.core import Envelope
 from playground.core.network import sort_envelopes
@@ -12,8 +13,9 @@ from playground.core.system import SystemView
 from playground.model_checker.errors import PropertyRaised
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.protocol import Instant, Pid, Property, Role
-from playground.protocol.containment import describe_exception
+from playground.protocol.containment import bounded, describe_exception
 from playground.protocol.observations import InFlight, Observation, granted
+from playground.values import Record, replace
 
 R = TypeVar("R", bound=Role)
 
@@ -25,8 +27,11 @@ VERDICT_BYTES = 600
 
 _SELECT_NONE = itemgetter(slice(0))
 
+Strategies = tuple[tuple[Pid, type[Role]], ...]
+"""The roles that traitors have taken."""
 
-class Snapshot(NamedTuple):
+
+class Snapshot(Record):
     """The state that properties can read. The network is empty unless one of them observes it."""
 
     bodies: tuple[int, ...]
@@ -35,6 +40,7 @@ class Snapshot(NamedTuple):
     now: Instant | None
     network: tuple[Envelope, ...]
     tampered: bool
+    strategies: Strategies
 
 
 class Violated(Exception):
@@ -59,13 +65,13 @@ class Check:
         self.roles: set[type[Role]] = set()
         self.places = {o: behaviour.start.rules.observed.index(o) for o in checked.sees}
         self.verdicts: dict[Hashable, bool] = {}
-        self._nodes_of: dict[tuple[type[Role], frozenset[Pid]], list[int]] = {}
+        self._nodes_of: dict[tuple[type[Role], Strategies], list[int]] = {}
         self._watched = frozenset[int]()
         self._select_watched: Callable[[tuple[int, ...]], Hashable] = _SELECT_NONE
         self._select_ghosts = itemgetter(*self.places.values()) if self.places else _SELECT_NONE
 
     def holds(self, *states: Snapshot) -> bool:
-        verdict = self.verdicts.get(tuple(map(self._key, states)))
+        verdict = self.verdicts.get(self.make_key(*states))
         if verdict is None:
             try:
                 verdict = bool(self.property(*[_View(self, state) for state in states]))
@@ -74,21 +80,20 @@ class Check:
                 raise PropertyRaised(f"the property {self.property.name} raised {cause}") from error
             if len(self.verdicts) >= MAX_CACHED_VERDICTS:
                 self.verdicts.clear()
-            self.verdicts[tuple(map(self._key, states))] = verdict
+            self.verdicts[self.make_key(*states)] = verdict
         return verdict
 
-    def read_nodes(self, role: type[Role], corrupt: frozenset[Pid]) -> list[int]:
+    def read_nodes(self, role: type[Role], strategies: Strategies) -> list[int]:
         """Note that the property reads a role, and return the nodes that may have it. A layer may
         be created later, and a traitor may take any role.
         """
-        nodes = self._nodes_of.get((role, corrupt))
+        nodes = self._nodes_of.get((role, strategies))
         if nodes is None:
             first = [bodies[0].role for bodies in self.behaviour.bodies]
-            nodes = self._nodes_of[role, corrupt] = [
-                i
-                for i, node in enumerate(first)
-                if isinstance(node, role) or node.layers or node.pid in corrupt
-            ]
+            kinds = [*((node.pid, type(node)) for node in first), *strategies]
+            pids = {pid for pid, kind in kinds if issubclass(kind, role) or kind.layers}
+            nodes = [i for i, node in enumerate(first) if node.pid in pids]
+            self._nodes_of[role, strategies] = nodes
             self.roles.add(role)
             self.watch(nodes)
         return nodes
@@ -104,18 +109,20 @@ class Check:
         old, new = _View(self, before), _View(self, after)
         return (
             not self.reads_time
-            and self._key(before._replace(bodies=after.bodies)) == self._key(after)
+            and self.make_key(replace(before, bodies=after.bodies)) == self.make_key(after)
             and all(old.parts(role) == new.parts(role) for role in self.roles)
         )
 
-    def _key(self, state: Snapshot) -> Hashable:
+    def make_key(self, state: Snapshot, after: Snapshot | None = None) -> Hashable:
         return (
             self._select_watched(state.bodies),
             state.now if self.reads_time else None,
             state.corrupt,
             state.tampered,
+            state.strategies,
             state.network,
             self._select_ghosts(state.ghosts),
+            after and self.make_key(after),
         )
 
 
@@ -137,14 +144,20 @@ class Checker:
 
     def check_state(self, state: Snapshot) -> None:
         """Check the invariants on a state. Raises Violated."""
-        for check in self._invariants:
-            if not check.holds(state):
-                raise Violated(check.property)
+        unknown = [c for c in self._invariants if not c.verdicts.get(c.make_key(state))]
+
+        def check_all() -> None:
+            for check in unknown:
+                if not check.holds(state):
+                    raise Violated(check.property)
+
+        # Since Python 3.12, starting a limit costs more than most checks, so they share one.
+        return bounded(check_all) if unknown and state.tampered else check_all()
 
     def check_step(self, before: Snapshot, after: Snapshot) -> None:
         """Check the step properties; per-node ones once per node transition. Raises Violated."""
-        pairs = enumerate(zip(before.bodies, after.bodies, strict=True))
-        steps = {(i, old, new) for i, (old, new) in pairs if old != new}
+        old, new = before.bodies, after.bodies
+        steps = {(i, old[i], new[i]) for i in compress(count(), map(ne, old, new))}
         for check in self._global if steps <= self._local_steps else self.transitions:
             if not (check.holds(before, after) or check.is_stutter(before, after)):
                 raise Violated(check.property)
@@ -164,7 +177,7 @@ class _View(SystemView):
     def members(self, role: type[R]) -> list[R]:
         behaviour, numbers = self._check.behaviour, self._state.bodies
         found: list[R] = []
-        for i in self._check.read_nodes(role, self._state.corrupt):
+        for i in self._check.read_nodes(role, self._state.strategies):
             node = behaviour.bodies[i][numbers[i]].role
             if node.layers:
                 found += [part for part, _ in behaviour.parts(i, numbers[i], role)]
@@ -174,7 +187,7 @@ class _View(SystemView):
 
     def crashed(self, role: type[Role]) -> set[Pid]:
         behaviour, numbers = self._check.behaviour, self._state.bodies
-        nodes = self._check.read_nodes(role, self._state.corrupt)
+        nodes = self._check.read_nodes(role, self._state.strategies)
         return {behaviour.pids[i] for i in nodes if behaviour.bodies[i][numbers[i]].down}
 
     def traitors(self) -> frozenset[Pid]:
@@ -200,5 +213,5 @@ class _View(SystemView):
 
     def parts(self, role: type[R]) -> list[tuple[R, bool]]:
         parts, bodies = self._check.behaviour.parts, self._state.bodies
-        nodes = self._check.read_nodes(role, self._state.corrupt)
+        nodes = self._check.read_nodes(role, self._state.strategies)
         return [part for i in nodes for part in parts(i, bodies[i], role)]
