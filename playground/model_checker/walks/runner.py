@@ -154,15 +154,8 @@ class Run:
 
     def snapshot(self) -> Snapshot:
         network = tuple(self.network) if self.runner.observes_network else ()
-        return Snapshot(
-            tuple(self.bodies),
-            self.ghosts,
-            self.corrupt,
-            self.now,
-            network,
-            self.tampered,
-            self.strategies,
-        )
+        adversary = self.corrupt, self.tampered, self.strategies
+        return Snapshot(tuple(self.bodies), self.ghosts, self.now, network, *adversary)
 
     def body(self, pid: Pid) -> Body:
         i = self.runner.index[pid]

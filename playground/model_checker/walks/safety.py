@@ -36,9 +36,9 @@ class Snapshot(Record):
 
     bodies: tuple[int, ...]
     ghosts: tuple[Any, ...]
-    corrupt: frozenset[Pid]
     now: Instant | None
     network: tuple[Envelope, ...]
+    corrupt: frozenset[Pid]
     tampered: bool
     strategies: Strategies
 

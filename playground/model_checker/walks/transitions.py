@@ -9,6 +9,7 @@ Anything unusual, including every error, is left to the core, which then runs th
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from functools import cache
 from operator import attrgetter, is_
 from typing import Any
 
@@ -30,7 +31,7 @@ from playground.model_checker.packed.fields import Facts
 from playground.model_checker.packed.identity import Collisions
 from playground.model_checker.packed.networks import Traces
 from playground.model_checker.walks.reach import Meter
-from playground.protocol import Instant, Role
+from playground.protocol import Instant
 from playground.protocol.events import (
     CancelTimer,
     Choose,
@@ -67,8 +68,9 @@ class Transitions(Behaviour):
             pid: set(self.pids if model.graph is None else model.graph.get(pid, ())) & {*self.pids}
             for pid in self.pids
         }
-        self._observers = list(enumerate(self._rules.observed))
-        self._observers_of: dict[type, list[tuple[int, Any]]] = {}
+        self._observers = every = list(enumerate(self._rules.observed))
+        # Those that may record the handling of an event of some type with only local effects.
+        self._observers_of = cache(lambda kind: [(k, o) for k, o in every if not is_blind(o, kind)])
 
     def react(self, i: int, body: int, action: Action, now: Instant | None = None) -> Reaction:
         key = body, action, now
@@ -105,8 +107,7 @@ class Transitions(Behaviour):
             if found is None:
                 return None
             steps = run_handlers(body.role, *found, self.meter.lines.run_call)
-            calls = self._calls[i]
-            if not calls % SAMPLE_INTERVAL and steps != run_handlers(body.role, *found):
+            if not self._calls[i] % SAMPLE_INTERVAL and steps != run_handlers(body.role, *found):
                 raise SearchError(nondeterminism_message(self.pids[i], body.role, found[0]))
             reaction = self._apply(i, number, action, now, steps)
         except (CannotStep, TypeError):  # a handler raised, or a message holds a mutable value
@@ -118,9 +119,8 @@ class Transitions(Behaviour):
         if body.down or body.crash_point is not None or not self._is_plain:
             return None
         if crash.after is not None:
-            return Reaction(
-                self.body_id(i, body._replace(crash_point=crash.after)), None, (), (), 0
-            )
+            after = self.body_id(i, body._replace(crash_point=crash.after))
+            return Reaction(after, None, (), (), 0)
         if body.program:
             return None
         try:
@@ -154,9 +154,9 @@ class Transitions(Behaviour):
                     timers[effect.timer] = None
                 elif type(effect) is Choose or (type(effect) is Emit and body.program):
                     return None
-        after = _with_timers(body, timers, now) if timers else body
-        if body.down or not _is_same(body.role, steps[-1].after):
-            after = Body(steps[-1].after, after.timers, False, *after[3:])
+        role, after = steps[-1].after, _with_timers(body, timers, now) if timers else body
+        if body.down or not all(map(is_, vars(body.role).values(), vars(role).values())):
+            after = Body(role, after.timers, False, *after[3:])
         facts, traced = self._observe(steps)
         if sent:
             self.collisions.check({id(e.message): e.message for e in sent}.values())
@@ -178,7 +178,9 @@ class Transitions(Behaviour):
         ghosts = self._unseen
         for step in steps:
             local = _LOCAL_EFFECTS.issuperset(map(type, step.effects))
-            for k, observation in self._list_observers(step) if local else self._observers:
+            for k, observation in (
+                self._observers_of(type(step.event)) if local else self._observers
+            ):
                 if (grown := observation.grow(ghosts[k], step)) is not ghosts[k]:
                     ghosts = (*ghosts[:k], grown, *ghosts[k + 1 :])
         spoken = sent_signatures(steps, self._auth) if self._auth else frozenset()
@@ -188,19 +190,6 @@ class Transitions(Behaviour):
         for values in (*facts[:-1], *traced):
             self.collisions.check(values)
         return None if facts == self.no_facts else facts, () if traced == self.no_traces else traced
-
-    def _list_observers(self, step: NodeStep) -> list[tuple[int, Any]]:
-        """Return the observations that may record a step with only local effects."""
-        kind: Any = type(step.event)
-        found = self._observers_of.get(kind)
-        if found is None:
-            found = [(k, o) for k, o in self._observers if not is_blind(o, kind)]
-            self._observers_of[kind] = found
-        return found
-
-
-def _is_same(before: Role, after: Role) -> bool:
-    return all(map(is_, before.__dict__.values(), after.__dict__.values()))
 
 
 def _with_timers(body: Body, changes: dict[Any, Instant | None], now: Instant | None) -> Body:
