@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.cli.export import ExportSubject, as_itf, as_svg, as_text, as_tla
+from playground.cli.export import ExportSubject, as_itf, as_text, as_tla
 from playground.text.errors import BadInput
 from tests.cli.conftest import Cli
 
@@ -14,8 +14,6 @@ from tests.cli.conftest import Cli
 def test_a_comparison_is_drawn_run_by_run() -> None:
     told = as_text(ExportSubject("cap_tour", until=2))
     assert told.startswith("ABD (CP)\n") and "\n\nCausal store (AP)\n" in told
-    drawn = as_svg(ExportSubject("cap_tour", until=2))
-    assert drawn.count("<svg") == 1 and drawn.count('class="title"') == 4
     with pytest.raises(BadInput, match="export it as svg, text or json"):
         as_itf(ExportSubject("cap_tour"))
 

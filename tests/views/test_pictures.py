@@ -7,7 +7,7 @@ import json
 import pytest
 
 from playground.catalog import protocol_index, scenario, scenarios
-from playground.formats.export.drawing import as_svg, as_text
+from playground.formats.export.drawing import as_text
 from playground.protocol.pictures import Bar, Cell, Table, Timeline
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
@@ -171,10 +171,9 @@ def test_a_long_timeline_shows_its_end() -> None:
     assert "write 1 " not in plain_text(row)
 
 
-def test_the_picture_follows_the_diagram_in_text_and_svg() -> None:
+def test_the_picture_follows_the_diagram_in_text() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "finish")
     assert as_text(run).endswith("".join(f"{row}\n" for row in rows(run)))
-    assert '<tspan class="good"> accepted' in as_svg(run, "Paxos")
 
 
 def test_a_late_order_does_not_mark_a_general_as_a_traitor() -> None:

@@ -41,6 +41,16 @@ def make_deck(path: Path, until: int | None = None) -> Deck:
     return deck
 
 
+def make_slides(folder: Path, **script: Any) -> list[Slide]:
+    """Return the checked slides of a file with these keys. By default it is a Paxos scenario."""
+    paxos = {} if script.keys() & {"lane", "part"} else {"protocol": "paxos"}
+    path = write_file(folder / "script.toml", {"title": "Title", **paxos, **script})
+    slides = make_deck(path).slides
+    for slide in slides:
+        check_slide(slide)
+    return slides
+
+
 def read_prose(slide: Slide) -> str:
     """Return the text around the figure."""
     inside = {*map(id, slide.figure.elements)}

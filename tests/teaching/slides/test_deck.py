@@ -4,35 +4,34 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
-from typing import Any
 from xml.etree import ElementTree
 
 import pytest
 import tomli
 
 from playground.catalog import comparisons, courses, scenarios
+from playground.teaching.slides.frames import parse_narration
 from playground.teaching.slides.slide import Grid, GridFont, Slide
 from playground.teaching.slides.svg import render
 from playground.text.errors import BadInput
-from playground.text.markdown import BULLET, parse_paragraphs
+from playground.text.markdown import BULLET
 from playground.text.styled_text import line, plain_text
-from tests.teaching.slides.checks import check_slide, make_deck, read_figure, read_prose, write_file
+from tests.lessons import semester
+from tests.teaching.slides.checks import (
+    check_slide,
+    is_legible,
+    list_shapes,
+    make_deck,
+    make_slides,
+    read_figure,
+    read_prose,
+)
 
 SCRIPTS = scenarios.files() | {f"compare/{n}": path for n, path in comparisons.files().items()}
 
 EXAMPLES = ("rf_figure8", "pbft_equivocate", "dy_siblings", "om1_n4_commander", "pbft_vs_paxos")
 
 PROPOSE = "ask p1 Propose value=A"
-
-
-def make_slides(folder: Path, **script: Any) -> list[Slide]:
-    """Return the checked slides of a file with these keys. By default it is a Paxos scenario."""
-    paxos = {} if script.keys() & {"lane", "part"} else {"protocol": "paxos"}
-    path = write_file(folder / "script.toml", {"title": "Title", **paxos, **script})
-    slides = make_deck(path).slides
-    for slide in slides:
-        check_slide(slide)
-    return slides
 
 
 def squeeze(text: str) -> str:
@@ -45,9 +44,12 @@ def check_script(path: Path) -> None:
     assert not deck.unmet
     for slide in deck.slides:
         check_slide(slide)
+        assert not re.search(r"\b[Pp]ress [^a-z]", read_prose(slide))
+    illegible = [slide.title for slide in deck.slides if not is_legible(slide)]
+    assert len(illegible) <= (0 if path.stem in semester() else 1)
     shown = squeeze("".join(map(read_prose, deck.slides)))
     for step in tomli.loads(path.read_text("utf-8")).get("step", []):
-        for paragraph in parse_paragraphs(step.get("say", "")):
+        for paragraph in parse_narration(step.get("say", "")):
             assert squeeze(plain_text(paragraph)) in shown
         notes, answer = squeeze(step.get("notes", "")), squeeze(step.get("ask", {}).get("why", ""))
         assert notes in answer or notes not in shown  # some answers repeat the notes
@@ -79,36 +81,102 @@ def test_the_slides_of_every_course_fit(name: str) -> None:
         check_slide(slide)
 
 
-def test_a_question_is_answered_on_the_next_slide_and_a_violation_shown_when_it_happens() -> None:
+def find(slides, *words):
+    """Return the first slide whose title has these words."""
+    return next(slide for slide in slides if all(word in slide.title for word in words))
+
+
+def test_figure_8_has_its_question_its_violation_its_cause_and_its_conclusion() -> None:
     slides = make_deck(scenarios.find("rf_figure8")).slides
-    title, *told, summary = map(read_prose, slides)
-    asked, answered, committed, _, _, elected, *_, overwritten = told[4:]
+    asked, answered = (read_prose(find(slides, "3b", word)) for word in ("question", "answer"))
     assert "who would vote for it?" in asked and "(2) p1 as well as p2" in asked
     assert "✓" not in asked and "outranks" not in asked
     assert "✓ p1 as well as p2" in answered and "outranks" in answered
-    assert "violated" not in committed and "✓ Leader Completeness" in committed
-    assert "✗ Leader Completeness is violated" in elected and "BUG" in elected
-    assert "✓ Leader Completeness" not in overwritten
-    assert "overwrites x" in overwritten and "p3 ★ LEADER" in read_figure(slides[-2])
-    assert "still be overwritten" in summary and "still be overwritten" not in title
-    assert "p1 ★ LEADER" in read_figure(slides[2]) and "logs by slot" in read_figure(slides[2])
+    assert "violat" not in read_prose(find(slides, "(4 of")) + read_figure(find(slides, "(5a"))
+    assert "✗ Leader Completeness is violated" in read_prose(find(slides, "5b", "question"))
+    assert "LEADER · term 4" in read_figure(find(slides, "(5d"))
+    title, *_, decisive, conclusion = slides
+    assert "decisive step\nstep 30" in read_figure(decisive)
+    assert re.search(r"bug if .*\(index\): correct if .* == self.term:", read_prose(decisive))
+    assert "still be overwritten" in read_prose(conclusion) and "p3 leads" in read_figure(
+        conclusion
+    )
+    assert "still be overwritten" not in read_prose(title)
+
+
+def test_the_slide_after_a_prediction_has_its_outcome_and_its_explanation() -> None:
+    slides = make_deck(scenarios.find("kafka_lost_record")).slides
+    at = slides.index(find(slides, "question"))
+    asked, answered = slides[at : at + 2]
+    assert "→ Committed A" in read_figure(asked) and "recover" not in read_figure(asked)
+    assert "✓ nothing" in read_prose(answered) and "does not know" in read_prose(answered)
+    assert "log: (none)" in read_figure(answered, faded=False)
 
 
 @pytest.mark.parametrize(
-    ("name", "result"),
+    ("question", "hidden"), [("What does a1 decide?", True), ("What will a2 decide?", False)]
+)
+def test_a_question_withholds_an_output_only_if_that_is_its_answer(tmp_path, question, hidden):
+    do = [PROPOSE, "forge Decide p1>a1 value=A", "deliver Decide p1>a1"]
+    ask = {"question": question, "choices": ["A", "B"], "answer": "A"}
+    _, asked, answered, *_ = make_slides(tmp_path, step=[{"say": "Go.", "do": do, "ask": ask}])
+    assert ("Decided A" not in read_figure(asked)) == hidden and "forged" in read_figure(asked)
+    assert "violat" not in read_figure(asked) + read_prose(asked)
+    assert "Decided A" in read_figure(answered) and "violated" in read_prose(answered)
+
+
+@pytest.mark.parametrize(
+    ("name", "words"),
     [
-        ("ca_local_read", "Returned 0"),
-        ("mp_stale_read", "Returned 1"),
-        ("tok_rotate", "Delivered b"),
-        ("mix_partition", "PaidOut"),
-        ("gm_install_crash", "(p2,p3)"),
+        ("px_duel", "p1 preempts p2"),
+        ("tpc_block", "Who waits for what"),
+        ("px_forge_3", "the model"),
+        ("three_generals", "The facts that clash"),
     ],
 )
-def test_a_question_withholds_the_output_that_ends_its_step(name: str, result: str) -> None:
-    slides = make_deck(scenarios.find(name)).slides
-    at = next(n for n, slide in enumerate(slides) if "· question" in slide.title)
-    assert result not in read_figure(slides[at]) and "paused" in read_prose(slides[at])
-    assert result in read_figure(slides[at + 1])
+def test_a_lesson_that_ends_in_a_failure_closes_with_why(name: str, words: str) -> None:
+    *slides, conclusion = make_deck(comparisons.find(name)).slides
+    assert "(why" in slides[-1].title and "conclusion" in read_prose(conclusion)
+    assert words in " ".join(read_prose(slide) for slide in slides if "(why" in slide.title)
+
+
+@pytest.mark.parametrize(("name", "until"), [("rf_figure8_right", None), ("rf_figure8", 4)])
+def test_a_run_that_has_not_failed_has_no_why(name, until) -> None:
+    assert not [s for s in make_deck(scenarios.find(name), until).slides if "(why" in s.title]
+
+
+def test_only_sentences_about_keys_are_left_out() -> None:
+    said = "It fails, by 1.5 s. Press `!` to ask why. The press `x`-rays it? Then press `u`.\n\nPress `!`."
+    assert [plain_text(each).strip() for each in parse_narration(said)] == [
+        "It fails, by 1.5 s. The press x-rays it?"
+    ]
+
+
+def test_a_step_chooses_its_figures_and_fields(tmp_path: Path) -> None:
+    steps = [
+        {"say": "One.", "do": [PROPOSE, "deliver m1"], "figure": ["stage", "picture"]},
+        {"say": "Two.", "do": ["deliver m2"], "fields": ["accepted", "phase"]},
+        {"say": "Three.", "do": ["deliver m3"]},
+    ]
+    _, stage, picture, *diagrams = make_slides(tmp_path, step=steps)
+    assert any(isinstance(e, Grid) for e in stage.elements) and "Promise" in read_figure(stage)
+    assert list_shapes(picture, "cell") and "promised" in read_figure(picture)
+    for shown in (read_figure(slide, faded=False) for slide in diagrams):
+        assert "accepted: (none)" in shown and "phase: prepare" in shown and "promised" not in shown
+
+
+@pytest.mark.parametrize(
+    ("keys", "message"),
+    [
+        ({"fields": ["promissed"]}, "unknown field 'promissed'.*promised"),
+        ({"figure": "table"}, "diagram"),
+        ({"figure": "picture", "protocol": "substrate/remote_call"}, "no picture"),
+    ],
+)
+def test_a_wrong_choice_of_figure_is_refused(tmp_path, keys, message) -> None:
+    step = {"say": "Look.", **keys}
+    with pytest.raises(BadInput, match=message):
+        make_slides(tmp_path, protocol=step.pop("protocol", "paxos"), step=[step])
 
 
 def test_a_goal_that_cannot_be_reached_is_shown_as_blocked(tmp_path: Path) -> None:
@@ -117,10 +185,29 @@ def test_a_goal_that_cannot_be_reached_is_shown_as_blocked(tmp_path: Path) -> No
     assert re.search("blocked|livelock", shown) and "outside the model" in shown
 
 
-def test_a_comparison_withholds_its_table_while_it_asks() -> None:
-    _, _, asked, answered = map(read_figure, make_deck(comparisons.find("cap_tour"), 2).slides)
-    assert "available, consistent?" in answered and "available, consistent?" not in asked
-    assert answered.count("── ") == 4 and "more nodes" not in answered
+def test_a_comparison_shows_its_operations_and_withholds_its_verdicts_while_it_asks() -> None:
+    slides = make_deck(comparisons.find("cap_tour")).slides
+    asked = read_figure(find(slides, "(4 of", "question"))
+    assert "w1, side 1: Write B → waits" in asked and "available" not in asked
+    healed = read_figure([slide for slide in slides if "(7 of" in slide.title][-1])
+    assert healed.count("✗ unavailable") == healed.count("✗ inconsistent") == 2
+    assert "p2, side 1: Get x → Returned B" in healed
+    assert "w1, side 1: Write B → waited" in healed and "▸ w1: Write B → Written B" in healed
+
+
+def test_a_lane_gets_a_slide_if_it_is_named_or_chosen(tmp_path: Path) -> None:
+    lanes = [{"name": name, "protocol": "paxos"} for name in ("Paxos", "Fast Paxos (new)", "X")]
+    steps = [
+        {"say": "Fast Paxos begins.", "do": [PROPOSE]},
+        {"say": "Paxos goes on.", "do": ["step"], "lanes": ["X"]},
+        {"say": "All do.", "do": ["step"]},
+    ]
+    titles = [slide.title for slide in make_slides(tmp_path, lane=lanes, step=steps)[1:]]
+    assert [title.rpartition(" (")[0] for title in titles] == [
+        *("Title · Fast Paxos (new)", "Title", "Title · X", "Title", "Title")
+    ]
+    with pytest.raises(BadInput, match="unknown lane 'Y'"):
+        make_slides(tmp_path, lane=lanes, step=[{"lanes": ["Y"]}])
 
 
 def test_a_challenge_states_its_rules_without_its_lesson_or_an_early_hint() -> None:
@@ -153,7 +240,7 @@ def test_every_lane_of_a_wide_comparison_is_shown(tmp_path: Path) -> None:
     lanes = [{"name": f"lane {n}.", "protocol": "paxos"} for n in range(12)]
     slides = make_slides(tmp_path, lane=lanes, step=[{"say": "Go.", "do": [PROPOSE]}])
     shown = "".join(map(read_figure, slides))
-    assert all(shown.count(lane["name"]) == 2 for lane in lanes)  # in the table and as a heading
+    assert all(shown.count(lane["name"]) == 1 for lane in lanes)
 
 
 def test_steps_without_narration_show_in_the_next_slide(tmp_path: Path) -> None:
@@ -169,9 +256,8 @@ def test_steps_without_narration_show_in_the_next_slide(tmp_path: Path) -> None:
 
 def test_a_script_that_goes_back_shows_the_events_of_its_new_path(tmp_path: Path) -> None:
     steps = [{"say": "A", "do": [PROPOSE, "crash a1"]}, {"say": "B", "do": ["undo", "crash a2"]}]
-    shown = read_figure(make_slides(tmp_path, step=steps)[2])
-    assert "a2 ✖ crashed" in shown and "a1 ✖" not in shown and shown.count("✖ crash ") == 1
-    assert "● Propose" not in shown
+    shown = read_figure(make_slides(tmp_path, step=steps)[2], faded=False)
+    assert shown.count("crash") == shown.count("✗ down") == 1 and "Propose" not in shown
 
 
 def test_an_index_has_each_lesson_once(tmp_path: Path) -> None:

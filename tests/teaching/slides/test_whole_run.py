@@ -1,0 +1,90 @@
+"""The single figure of a run, which `export --to svg` writes."""
+
+from __future__ import annotations
+
+import re
+from itertools import combinations
+from xml.etree import ElementTree
+
+import pytest
+
+from playground.catalog import scenarios
+from playground.cli.export import ExportSubject, as_svg
+from playground.teaching.slides.svg import COLOURS, DARK_COLOURS, FILLS
+from tests.teaching.slides.checks import write_file
+
+SVG = "{http://www.w3.org/2000/svg}"
+
+
+def draw(name, until=None):
+    subject = ExportSubject(str(name), until)
+    return ElementTree.fromstring(as_svg(subject)), subject
+
+
+def list_texts(root):
+    return ["".join(text.itertext()) for text in root.iter(f"{SVG}text")]
+
+
+def count(root, name):
+    return sum(each.get("class") == name for each in root.iter())
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", [*scenarios.names()[::20], "px_duel", "pbft_equivocate"])
+def test_a_figure_has_every_delivery_and_loads_nothing(name):
+    root, subject = draw(name)
+    session = subject.playback.session
+    steps = session.past(range(1, session.state.step + 1))
+    assert count(root, "delivered") == sum(step.action == "deliver" for step in steps)
+    assert min(int(size) for each in root.iter() if (size := each.get("font-size"))) >= 22
+    assert {each.tag.removeprefix(SVG) for each in root.iter()} <= {
+        *("svg", "title", "style", "g", "rect", "path", "text", "tspan", "circle", "polygon")
+    }
+    assert not any(each.get(key) for each in root.iter() for key in ("id", "style", "href"))
+    assert all(int(text.get("y")) < int(root.get("height")) for text in root.iter(f"{SVG}text"))
+
+
+def test_a_long_run_continues_in_rows_and_ends_with_its_verdict_and_picture():
+    root, _ = draw("px_duel")
+    texts = list_texts(root)
+    assert texts.count("a3") > 2 and "refused" in texts and "livelock" in " ".join(texts)
+    assert texts.count("AcceptRefused") == 4
+    short, _ = draw("px_duel", until=1)
+    assert "Propose A" in list_texts(short) and "Propose B" not in list_texts(short)
+
+
+def test_a_counterexample_is_drawn_with_its_violation(tmp_path):
+    from playground.testing import load, search
+
+    found = search(load("flood_set"), setup={"bug": "round_short"}, crashes=1)
+    found.save(tmp_path / "found.toml")
+    root, _ = draw(tmp_path / "found.toml")
+    assert count(root, "ring") and count(root, "crash") == 1
+    assert any("Agreement is violated" in text for text in list_texts(root))
+
+
+def test_a_comparison_has_each_lane_below_its_name():
+    root, _ = draw("cap_tour", until=2)
+    assert {"ABD (CP)", "Paxos (CP)"} < {*list_texts(root)} and count(root, "partition") == 4
+
+
+@pytest.mark.parametrize(
+    "name", ["rf_figure8", "om1_n4_commander", "dy_sloppy_stale", "chord_lookup"]
+)
+def test_every_colour_of_a_figure_has_a_dark_version(name):
+    root, _ = draw(name)
+    used = {each.get(key) for each in root.iter() for key in ("fill", "stroke")} - {None, "none"}
+    replaced = re.findall(r'\[fill="(#\w+)"\]', root.find(f"{SVG}style").text)
+    assert used - {*replaced} <= {COLOURS["wire"]}  # a grey that suits both
+
+
+def test_no_colour_has_two_dark_versions():
+    paints = COLOURS | FILLS
+    assert all(paints[a] != paints[b] for a, b in combinations(DARK_COLOURS, 2))
+
+
+def test_users_text_stays_text(tmp_path):
+    step = {"do": ['ask p1 Propose value="</text><script>"', "finish"]}
+    path = write_file(tmp_path / "x.toml", {"title": "<b>&", "protocol": "paxos", "step": [step]})
+    root, _ = draw(path)
+    assert "<b>&" in list_texts(root) and any("</text>" in text for text in list_texts(root))
