@@ -17,6 +17,7 @@ from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.grading.challenge import Task
 from playground.teaching.slides.lane_overview import VerdictRows, tabulate_verdicts
 from playground.teaching.slides.snapshots import Recorder, Snapshot
+from playground.text.english import format_count
 from playground.text.errors import BadInput, Place, describe_unknown
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, plain_text, slice_line
@@ -30,7 +31,7 @@ MAX_UNNARRATED_STEPS = 300
 MAX_NAMED_LANES = 2
 """Narration that names more lanes than this is about the comparison as a whole."""
 
-_KEY_HINT = re.compile(r"\b[Pp]ress ?\0")
+_KEY_HINT = re.compile(r"\b[Pp]ress \0+(?![\w\0-])")
 _SENTENCE = re.compile(r".+?(?:[.?!]['\")]*(?:\s+|$)|$)")
 
 
@@ -259,7 +260,7 @@ def _describe_challenge(playback: Playback) -> list[Line]:
         return []
     task = Task(playback.file)
     goal = ("Goal: ", "key"), task.goal, (".  Allowed: ", "key"), task.means
-    return [line(*goal, (".  Par: ", "key"), f"{task.challenge.par}.")]
+    return [line(*goal, (".  Par: ", "key"), f"{format_count(task.challenge.par, 'move')}.")]
 
 
 def _describe_unmet(expectations: Iterable[Expectation]) -> list[str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 
 from playground.protocol import Pid
 from playground.protocol.services import Executed
@@ -16,7 +17,7 @@ from playground.teaching.slides.prose import LINE_SPACING, abridge, measure
 from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, Figure
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.tables import TableRow, draw_table, measure_padding, measure_row
-from playground.text.styled_text import Line, line
+from playground.text.styled_text import Line, line, plain_text, slice_line
 from playground.views.partitions import list_servers, node_list, partition_of
 from playground.views.view import event_text
 
@@ -25,7 +26,7 @@ VerdictRows = Sequence[tuple[str, Sequence[Sequence[Line]]]]
 
 MAX_COLUMNS, MAX_PHASES = 5, 4
 
-SIZES = (28, 26, 24, 22)
+SIZES = (32, 30, 28, 26, 24, 22)
 
 WAITED = "waited"
 
@@ -56,11 +57,7 @@ def draw_overview(
         first = round(max(measure(name, size) for name in names)) + padding
         width = (TEXT_WIDTH - first) // len(lanes)
 
-        def wrap(
-            lines: Sequence[Line], size: int = size, room: int = width - padding
-        ) -> list[Line]:
-            return [row.cells for cells in lines for row in abridge(cells, size, 2, room)]
-
+        wrap = partial(_wrap, size=size, room=width - padding)
         cells: list[TableRow] = [[[line((runs[n].name, "title"))] for n in lanes]]
         cells += [[verdicts[n] for n in lanes] for _, verdicts in table]
         rows: list[TableRow] = [
@@ -68,7 +65,7 @@ def draw_overview(
         ]
         left = bottom - top - sum(measure_row(row, size) for row in rows) - padding // 2
         most = max(left // round(size * LINE_SPACING), 2)
-        if all(len(each) <= most and len(wrap(each[-most:])) == len(each) for each in operations):
+        if all(len(each) <= most and len(wrap(each)) <= most for each in operations):
             break
     columns = []
     for each in operations:
@@ -81,6 +78,19 @@ def draw_overview(
         columns.append(wrap([*earlier, *kept]))
     widths = [first, *(width for _ in lanes)]
     return Figure([*draw_table([*rows, [names[-1:], *columns]], widths, size, MARGIN, top)])
+
+
+def _wrap(lines: Sequence[Line], size: int, room: int) -> list[Line]:
+    """Wrap lines, if possible before a reply or the next side of a partition."""
+    rows: list[Line] = []
+    for cells in lines:
+        text = plain_text(cells)
+        at = max(text.find(" → ", 4), text.rfind(" | ")) if measure(cells, size) > room else -1
+        parts = [slice_line(cells, 0, at), line("    ", *slice_line(cells, at, len(text)))]
+        rows += [
+            r.cells for part in (parts if at > 0 else [cells]) for r in abridge(part, size, 2, room)
+        ]
+    return rows
 
 
 @dataclass
@@ -130,9 +140,9 @@ def _list_entries(step: Step, earlier: Sequence[_Entry]) -> Iterator[_Entry]:
             node_list(p for p in side if p in servers) or node_list(side)
             for side in partition.sides
         )
-        yield _Entry(
-            [], f"{text} {' | '.join(groups)}" if text == "partition" else text, tag, step.n
-        )
+        if text == "partition":
+            text = f"partition: {' | '.join(f'side {n} is {g}' for n, g in enumerate(groups, 1))}"
+        yield _Entry([], text, tag, step.n)
     if step.record and step.record.src and step.action in ("drop", "forge", "edit"):
         word = {"drop": "lost", "forge": "forged", "edit": "edited"}[step.action]
         yield _Entry([step.record.src], f"{step.record.kind} {word}", "bad", step.n)

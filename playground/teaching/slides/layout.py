@@ -156,11 +156,8 @@ def _withhold(run: Snapshot, frame: Frame) -> Snapshot:
     narration has revealed stays.
     """
     said = " ".join(map(plain_text, frame.narration)).lower()
-    known = [
-        row
-        for row in run.verdicts
-        if row.word == "violated" and (row.step <= run.before.step or "violat" in said)
-    ]
+    told = "violated" if "violat" in said else ""
+    known = [row for row in run.verdicts if row in run.known or row.word == told]
     return run.paused or run._replace(verdicts=known, outside=())
 
 

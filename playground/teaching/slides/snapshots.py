@@ -71,6 +71,7 @@ class Snapshot(NamedTuple):
 
     name      that of its lane, in a comparison
     verdicts  those worth showing: violations, stuck goals, and what the step expects
+    known     those of them that the previous step has shown too
     outside   the assumptions that the run has violated
     paused    the run before the output that answers the step's question, if there is one
     """
@@ -82,6 +83,7 @@ class Snapshot(NamedTuple):
     before: State
     state: State
     verdicts: Sequence[PropertyRow] = ()
+    known: Sequence[PropertyRow] = ()
     outside: Sequence[str] = ()
     paused: Snapshot | None = None
 
@@ -111,7 +113,8 @@ class Recorder:
         self, session: Session, hues: Hues, expected: Collection[str], name: str = ""
     ) -> None:
         hues.complete(session.protocol)
-        self.session, self._name, self._stuck = session, name, False
+        self.session, self._name = session, name
+        self._verdicts: list[PropertyRow] = []
         self._track = Track(session.history.at(0), hues, expected)
         self._before, self._branch = self._track.start, session.history.branch
         self._fields: Sequence[str] | None = None
@@ -146,9 +149,12 @@ class Recorder:
             track.beats.append(beat._replace(last=answered - 1))
         track.beats.append(beat)
         self._before, self._branch = state, session.history.branch
-        verdicts = [*self._judge(expected, last)]
-        self._stuck = any(row.word in STUCK for row in verdicts)
-        return run._replace(verdicts=verdicts, outside=session.outside())
+        earlier = self._verdicts
+        suspected = last or not words.isdisjoint((*STUCK, "block", "deadlock"))
+        self._verdicts = [*self._judge(expected, suspected)]
+        shown = {(row.name, row.word) for row in earlier}
+        known = [row for row in self._verdicts if (row.name, row.word) in shown]
+        return run._replace(verdicts=self._verdicts, known=known, outside=session.outside())
 
     def _rewind(self) -> int:
         """Return the last step that has stayed. If the script went back, begin a new track."""
@@ -178,12 +184,13 @@ class Recorder:
                 return record.n
         return None
 
-    def _judge(self, expected: Mapping[str, Any], last: bool) -> Iterator[PropertyRow]:
+    def _judge(self, expected: Mapping[str, Any], suspected: bool) -> Iterator[PropertyRow]:
         """Finding a stuck goal takes a long continuation, so only seek one where it is likely."""
         session = self.session
         words: Mapping[str, Status] = dict.fromkeys((p.name for p in session.properties), "holds")
         words = {**words, **{broken.property: "violated" for broken in session.state.broken}}
-        if judged := last or self._stuck or any(word in STUCK for word in expected.values()):
+        earlier = (row.word for row in self._verdicts)
+        if judged := suspected or any(word in STUCK for word in (*expected.values(), *earlier)):
             words = session.verdicts()
         for row in property_rows(session, words):
             named = not expected.keys().isdisjoint((row.name, row.label, *row.ids))

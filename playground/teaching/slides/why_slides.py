@@ -15,7 +15,7 @@ from playground.teaching.slides.snapshots import Snapshot, Track, list_words
 from playground.text.styled_text import line, plain_text
 from playground.why import Explanation, wording
 
-SIZE, TEXT_HEIGHT, CROWDED_TEXT_HEIGHT = 25, 330, 270
+SIZE, TEXT_HEIGHT, CROWDED_TEXT_HEIGHT = 26, 345, 310
 """The text leaves a diagram of many nodes more room."""
 
 STEP_INDENT, CODE_INDENT = 130, 250
@@ -77,4 +77,6 @@ def _shoot(run: Snapshot, found: Explanation, rows: Sequence[wording.Row]) -> Sh
 
     page = max(diagram.pages[0], key=lambda page: count_cited(page.steps))
     focus = Focus(alone=True, rings=tuple((n, "decisive step") for n in decisive))
+    if last < run.state.step:
+        page = page._replace(remarks=(f"the run up to step {last}", *page.remarks))
     return Shot(partial(diagram.draw, page, focus=focus), bare)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, Wording, choose_rows
-from playground.teaching.slides.prose import shorten
+from playground.teaching.slides.prose import measure, shorten
 from playground.teaching.slides.slide import MARGIN, Element, Shape, Text, trace_box
 from playground.text.styled_text import Line, line
 from playground.views.hues import Hues
@@ -13,7 +13,13 @@ from playground.views.view import NodeView
 
 CARD_WIDTH, MAX_CARD_ROWS = 300, 5
 
-NAME_SIZE, ROLE_SIZE = 32, 22
+NAME_SIZE, ROLE_SIZE, MAX_NAME_WIDTH = 32, 22, 210
+
+
+def measure_name(view: NodeView) -> int:
+    name = measure(line((view.pid, "title")), NAME_SIZE)
+    role = measure(line(view.role.partition(",")[0]), ROLE_SIZE)
+    return min(round(max(name, role, 110)) + 1, MAX_NAME_WIDTH)
 
 
 def draw_name(view: NodeView, y: int, room: int, gap: int) -> Iterator[Text]:
@@ -45,7 +51,9 @@ def list_card_rows(
         rows = choose_rows(view, fields)[:most]
     head = [(shorten(hues.paint(cells), SIZE, room), new) for cells, new in head]
     body = [(wording.format_row(row, "dim", room), row.was is not None) for row in rows]
-    return head[: most - len(body)] + body
+    named = (t.what for t in view.timers if wording.is_narrated(t.what.split()[0], "timer"))
+    timers = [(shorten(line(("timer: ", "dim"), what), SIZE, room), False) for what in named]
+    return [*head[: most - len(body)], *body, *timers][:most]
 
 
 def draw_card(rows: Sequence[tuple[Line, bool]], x: int, y: int) -> Iterator[Element]:

@@ -35,9 +35,8 @@ from playground.teaching.slides.diagram.placement import (
     draw_label,
 )
 from playground.teaching.slides.diagram.record import Message, Step, find_mode
-from playground.teaching.slides.diagram.summary import Beat
+from playground.teaching.slides.diagram.summary import Beat, count_kinds
 from playground.teaching.slides.diagram.wording import Wording
-from playground.teaching.slides.prose import measure
 from playground.teaching.slides.slide import (
     MARGIN,
     WIDTH,
@@ -62,7 +61,7 @@ RIGHT = WIDTH - MARGIN - cards.CARD_WIDTH - 10
 LEAD_IN, LEAD_OUT, KEPT_PAST = 50, 150, 420
 """The room before and after the events, and the least of the past that stays after scrolling."""
 
-MIN_ZOOM, MAX_ZOOM, MAX_GAP = 0.85, 2.2, 250
+MIN_ZOOM, MAX_ZOOM, MAX_GAP = 0.85, 2.2, 320
 
 UNDER_WAY = ("in flight", "held up")
 
@@ -93,8 +92,8 @@ class Diagram:
         self.steps, self.hues, self.lanes = steps, hues, order_lanes(steps)
         self.wording = Wording(steps, hues, expected, {w for beat in beats for w in beat.words})
         self.pages = Layout(steps, self.lanes, self.wording, beats).pages
-        names = (measure(line((pid, "title")), cards.NAME_SIZE) for pid in self.lanes)
-        self.left = MARGIN + min(max(124, *map(round, names)), 220) + 14
+        views = (node_view(pid, None, steps[-1].state) for pid in self.lanes)
+        self.left = MARGIN + max(map(cards.measure_name, views)) + 14
         self._room = RIGHT - self.left - LEAD_IN - LEAD_OUT
         pages = [page for pages in self.pages for page in pages]
         whole = self._room / max(page.end for page in pages)
@@ -107,7 +106,9 @@ class Diagram:
         scrolls, scroll, room = {}, 0.0, self._room / self.zoom + 20
         for n, page in enumerate(pages):
             if page.end - scroll > room:
-                last = bisect_left(pages, page.left - KEPT_PAST + room, n, key=lambda p: p.end)
+                causes = min(each.begin for each in pages[n : n + 3]) - LEAD_IN
+                kept = min(page.left - KEPT_PAST, causes)
+                last = bisect_left(pages, kept + room, n, key=lambda each: each.end)
                 scroll = max(pages[max(last - 1, n)].end, page.end) - room
             scrolls[page.steps.stop] = scroll
         return scrolls
@@ -163,20 +164,20 @@ class _Drawing:
         self._layers: dict[bool, list[Element]] = {False: [], True: []}
         self._labels: list[Label] = []
         self._scene = Scene(
-            window.area._replace(left=window.area.left - 8), [], [], [*window.ys.values()]
+            window.area._replace(left=window.area.left - 8), [], [], [], [*window.ys.values()]
         )
 
     def finish(self, placer: Placer) -> Figure:
         page, window, steps = self._page, self._window, [self._before, *self._steps]
-        (left, top, _, bottom), now = window.area, window.to_x(page.right)
+        left, top, _, bottom = window.area
         back: list[Element] = []
         arrows = [*self._list_arrows()]
+        tips = (arrow.points[-1][0] + 14 for arrow in arrows if arrow.message.n >= self._first)
+        now = min(max([window.to_x(page.right) + 30, *tips]), RIGHT)
         if page.right > page.left > 18 and not self._focus.alone:
             x = max(window.to_x(page.left), left)
-            tips = (a.points[-1][0] + 14 for a in arrows if a.message.n >= self._first)
-            shade = trace_box(x, top, min(max([now + 16, *tips]), RIGHT) - x, bottom - top, 12)
-            back.append(Shape("step", shade, fill="step"))
-        back += [*draw_lifelines(window, steps, now + 16), *draw_partitions(window, steps)]
+            back.append(Shape("step", trace_box(x, top, now - x, bottom - top, 12), fill="step"))
+        back += [*draw_lifelines(window, steps, now), *draw_partitions(window, steps)]
         back += [shape for step in self._steps for shape in self._draw_moment(step)]
         for arrow in arrows:
             self._draw_arrow(arrow)
@@ -199,10 +200,8 @@ class _Drawing:
         for pid, y in window.ys.items():
             if pid in self._state.world.nodes:
                 view = node_view(pid, self._changed_since, self._state)
-                if (
-                    find_mode(view, self._state) == "waits"
-                ):  # its last output was for another request
-                    view = replace(view, decision="")
+                if find_mode(view, self._state) == "waits":
+                    view = replace(view, decision="")  # that answered another request
                 rows = cards.list_card_rows(view, diagram.wording, diagram.hues, fields, window.gap)
                 yield from cards.draw_name(view, y, diagram.left - MARGIN - 14, window.gap)
                 yield from cards.draw_card(rows, RIGHT + 10, y)
@@ -218,8 +217,10 @@ class _Drawing:
         unseen = Counter(type(f.envelope.message).__name__ for f in self._state.flights.values())
         unseen -= Counter(arrow.message.kind for arrow in arrows if arrow.fate in UNDER_WAY)
         if unseen and not self._page.remarks:
-            kinds = ", ".join(f"{count} {kind}" for kind, count in unseen.items())
-            yield f"also in flight: {kinds if len(unseen) < 3 else unseen.total()}"
+            yield f"also in flight: {count_kinds(unseen.elements())}"
+        ended = (m for step in self._steps if step.n < self._first for m in step.ended)
+        if not self._page.remarks and not all(m.shown_ended or m.sketched for m in ended):
+            yield "some earlier messages are not drawn"
 
     # ---- events
 
@@ -247,7 +248,8 @@ class _Drawing:
             else:
                 fill = "paper" if event.action == "fire" else hue
                 mark = Shape("event", trace_circle(x, y, 6), hue, fill)
-            self._layers[emphasised].append(mark._replace(faded=not emphasised))
+            if step.action != "forge":  # the node itself did nothing
+                self._layers[emphasised].append(mark._replace(faded=not emphasised))
             if event in ringed:
                 self._layers[True].append(
                     Shape("ring", trace_circle(x, y, 19), rings[0][0][1], "", 5)
@@ -268,7 +270,7 @@ class _Drawing:
         """Return the spots around an event, the cheapest on `side`: above if -1, and below if 1."""
         return [
             Spot(
-                3 * abs(across) + (4 if down != side else 0) + away / 4,
+                4 * abs(across) + (across < 0) + (4 if down != side else 0) + away / 4,
                 x,
                 y + down * away,
                 across,
@@ -290,8 +292,9 @@ class _Drawing:
         asked = asked if len(asked) + self._page.arrows <= MAX_ARROWS else set()
         for message in messages:
             ended = message.end <= now
-            if message.is_shown(ended):
+            if message.is_shown(ended) or (ended and message.sketched):
                 new = (message.end if ended else message.n) >= self._first
+                new &= message.is_shown(ended)
                 arrow = self._route(message, ended, new or message in asked)
                 sent = self._window.to_x(message.source.x)
                 if new or (arrow.points[-1][0] > left + 70 and (ended or sent > left)):
@@ -336,7 +339,8 @@ class _Drawing:
 
     def _draw_arrow(self, arrow: _Arrow) -> None:
         message, points, fate, emphasised = arrow
-        colour, layer, faded = message.hue or "message", self._layers[emphasised], not emphasised
+        colour, layer = message.hue or "message", self._layers[emphasised]
+        faded = not emphasised and fate != "in flight"  # it is still part of the present
         start, tip = complex(*points[-2]), complex(*points[-1])
         unit = (tip - start) / max(abs(tip - start), 1)
         tip -= unit * 8 if fate == "delivered" else 0
@@ -355,14 +359,15 @@ class _Drawing:
             x, y = points[0]
             diamond = trace_line((x - 13, y), (x, y - 13), (x + 13, y), (x, y + 13)) + "z"
             layer.append(Shape("forgery", diamond, "bad", "paper", 3, "", faded))
-        if emphasised:
+        if emphasised or fate != "delivered":
             self._scene.marks.append(Box.around(*points[-1], 11))
-            self._scene.arrows.extend(pairwise(points))
+        (self._scene.arrows if emphasised else self._scene.earlier).extend(pairwise(points))
 
     def _label_arrows(self, arrows: Sequence[_Arrow]) -> None:
         """Give one label to a broadcast, or to a batch of equal replies."""
         batches: dict[object, list[list[_Arrow]]] = defaultdict(list)
-        for arrow in sorted(arrows, key=lambda arrow: arrow.points[-2][0]):
+        labelled = (a for a in arrows if not (a.message.sketched and a.fate == "delivered"))
+        for arrow in sorted(labelled, key=lambda arrow: arrow.points[-2][0]):
             alike = batches[arrow.message.label, arrow.fate, arrow.emphasised]
             if (
                 not alike

@@ -5,8 +5,9 @@ up and a delayed message gets a long arrow. Inputs, outputs and faults also keep
 time, on which linearizability depends.
 
 A beat may take a few pages. If it needs more, it is
-summarised: whole kinds of messages are left out, the least telling first, and then the timers and
-all but the last change at each node. As a last resort, pages in its middle are skipped.
+summarised: whole kinds of messages are only sketched or, if they are many, left out, the least
+telling first. Then go the timers and all but the last change at each node. As a last resort, pages
+in its middle are skipped.
 """
 
 from __future__ import annotations
@@ -22,8 +23,8 @@ from playground.teaching.slides.diagram.record import Event, Message, Step
 from playground.teaching.slides.diagram.summary import (
     Beat,
     describe_omitted,
-    is_telling,
     rank_arrows,
+    show_groups,
     thin_out,
 )
 from playground.teaching.slides.diagram.wording import SIZE, Wording
@@ -39,8 +40,11 @@ PAGE_WIDTH = 1130
 MAX_ARROWS, USUAL_ARROWS = 30, 22
 """The most arrows on a page, and the most on one that a dense beat is split into."""
 
-SLANT, STUB = 104, 150
-"""The least width of an arrow, and that of a message in flight."""
+MAX_SKETCHED = 80
+"""The most arrows for each page of a beat that are sketched, that is, faint and without labels."""
+
+SLANT, SKETCHED_SLANT, STUB = 104, 34, 150
+"""The least width of an arrow and of a sketched one, and that of a message in flight."""
 
 EVENT_GAP, ORDER_GAP, LAG = 22, 40, 70
 """The least distances on a lifeline and between events whose order must show, and how far an event
@@ -49,12 +53,13 @@ may lie before an earlier one that is concurrent with it."""
 
 class Page(NamedTuple):
     """Steps by their indexes, and the stretch that their events take. With its long messages in
-    flight, the page needs room as far as `end`.
+    flight, the page needs room as far as `end`, and its arrows come from as far as `begin`.
     """
 
     steps: range
     left: float
     right: float
+    begin: float
     end: float
     arrows: int
     beat: Beat
@@ -125,46 +130,32 @@ class Layout:
                 event.heading = (
                     [line(*number, " ", *event.heading[-1])] if event.heading else [number]
                 )
-        groups, idle = rank_arrows(steps, beat)
+        groups, busy = rank_arrows(steps, beat)
 
-        def split(kept: int, most: int | None) -> list[Page] | None:
-            for rank, (_, arrows) in enumerate(groups):
-                for message in arrows:
-                    if message.n >= steps[0].n:
-                        message.shown_in_flight = rank < kept
-                    if message.end <= beat.last:
-                        message.shown_ended = rank < kept
-            for step in steps:
-                for event in step.events.values():
-                    event.shown = step.violates or is_telling(event, beat)
+        def split(kept: int, sketched: int, most: int | None) -> list[Page] | None:
+            show_groups(groups, kept, sketched, steps, beat)
             return self._split(beat, span, most)
 
-        if pages := split(len(groups), 1 if beat.pages else None):
+        def fits(kept: int, sketched: int) -> bool:
+            start, pages = self._cursor, split(kept, sketched, beat.pages)
+            self._cursor = start
+            return bool(pages)
+
+        if pages := split(len(groups), 0, 1 if beat.pages else None):
             return pages
-        assert beat.pages
-        kept, thinned = len(groups) - idle, bool(beat.cited)
+        few = sum(len(arrows) for _, arrows in groups[:busy]) <= MAX_SKETCHED * (beat.pages or 1)
+        thinned = bool(beat.cited) or not fits(0, 0)
         if thinned:
             thin_out(events, beat)
-        if not (pages := split(kept, beat.pages)):
-            start = self._cursor
-
-            def overflows(count: int) -> bool:
-                fits = split(count, beat.pages)
-                self._cursor = start
-                return not fits
-
-            kept = max(bisect_left(range(kept), True, key=overflows) - 1, 0)
+        kept, sketched = busy, busy if few and fits(0, busy) else 0
+        if not fits(kept, 0):
+            kept = max(bisect_left(range(busy), True, key=lambda n: not fits(n, sketched)) - 1, 0)
             whole = [n for n in range(1, kept + 1) if groups[n - 1][0] != groups[n][0]]
             if whole and not groups[whole[-1] - 1][0].special:  # half a kind would mislead
                 kept = whole[-1]
-            pages = split(kept, beat.pages)
-        left_out = describe_omitted(m for _, arrows in groups[kept:] for m in arrows)
-        if not pages:
-            thin_out(events, beat)
-            pages, thinned = _skip_middle(split(0, None) or [], beat, self._steps), True
-        if thinned:
-            left_out = ", ".join(filter(None, [left_out, "some timers and changes"]))
-        remarks = (f"not drawn: {left_out}",) if left_out else ()
+        pages = split(kept, sketched, beat.pages)
+        pages = pages or _skip_middle(split(0, 0, None) or [], beat, self._steps)
+        remarks = describe_omitted([m for _, arrows in groups[kept:] for m in arrows], thinned)
         return [page._replace(remarks=(*page.remarks, *remarks)) for page in pages]
 
     # ---- pages
@@ -182,7 +173,8 @@ class Layout:
                 arrows |= self._place(self._steps[index], cursor)
             first, now, right = own.stop, self._steps[own.stop - 1].n, cursor.reach + 18
             end = self._place_stubs([m for m in arrows if m.end > now], cursor, left + PAGE_WIDTH)
-            pages.append(Page(own, left, right, max(end, right), len(arrows), beat))
+            begin = min((message.source.x for message in arrows), default=left)
+            pages.append(Page(own, left, right, begin, max(end, right), len(arrows), beat))
             if most and (len(arrows) > MAX_ARROWS or len(pages) + (first < span.stop) > most):
                 return None
         self._cursor = cursor
@@ -287,6 +279,8 @@ class Layout:
     def _find_arrival(self, message: Message, cursor: _Cursor) -> float:
         """Return where an arrow can end. The first with its label reserves a gap for that."""
         sent = message.source.x
+        if message.sketched:
+            return sent + SKETCHED_SLANT
         if not message.shown_ended:
             return sent + (EVENT_GAP if message.target and message.target.shown else 0)
         if message.healed and message.healed.x:
@@ -308,9 +302,10 @@ class Layout:
     def _occupy(self, event: Event, cursor: _Cursor) -> None:
         lane, x = self._lanes.get(event.pid, -1), event.x
         cursor.ends["on", lane] = max(cursor.ends["on", lane], x)
+        if event.shown or any(message.sketched for message in event.received):
+            cursor.reach = max(cursor.reach, x)
         if not event.shown:
             return
-        cursor.reach = max(cursor.reach, x)
         for side, rows in ((self._name_above(lane), event.heading), (("below", lane), event.notes)):
             if rows:
                 cursor.ends[side] = x + measure_label(rows) / 2

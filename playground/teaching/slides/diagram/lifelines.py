@@ -10,7 +10,7 @@ from playground.core import World
 from playground.protocol import Pid
 from playground.teaching.slides.diagram.placement import Box
 from playground.teaching.slides.diagram.record import Mode, Step, find_mode
-from playground.teaching.slides.slide import Shape, trace_box, trace_line
+from playground.teaching.slides.slide import Shape, trace_line
 from playground.views.partitions import partition_of
 from playground.views.view import node_view
 
@@ -49,16 +49,15 @@ def draw_lifelines(window: Window, steps: Sequence[Step], now: float) -> Iterato
 
 
 def _draw_stretch(mode: Mode, left: float, right: float, now: float, y: int) -> Iterator[Shape]:
-    """Each mode differs in shape as well as in colour."""
+    """Each mode differs in shape as well as in colour. A request is open until it returns."""
     band = trace_line((left, y), (now, y))
     if mode == "leads":
         yield Shape("leader", band, "leader", width=18)
     elif mode == "traitor":
         yield Shape("traitor", band, "traitor", width=20, dashes="7 5")
     elif mode == "waits":
-        yield Shape(
-            "request", trace_box(left, y - 9, max(now - left, 0), 18), "message", "paper", 2
-        )
+        sides = trace_line((now, y - 9), (left, y - 9), (left, y + 9), (now, y + 9))
+        yield Shape("request", sides + ("z" if right < now else ""), "message", width=2)
     whole = trace_line((left, y), (right, y))
     yield Shape(
         "down" if mode == "down" else "lifeline",

@@ -19,7 +19,7 @@ from playground.text.styled_text import Line
 Point = tuple[float, float]
 Segment = tuple[Point, Point]
 
-ROW_COST, CROSSING_COST, EVICTION_COST, LIFELINE_COST = 14, 2.5, 9, 5
+ROW_COST, CROSSING_COST, EVICTION_COST, LIFELINE_COST = 14, 3.5, 9, 5
 """What it costs to omit a row, and to cover another arrow, an earlier label or a lifeline."""
 
 
@@ -79,6 +79,7 @@ class Scene(NamedTuple):
     area: Box
     marks: list[Box]
     arrows: list[Segment]
+    earlier: list[Segment]
     lifelines: Sequence[float]
 
 
@@ -122,6 +123,7 @@ def _is_free(box: Box, scene: Scene, taken: Sequence[Box]) -> bool:
 def _find_box(label: Label, scene: Scene, taken: list[Box], earlier: list[Box]) -> Box | None:
     best, lowest = None, float("inf")
     others = [arrow for arrow in scene.arrows if arrow not in label.arrows]
+    faint = [arrow for arrow in scene.earlier if label.border and arrow not in label.arrows]
     for count in range(len(label.rows), label.least - 1, -1):
         w, h = measure_label(label.rows[:count]) / 2, (ROW_HEIGHT * count + 4) / 2
         for spot in sorted(label.spots):
@@ -131,7 +133,8 @@ def _find_box(label: Label, scene: Scene, taken: list[Box], earlier: list[Box]) 
             x, y = spot.x + spot.across * w, spot.y + spot.down * h
             box = Box(x - w, y - h, x + w, y + h)
             if _is_free(box, scene, taken):
-                cost += CROSSING_COST * sum(map(box.is_crossed, others))
+                crossings = sum(map(box.is_crossed, others)) + sum(map(box.is_crossed, faint)) / 3
+                cost += crossings * (CROSSING_COST if label.border else 1.5)
                 cost += EVICTION_COST * sum(map(box.overlaps, earlier))
                 cost += LIFELINE_COST * sum(abs(lane - y) < h + 4 for lane in scene.lifelines)
                 if cost < lowest:

@@ -85,6 +85,7 @@ class Message:
     label: tuple[Line, ...] = ()
     shown_in_flight: bool = True
     shown_ended: bool = True
+    sketched: bool = False
     stub: float = 0
     x: float = 0
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from playground.protocol import Pid
@@ -36,9 +36,12 @@ class Sort(NamedTuple):
     kind: str
 
 
-def rank_arrows(steps: Sequence[Step], beat: Beat) -> tuple[list[tuple[Sort, list[Message]]], int]:
-    """Group a beat's arrows by sort and sender, the most telling first. Also count the last groups,
-    which are idle: a timer sent them, and they and their replies change nothing that is shown.
+Groups = list[tuple[Sort, list[Message]]]
+
+
+def rank_arrows(steps: Sequence[Step], beat: Beat) -> tuple[Groups, int]:
+    """Group a beat's arrows by sort and sender, the most telling first. Also count those before the
+    idle ones, which a timer sent, and which with their replies change nothing that is shown.
     """
     arrows = dict.fromkeys(m for step in steps for m in (*step.ended, *step.sent))
     effective: set[Message] = set()
@@ -74,10 +77,26 @@ def rank_arrows(steps: Sequence[Step], beat: Beat) -> tuple[list[tuple[Sort, lis
         for sort in sorted(groups, key=weigh, reverse=True)
         for pid in sorted(groups[sort], key=lambda pid: pid not in beat.words)
     ]
-    return ranked, sum(not sort.busy for sort, _ in ranked)
+    return ranked, sum(sort.busy for sort, _ in ranked)
 
 
-def is_telling(event: Event, beat: Beat) -> bool:
+def show_groups(
+    groups: Groups, kept: int, sketched: int, steps: Sequence[Step], beat: Beat
+) -> None:
+    """Show the first groups and their events, and sketch the others of the first `sketched`."""
+    for rank, (_, arrows) in enumerate(groups):
+        for message in arrows:
+            if message.n >= steps[0].n:
+                message.shown_in_flight = rank < kept
+            if message.end <= beat.last:
+                message.shown_ended = rank < kept
+                message.sketched = kept <= rank < sketched and message.fate == "delivered"
+    for step in steps:
+        for event in step.events.values():
+            event.shown = step.violates or _is_telling(event, beat)
+
+
+def _is_telling(event: Event, beat: Beat) -> bool:
     """Check whether an event is worth a dot. A timer whose messages are all left out is not."""
     arrows = any(m.shown_ended for m in event.received) or any(
         m.shown_in_flight for m in event.sent
@@ -97,8 +116,16 @@ def thin_out(events: Sequence[Event], beat: Beat) -> None:
             event.heading = [] if event.action in ("fire", "choose", "") else event.heading
 
 
-def describe_omitted(messages: Iterable[Message]) -> str:
-    counts = Counter(message.kind for message in messages)
+def describe_omitted(messages: Sequence[Message], thinned: bool) -> Iterator[str]:
+    if sketched := count_kinds(m.kind for m in messages if m.sketched):
+        yield f"faint: {sketched}"
+    missing = count_kinds(m.kind for m in messages if not m.sketched)
+    if parts := [*filter(None, [missing, "some timers and changes" if thinned else ""])]:
+        yield f"not drawn: {', '.join(parts)}"
+
+
+def count_kinds(kinds: Iterable[str]) -> str:
+    counts = Counter(kinds)
     if len(counts) > 3:
-        return f"{counts.total()} messages of {len(counts)} kinds"
+        return f"{counts.total()} messages"
     return ", ".join(f"{count} {kind}" for kind, count in counts.items())

@@ -9,7 +9,7 @@ from collections.abc import Collection, Sequence
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.roles import one_of_many
 from playground.teaching.slides.diagram.record import Event, Message, Step
-from playground.teaching.slides.prose import measure, shorten
+from playground.teaching.slides.prose import abridge, measure, shorten
 from playground.text.styled_text import Line, line
 from playground.views.hues import Hues
 from playground.views.node_rows import VariableRow, fit_value
@@ -36,7 +36,7 @@ class Wording:
         expected: Collection[str],
         narrated: Collection[str],
     ) -> None:
-        self._hues = hues
+        self._hues, self._narrated = hues, narrated
         self._ranks = self._rank_rows(steps, expected, narrated)
         self._least: dict[str, int] = defaultdict(int)  # the rank that a note needs, by role
         for (role, _), rank in self._ranks.items():
@@ -44,6 +44,9 @@ class Wording:
         times = [step.state.world.time for step in steps]
         self._skewed = any(t.local(pid) != t.now for t in times if t for pid in t.clocks)
         self._label_messages(steps)
+
+    def is_narrated(self, *words: str) -> bool:
+        return any(word in self._narrated for word in words)
 
     # ---- messages
 
@@ -74,7 +77,7 @@ class Wording:
         if re.fullmatch(r"\w+ \(\d+,\d+\)", part) or part.endswith((f" {message.link[0]}", " -")):
             return -1  # an operation's id, the sender's name, or nothing
         if part in constant or part in echoed:
-            return 0
+            return 1 if " " in part and self.is_narrated(part.partition(" ")[0]) else 0
         return 1 if part.endswith(" 0") else 2
 
     def _stack(self, message: Message, parts: Sequence[str]) -> tuple[Line, ...]:
@@ -140,6 +143,8 @@ class Wording:
         outputs = [paint(line(("→ ", "good"), (text, "good"))) for text in event.outputs[-2:]]
         if len(event.outputs) > 2:
             outputs[0] = line((f"→ {len(event.outputs) - 1} outputs, then", "good"))
+        elif len(outputs) == 1 and most > 1:  # there is room for a second row
+            outputs = [row.cells for row in abridge(outputs[0], SIZE, 2, NOTE_WIDTH)]
         notes = outputs + notes[: most - bool(outputs)]
         timely = event.action in ("ask", "fire", "clock") or event.outputs or event.status
         if self._skewed and view.clock and timely:
