@@ -12,6 +12,7 @@ from benchmarks import (
     questions,
     search,
     sizes,
+    slides,
     startup,
     step,
     why,
@@ -28,6 +29,7 @@ BENCHMARKS = {
     "questions": questions,
     "programs": programs,
     "why": why,
+    "slides": slides,
 }
 
 

@@ -1,5 +1,6 @@
 from docs.generate import (
     bugs,
+    figures,
     forgeries,
     moving,
     pictures,
@@ -17,5 +18,6 @@ slide_indexes.main()
 vocabulary.main()
 pictures.main()
 moving.main()
+figures.main()
 bugs.main()
 forgeries.main()

@@ -92,7 +92,7 @@ def test_users_text_stays_text(cli: Cli, tmp_path: Path) -> None:
     files = read_folder(tmp_path / "out")
     index = files.pop("index.html")
     assert index.count("</script>") == 1 and "<b>" not in index and "\x1b" not in index
-    assert len(files) == index.count("<section>") == 10
+    assert len(files) == index.count("<section>") == 11
     for svg in files.values():
         assert "</script><b>&amp;]]>--> $title ␛[2J␀" in "".join(
             ElementTree.fromstring(svg).itertext()

@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from docs.generate import moving
+from docs.generate import figures, moving
 from docs.generate.pictures import LIMIT, PICTURES, Picture, rows, screenshot
 from tests.tui.conftest import no_valence, quick_apps  # noqa: F401
 
@@ -46,6 +46,11 @@ def test_a_picture_is_on_one_page(picture: Picture) -> None:
     pages = [docs.parent / "README.md", *docs.glob("*.md")]
     link = re.compile(rf"\]\((docs/)?{picture.path.name}\)")
     assert sum(len(link.findall(page.read_text(encoding="utf-8"))) for page in pages) == 1
+
+
+def test_the_exported_figures_are_those_of_today() -> None:
+    for path, svg in figures.draw_figures().items():
+        assert path.read_text(encoding="utf-8") == svg, "run make docs"
 
 
 def test_the_picture_that_moves_shows_how_a_forgery_breaks_agreement() -> None:

@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import re
+import shutil
+import subprocess
+from base64 import b64encode
 from pathlib import Path
 from typing import Any
 
@@ -53,6 +56,34 @@ def test_keys_clicks_and_the_fragment_step_and_each_slide_prints_on_a_page(
         assert page.evaluate(CURRENT) == [number]
     for paper in ({"prefer_css_page_size": True}, {"format": "A4", "landscape": True}):
         assert len(re.findall(rb"/Type /Page\b", page.pdf(**paper))) == count
+
+
+DIFFERENCE = """async ([one, other]) => {
+  const read = async (source) => {
+    const image = new Image();
+    image.src = "data:image/png;base64," + source;
+    await image.decode();
+    const context = new OffscreenCanvas(480, 270).getContext("2d");
+    context.imageSmoothingQuality = "high";
+    context.drawImage(image, 0, 0, 480, 270);
+    return context.getImageData(0, 0, 480, 270).data;
+  };
+  const [a, b] = [await read(one), await read(other)];
+  const ink = a.filter((value) => value < 200).length;
+  return a.filter((value, at) => Math.abs(value - b[at]) > 60).length / ink;
+}"""
+"""The share of the ink that differs between two pictures, when they are seen from afar."""
+
+
+@pytest.mark.skipif(not shutil.which("rsvg-convert"), reason="needs rsvg-convert")
+@pytest.mark.parametrize("name", ["rf_figure8", "three_generals", "chord_lookup"])
+def test_a_slide_looks_the_same_without_a_browser(chromium: Any, tmp_path: Path, name: str) -> None:
+    page, _ = open_slides(chromium, name, tmp_path)
+    for path in sorted(tmp_path.glob("*.svg")):
+        other = subprocess.run(["rsvg-convert", path], capture_output=True, check=True).stdout
+        pictures = [b64encode(each).decode() for each in (page.screenshot(), other)]
+        assert page.evaluate(DIFFERENCE, pictures) < 0.1, path.name
+        page.keyboard.press("Space")
 
 
 @pytest.mark.parametrize("name", ["px_duel", "cap_tour"])

@@ -38,7 +38,7 @@ from playground.views.stage.scene import Look, Scene
 from playground.views.stage.wires import arrange_cards
 from playground.views.view import NodeViews
 
-TABLE_SIZES = (46, 40, 36, 32, 28, 24)
+TABLE_SIZES = (64, 54, 46, 40, 36, 32, 28, 24)
 
 CAPTION_SIZE, CAPTION_HEIGHT = 28, 44
 
@@ -80,7 +80,13 @@ def _draw_table(run: Snapshot, pictures: Drawings, top: int, bottom: int) -> Fig
         return None
     paint = run.track.hues.paint
     grid = list_cells(now, then if isinstance(then, Table) else Table((), ()))
-    rows = [[[paint(line((make_visible(text.strip()), tag)))] for text, tag in row] for row in grid]
+
+    def paint_cell(text: str, tag: str) -> list[Line]:
+        """A value keeps its colour in a dim cell too."""
+        cells = paint(line((make_visible(text.strip()), "" if tag == "dim" else tag)))
+        return [tuple((words, own or tag) for words, own in cells)]
+
+    rows = [[paint_cell(*cell) for cell in row] for row in grid]
     notes = [paint(cells) for cells in note_lines(now, TEXT_WIDTH * 2 // CAPTION_SIZE - 20)]
     for size in TABLE_SIZES:
         texts = (
@@ -89,7 +95,7 @@ def _draw_table(run: Snapshot, pictures: Drawings, top: int, bottom: int) -> Fig
         widths = [max(round(each), 2 * size) + 2 * measure_padding(size) for each in texts]
         height = sum(measure_row(row, size) for row in rows)
         spare = bottom - top - height - CAPTION_HEIGHT * len(notes)
-        if spare >= 0 and sum(widths) <= TEXT_WIDTH:
+        if spare >= (height // 3 if size > 40 else 0) and sum(widths) <= TEXT_WIDTH:
             y = top + spare // 3
             table = draw_table(rows, widths, size, (WIDTH - sum(widths)) // 2, y)
             below = enumerate(notes, 1)

@@ -140,9 +140,10 @@ def _list_entries(step: Step, earlier: Sequence[_Entry]) -> Iterator[_Entry]:
             node_list(p for p in side if p in servers) or node_list(side)
             for side in partition.sides
         )
-        if text == "partition":
-            text = f"partition: {' | '.join(f'side {n} is {g}' for n, g in enumerate(groups, 1))}"
         yield _Entry([], text, tag, step.n)
+        if text == "partition":
+            named = (f"side {n}: {group}" for n, group in enumerate(groups, 1))
+            yield _Entry([], " | ".join(named), "dim", step.n)
     if step.record and step.record.src and step.action in ("drop", "forge", "edit"):
         word = {"drop": "lost", "forge": "forged", "edit": "edited"}[step.action]
         yield _Entry([step.record.src], f"{step.record.kind} {word}", "bad", step.n)

@@ -22,7 +22,8 @@ def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Row]:
     if run and (first := run.violation):
         # "No deadlock is violated" would read as good news.
         name = f'"{first.caption}"' if first.caption.lower().startswith("no") else first.caption
-        alarms.append(line((f"✗ {name} is violated", "bad"), f": {first.why}"))
+        verdict = "was violated earlier" if first in run.known else "is violated"
+        alarms.append(line((f"✗ {name} {verdict}", "bad"), f": {first.why}"))
     return [row._replace(gap=0) for alarm in alarms for row in abridge(alarm, ALARM_SIZE, 2)]
 
 

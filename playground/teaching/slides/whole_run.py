@@ -55,7 +55,7 @@ def _add_run(elements: list[Element], run: Snapshot, y: int) -> int:
     """Add the diagram, the verdicts and the protocol's picture. Return where they end."""
     diagram = run.track.diagram
     [pages], gaps = diagram.pages, len(diagram.lanes) - 1
-    height = 140 + gaps * min(max(560 // max(gaps, 1), 100), 210)
+    height = 140 + gaps * min(max(560 // max(gaps, 1), 100), 240)
     for page in pages:
         figure = diagram.draw(page, y, y + height, Focus(alone=True))
         verdicts = list_verdicts(run) if page is pages[-1] else []

@@ -33,6 +33,12 @@ EXAMPLES = ("rf_figure8", "pbft_equivocate", "dy_siblings", "om1_n4_commander", 
 
 PROPOSE = "ask p1 Propose value=A"
 
+BARE = """from playground.protocol import Model, Role
+class Node(Role): pass
+def model(): return Model()
+def setup(): return [Node(pid="p1")]
+"""
+
 
 def squeeze(text: str) -> str:
     return re.sub(rf"[\s•{BULLET}]", "", text)
@@ -129,7 +135,7 @@ def test_a_question_withholds_an_output_only_if_that_is_its_answer(tmp_path, que
     ("name", "words"),
     [
         ("px_duel", "p1 preempts p2"),
-        ("tpc_block", "Who waits for what"),
+        ("pc_f0", "Who waits for what"),
         ("px_forge_3", "the model"),
         ("three_generals", "The facts that clash"),
     ],
@@ -146,7 +152,8 @@ def test_a_run_that_has_not_failed_has_no_why(name, until) -> None:
 
 
 def test_only_sentences_about_keys_are_left_out() -> None:
-    said = "It fails, by 1.5 s. Press `!` to ask why. The press `x`-rays it? Then press `u`.\n\nPress `!`."
+    said = "It fails, by 1.5 s. Press `!` to ask why. The press `x`-rays it? Then press `u`."
+    said += "\n\nPress `!`."
     assert [plain_text(each).strip() for each in parse_narration(said)] == [
         "It fails, by 1.5 s. The press x-rays it?"
     ]
@@ -169,12 +176,13 @@ def test_a_step_chooses_its_figures_and_fields(tmp_path: Path) -> None:
     ("keys", "message"),
     [
         ({"fields": ["promissed"]}, "unknown field 'promissed'.*promised"),
-        ({"figure": "table"}, "diagram"),
-        ({"figure": "picture", "protocol": "substrate/remote_call"}, "no picture"),
+        ({"figure": "pictures"}, "did you mean picture"),
+        ({"figure": "picture", "protocol": "bare.py"}, "no picture"),
     ],
 )
 def test_a_wrong_choice_of_figure_is_refused(tmp_path, keys, message) -> None:
     step = {"say": "Look.", **keys}
+    (tmp_path / "bare.py").write_text(BARE)
     with pytest.raises(BadInput, match=message):
         make_slides(tmp_path, protocol=step.pop("protocol", "paxos"), step=[step])
 
@@ -186,10 +194,10 @@ def test_a_goal_that_cannot_be_reached_is_shown_as_blocked(tmp_path: Path) -> No
 
 
 def test_a_comparison_shows_its_operations_and_withholds_its_verdicts_while_it_asks() -> None:
-    slides = make_deck(comparisons.find("cap_tour")).slides
+    slides = make_deck(comparisons.find("cap_tour"), 7).slides
     asked = read_figure(find(slides, "(4 of", "question"))
-    assert "w1, side 1: Write B → waits" in asked and "available" not in asked
-    healed = read_figure([slide for slide in slides if "(7 of" in slide.title][-1])
+    assert "w1, side 1: Write B → waits" in " ".join(asked.split()) and "available" not in asked
+    healed = " ".join(read_figure(slides[-1]).split())
     assert healed.count("✗ unavailable") == healed.count("✗ inconsistent") == 2
     assert "p2, side 1: Get x → Returned B" in healed
     assert "w1, side 1: Write B → waited" in healed and "▸ w1: Write B → Written B" in healed

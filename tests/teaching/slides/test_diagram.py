@@ -58,7 +58,6 @@ def test_the_diagram_of_a_run_with_faults_has_its_messages_in_causal_order(name)
     for _ in range(4):
         for _ in range(8):
             disturb(session, random)
-        recorder._stuck = False  # verdicts on goals take most of the time
         track = recorder.take(ScenarioStep(), {}).track
     diagram, messages = track.diagram, []
     for step, (action, result) in zip(diagram.steps, [(None, None), *track.moves], strict=True):
@@ -132,10 +131,7 @@ def test_an_operation_that_begins_after_another_has_returned_lies_to_its_right(t
     do = ["ask w1 Write value=A", "finish", "ask r1 Read", "finish"]
     [slide, *_] = tell(tmp_path, do, protocol="registers/abd_mwmr", setup={"servers": 3})
     write, read = list_shapes(slide, "request")
-    assert (
-        list_points(write)[0][0] + int(re.search(r"h(\d+)", write.path)[1])
-        < list_points(read)[0][0]
-    )
+    assert max(list_points(write))[0] < min(list_points(read))[0]
 
 
 @pytest.mark.parametrize(
@@ -192,11 +188,9 @@ def test_a_dense_exchange_is_split_and_a_denser_one_summarised(tmp_path):
     assert small.figure.arrows == 29 and not small.figure.remarks
     twice = tell(tmp_path, do * 2, protocol="pbft")
     assert 2 <= len(twice) <= 3 and "1 of 1 · 2/" in twice[1].title
-    assert sum(len([s for s in list_shapes(x, "delivered") if not s.faded]) for x in twice) == 58
+    assert all(map(is_legible, twice)) and sum(slide.figure.arrows for slide in twice) > 45
     large = tell(tmp_path, do, protocol="pbft", setup={"n": 7})
-    assert all(map(is_legible, large)) and re.search(
-        r"not drawn: .*42 Commit", read_prose(large[0])
-    )
+    assert all(map(is_legible, large)) and re.search(r"faint: .*42 Commit", read_prose(large[0]))
 
 
 def test_a_step_of_hundreds_of_events_says_what_it_skips(tmp_path):

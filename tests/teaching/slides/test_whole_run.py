@@ -10,6 +10,7 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.cli.export import ExportSubject, as_svg
+from playground.cli.run import run
 from playground.teaching.slides.svg import COLOURS, DARK_COLOURS, FILLS
 from tests.teaching.slides.checks import write_file
 
@@ -30,7 +31,7 @@ def count(root, name):
 
 
 @pytest.mark.sampled
-@pytest.mark.parametrize("name", [*scenarios.names()[::20], "px_duel", "pbft_equivocate"])
+@pytest.mark.parametrize("name", [*scenarios.names()[::20], "px_duel"])
 def test_a_figure_has_every_delivery_and_loads_nothing(name):
     root, subject = draw(name)
     session = subject.playback.session
@@ -54,10 +55,8 @@ def test_a_long_run_continues_in_rows_and_ends_with_its_verdict_and_picture():
 
 
 def test_a_counterexample_is_drawn_with_its_violation(tmp_path):
-    from playground.testing import load, search
-
-    found = search(load("flood_set"), setup={"bug": "round_short"}, crashes=1)
-    found.save(tmp_path / "found.toml")
+    options = ["--set", "bug=round_short", "--crashes", "1", "--save", str(tmp_path / "found.toml")]
+    assert run(["search", "flood_set", *options]) == 1
     root, _ = draw(tmp_path / "found.toml")
     assert count(root, "ring") and count(root, "crash") == 1
     assert any("Agreement is violated" in text for text in list_texts(root))

@@ -51,7 +51,7 @@ def list_card_rows(
         rows = choose_rows(view, fields)[:most]
     head = [(shorten(hues.paint(cells), SIZE, room), new) for cells, new in head]
     body = [(wording.format_row(row, "dim", room), row.was is not None) for row in rows]
-    named = (t.what for t in view.timers if wording.is_narrated(t.what.split()[0], "timer"))
+    named = (t.text for t in view.timers if wording.is_narrated(t.text.split()[0], "timer"))
     timers = [(shorten(line(("timer: ", "dim"), what), SIZE, room), False) for what in named]
     return [*head[: most - len(body)], *body, *timers][:most]
 

@@ -58,7 +58,7 @@ from playground.views.view import node_view
 RIGHT = WIDTH - MARGIN - cards.CARD_WIDTH - 10
 """Where the lifelines end."""
 
-LEAD_IN, LEAD_OUT, KEPT_PAST = 50, 150, 420
+LEAD_IN, LEAD_OUT, KEPT_PAST = 50, 150, 220
 """The room before and after the events, and the least of the past that stays after scrolling."""
 
 MIN_ZOOM, MAX_ZOOM, MAX_GAP = 0.85, 2.2, 320
@@ -106,8 +106,7 @@ class Diagram:
         scrolls, scroll, room = {}, 0.0, self._room / self.zoom + 20
         for n, page in enumerate(pages):
             if page.end - scroll > room:
-                causes = min(each.begin for each in pages[n : n + 3]) - LEAD_IN
-                kept = min(page.left - KEPT_PAST, causes)
+                kept = page.left - min(max(page.left - page.begin, KEPT_PAST), 2 * KEPT_PAST)
                 last = bisect_left(pages, kept + room, n, key=lambda each: each.end)
                 scroll = max(pages[max(last - 1, n)].end, page.end) - room
             scrolls[page.steps.stop] = scroll
@@ -270,7 +269,7 @@ class _Drawing:
         """Return the spots around an event, the cheapest on `side`: above if -1, and below if 1."""
         return [
             Spot(
-                4 * abs(across) + (across < 0) + (4 if down != side else 0) + away / 4,
+                5 * abs(across) + (across < 0) + (4 if down != side else 0) + away / 4,
                 x,
                 y + down * away,
                 across,
@@ -360,7 +359,7 @@ class _Drawing:
             diamond = trace_line((x - 13, y), (x, y - 13), (x + 13, y), (x, y + 13)) + "z"
             layer.append(Shape("forgery", diamond, "bad", "paper", 3, "", faded))
         if emphasised or fate != "delivered":
-            self._scene.marks.append(Box.around(*points[-1], 11))
+            self._scene.marks.extend(Box.around(p.real, p.imag, 9) for p in (tip, base))
         (self._scene.arrows if emphasised else self._scene.earlier).extend(pairwise(points))
 
     def _label_arrows(self, arrows: Sequence[_Arrow]) -> None:

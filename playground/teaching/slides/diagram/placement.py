@@ -134,7 +134,7 @@ def _find_box(label: Label, scene: Scene, taken: list[Box], earlier: list[Box]) 
             box = Box(x - w, y - h, x + w, y + h)
             if _is_free(box, scene, taken):
                 crossings = sum(map(box.is_crossed, others)) + sum(map(box.is_crossed, faint)) / 3
-                cost += crossings * (CROSSING_COST if label.border else 1.5)
+                cost += crossings * (CROSSING_COST if label.border else 2.5)
                 cost += EVICTION_COST * sum(map(box.overlaps, earlier))
                 cost += LIFELINE_COST * sum(abs(lane - y) < h + 4 for lane in scene.lifelines)
                 if cost < lowest:

@@ -144,12 +144,20 @@ class Wording:
         if len(event.outputs) > 2:
             outputs[0] = line((f"→ {len(event.outputs) - 1} outputs, then", "good"))
         elif len(outputs) == 1 and most > 1:  # there is room for a second row
-            outputs = [row.cells for row in abridge(outputs[0], SIZE, 2, NOTE_WIDTH)]
+            outputs = self._wrap_output(event.outputs[0])
         notes = outputs + notes[: most - bool(outputs)]
         timely = event.action in ("ask", "fire", "clock") or event.outputs or event.status
         if self._skewed and view.clock and timely:
             event.heading.insert(0, line((view.clock, "dim")))
         event.notes = [shorten(note, SIZE, NOTE_WIDTH) for note in notes]
+
+    def _wrap_output(self, output: str) -> list[Line]:
+        """Break an output that is too long between its parts, or else between its words."""
+        cells = self._hues.paint(line((f"→ {output}", "good")))
+        if measure(cells, SIZE) > NOTE_WIDTH and SEPARATOR in output:
+            parts = f"→ {output}".split(SEPARATOR, 1)
+            return [self._hues.paint(line((part, "good"))) for part in parts]
+        return [row.cells for row in abridge(cells, SIZE, 2, NOTE_WIDTH)]
 
     def format_row(self, row: VariableRow, tag: str, room: int = NOTE_WIDTH) -> Line:
         """Return a field's name and as much of its value as fits."""

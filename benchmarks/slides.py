@@ -1,0 +1,44 @@
+"""How legible the slides of the bundled lessons are, and how their time grows with the run."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from time import process_time
+
+from benchmarks.measure import Figure, start_session
+from playground.catalog import comparisons, scenario, scenarios
+from playground.search.counterexample import trace_lines
+from playground.session.playback.playback import Playback
+from playground.teaching.slides.deck import Deck
+from playground.teaching.slides.svg import render
+from tests.teaching.slides.checks import is_legible, list_shapes, make_deck
+
+
+def _time_raft(steps: int) -> float:
+    """Return the CPU time for the slides of a saved run, with a slide for each step."""
+    session = start_session("raft")
+    session.say(f"run random {steps}")
+    script = [
+        scenario.ScenarioStep(do=[each]) for each in trace_lines(session, range(1, steps + 1))
+    ]
+    source = scenario.dump(scenario.Scenario("Raft", "raft", step=script))
+    began, deck = process_time(), Deck()
+    deck.add_scenario(Playback(scenario.parse(source, Path("raft.toml"))))
+    for slide in deck.slides:
+        render(slide)
+    return process_time() - began
+
+
+def figures(scale: float) -> Iterator[Figure]:
+    short, long = (_time_raft(max(round(steps * scale), 2)) for steps in (100, 300))
+    yield Figure("slides, 3 times the steps", f"{long:.1f} s", f"{short:.1f} s", long / short, 4)
+    paths = [*scenarios.files().values(), *comparisons.files().values()][
+        :: max(1, round(1 / scale))
+    ]
+    slides = (slide for path in paths for slide in make_deck(path).slides)
+    legible = [is_legible(slide) for slide in slides if list_shapes(slide, "lifeline")]
+    bad = legible.count(False)
+    yield Figure(
+        "illegible diagrams", f"{bad}", f"of {len(legible):,}", 100 * bad / len(legible), 2, "%"
+    )

@@ -1,0 +1,29 @@
+"""Generate the exported figures in docs/:  python -m docs.generate.figures"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from playground.catalog import scenario, scenarios
+from playground.cli.export import ExportSubject, as_svg
+from playground.session.playback.playback import Playback
+from playground.teaching.slides.deck import Deck
+from playground.teaching.slides.svg import render
+
+HERE = Path(__file__).parents[1]
+
+
+def draw_figures() -> dict[Path, str]:
+    deck = Deck()
+    deck.add_scenario(Playback(scenario.load(scenarios.find("px_duel"))), 5)
+    whole = as_svg(ExportSubject("kafka_lost_record"))
+    return {HERE / "slide.svg": render(deck.slides[-1]), HERE / "lost_record.svg": whole}
+
+
+def main() -> None:
+    for path, svg in draw_figures().items():
+        path.write_text(svg, encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()
