@@ -62,16 +62,19 @@ ROUND_STEPS = 1_000
 ROUND_SECONDS = 30
 """The processor time after which a round is taken to be endless."""
 
-PER_LINE = 2
-"""The most mutants of one line that are recorded."""
+PER_PROTOCOL = 6
+"""The most mutants of one protocol in each half. No two are of the same line."""
 
-REPEATED = {
-    "viewstamped_replication_a60477b5",
-    "viewstamped_replication_6abbd51b",
+KNOWN = {
+    "raft_80910bc5",
     "viewstamped_replication_20f40674",
     "viewstamped_replication_5750fe7a",
+    "viewstamped_replication_6abbd51b",
+    "zab_4934a0d2",
+    "zab_6e723350",
+    "zab_d2a3a282",
 }
-"""Other spellings of a recorded mutant, or of a known bug, on which the fuzzer is tuned."""
+"""Other spellings of known bugs, which are left out because the fuzzer is tuned on those."""
 
 Result = dict[str, Any]
 
@@ -230,8 +233,11 @@ def record(candidates: Sequence[Planted], results: Mapping[str, Result]) -> None
     kept: list[Planted] = []
     for bug in candidates:
         result = results.get(bug.name, {})
-        has_room = sum(other[:3] == bug[:3] for other in kept) < PER_LINE
-        if result.get("outcome") == "kept" and has_room and bug.name not in REPEATED:
+        lines = [
+            each[:3] for each in kept if (each.protocol, each.half) == (bug.protocol, bug.half)
+        ]
+        has_room = len(lines) < PER_PROTOCOL and bug[:3] not in lines
+        if result.get("outcome") == "kept" and has_room and bug.name not in KNOWN:
             kept.append(_shorten(bug, result))
     for half in RECORDS:
         save_half(half, kept)
