@@ -45,8 +45,8 @@ def cases(suite: str, folder: Path) -> Iterator[Case]:
             for bug in catalog.load(name).bugs.values():
                 yield Case(f"{name}:{bug.name}", name, {**_setup(bug), "bug": bug.name})
     elif suite in RECORDS:
-        for bug in load_half(suite):
-            yield Case(bug.name, str(bug.write(folder)), bug.setup, safety_only=True)
+        for mutant in load_half(suite):
+            yield Case(mutant.name, str(mutant.write(folder)), mutant.setup, safety_only=True)
     else:
         files = sorted(Path(suite).glob("*.py"))
         yield from (Case(file.stem, str(file), {}, safety_only=True) for file in files)

@@ -31,7 +31,7 @@ class Planted(NamedTuple):
     place       the method or field that contains it, as Class.name
     occurrence  the number of earlier matches of `right` in that place
     setup       the set-up in which the edit is unsafe
-    witness     where the campaign that showed this began
+    witness     where the campaign that showed this began, or "a written script"
     violates    the safety property that `script` violates
     script      commands from the initial state, separated by semicolons
     """
@@ -70,17 +70,10 @@ class Planted(NamedTuple):
         """Return the same edit for an earlier checkout, whose methods may have former names and
         be in other classes. Raises LookupError if the line is not there.
         """
-        today = "".join(read_sources(self.protocol).values())
-        places = [
-            place
-            for text in read_sources(self.protocol, root).values()
-            for place, _ in list_places(text)
-        ]
+        sources = read_sources(self.protocol, root)
+        places = [place for source in sources.values() for place, _ in list_places(source)]
         names = {place.partition(".")[2] for place in places}
-        renamed = re.findall(
-            r'(\w+)="(\w+)"', "".join(re.findall(r"former_names\((.*?)\)", today, re.DOTALL))
-        )
-        former = {new: old for old, new in renamed if new not in names}
+        former = {new: old for old, new in _list_renamings(self.protocol) if new not in names}
 
         def rename(text: str) -> str:
             return re.sub(r"(?<=\.)\w+", lambda name: former.get(name[0], name[0]), text)
@@ -90,7 +83,7 @@ class Planted(NamedTuple):
         for place in sorted(places, key=lambda place: not place.endswith(f".{method}")):
             old = self._replace(place=place, right=rename(self.right), wrong=rename(self.wrong))
             with suppress(LookupError):
-                old.edit(read_sources(self.protocol, root))
+                old.edit(sources)
                 return old
         raise LookupError(f"{root.name} does not have the line of {self.name}")
 
@@ -114,10 +107,17 @@ def read_sources(protocol: str, root: Path = ROOT) -> dict[str, str]:
     return {part.stem: part.read_text("utf-8") for part in parts}
 
 
+def _list_renamings(protocol: str) -> list[tuple[str, str]]:
+    """Return the former and present names of a protocol's methods."""
+    source = "".join(read_sources(protocol).values())
+    declared = "".join(re.findall(r"former_names\((.*?)\)", source, re.DOTALL))
+    return re.findall(r'(\w+)="(\w+)"', declared)
+
+
 def list_places(source: str) -> Iterator[tuple[str, slice]]:
     """Yield each method and field of a module's classes, with its lines."""
-    for top in ast.parse(source).body:
-        for part in top.body if isinstance(top, ast.ClassDef) else ():
+    for top in (top for top in ast.parse(source).body if isinstance(top, ast.ClassDef)):
+        for part in top.body:
             match part:
                 case ast.FunctionDef(name=name) | ast.AnnAssign(target=ast.Name(name)):
                     yield f"{top.name}.{name}", slice(part.lineno - 1, part.end_lineno)

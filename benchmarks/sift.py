@@ -170,7 +170,7 @@ def judge(bug: Planted, done: int, rounds: int) -> Result:
     except (CannotStep, FailingRun):
         return {"outcome": "raises"}
     except BadInput as error:  # such as a run that the notation cannot repeat
-        return {"outcome": "open", "rounds": number + 1, "error": str(error)}
+        return {"outcome": "open", "rounds": rounds, "error": str(error)}
     return {"outcome": "open", "rounds": rounds, "differences": len(points), "repeated": repeated}
 
 
