@@ -36,6 +36,7 @@ PROPOSE = "ask p1 Propose value=A"
 BARE = """from playground.protocol import Model, Role
 class Node(Role): pass
 def model(): return Model()
+def workload(): return []
 def setup(): return [Node(pid="p1")]
 """
 
