@@ -4,24 +4,30 @@ the stage as the screen shows it. Each gets the largest text at which it fits.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
+from math import inf
 
-from playground.protocol.pictures import Table
+from playground.protocol.pictures import Drawing, Table, Timeline
 from playground.teaching.slides.prose import measure, shorten
 from playground.teaching.slides.slide import (
     GRID_FONTS,
     MARGIN,
     TEXT_WIDTH,
     WIDTH,
+    Element,
     Figure,
     Grid,
     GridFont,
+    Shape,
     Text,
+    trace_line,
 )
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.tables import draw_table, measure_padding, measure_row
 from playground.text.styled_text import Line, clip_line, line, line_width, make_visible, plain_text
 from playground.values import replace
+from playground.views.marks import add_symbol
 from playground.views.pictures import (
     Drawings,
     drawings,
@@ -57,6 +63,7 @@ def draw_picture(run: Snapshot, top: int, bottom: int, unjudged: bool = False) -
         words = " · ".join(picture.name.replace("_", " ") for picture in declared)
     caption = _centre(line((words, "dim")), CAPTION_SIZE, top + CAPTION_SIZE)
     figure = _draw_table(run, pictures, top + CAPTION_HEIGHT, bottom)
+    figure = figure or _draw_timeline(run, pictures, top + CAPTION_HEIGHT, bottom)
     figure = figure or _draw_characters(run, pictures, top + CAPTION_HEIGHT, bottom)
     return figure._replace(elements=[caption, *figure.elements])
 
@@ -87,7 +94,7 @@ def _draw_table(run: Snapshot, pictures: Drawings, top: int, bottom: int) -> Fig
         return [tuple((words, own or tag) for words, own in cells)]
 
     rows = [[paint_cell(*cell) for cell in row] for row in grid]
-    notes = [paint(cells) for cells in note_lines(now, TEXT_WIDTH * 2 // CAPTION_SIZE - 20)]
+    notes = _wrap_note(run, now)
     for size in TABLE_SIZES:
         texts = (
             max(measure(cell[0], size) for cell in column) for column in zip(*rows, strict=True)
@@ -98,12 +105,55 @@ def _draw_table(run: Snapshot, pictures: Drawings, top: int, bottom: int) -> Fig
         if spare >= (height // 3 if size > 40 else 0) and sum(widths) <= TEXT_WIDTH:
             y = top + spare // 3
             table = draw_table(rows, widths, size, (WIDTH - sum(widths)) // 2, y)
-            below = enumerate(notes, 1)
-            lines = (
-                _centre(c, CAPTION_SIZE, y + height + CAPTION_HEIGHT * n - 8) for n, c in below
-            )
-            return Figure([*table, *lines])
+            return Figure([*table, *_place_note(notes, y + height)])
     return None
+
+
+def _wrap_note(run: Snapshot, drawing: Drawing) -> list[Line]:
+    return [*map(run.track.hues.paint, note_lines(drawing, TEXT_WIDTH * 2 // CAPTION_SIZE - 20))]
+
+
+def _place_note(rows: Sequence[Line], top: int) -> Iterator[Text]:
+    for n, cells in enumerate(rows, 1):
+        yield _centre(cells, CAPTION_SIZE, top + CAPTION_HEIGHT * n - 8)
+
+
+def _draw_timeline(run: Snapshot, pictures: Drawings, top: int, bottom: int) -> Figure | None:
+    """Draw a picture that is one timeline, if it fits. A bar that has not ended is open."""
+    (now, _), *others = pictures
+    if others or not isinstance(now, Timeline) or not any(bars for _, bars in now.lanes):
+        return None
+    bars = {
+        bar: (bar.start, inf if bar.end is None else max(bar.end, bar.start + 0.5))
+        for _, own in now.lanes
+        for bar in own
+    }
+    if any(bars[a][1] > b.start for _, own in now.lanes for a, b in pairwise(own)):
+        return None
+    paint, notes = run.track.hues.paint, _wrap_note(run, now)
+    texts = {b: paint(line((make_visible(add_symbol(b.text, b.mark)), b.mark))) for b in bars}
+    names = [line((make_visible(name), "title")) for name, _ in now.lanes]
+    xs, x = {}, max(measure(name, 1) for name in names) + 0.5  # in units of the font size
+    for at in sorted({at for ends in bars.values() for at in ends}):
+        needed = (xs[b.start] + measure(texts[b], 1) + 1 for b in bars if bars[b][1] == at)
+        xs[at] = x = max([x + 0.8, *needed])
+    room = bottom - top - CAPTION_HEIGHT * len(notes)
+    size = int(min(44, TEXT_WIDTH / x, room / (2 * len(names))))
+    if size < TABLE_SIZES[-1]:
+        return None
+    left, y = round(WIDTH - x * size) // 2, top + (room - 2 * size * len(names)) // 3
+    elements: list[Element] = []
+    for name, (_, own) in zip(names, now.lanes, strict=True):
+        low, high, baseline = y + 0.2 * size, y + 1.8 * size, round(y + 1.35 * size)
+        elements.append(Text(left, baseline, size, name))
+        for bar in own:
+            a, b = (left + xs[at] * size for at in bars[bar])
+            path = trace_line((b, low), (a, low), (a, high), (b, high))
+            fill = "alarm" if bar.mark == "bad" else "card"
+            elements.append(Shape("bar", path + ("" if bar.end is None else "z"), "wire", fill, 2))
+            elements.append(Text(round(a + size / 2), baseline, size, texts[bar]))
+        y += 2 * size
+    return Figure([*elements, *_place_note(notes, y)])
 
 
 def _draw_characters(run: Snapshot, pictures: Drawings, top: int, bottom: int) -> Figure:

@@ -10,15 +10,15 @@ from playground.protocol import Pid
 from playground.protocol.services import Executed
 from playground.teaching.compare.lane_table import SERVICE_WORDS, list_verdicts
 from playground.teaching.compare.lanes import SideBySide, summarize
+from playground.teaching.compare.partition_status import partition_sides
 from playground.teaching.compare.verdict_table import tabulate_phases
-from playground.teaching.slides.diagram.layout import name_moment
 from playground.teaching.slides.diagram.record import Step
 from playground.teaching.slides.prose import LINE_SPACING, abridge, measure
 from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, Figure
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.tables import TableRow, draw_table, measure_padding, measure_row
 from playground.text.styled_text import Line, line, plain_text, slice_line
-from playground.views.partitions import list_servers, node_list, partition_of
+from playground.views.partitions import list_servers, node_list
 from playground.views.view import event_text
 
 VerdictRows = Sequence[tuple[str, Sequence[Sequence[Line]]]]
@@ -29,6 +29,8 @@ MAX_COLUMNS, MAX_PHASES = 5, 4
 SIZES = (32, 30, 28, 26, 24, 22)
 
 WAITED = "waited"
+
+FAULT_WORDS = {"drop": "lost", "forge": "forged", "edit": "edited"}
 
 BOTH = line(("✓ available, consistent", "good"))
 
@@ -50,7 +52,12 @@ def draw_overview(
     runs: Sequence[Snapshot], table: VerdictRows, lanes: range, top: int, bottom: int
 ) -> Figure:
     """Draw some of the lanes, in the largest text in which all their operations fit."""
-    operations = [[*_list_operations(runs[n])] for n in lanes]
+    entries = [_collect_entries(runs[n]) for n in lanes]
+    operations = [[*_word_entries(runs[n], own)] for n, own in zip(lanes, entries, strict=True)]
+    verdicts = [
+        [_qualify(name, row[n], own) for n, own in zip(lanes, entries, strict=True)]
+        for name, row in table
+    ]
     names = [line((name, "dim")) for name in ("", *(name for name, _ in table), "operations")]
     for size in SIZES:
         padding = 2 * measure_padding(size)
@@ -59,7 +66,7 @@ def draw_overview(
 
         wrap = partial(_wrap, size=size, room=width - padding)
         cells: list[TableRow] = [[[line((runs[n].name, "title"))] for n in lanes]]
-        cells += [[verdicts[n] for n in lanes] for _, verdicts in table]
+        cells += verdicts
         rows: list[TableRow] = [
             [[name], *map(wrap, row)] for name, row in zip(names, cells, strict=False)
         ]
@@ -105,8 +112,14 @@ class _Entry:
     reply: str = ""
 
 
-def _list_operations(run: Snapshot) -> Iterator[Line]:
-    """Yield a run's requests with their replies, its other outputs and its faults."""
+def _qualify(phase: str, verdict: Sequence[Line], entries: Sequence[_Entry]) -> Sequence[Line]:
+    """Do not praise a side for the requests that it answered before the partition."""
+    untried = phase.startswith("side") and not any(entry.side == phase for entry in entries)
+    return [line(SERVICE_WORDS[None, None])] if untried and verdict[0][0][1] == "good" else verdict
+
+
+def _collect_entries(run: Snapshot) -> list[_Entry]:
+    """Return a run's requests with their replies, its other outputs and its faults."""
     entries: list[_Entry] = []
     for step in run.track.steps[1 : run.state.step - run.track.start.step + 1]:
         for entry in _list_entries(step, entries):
@@ -115,6 +128,10 @@ def _list_operations(run: Snapshot) -> Iterator[Line]:
                 last.pids, last.n = [*dict.fromkeys(last.pids + entry.pids)], entry.n
             else:
                 entries.append(entry)
+    return entries
+
+
+def _word_entries(run: Snapshot, entries: Sequence[_Entry]) -> Iterator[Line]:
     pending = {(r.pid, event_text(r.input)) for r in run.state.requests if r.pending}
     for entry in entries:
         new = entry.n > run.before.step
@@ -132,35 +149,29 @@ def _list_operations(run: Snapshot) -> Iterator[Line]:
 
 def _list_entries(step: Step, earlier: Sequence[_Entry]) -> Iterator[_Entry]:
     """Yield a step's new entries, and add its replies to the `earlier` ones."""
-    partition = partition_of(step.state.world)
-    if step.action in ("cut", "heal"):
-        text, tag = name_moment(step)[0]
-        servers = list_servers(step.state.world)
-        groups = (
-            node_list(p for p in side if p in servers) or node_list(side)
-            for side in partition.sides
-        )
-        yield _Entry([], text, tag, step.n)
-        if text == "partition":
-            named = (f"side {n}: {group}" for n, group in enumerate(groups, 1))
-            yield _Entry([], " | ".join(named), "dim", step.n)
-    if step.record and step.record.src and step.action in ("drop", "forge", "edit"):
-        word = {"drop": "lost", "forge": "forged", "edit": "edited"}[step.action]
-        yield _Entry([step.record.src], f"{step.record.kind} {word}", "bad", step.n)
-    sides = {pid: n for n, side in enumerate(partition.sides, 1) for pid in side if partition.split}
+    world, record = step.state.world, step.record
+    assert record
+    groups = partition_sides(world)
+    sides = {pid: f"side {n}" for n, side in enumerate(groups, 1) for pid in side if groups[1:]}
+    if step.action == "cut" and sides:
+        servers = ([pid for pid in side if pid in list_servers(world)] or side for side in groups)
+        named = (f"{sides[side[0]]}: {node_list(side)}" for side in servers)
+        yield _Entry([], "partition", "bad", step.n)
+        yield _Entry([], " | ".join(named), "dim", step.n)
+    elif step.action in ("cut", "heal"):
+        yield _Entry([], record.command, "bad" if step.action == "cut" else "good", step.n)
+    elif record.src and step.action in FAULT_WORDS:
+        yield _Entry([record.src], f"{record.kind} {FAULT_WORDS[step.action]}", "bad", step.n)
     for pid, event in step.events.items():
         if event.action == "ask":
-            yield _Entry(
-                [pid], event.cause, "", step.n, f"side {sides[pid]}" if pid in sides else ""
-            )
+            yield _Entry([pid], event.cause, "", step.n, sides.get(pid, ""))
         elif event.action in ("crash", "recover", "corrupt"):
             yield _Entry([pid], event.cause, "warn" if event.action == "recover" else "bad", step.n)
-    for pid, output in step.record.told if step.record else ():
-        asked = {
-            event_text(r.input) for r in step.state.requests if (r.pid, r.reply) == (pid, output)
-        }
+    for pid, output in record.told:
+        answered = (r for r in step.state.requests if (r.pid, r.reply) == (pid, output))
+        asked = {step.events[pid].cause, *(event_text(request.input) for request in answered)}
         unanswered = (e for e in earlier if e.text in asked and e.pids == [pid] and not e.reply)
-        entry = next(unanswered, None)
+        entry = next((each for each in unanswered if not each.tag), None)
         if entry and entry.side and not sides:  # it was not answered during the partition
             entry.reply = WAITED
             yield _Entry([pid], entry.text, "", step.n, reply=event_text(output))

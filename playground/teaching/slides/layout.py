@@ -54,6 +54,9 @@ HEADING_HEIGHT, HEADING_SIZE, PLACE_SIZE = 88, 40, 26
 NARRATION_SIZES = (34, 32, 30, 28)
 """The font sizes of narration. It gets the largest at which it needs only the usual height."""
 
+NARRATION_WIDTH = TEXT_WIDTH - 40
+"""It leaves room for a slightly wider font, which not every viewer can condense."""
+
 USUAL_TEXT_HEIGHT, MAX_TEXT_HEIGHT, TEXT_PADDING, ALARM_PADDING = 170, 206, 14, 6
 
 MAX_LIFELINES = 12
@@ -224,8 +227,7 @@ def _make_panels(
     before = _paginate([answer, *([each] for each in frame.narration)])[0]
     pairs = [*((shot, before) for shot in shots[:-1]), *((shots[-1], page) for page in pages)]
     for n, (shot, text) in enumerate(pairs, 1):
-        early = asked and n < len(pairs) and (n < len(shots) or (answer and n == len(shots)))
-        word = ("answer" if answer else "") if early else remark
+        word = remark if n == len(pairs) or not asked else "answer" if answer else ""
         count = f"{n}/{len(pairs)}" if pairs[1:] else ""
         place = " · ".join(filter(None, [frame.place, word, count]))
         yield Panel(shot, place, describe_alarms(shot.run, frame.unmet), text)
@@ -239,7 +241,7 @@ def _describe_question(question: Question) -> list[Line]:
     """Return a question and its choices, which share a line if they fit."""
     choices = [line((f"({n}) ", "key"), choice) for n, choice in enumerate(question.choices, 1)]
     together = space_out(choices, 6)
-    fits = measure(together, NARRATION_SIZES[-1]) < TEXT_WIDTH
+    fits = measure(together, NARRATION_SIZES[-1]) < NARRATION_WIDTH
     return [_style_question(question), *([together] if fits else choices)]
 
 
@@ -251,7 +253,7 @@ def _describe_answer(question: Question, run: Snapshot) -> list[Line]:
 def _paginate(blocks: Sequence[Sequence[Line]]) -> list[list[Row]]:
     """Wrap text into pages. The paragraphs of a block stay on one, if possible."""
     for size in NARRATION_SIZES:
-        wrapped = [wrap_paragraphs(block, size) for block in blocks]
+        wrapped = [wrap_paragraphs(block, size, NARRATION_WIDTH) for block in blocks]
         if measure_height([row for block in wrapped for row in block]) <= USUAL_TEXT_HEIGHT:
             break
     return paginate(wrapped, MAX_TEXT_HEIGHT)

@@ -70,7 +70,7 @@ class Snapshot(NamedTuple):
     """A run after a step of the script, which is a `beat` of its track, and `before` that step.
 
     name      that of its lane, in a comparison
-    verdicts  those worth showing: violations, stuck goals, and what the step expects
+    verdicts  violations, goals that are stuck or just reached, and what the step expects
     known     those of them that the previous step has shown too
     outside   the assumptions that the run has violated
     paused    the run before the output that answers the step's question, if there is one
@@ -151,7 +151,7 @@ class Recorder:
         self._before, self._branch = state, session.history.branch
         earlier = self._verdicts
         suspected = last or not words.isdisjoint((*STUCK, "block", "deadlock"))
-        self._verdicts = [*self._judge(expected, suspected)]
+        self._verdicts = [*self._judge(expected, before.step, suspected)]
         shown = {(row.name, row.word) for row in earlier}
         known = [row for row in self._verdicts if (row.name, row.word) in shown]
         return run._replace(verdicts=self._verdicts, known=known, outside=session.outside())
@@ -184,15 +184,19 @@ class Recorder:
                 return record.n
         return None
 
-    def _judge(self, expected: Mapping[str, Any], suspected: bool) -> Iterator[PropertyRow]:
+    def _judge(
+        self, expected: Mapping[str, Any], since: int, suspected: bool
+    ) -> Iterator[PropertyRow]:
         """Finding a stuck goal takes a long continuation, so only seek one where it is likely."""
         session = self.session
         words: Mapping[str, Status] = dict.fromkeys((p.name for p in session.properties), "holds")
+        words = {**words, **dict.fromkeys(session.state.goals, "reached")}
         words = {**words, **{broken.property: "violated" for broken in session.state.broken}}
         earlier = (row.word for row in self._verdicts)
         if judged := suspected or any(word in STUCK for word in (*expected.values(), *earlier)):
             words = session.verdicts()
         for row in property_rows(session, words):
             named = not expected.keys().isdisjoint((row.name, row.label, *row.ids))
-            if row.word in ("violated", *STUCK) or (named and (judged or not row.goal)):
+            new = session.state.goals.get(row.name, 0) > since and row.word == "reached"
+            if new or row.word in ("violated", *STUCK) or (named and (judged or not row.goal)):
                 yield row

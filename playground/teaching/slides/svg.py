@@ -6,6 +6,7 @@ placed at its own column, so that columns line up whatever monospace font the vi
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from html import escape
 from itertools import groupby
@@ -16,6 +17,7 @@ from playground.teaching.slides.strokes import Point, draw_strokes, is_drawn
 from playground.text.styled_text import (
     FILL_SEPARATOR,
     Line,
+    line,
     make_visible,
     plain_text,
     split_characters,
@@ -78,7 +80,8 @@ def render_figure(figure: Slide, width: int, height: int) -> str:
 def _render_document(slide: Slide, width: int, height: int, more: str, style: list[str]) -> str:
     parts = [
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" '
-        f'viewBox="0 0 {width} {height}" font-family="{SANS}"{more}>',
+        f'viewBox="0 0 {width} {height}" font-family="{SANS}" '
+        f'text-rendering="geometricPrecision"{more}>',
         f"  <title>{escape(make_visible(slide.title))}</title>",
         *style,
         f'<rect width="{width}" height="{height}" fill="{FILLS["paper"]}"/>',
@@ -130,9 +133,10 @@ def _render_text(text: Text, page_width: int) -> str:
         f'x="{text.x + length / 2:.0f}" text-anchor="middle"' if text.centred else f'x="{text.x}"'
     )
     place += f' y="{text.y}" font-size="{text.size}"' + (' opacity="0.68"' if text.faded else "")
-    # A line that a wider font could push past its limits is held to its measured length.
-    exact = text.centred and plain_text(text.cells).isascii()
-    if exact or text.x + length * 1.3 > page_width - MARGIN:
+    # A line is held to its measured length, so that a wider font overlaps nothing. That of other
+    # scripts is only an estimate, which is used only to keep them within the margin.
+    latin = measure(line(re.sub(r"[^ -~]", "", plain_text(text.cells))), text.size)
+    if latin > 0.7 * length or text.x + length * 1.3 > page_width - MARGIN:
         place += _stretch(length)
     return f'<text {place} xml:space="preserve">{"".join(spans)}</text>'
 

@@ -15,7 +15,7 @@ from playground.teaching.slides.snapshots import Snapshot, Track, list_words
 from playground.text.styled_text import line, plain_text
 from playground.why import Explanation, wording
 
-SIZE, TEXT_HEIGHT, CROWDED_TEXT_HEIGHT = 26, 345, 310
+SIZE, TEXT_HEIGHT, CROWDED_TEXT_HEIGHT, LAST_ROW = 26, 345, 280, 36
 """The text leaves a diagram of many nodes more room."""
 
 STEP_INDENT, CODE_INDENT = 130, 250
@@ -32,12 +32,13 @@ def draw_why(title: str, run: Snapshot, found: Explanation) -> Iterator[Slide]:
     pages: list[list[wording.Row]] = [[]]
     for section in sections:
         for rows in [section] if measure_height(_wrap(section, run)) <= most else zip(section):
-            if pages[-1] and measure_height(_wrap([*pages[-1], *rows], run)) > most:
+            spare = 0 if rows[1:] else LAST_ROW  # a single row is not worth a slide
+            if pages[-1] and measure_height(_wrap([*pages[-1], *rows], run)) > most + spare:
                 pages.append([])
             pages[-1] += rows
     for n, rows in enumerate(pages, 1):
         place = f"why · {n}/{len(pages)}" if pages[1:] else "why"
-        text = _wrap(rows, run)[: most // Row((), SIZE).height]
+        text = _wrap(rows, run)[: (most + LAST_ROW) // Row((), SIZE).height]
         yield from draw_panels(title, [Panel(_shoot(run, found, rows), place, [], text)])
 
 

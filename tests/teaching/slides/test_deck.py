@@ -35,8 +35,8 @@ PROPOSE = "ask p1 Propose value=A"
 
 BARE = """from playground.protocol import Model, Role
 class Node(Role): pass
-def model(): return Model()
-def workload(): return []
+def model(nodes): return Model()
+def workload(nodes): return []
 def setup(): return [Node(pid="p1")]
 """
 

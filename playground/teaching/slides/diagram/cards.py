@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from playground.session.state import State
+from playground.teaching.slides.diagram.record import find_operation
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, Wording, choose_rows
 from playground.teaching.slides.prose import measure, shorten
 from playground.teaching.slides.slide import MARGIN, Element, Shape, Text, trace_box
 from playground.text.styled_text import Line, line
-from playground.views.hues import Hues
-from playground.views.view import NodeView
+from playground.views.view import NodeView, event_text
 
 CARD_WIDTH, MAX_CARD_ROWS = 300, 5
 
@@ -32,14 +33,19 @@ def draw_name(view: NodeView, y: int, room: int, gap: int) -> Iterator[Text]:
 
 
 def list_card_rows(
-    view: NodeView, wording: Wording, hues: Hues, fields: Sequence[str] | None, gap: int
+    view: NodeView, state: State, wording: Wording, fields: Sequence[str] | None, gap: int
 ) -> list[tuple[Line, bool]]:
     """Return the rows that fit, each with whether it has changed. Chosen fields come first."""
     room, most = CARD_WIDTH - 22, min((gap - 8) // ROW_HEIGHT, MAX_CARD_ROWS)
-    state = ("✗ down", "bad") if not view.up else (view.status, "strong")
-    head = [(line(state), view.status_changed)] if state[0] not in ("", *view.role.split()) else []
+    status = ("✗ down", "bad") if not view.up else (view.status, "strong")
+    head = (
+        [(line(status), view.status_changed)] if status[0] not in ("", *view.role.split()) else []
+    )
     head += [(line(("☠ traitor", "bad")), False)] if view.corrupt else []
-    head += [(line((f"→ {view.since or view.decision}", "good")), False)] if view.decision else []
+    if (operation := find_operation(view.pid, state)) is not None:
+        head.append((line(("called: ", "dim"), event_text(operation)), False))
+    elif view.decision:
+        head.append((line((f"→ {view.since or view.decision}", "good")), False))
     head += [(line((view.clock, "dim")), False)] if view.clock else []
     if fields is None:
         ranks = {r.name: wording.rank(view, r) + (r.was is not None) for r in view.rows}
@@ -49,7 +55,7 @@ def list_card_rows(
         rows = [row for row in view.rows if row.name in kept]
     else:
         rows = choose_rows(view, fields)[:most]
-    head = [(shorten(hues.paint(cells), SIZE, room), new) for cells, new in head]
+    head = [(shorten(wording.hues.paint(cells), SIZE, room), new) for cells, new in head]
     body = [(wording.format_row(row, "dim", room), row.was is not None) for row in rows]
     named = (t.text for t in view.timers if wording.is_narrated(t.text.split()[0], "timer"))
     timers = [(shorten(line(("timer: ", "dim"), what), SIZE, room), False) for what in named]

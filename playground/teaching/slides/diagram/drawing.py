@@ -33,8 +33,9 @@ from playground.teaching.slides.diagram.placement import (
     Scene,
     Spot,
     draw_label,
+    is_in_the_way,
 )
-from playground.teaching.slides.diagram.record import Message, Step, find_mode
+from playground.teaching.slides.diagram.record import Message, Step
 from playground.teaching.slides.diagram.summary import Beat, count_kinds
 from playground.teaching.slides.diagram.wording import Wording
 from playground.teaching.slides.slide import (
@@ -50,7 +51,6 @@ from playground.teaching.slides.slide import (
 )
 from playground.text.english import format_count
 from playground.text.styled_text import line
-from playground.values import replace
 from playground.views.hues import Hues
 from playground.views.partitions import fault_summaries, partition_of
 from playground.views.view import node_view
@@ -106,7 +106,7 @@ class Diagram:
         scrolls, scroll, room = {}, 0.0, self._room / self.zoom + 20
         for n, page in enumerate(pages):
             if page.end - scroll > room:
-                kept = page.left - min(max(page.left - page.begin, KEPT_PAST), 2 * KEPT_PAST)
+                kept = page.left - min(max(page.left - page.begin, KEPT_PAST), 3 * KEPT_PAST)
                 last = bisect_left(pages, kept + room, n, key=lambda each: each.end)
                 scroll = max(pages[max(last - 1, n)].end, page.end) - room
             scrolls[page.steps.stop] = scroll
@@ -185,9 +185,7 @@ class _Drawing:
             self._draw_events(step)
         placed = placer.place(self._labels, self._scene)
         for label, box in placed:
-            crossed = label.border and any(map(box.is_crossed, self._scene.arrows))
-            if label.emphasised or not crossed:  # an old label would seem to be the new arrow's
-                self._layers[True] += draw_label(label, box)
+            self._layers[not is_in_the_way(label, box, self._scene)] += draw_label(label, box)
         dropped = sum(e.emphasised for e in self._labels) - sum(e.emphasised for e, _ in placed)
         remarks = [*self._describe_network(arrows), *page.remarks]
         remarks += [f"no room for {format_count(dropped, 'label')}"] if dropped else []
@@ -199,9 +197,7 @@ class _Drawing:
         for pid, y in window.ys.items():
             if pid in self._state.world.nodes:
                 view = node_view(pid, self._changed_since, self._state)
-                if find_mode(view, self._state) == "waits":
-                    view = replace(view, decision="")  # that answered another request
-                rows = cards.list_card_rows(view, diagram.wording, diagram.hues, fields, window.gap)
+                rows = cards.list_card_rows(view, self._state, diagram.wording, fields, window.gap)
                 yield from cards.draw_name(view, y, diagram.left - MARGIN - 14, window.gap)
                 yield from cards.draw_card(rows, RIGHT + 10, y)
 
@@ -323,9 +319,9 @@ class _Drawing:
             return min(walls, key=lambda wall: abs(wall - y), default=None)
 
         if not ended:
-            wall = find_wall(self._state)
+            wall, held = find_wall(self._state), message.link in self._state.world.cuts
             points = [(x, y), (stub, wall or to - sign * 0.3 * window.gap)]
-            return _Arrow(message, points, "held up" if wall else "in flight", emphasised)
+            return _Arrow(message, points, "held up" if held else "in flight", emphasised)
         if message.target is None:
             wall = find_wall(steps[message.end - steps[0].n].state)
             end = max(window.to_x(message.x), x + 40), wall or to - sign * 0.36 * window.gap
@@ -392,8 +388,8 @@ class _Drawing:
                 for t in (n / 12 for n in range(2, 12))
                 for across in (0, 0.85, -0.85)
             ]
-            priority, least = (1, 2) if message.origin else (4, 1)
-            colour, key = message.hue or "message", (message, fate)
-            self._labels.append(
-                Label(key, rows, spots, emphasised, priority, least, segments, colour)
-            )
+            tampered = message.origin or message.source.mode == "traitor"
+            priority, least = 1 if tampered else 4, 2 if message.origin else 1
+            label = Label((message, fate), rows, spots, emphasised, priority, least, segments)
+            colour = message.hue or "message"
+            self._labels.append(label._replace(border=colour, content=len(message.label)))

@@ -46,7 +46,7 @@ MAX_SKETCHED = 80
 SLANT, SKETCHED_SLANT, STUB = 104, 34, 150
 """The least width of an arrow and of a sketched one, and that of a message in flight."""
 
-EVENT_GAP, ORDER_GAP, LAG = 22, 40, 70
+EVENT_GAP, ORDER_GAP, LAG = 22, 52, 70
 """The least distances on a lifeline and between events whose order must show, and how far an event
 may lie before an earlier one that is concurrent with it."""
 
@@ -93,7 +93,9 @@ def name_moment(step: Step) -> Line:
     """Return the label of a step that concerns all nodes, or () for any other step."""
     world, record = step.state.world, step.record
     if step.action == "tick":
-        return line((f"round {step.state.ticks}", "dim"))
+        ticks = step.state.ticks  # the last tick of a protocol begins no round
+        label = f"end of round {ticks - 1}" if ticks > 1 and not step.sent else f"round {ticks}"
+        return line((label, "dim"))
     if step.action == "advance" and world.time:
         return line((f"time {text(round(world.time.now, 2))}", "dim"))
     if record and step.action in ("cut", "heal"):
@@ -266,14 +268,18 @@ class Layout:
             return max(cursor.floor, ends["on", lane], *arrivals)
         above, below = measure_label(event.heading) / 2, measure_label(event.notes) / 2
         limits = [cursor.floor, ends["on", lane] + EVENT_GAP * (2 if event.cause else 1), *arrivals]
+        siblings = (m.target for each in event.received for m in each.source.sent)
+        limits += [other.x for other in siblings if other and other.n < event.n]
         limits += [ends[self._name_above(lane)] + above] if above else []
         limits += [ends["below", lane] + 0.8 * below] if below else []
         if event.action in ("crash", "recover", "corrupt"):
             limits.append(cursor.reach + ORDER_GAP)
         if event.action and event.action != "fire":
             limits.append(cursor.orders["output"] + ORDER_GAP)
+        if event.action == "ask":
+            limits.append(cursor.orders["input"] + EVENT_GAP)
         if event.outputs:
-            limits.append(cursor.orders["input"] + ORDER_GAP)
+            limits += [cursor.orders["input"] + ORDER_GAP, cursor.orders["output"]]
         return max(limits)
 
     def _find_arrival(self, message: Message, cursor: _Cursor) -> float:

@@ -31,7 +31,12 @@ class Window(NamedTuple):
         """Return the heights at which a partition runs between two lifelines."""
         side = {pid: n for n, pids in enumerate(partition_of(world).sides) for pid in pids}
         pairs = pairwise(pid for pid in self.ys if pid in side)
-        return [self.ys[a] + self.gap / 2 for a, b in pairs if side[a] != side[b]]
+        walls = [self.ys[a] + self.gap / 2 for a, b in pairs if side[a] != side[b]]
+        up = [pid for pid in self.ys if pid not in world.down] if world.cuts and not walls else []
+        for n in range(1, len(up)):  # single cuts may also separate all nodes that are up
+            if all({(a, b), (b, a)} <= world.cuts for a in up[:n] for b in up[n:]):
+                walls.append(self.ys[up[n]] - self.gap / 2)
+        return walls
 
 
 def draw_lifelines(window: Window, steps: Sequence[Step], now: float) -> Iterator[Shape]:

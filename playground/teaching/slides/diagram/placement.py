@@ -2,7 +2,7 @@
 
 Labels are placed greedily, the emphasised ones first. Each takes the cheapest of its spots, loses
 its last rows if it must, and is dropped if it still finds no room. A label stays where it was on
-the previous slide, unless an emphasised one needs that place.
+the previous slide, unless an emphasised label needs that place, or it can make way for a new arrow.
 """
 
 from __future__ import annotations
@@ -14,12 +14,12 @@ from playground.teaching.slides.diagram.layout import measure_label
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE
 from playground.teaching.slides.prose import measure
 from playground.teaching.slides.slide import Element, Shape, Text, trace_box
-from playground.text.styled_text import Line
+from playground.text.styled_text import Line, line
 
 Point = tuple[float, float]
 Segment = tuple[Point, Point]
 
-ROW_COST, CROSSING_COST, EVICTION_COST, LIFELINE_COST = 14, 3.5, 9, 5
+ROW_COST, CROSSING_COST, EVICTION_COST, LIFELINE_COST = 18, 3.5, 9, 5
 """What it costs to omit a row, and to cover another arrow, an earlier label or a lifeline."""
 
 
@@ -61,7 +61,10 @@ class Spot(NamedTuple):
 
 
 class Label(NamedTuple):
-    """Rows of text, of which `least` are needed. One on `arrows` has a border of their colour."""
+    """Rows of text, of which `least` are needed, and the first `content` are not just a remark.
+
+    A label on `arrows` has a border of their colour.
+    """
 
     key: Hashable
     rows: Sequence[Line]
@@ -71,6 +74,11 @@ class Label(NamedTuple):
     least: int = 1
     arrows: Sequence[Segment] = ()
     border: str = ""
+    content: int = 0
+
+    def abridge(self, count: int) -> Sequence[Line]:
+        *rows, last = self.rows[:count]
+        return [*rows, line(*last, (" …", "dim")) if count < self.content else last]
 
 
 class Scene(NamedTuple):
@@ -104,13 +112,21 @@ class Placer:
         for label in sorted(labels, key=order):
             box = earlier.pop(label.key, None)
             cut = box and box.bottom - box.top < ROW_HEIGHT * len(label.rows)
-            if box is None or (cut and label.emphasised) or not _is_free(box, scene, taken):
+            if not box or (cut and label.emphasised) or not _is_free(box, scene, taken):
                 box = _find_box(label, scene, taken, [*earlier.values()])
+            elif is_in_the_way(label, box, scene):
+                other = _find_box(label, scene, [*taken, *earlier.values()], [])
+                box = other if other and not is_in_the_way(label, other, scene) else box
             if box:
                 placed.append((label, box))
                 taken.append(box)
         self._boxes = {label.key: box for label, box in placed}
         return placed
+
+
+def is_in_the_way(label: Label, box: Box, scene: Scene) -> bool:
+    """Check whether an earlier arrow's label lies on a new arrow, and would seem to be its own."""
+    return bool(label.border) and not label.emphasised and any(map(box.is_crossed, scene.arrows))
 
 
 def _is_free(box: Box, scene: Scene, taken: Sequence[Box]) -> bool:
@@ -125,7 +141,7 @@ def _find_box(label: Label, scene: Scene, taken: list[Box], earlier: list[Box]) 
     others = [arrow for arrow in scene.arrows if arrow not in label.arrows]
     faint = [arrow for arrow in scene.earlier if label.border and arrow not in label.arrows]
     for count in range(len(label.rows), label.least - 1, -1):
-        w, h = measure_label(label.rows[:count]) / 2, (ROW_HEIGHT * count + 4) / 2
+        w, h = measure_label(label.abridge(count)) / 2, (ROW_HEIGHT * count + 4) / 2
         for spot in sorted(label.spots):
             cost = spot.cost + ROW_COST * (len(label.rows) - count)
             if cost >= lowest:
@@ -148,7 +164,7 @@ def draw_label(label: Label, box: Box) -> Iterator[Element]:
         plate = trace_box(box.left, box.top, box.right - box.left, height)
         yield Shape("label", plate, fill="paper")
         yield Shape("border", plate, label.border, width=1.5, faded=faded)
-    for n, row in enumerate(label.rows[: round(height / ROW_HEIGHT)]):
+    for n, row in enumerate(label.abridge(round(height / ROW_HEIGHT))):
         length, top = measure(row, SIZE), round(box.top) + 2 + ROW_HEIGHT * n
         left = round((box.left + box.right - length) / 2)
         if not label.border:

@@ -24,6 +24,7 @@ from playground.session.transitions import (
     Transition,
 )
 from playground.text.styled_text import Line
+from playground.views.partitions import node_list
 from playground.views.view import NodeView, event_text, node_view
 
 Move = tuple[SessionAction, Transition]
@@ -129,12 +130,17 @@ class Step:
         return bool(self.record and self.record.broken)
 
 
+def find_operation(pid: Pid, state: State) -> Input | None:
+    """Return the operation that a client waits for, if any."""
+    own = (r.input for r in state.requests if r.pid == pid and r.pending)
+    return next(filter(is_one_at_a_time, own), None)
+
+
 def find_mode(view: NodeView, state: State) -> Mode:
     """Return how a node's lifeline is drawn."""
     if not view.up or view.corrupt or view.leads:
         return "down" if not view.up else "traitor" if view.corrupt else "leads"
-    own = (request for request in state.requests if request.pid == view.pid)
-    return "waits" if any(r.pending and is_one_at_a_time(r.input) for r in own) else "up"
+    return "up" if find_operation(view.pid, state) is None else "waits"
 
 
 def record_run(start: State, moves: Iterable[Move]) -> list[Step]:
@@ -199,8 +205,11 @@ class _Recorder:
             flying[message.envelope].append(message)
         flights = sorted(result.state.flights.items())
         self._flying = {key: flying[flight.envelope].pop(0) for key, flight in flights}
-        for message in chain(*flying.values()):
+        for message in (unsent := [*chain(*flying.values())]):
             self._end(message, "withdrawn")
+        if unsent:
+            receivers = node_list(dict.fromkeys(message.envelope.dst for message in unsent))
+            self._event(unsent[0].envelope.src).status = f"never sent to {receivers}"
         for message in previous.sent:
             if message.fate == "lost" and message.envelope not in result.step.lost:
                 message.fate = "withdrawn"

@@ -20,6 +20,9 @@ SIZE, ROW_HEIGHT = 24, 28
 PART_WIDTH, JOINED_WIDTH, NOTE_WIDTH = 220, 130, 290
 """The widest part of a message, the widest row that holds two parts, and the widest note."""
 
+_OMITTED_ENTRIES = re.compile(r"(?<![^ ])\+\d+(?=,? |$)")
+"""The count of a listing's other entries, which an audience would read as a sum."""
+
 CAUSE_TAGS = {"ask": "strong", "fire": "dim", "choose": "dim", "crash": "bad", "corrupt": "bad"}
 
 
@@ -36,21 +39,21 @@ class Wording:
         expected: Collection[str],
         narrated: Collection[str],
     ) -> None:
-        self._hues, self._narrated = hues, narrated
+        self.hues, self._narrated = hues, narrated
         self._ranks = self._rank_rows(steps, expected, narrated)
         self._least: dict[str, int] = defaultdict(int)  # the rank that a note needs, by role
         for (role, _), rank in self._ranks.items():
             self._least[role] = max(self._least[role], min(rank, 2))
         times = [step.state.world.time for step in steps]
         self._skewed = any(t.local(pid) != t.now for t in times if t for pid in t.clocks)
-        self._label_messages(steps)
+        self._label_messages(steps, 2 if len(steps[-1].state.world.nodes) < 7 else 1)
 
     def is_narrated(self, *words: str) -> bool:
         return any(word in self._narrated for word in words)
 
     # ---- messages
 
-    def _label_messages(self, steps: Sequence[Step]) -> None:
+    def _label_messages(self, steps: Sequence[Step], most: int) -> None:
         parts = {m: _split_message(m) for step in steps for m in step.sent}
         constant: dict[str, set[str]] = {}  # the parts that all messages of a kind share
         for message, own in parts.items():
@@ -58,22 +61,22 @@ class Wording:
         for step in steps:
             for event in step.events.values():
                 inherited = (m.hue for m in event.received if m.hue != "bad")
-                led = self._hues.of_leader(event.pid) if event.action else ""
-                event.hue = self._hues.find(event.cause) or next(inherited, "") or led
+                led = self.hues.of_leader(event.pid) if event.action else ""
+                event.hue = self.hues.find(event.cause) or next(inherited, "") or led
             for message in step.sent:
                 echoed = {part for cause in message.source.received for part in parts[cause]}
                 own, shared = parts[message], constant[message.kind]
                 worth = {part: self._weigh(part, message, shared, echoed) for part in own}
-                best = sorted((p for p in own if worth[p] > 0), key=lambda p: -worth[p])[:2]
+                best = sorted((p for p in own if worth[p] > 0), key=lambda p: -worth[p])[:most]
                 best = best or [part for part in own if worth[part] == 0][:1]
                 message.label = self._stack(message, best)
                 tampered = "bad" if message.origin in ("forged", "edited") else ""
-                message.hue = self._hues.find(" ".join(own)) or tampered or message.source.hue
+                message.hue = self.hues.find(" ".join(own)) or tampered or message.source.hue
 
     def _weigh(self, part: str, message: Message, constant: set[str], echoed: set[str]) -> int:
         """Prefer values and ballots, then what varies and does not just repeat the request."""
-        if self._hues.find(part):
-            return 3
+        if self.hues.find(part):
+            return 4 if " " in part and part not in echoed else 3
         if re.fullmatch(r"\w+ \(\d+,\d+\)", part) or part.endswith((f" {message.link[0]}", " -")):
             return -1  # an operation's id, the sender's name, or nothing
         if part in constant or part in echoed:
@@ -85,9 +88,14 @@ class Wording:
         refused = is_refusal(event) or event_text(event).split()[-1] in REFUSAL_WORDS
         rows = [shorten(line((message.kind, "bad" if refused else "strong")), SIZE, NOTE_WIDTH)]
         for part in parts:
-            cells = shorten(self._hues.paint(line(part)), SIZE, PART_WIDTH)
-            joined = line(*rows[-1], " ", *cells)
-            rows[-1:] = [joined] if measure(joined, SIZE) < JOINED_WIDTH else [rows[-1], cells]
+            cells = self.hues.paint(line(part))
+            joined, wrapped = line(*rows[-1], " ", *cells), abridge(cells, SIZE, 2, PART_WIDTH)
+            if measure(joined, SIZE) < JOINED_WIDTH:
+                rows[-1] = joined
+            elif len(parts) == 1 and len(wrapped) > 1:
+                rows += [row.cells for row in wrapped]
+            else:
+                rows.append(shorten(cells, SIZE, PART_WIDTH))
         return (line((message.origin, "bad")), *rows) if message.origin else tuple(rows)
 
     # ---- nodes
@@ -109,7 +117,7 @@ class Wording:
             for event in step.events.values():
                 for row in (row for row in event.view.rows if row.was is not None):
                     rows[key := (_name_role(event.view), row.name)].add(event)
-                    valued |= {key} if self._hues.find(row.now) else set()
+                    valued |= {key} if self.hues.find(row.now) else set()
         unnamed = [events for key, events in fields.items() if key not in rows]
         return {
             key: (4 if key[1] in expected else 0)
@@ -124,7 +132,7 @@ class Wording:
 
     def annotate(self, event: Event, fields: Sequence[str] | None, most: int) -> None:
         """Give an event its heading, which is its cause, and at most `most` rows of changes."""
-        view, paint = event.view, self._hues.paint
+        view, paint = event.view, self.hues.paint
         cause = line((event.cause, CAUSE_TAGS.get(event.action, "warn")))
         event.heading = [shorten(paint(cause), SIZE, NOTE_WIDTH)] if event.cause else []
         if fields is None:
@@ -138,7 +146,11 @@ class Wording:
         else:
             rows, most = choose_rows(view, fields), len(fields) + 1
         changes = [self.format_row(row, "") for row in rows if row.was is not None and view.up]
-        status = [line((event.status, "now"))] if event.status else []
+        status = (
+            [line((event.status, "dim" if event.status == "ignored" else "now"))]
+            if event.status
+            else []
+        )
         notes = status + changes if view.leads else changes + status
         outputs = [paint(line(("→ ", "good"), (text, "good"))) for text in event.outputs[-2:]]
         if len(event.outputs) > 2:
@@ -153,17 +165,18 @@ class Wording:
 
     def _wrap_output(self, output: str) -> list[Line]:
         """Break an output that is too long between its parts, or else between its words."""
-        cells = self._hues.paint(line((f"→ {output}", "good")))
+        cells = self.hues.paint(line((f"→ {output}", "good")))
         if measure(cells, SIZE) > NOTE_WIDTH and SEPARATOR in output:
             parts = f"→ {output}".split(SEPARATOR, 1)
-            return [self._hues.paint(line((part, "good"))) for part in parts]
+            return [self.hues.paint(line((part, "good"))) for part in parts]
         return [row.cells for row in abridge(cells, SIZE, 2, NOTE_WIDTH)]
 
     def format_row(self, row: VariableRow, tag: str, room: int = NOTE_WIDTH) -> Line:
         """Return a field's name and as much of its value as fits."""
         for columns in range(26, 5, -2):
             value = "(none)" if row.now == "-" else fit_value(row, columns)
-            cells = self._hues.paint(line((f"{row.name}: ", tag), value))
+            value = _OMITTED_ENTRIES.sub("…", value) if row.listing else value
+            cells = self.hues.paint(line((f"{row.name}: ", tag), value))
             if measure(cells, SIZE) <= room:
                 return cells
         return shorten(cells, SIZE, room)
