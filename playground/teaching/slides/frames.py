@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from playground.catalog.comparison import ComparisonStep
 from playground.catalog.parts import Numbering, Until
-from playground.catalog.scenario import FigureName, Question, ScenarioStep
+from playground.catalog.scenario import FigureName, Question, Scenario, ScenarioStep
 from playground.session.playback.expectations import Expectation, flatten
 from playground.session.playback.fields import split_field_name
 from playground.session.playback.playback import Playback
@@ -60,7 +60,11 @@ class Frame(NamedTuple):
 def follow_scenario(playback: Playback) -> list[Recorder]:
     script = playback.scenario
     hues = Hues(command for step in script.step for command in step.do)
-    return [_follow(playback.session, hues, [*(step.expect for step in script.step), script.end])]
+    return [_follow(playback.session, hues, _list_tables(script))]
+
+
+def _list_tables(script: Scenario) -> list[Mapping[str, Any]]:
+    return [*(step.expect for step in script.step), script.end]
 
 
 def follow_comparison(lanes: SideBySide) -> list[Recorder]:
@@ -117,7 +121,7 @@ def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
             run = recorder.take(step, expected, number == last)
             narration = _narrate(step, hues) or _describe_commands(step, run)
             concludes = number == last and playback.over and not script.challenge
-            failures = [*_explain_failure(run, script.end, step.expect)] if concludes else []
+            failures = [*_explain_failure(run, _list_tables(script))] if concludes else []
             frame = Frame(playback.place, [*narration, *rules], step.ask, [run], unmet=unmet)
             yield frame._replace(figures=_list_figures(step), failures=failures)
             unmet = unmet if number == last else []  # the last frame also reports on the tail
@@ -156,7 +160,7 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
             failure
             for run, lane in zip(runs, lanes.lanes, strict=True)
             if row.number == last and lanes.over
-            for failure in _explain_failure(run, lane.end, step.expect.get(lane.name, {}))
+            for failure in _explain_failure(run, lanes.list_expectations(lane))
         ]
         featured, table = _choose_lanes(step, runs), tabulate_verdicts(lanes)
         yield Frame(
@@ -216,7 +220,7 @@ def _choose_lanes(step: ComparisonStep, runs: Sequence[Snapshot]) -> list[int]:
 
 
 def _explain_failure(
-    run: Snapshot, *expected: Mapping[str, Any]
+    run: Snapshot, expected: Iterable[Mapping[str, Any]]
 ) -> Iterator[tuple[Snapshot, Explanation]]:
     """Explain a violation, or else a stuck goal that the script expects."""
     words = {word for table in expected for word in table.values() if isinstance(word, str)}

@@ -26,7 +26,7 @@ VerdictRows = Sequence[tuple[str, Sequence[Sequence[Line]]]]
 
 MAX_COLUMNS, MAX_PHASES = 5, 4
 
-SIZES = (32, 30, 28, 26, 24, 22)
+SIZES = (30, 28, 26, 24, 22)
 
 WAITED = "waited"
 
@@ -72,7 +72,8 @@ def draw_overview(
         ]
         left = bottom - top - sum(measure_row(row, size) for row in rows) - padding // 2
         most = max(left // round(size * LINE_SPACING), 2)
-        if all(len(each) <= most and len(wrap(each)) <= most for each in operations):
+        heights = [[len(wrap([cells])) for cells in each[-most - 1 :]] for each in operations]
+        if all(sum(each) <= most and max(each, default=0) <= 2 for each in heights):
             break
     columns = []
     for each in operations:

@@ -231,7 +231,7 @@ def test_long_text_continues_on_further_slides(tmp_path: Path) -> None:
     question = {"question": "Which?", "choices": words[:30], "answer": "word7", "why": "W" * 500}
     step = {"say": " ".join(words), "do": [PROPOSE], "ask": question}
     slides = make_slides(tmp_path, title="Long " * 200, lesson="漢字" * 900, step=[step])
-    asking = " ".join(read_prose(slide) for slide in slides if "· question" in slide.title)
+    asking = " ".join(map(read_prose, slides[: slides.index(find(slides, "· answer"))]))
     assert re.findall(r"word\d+", asking) == words + words[:30] and "✓" not in asking
     everything = "".join(map(read_prose, slides))
     assert everything.count("漢") == 900 and everything.count("W" * 10) > 40

@@ -32,11 +32,13 @@ class Window(NamedTuple):
         side = {pid: n for n, pids in enumerate(partition_of(world).sides) for pid in pids}
         pairs = pairwise(pid for pid in self.ys if pid in side)
         walls = [self.ys[a] + self.gap / 2 for a, b in pairs if side[a] != side[b]]
-        up = [pid for pid in self.ys if pid not in world.down] if world.cuts and not walls else []
-        for n in range(1, len(up)):  # single cuts may also separate all nodes that are up
-            if all({(a, b), (b, a)} <= world.cuts for a in up[:n] for b in up[n:]):
-                walls.append(self.ys[up[n]] - self.gap / 2)
-        return walls
+        up = [pid for pid in self.ys if pid not in world.down] if world.cuts else []
+        # Single cuts may also separate all nodes that are up.
+        return walls or [
+            self.ys[up[n]] - self.gap / 2
+            for n in range(1, len(up))
+            if all({(a, b), (b, a)} <= world.cuts for a in up[:n] for b in up[n:])
+        ]
 
 
 def draw_lifelines(window: Window, steps: Sequence[Step], now: float) -> Iterator[Shape]:

@@ -76,11 +76,12 @@ class Wording:
     def _weigh(self, part: str, message: Message, constant: set[str], echoed: set[str]) -> int:
         """Prefer values and ballots, then what varies and does not just repeat the request."""
         if self.hues.find(part):
-            return 4 if " " in part and part not in echoed else 3
+            return 3
         if re.fullmatch(r"\w+ \(\d+,\d+\)", part) or part.endswith((f" {message.link[0]}", " -")):
             return -1  # an operation's id, the sender's name, or nothing
         if part in constant or part in echoed:
-            return 1 if " " in part and self.is_narrated(part.partition(" ")[0]) else 0
+            name, _, value = part.partition(" ")
+            return 1 if value not in ("", "0", "none") and self.is_narrated(name) else 0
         return 1 if part.endswith(" 0") else 2
 
     def _stack(self, message: Message, parts: Sequence[str]) -> tuple[Line, ...]:
