@@ -136,7 +136,7 @@ def test_a_question_withholds_an_output_only_if_that_is_its_answer(tmp_path, que
     ("name", "words"),
     [
         ("px_duel", "p1 preempts p2"),
-        ("pc_f0", "Who waits for what"),
+        ("commit_vs_paxos", "Who waits for what"),
         ("px_forge_3", "the model"),
         ("three_generals", "The facts that clash"),
     ],
