@@ -8,7 +8,7 @@ Anything unusual, including every error, is left to the core, which then runs th
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 from operator import attrgetter, is_
 from typing import Any
@@ -70,6 +70,7 @@ class Transitions(Behaviour):
         }
         self._observers = every = list(enumerate(self._rules.observed))
         # Those that may record the handling of an event of some type with only local effects.
+        self._observers_of: Callable[[type], list[tuple[int, Any]]]
         self._observers_of = cache(lambda kind: [(k, o) for k, o in every if not is_blind(o, kind)])
 
     def react(self, i: int, body: int, action: Action, now: Instant | None = None) -> Reaction:
