@@ -133,7 +133,8 @@ def _draw_timeline(run: Snapshot, pictures: Drawings, top: int, bottom: int) -> 
     paint, notes = run.track.hues.paint, _wrap_note(run, now)
     texts = {b: paint(line((make_visible(add_symbol(b.text, b.mark)), b.mark))) for b in bars}
     names = [line((make_visible(name), "title")) for name, _ in now.lanes]
-    xs, x = {}, max(measure(name, 1) for name in names) + 0.5  # in units of the font size
+    xs: dict[float, float] = {}  # in units of the font size
+    x = max(measure(name, 1) for name in names) + 0.5
     for at in sorted({at for ends in bars.values() for at in ends}):
         needed = (xs[b.start] + measure(texts[b], 1) + 1 for b in bars if bars[b][1] == at)
         xs[at] = x = max([x + 0.8, *needed])
