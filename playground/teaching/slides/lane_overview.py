@@ -11,41 +11,52 @@ from playground.protocol.services import Executed
 from playground.teaching.compare.lane_table import SERVICE_WORDS, list_verdicts
 from playground.teaching.compare.lanes import SideBySide, summarize
 from playground.teaching.compare.partition_status import partition_sides
-from playground.teaching.compare.verdict_table import tabulate_phases
+from playground.teaching.compare.verdict_table import Service, tabulate_phases
 from playground.teaching.slides.diagram.record import Step
 from playground.teaching.slides.prose import LINE_SPACING, abridge, measure
 from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, Figure
-from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.slides.snapshots import STUCK, Snapshot
 from playground.teaching.slides.tables import TableRow, draw_table, measure_padding, measure_row
 from playground.text.styled_text import Line, line, plain_text, slice_line
 from playground.views.partitions import list_servers, node_list
-from playground.views.view import event_text
+from playground.views.view import event_text, group_by_fact, node_view
 
 VerdictRows = Sequence[tuple[str, Sequence[Sequence[Line]]]]
 """The name of each row, and its lines for each lane."""
 
-MAX_COLUMNS, MAX_PHASES = 5, 4
+MAX_COLUMNS, MAX_PHASES, MAX_STATE_ROWS = 5, 4, 3
 
 SIZES = (30, 28, 26, 24, 22)
 
-WAITED = "waited"
+WAITED = "was pending"
 
 FAULT_WORDS = {"drop": "lost", "forge": "forged", "edit": "edited"}
 
-BOTH = line(("✓ available, consistent", "good"))
-
 
 def tabulate_verdicts(lanes: SideBySide) -> VerdictRows:
-    """Return the service that a register gives in each phase, and the verdicts on properties."""
-    phases = [
-        (name, [[BOTH if all(each) else line(SERVICE_WORDS[each])] for each in services])
-        for name, services in tabulate_phases(lanes)[-MAX_PHASES:]
-    ]
-    verdicts = [
-        [*map(line, list_verdicts(summarize(session), session, named=True))]
-        for session in lanes.sessions.values()
-    ]
-    return [*phases, ("properties", [each[:1] if phases else each for each in verdicts])]
+    """Return the service that a register gives in each phase, and the verdicts on properties.
+
+    Other protocols are also compared by their number of messages.
+    """
+    sessions = [*lanes.sessions.values()]
+    summaries = [*map(summarize, sessions)]
+    pairs = zip(summaries, sessions, strict=True)
+    verdicts = [[*map(line, list_verdicts(*pair, named=True))] for pair in pairs]
+    phases = tabulate_phases(lanes)[-MAX_PHASES:]
+    if not phases:
+        counts = [[line(f"{sum(session.state.sent.values())}")] for session in sessions]
+        return [("properties", verdicts), ("messages", counts)]
+    rows = [(name, [[_word_service(each)] for each in services]) for name, services in phases]
+    for n, (available, _) in enumerate(
+        phases[-1][1] if phases[-1][0] in ("overall", "after") else ()
+    ):
+        if available is False and not any(word in STUCK for _, word in summaries[n].goals):
+            rows[-1][1][n] = [line(("… a request is pending", "warn"))]
+    return [*rows, ("properties", [each[:1] for each in verdicts])]
+
+
+def _word_service(service: Service) -> Line:
+    return line(("✓ available, consistent", "good") if all(service) else SERVICE_WORDS[service])
 
 
 def draw_overview(
@@ -58,14 +69,19 @@ def draw_overview(
         [_qualify(name, row[n], own) for n, own in zip(lanes, entries, strict=True)]
         for name, row in table
     ]
-    names = [line((name, "dim")) for name in ("", *(name for name, _ in table), "operations")]
+    states = [_describe_state(runs[n]) for n in lanes]
+    verdicts += [states] if any(states) else []
+    rest = ["state", "operations"] if any(states) else ["operations"]
+    names = [line((name, "dim")) for name in ("", *(name for name, _ in table), *rest)]
     for size in SIZES:
         padding = 2 * measure_padding(size)
         first = round(max(measure(name, size) for name in names)) + padding
         width = (TEXT_WIDTH - first) // len(lanes)
 
         wrap = partial(_wrap, size=size, room=width - padding)
-        cells: list[TableRow] = [[[line((runs[n].name, "title"))] for n in lanes]]
+        cells: list[TableRow] = [
+            [[line((f"{n + 1} ", "dim"), (runs[n].name, "title"))] for n in lanes]
+        ]
         cells += verdicts
         rows: list[TableRow] = [
             [[name], *map(wrap, row)] for name, row in zip(names, cells, strict=False)
@@ -113,6 +129,22 @@ class _Entry:
     reply: str = ""
 
 
+def _describe_state(run: Snapshot) -> list[Line]:
+    """Return the fields that the step shows or checks, for the nodes that are up."""
+    views = (node_view(pid, None, run.state) for pid in run.state.world.rules.pids if run.fields)
+    facts = (
+        (view.pid, f"{row.name} {row.now}")
+        for view in views
+        for row in (run.track.diagram.wording.choose_rows(view, run.fields) if view.up else ())
+    )
+    lines = [
+        line((f"{node_list(pids.split(','))}: ", "dim"), fact)
+        for pids, fact in group_by_fact(facts)
+    ]
+    lines[MAX_STATE_ROWS:] = [line(("…", "dim"))] if lines[MAX_STATE_ROWS:] else []
+    return [*map(run.track.hues.paint, lines)]
+
+
 def _qualify(phase: str, verdict: Sequence[Line], entries: Sequence[_Entry]) -> Sequence[Line]:
     """Do not praise a side for the requests that it answered before the partition."""
     untried = phase.startswith("side") and not any(entry.side == phase for entry in entries)
@@ -138,7 +170,7 @@ def _word_entries(run: Snapshot, entries: Sequence[_Entry]) -> Iterator[Line]:
         new = entry.n > run.before.step
         who = ", ".join(filter(None, [node_list(entry.pids), entry.side]))
         waits = not (entry.reply or entry.tag) and (entry.pids[0], entry.text) in pending
-        reply = "waits" if waits else entry.reply
+        reply = "pending" if waits else entry.reply
         cells = line(
             ("▸ " if new else "", "now"),
             (f"{who}: " if who else "", "dim"),

@@ -212,7 +212,8 @@ def _shows_outcome(frame: Frame, following: Frame | None) -> bool:
     if not (question and following) or question.proof or any(run.paused for run in frame.runs):
         return False
     moves = any(run.state.step > run.before.step for run in following.runs)
-    return moves and not _NO_PREDICTION.search(question.question)
+    supposed = any("Suppose" in plain_text(paragraph) for paragraph in frame.narration)
+    return moves and not supposed and not _NO_PREDICTION.search(question.question)
 
 
 def _make_panels(

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, NamedTuple
 
@@ -12,12 +11,14 @@ from playground.catalog.comparison import ComparisonStep
 from playground.catalog.scenario import Question, ScenarioStep
 from playground.protocol import Pid
 from playground.session.events import StepRecord, step_record
+from playground.session.playback.expectations import flatten
+from playground.session.playback.fields import split_field_name
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import Status
 from playground.teaching.slides.diagram.drawing import Diagram, order_lanes
 from playground.teaching.slides.diagram.record import Move, Step, record_run
-from playground.teaching.slides.diagram.summary import Beat
+from playground.teaching.slides.diagram.summary import Beat, list_words
 from playground.views.hues import Hues
 from playground.views.view import PropertyRow, event_text, node_view, property_rows
 
@@ -34,6 +35,7 @@ class Track:
     start: State
     hues: Hues
     expected: Collection[str]
+    steady: bool = True
     moves: list[Move] = field(default_factory=list)
     beats: list[Beat] = field(default_factory=list)
 
@@ -47,7 +49,7 @@ class Track:
 
     @cached_property
     def diagram(self) -> Diagram:
-        return Diagram(self.steps, self.beats, self.hues, self.expected)
+        return Diagram(self.steps, self.beats, self.hues, self.expected, self.steady)
 
     def extend(self, session: Session, last: int) -> None:
         """Add the steps of the session's current branch up to `last`."""
@@ -70,6 +72,7 @@ class Snapshot(NamedTuple):
     """A run after a step of the script, which is a `beat` of its track, and `before` that step.
 
     name      that of its lane, in a comparison
+    fields    those that the step shows, or else checks
     verdicts  violations, goals that are stuck or just reached, and what the step expects
     known     those of them that the previous step has shown too
     outside   the assumptions that the run has violated
@@ -82,6 +85,7 @@ class Snapshot(NamedTuple):
     beat: int
     before: State
     state: State
+    fields: Sequence[str]
     verdicts: Sequence[PropertyRow] = ()
     known: Sequence[PropertyRow] = ()
     outside: Sequence[str] = ()
@@ -100,12 +104,6 @@ class Snapshot(NamedTuple):
         return self.track.make_record(last) if last == first + 1 else None
 
 
-def list_words(text: str) -> frozenset[str]:
-    """Return the words of a text, each also without a plural "s"."""
-    words = re.findall(r"\w+", text)
-    return frozenset([*words, *(word.removesuffix("s") for word in words)])
-
-
 class Recorder:
     """Takes the snapshots of one session. `expected` are the fields that its script checks."""
 
@@ -115,7 +113,7 @@ class Recorder:
         hues.complete(session.protocol)
         self.session, self._name = session, name
         self._verdicts: list[PropertyRow] = []
-        self._track = Track(session.history.at(0), hues, expected)
+        self._track = Track(session.history.at(0), hues, expected, steady=not name)
         self._before, self._branch = self._track.start, session.history.branch
         self._fields: Sequence[str] | None = None
         self.hues = hues
@@ -142,7 +140,9 @@ class Recorder:
         track.extend(session, state.step)
         words = list_words(f"{step.say} {step.ask.question if step.ask else ''}")
         beat = Beat(state.step, words, self._fields, 1 if step.summary else 3)
-        run = Snapshot(self._name, session, track, len(track.beats), before, state)
+        checked = (split_field_name(session, key) for key, _ in flatten(session, expected))
+        fields = self._fields or [*dict.fromkeys(name for _, name in filter(None, checked))]
+        run = Snapshot(self._name, session, track, len(track.beats), before, state, fields)
         if step.ask and (answered := self._find_answer(step.ask, first)):
             paused = run._replace(state=track.get_state(answered - 1))
             run = run._replace(beat=run.beat + 1, before=paused.state, paused=paused)
@@ -166,7 +166,7 @@ class Recorder:
             first = max(shared - MAX_SHARED_STEPS, 0)
             kept = [beat for beat in old.beats if first <= beat.last < shared]
             cut = next(beat for beat in old.beats if beat.last >= shared)._replace(last=shared)
-            self._track = Track(history.at(first), old.hues, old.expected, beats=[*kept, cut])
+            self._track = replace(old, start=history.at(first), moves=[], beats=[*kept, cut])
         return shared
 
     def _find_answer(self, question: Question, first: int) -> int | None:

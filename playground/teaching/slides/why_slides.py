@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import partial
 
 from playground.teaching.slides import figures
 from playground.teaching.slides.diagram.drawing import Focus
-from playground.teaching.slides.diagram.summary import Beat
+from playground.teaching.slides.diagram.summary import Beat, list_words
 from playground.teaching.slides.layout import MAX_LIFELINES, Panel, Shot, draw_panels
 from playground.teaching.slides.prose import Row, measure_height, wrap_paragraphs
 from playground.teaching.slides.slide import TEXT_WIDTH, Slide
-from playground.teaching.slides.snapshots import Snapshot, Track, list_words
+from playground.teaching.slides.snapshots import Snapshot
 from playground.text.styled_text import line, plain_text
 from playground.why import Explanation, wording
 
@@ -69,7 +70,7 @@ def _shoot(run: Snapshot, found: Explanation, rows: Sequence[wording.Row]) -> Sh
     words = list_words(" ".join(plain_text(row.text) for row in rows))
     beat = Beat(last, words, old.beats[run.beat].fields, 1, cited)
     moves = old.moves[: last - old.start.step]
-    diagram = Track(old.start, old.hues, old.expected, moves, [beat]).diagram
+    diagram = replace(old, moves=moves, beats=[beat]).diagram
     decisive = [n for n in found.decisive[:1] if n in cited]
 
     def count_cited(steps: range) -> tuple[bool, int, int]:

@@ -197,11 +197,11 @@ def test_a_goal_that_cannot_be_reached_is_shown_as_blocked(tmp_path: Path) -> No
 def test_a_comparison_shows_its_operations_and_withholds_its_verdicts_while_it_asks() -> None:
     slides = make_deck(comparisons.find("cap_tour"), 7).slides
     asked = read_figure(find(slides, "(4 of", "question"))
-    assert "w1, side 1: Write B → waits" in " ".join(asked.split()) and "available" not in asked
+    assert "w1, side 1: Write B → pending" in " ".join(asked.split()) and "available" not in asked
     healed = " ".join(read_figure(slides[-1]).split())
     assert healed.count("✗ unavailable") == healed.count("✗ inconsistent") == 2
     assert "p2, side 1: Get x → Returned B" in healed
-    assert "w1, side 1: Write B → waited" in healed and "▸ w1: Write B → Written B" in healed
+    assert "w1, side 1: Write B → was pending" in healed and "▸ w1: Write B → Written B" in healed
 
 
 def test_a_lane_gets_a_slide_if_it_is_named_or_chosen(tmp_path: Path) -> None:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from playground.session.state import State
 from playground.teaching.slides.diagram.record import find_operation
-from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, Wording, choose_rows
+from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, Wording
 from playground.teaching.slides.prose import measure, shorten
 from playground.teaching.slides.slide import MARGIN, Element, Shape, Text, trace_box
 from playground.text.styled_text import Line, line
@@ -54,7 +54,7 @@ def list_card_rows(
         kept = best[: max(most - len(head), most > 1)]
         rows = [row for row in view.rows if row.name in kept]
     else:
-        rows = choose_rows(view, fields)[:most]
+        rows = wording.choose_rows(view, fields)[:most]
     head = [(shorten(wording.hues.paint(cells), SIZE, room), new) for cells, new in head]
     body = [(wording.format_row(row, "dim", room), row.was is not None) for row in rows]
     named = (t.text for t in view.timers if wording.is_narrated(t.text.split()[0], "timer"))

@@ -36,7 +36,7 @@ from playground.teaching.slides.diagram.placement import (
     is_in_the_way,
 )
 from playground.teaching.slides.diagram.record import Message, Step
-from playground.teaching.slides.diagram.summary import Beat, count_kinds
+from playground.teaching.slides.diagram.summary import Beat, count_kinds, list_words
 from playground.teaching.slides.diagram.wording import Wording
 from playground.teaching.slides.slide import (
     MARGIN,
@@ -58,7 +58,7 @@ from playground.views.view import node_view
 RIGHT = WIDTH - MARGIN - cards.CARD_WIDTH - 10
 """Where the lifelines end."""
 
-LEAD_IN, LEAD_OUT, KEPT_PAST = 50, 150, 220
+LEAD_IN, LEAD_OUT, KEPT_PAST = 50, 150, 330
 """The room before and after the events, and the least of the past that stays after scrolling."""
 
 MIN_ZOOM, MAX_ZOOM, MAX_GAP = 0.85, 2.2, 320
@@ -83,11 +83,17 @@ class Focus(NamedTuple):
 
 class Diagram:
     """A run, laid out in beats. Its pages are best drawn in order, as each keeps the labels of the
-    one before in place. `expected` are the fields that its script checks.
+    one before in place. `expected` are the fields that its script checks. A `steady` one scrolls
+    seldom, and any other as little as possible.
     """
 
     def __init__(
-        self, steps: list[Step], beats: Sequence[Beat], hues: Hues, expected: Collection[str] = ()
+        self,
+        steps: list[Step],
+        beats: Sequence[Beat],
+        hues: Hues,
+        expected: Collection[str],
+        steady: bool,
     ) -> None:
         self.steps, self.hues, self.lanes = steps, hues, order_lanes(steps)
         self.wording = Wording(steps, hues, expected, {w for beat in beats for w in beat.words})
@@ -98,17 +104,17 @@ class Diagram:
         pages = [page for pages in self.pages for page in pages]
         whole = self._room / max(page.end for page in pages)
         self.zoom = min(whole, MAX_ZOOM) if whole >= MIN_ZOOM else self._room / PAGE_WIDTH
-        self._scrolls = self._plan_scrolling(pages)
+        self._scrolls = self._plan_scrolling(pages, steady)
         self._placer, self._origin = Placer(), 0.0
 
-    def _plan_scrolling(self, pages: Sequence[Page]) -> dict[int, float]:
+    def _plan_scrolling(self, pages: Sequence[Page], steady: bool) -> dict[int, float]:
         """Scroll only when a page does not fit, and then far enough for the next ones too."""
         scrolls, scroll, room = {}, 0.0, self._room / self.zoom + 20
         for n, page in enumerate(pages):
             if page.end - scroll > room:
-                kept = page.left - min(max(page.left - page.begin, KEPT_PAST), 3 * KEPT_PAST)
+                kept = page.left - min(max(page.left - page.begin, KEPT_PAST), 2 * KEPT_PAST)
                 last = bisect_left(pages, kept + room, n, key=lambda each: each.end)
-                scroll = max(pages[max(last - 1, n)].end, page.end) - room
+                scroll = max(pages[max(last - 1, n)].end if steady else 0, page.end) - room
             scrolls[page.steps.stop] = scroll
         return scrolls
 
@@ -234,7 +240,13 @@ class _Drawing:
         rings = [line((text, "now")) for n, text in self._focus.rings if n == step.n]
         if step.violates and step.n <= self._focus.judged:
             rings.append(line(("✗ violation", "bad")))
-        ringed = ([event for event in events if event.outputs] or events[:1]) if rings else []
+        blamed = (
+            {word for _, why in step.record.broken for word in list_words(why)}
+            if step.record
+            else ()
+        )
+        ringed = [event for event in events if event.outputs and event.mode != "traitor"] or events
+        ringed = ([event for event in ringed if event.pid in blamed] or ringed[:1]) if rings else []
         for event in events:
             x, y, hue = window.to_x(event.x), window.ys[event.pid], event.hue or "ink"
             radius = 23 if event in ringed else 17 if event.action == "crash" else 9

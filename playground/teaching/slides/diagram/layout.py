@@ -43,6 +43,9 @@ MAX_ARROWS, USUAL_ARROWS = 30, 22
 MAX_SKETCHED = 80
 """The most arrows for each page of a beat that are sketched, that is, faint and without labels."""
 
+ARROW_PITCH = 34
+"""The least width of a page for each of its arrows."""
+
 SLANT, SKETCHED_SLANT, STUB = 104, 34, 150
 """The least width of an arrow and of a sketched one, and that of a message in flight."""
 
@@ -71,18 +74,21 @@ class _Cursor:
     """The room that has been used.
 
     `ends` has the right edge of what is on each lifeline, above it, below it, and in the gap to the
-    next. `orders` has that of the last input, output, and label of a step for all nodes.
+    next. `orders` has that of the last input, output, and label of a step for all nodes. `ink`
+    is how far the page's arrows would reach side by side.
     """
 
     reach: float = 0
     floor: float = 0
+    ink: float = 0
     ends: dict[tuple[str, int], float] = field(default_factory=lambda: defaultdict(float))
     orders: dict[str, float] = field(default_factory=lambda: defaultdict(float))
     labelled: dict[tuple[Line, ...], float] = field(default_factory=dict)
 
     def open_page(self) -> _Cursor:
         ends, orders = defaultdict(float, self.ends), defaultdict(float, self.orders)
-        return replace(self, floor=self.reach + 36, ends=ends, orders=orders, labelled={})
+        floor = self.reach + 36
+        return replace(self, floor=floor, ink=floor, ends=ends, orders=orders, labelled={})
 
 
 def measure_label(rows: Iterable[Line]) -> float:
@@ -221,7 +227,7 @@ class Layout:
             for event in step.events.values():
                 event.x = step.x
             cursor.orders["moment"] = step.x + room
-            cursor.reach, cursor.floor = step.x, step.x + ORDER_GAP
+            cursor.reach, cursor.floor, cursor.ink = step.x, step.x + ORDER_GAP, step.x
         for event in step.events.values():
             self._occupy(event, cursor)
         ended = {m for m in step.ended if m.is_shown(ended=True)}
@@ -286,6 +292,7 @@ class Layout:
         """Return where an arrow can end. The first with its label reserves a gap for that."""
         sent = message.source.x
         if message.sketched:
+            cursor.ink += ARROW_PITCH / 4
             return sent + SKETCHED_SLANT
         if not message.shown_ended:
             return sent + (EVENT_GAP if message.target and message.target.shown else 0)
@@ -299,7 +306,8 @@ class Layout:
             end = max(sent, cursor.ends[gap] if gap else 0) + share * room + 16
             cursor.labelled[message.label] = end
             cursor.ends.update({gap: end} if gap else {})
-        return max(sent + max(SLANT, 0.6 * room), cursor.labelled[message.label])
+        cursor.ink += ARROW_PITCH
+        return max(sent + max(SLANT, 0.6 * room), cursor.labelled[message.label], cursor.ink)
 
     def _name_above(self, lane: int) -> tuple[str, int]:
         """Between many lifelines, there is room for only one row of labels."""

@@ -152,6 +152,7 @@ def record_run(start: State, moves: Iterable[Move]) -> list[Step]:
 class _Recorder:
     def __init__(self, start: State) -> None:
         self.step, self._before = Step(start), start
+        self._deaf: set[Pid] = set()
         self._last_up: dict[Pid, State] = {}  # of the nodes that are down
         self._flying = {f.key: self._send(f.envelope) for f in start.in_flight()}
 
@@ -170,8 +171,10 @@ class _Recorder:
             self._event(change.pid)
         for pid in after.world.rules.pids if record.action == "advance" else ():
             self._event(pid)  # a lease ends without any change to its holder
-        if record.unheard and record.pid:
+        ignored = record.note == "ignored"  # which is said once for each node
+        if record.unheard and record.pid and not (ignored and record.pid in self._deaf):
             self._event(record.pid).status = record.note.partition(":")[0]
+            self._deaf |= {record.pid} if ignored else set()
         if record.action == "recover" and record.pid:
             self._last_up.pop(record.pid, None)
         return step

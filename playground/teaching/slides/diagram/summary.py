@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
@@ -24,6 +25,12 @@ class Beat(NamedTuple):
     fields: Sequence[str] | None = None
     pages: int | None = 3
     cited: frozenset[int] = frozenset()
+
+
+def list_words(text: str) -> frozenset[str]:
+    """Return the words of a text, each also without a plural "s"."""
+    words = re.findall(r"\w+", text)
+    return frozenset([*words, *(word.removesuffix("s") for word in words)])
 
 
 class Sort(NamedTuple):

@@ -13,7 +13,7 @@ from playground.teaching.slides.prose import abridge, measure, shorten
 from playground.text.styled_text import Line, line
 from playground.views.hues import Hues
 from playground.views.node_rows import VariableRow, fit_value
-from playground.views.view import REFUSAL_WORDS, NodeView, event_text, is_refusal
+from playground.views.view import REFUSAL_WORDS, NodeView, event_text, is_refusal, node_view
 
 SIZE, ROW_HEIGHT = 24, 28
 
@@ -44,6 +44,9 @@ class Wording:
         self._least: dict[str, int] = defaultdict(int)  # the rank that a note needs, by role
         for (role, _), rank in self._ranks.items():
             self._least[role] = max(self._least[role], min(rank, 2))
+        views = [node_view(pid, None, steps[0].state) for pid in steps[0].state.world.nodes]
+        views += (event.view for step in steps for event in step.events.values())
+        self._card_rows = {row.name for view in views for row in view.rows}
         times = [step.state.world.time for step in steps]
         self._skewed = any(t.local(pid) != t.now for t in times if t for pid in t.clocks)
         self._label_messages(steps, 2 if len(steps[-1].state.world.nodes) < 7 else 1)
@@ -82,7 +85,7 @@ class Wording:
         if part in constant or part in echoed:
             name, _, value = part.partition(" ")
             return 1 if value not in ("", "0", "none") and self.is_narrated(name) else 0
-        return 1 if part.endswith(" 0") else 2
+        return 1 if part.endswith((" 0", ",none)")) else 2
 
     def _stack(self, message: Message, parts: Sequence[str]) -> tuple[Line, ...]:
         event = message.envelope.message
@@ -145,7 +148,7 @@ class Wording:
             rows = [r for r in rows if not {*re.findall(r"\w+|^-$", r.now.lower())} <= said]
             rows.sort(key=lambda row: -self.rank(view, row))
         else:
-            rows, most = choose_rows(view, fields), len(fields) + 1
+            rows, most = self.choose_rows(view, fields), len(fields) + 1
         changes = [self.format_row(row, "") for row in rows if row.was is not None and view.up]
         status = (
             [line((event.status, "dim" if event.status == "ignored" else "now"))]
@@ -182,13 +185,12 @@ class Wording:
                 return cells
         return shorten(cells, SIZE, room)
 
-
-def choose_rows(view: NodeView, fields: Sequence[str]) -> list[VariableRow]:
-    """Return those of the named rows and fields that a node has."""
-    rows = {row.name: row for row in view.rows}
-    if not rows.keys() >= {*fields}:
-        rows = {row.name: row for row in view.fields} | rows
-    return [rows[name] for name in fields if name in rows]
+    def choose_rows(self, view: NodeView, names: Sequence[str]) -> list[VariableRow]:
+        """Return a node's rows with these names. A name that no card has is that of a field."""
+        rows = {row.name: row for row in view.rows}
+        if not self._card_rows.issuperset(names):
+            rows |= {row.name: row for row in view.fields if row.name not in self._card_rows}
+        return [rows[name] for name in names if name in rows]
 
 
 def _name_role(view: NodeView) -> str:
