@@ -70,7 +70,7 @@ def draw_overview(
         for name, row in table
     ]
     states = [_describe_state(runs[n]) for n in lanes]
-    verdicts += [states] if any(states) else []
+    verdicts += [[each or [line(("–", "dim"))] for each in states]] if any(states) else []
     rest = ["state", "operations"] if any(states) else ["operations"]
     names = [line((name, "dim")) for name in ("", *(name for name, _ in table), *rest)]
     for size in SIZES:

@@ -269,9 +269,8 @@ class _Drawing:
                 spots = self._list_spots(x, y, near, side)
                 stressed = emphasised or (bool(alarm) and rows is heading)
                 if rows:
-                    self._labels.append(
-                        Label((event, *rows), rows, spots, stressed, priority, least)
-                    )
+                    label = Label((event, *rows), rows, spots, stressed, priority, least)
+                    self._labels.append(label._replace(content=len(rows)))
 
     def _list_spots(self, x: float, y: float, near: int, side: int) -> list[Spot]:
         """Return the spots around an event, the cheapest on `side`: above if -1, and below if 1."""
