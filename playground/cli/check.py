@@ -101,14 +101,17 @@ def _validate(name: str) -> None:
     if courses.exists(name):
         course.load(courses.find(name))
         return
-    if not comparisons.exists(name):
-        file = open_playback(name).file
-        if file.scenario.challenge is not None:
-            from playground.teaching.grading.challenge import Task
+    from playground.teaching.slides.frames import check_figures
 
-            Task(file)
+    if comparisons.exists(name):
+        check_figures(open_comparison(name))
         return
-    open_comparison(name)
+    playback = open_playback(name)
+    if playback.scenario.challenge is not None:
+        from playground.teaching.grading.challenge import Task
+
+        Task(playback.file)
+    check_figures(playback)
 
 
 def _validate_syntax(name: str) -> None:

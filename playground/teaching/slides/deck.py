@@ -14,11 +14,11 @@ from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.slides.figures import draw_picture, list_pictures
 from playground.teaching.slides.frames import (
     Frame,
-    parse_narration,
     record_comparison,
     record_scenario,
 )
 from playground.teaching.slides.layout import HEADING_HEIGHT, draw_heading, lay_out
+from playground.teaching.slides.narration import parse_narration
 from playground.teaching.slides.prose import measure_height, paginate, place_rows, wrap_paragraphs
 from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Slide
 from playground.teaching.slides.snapshots import Snapshot

@@ -4,6 +4,7 @@ the stage as the screen shows it. Each gets the largest text at which it fits.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from math import inf
@@ -182,20 +183,21 @@ def draw_stage(run: Snapshot, top: int, bottom: int) -> Figure:
     """Draw the nodes' cards and the messages in flight. Many nodes get a line each instead."""
     views = NodeViews().of(run.before, run.state)
     scene = Scene(Selection(run.state), views, run.track.hues, Look(selecting=False))
-    for font in GRID_FONTS[2:]:
+    facts = Counter(text for view in views for text in (view.pid, *(r.now for r in view.rows)))
+
+    def draw(font: GridFont) -> tuple[int, GridFont, list[Line]]:
+        """Also count the names and values that are missing."""
         rows, cards = (bottom - top) // font.cell_height, arrange_cards(len(views), font.columns, 1)
         inner = cards.columns - 2 if cards else font.columns
-        bodies = (
-            draw_body(scene, v, draw_header(scene, (v,), inner).rest, inner, 100) for v in views
-        )
-        tall = 1 + max(map(len, bodies))
-        layout = StageLayout(
-            scene, font.columns, max(rows, tall * 8 // 3 + 1) if cards else rows, tall
-        )
-        lines = layout.draw(rows).lines()
-        whole = bool(cards) and layout.needs.least <= rows
-        if whole and not any("…" in plain_text(cells) for cells in lines[: tall + 1]):
-            break
-    return Figure(
-        [_place_grid(lines, font, top, bottom)], [] if whole else ["some fields are not shown"]
-    )
+        rests = ((view, draw_header(scene, (view,), inner).rest) for view in views)
+        tall = 1 + max(len(draw_body(scene, view, rest, inner, 100)) for view, rest in rests)
+        limit = max(rows, tall * 8 // 3 + 1) if cards else rows  # it would give cards only 3/8
+        lines = StageLayout(scene, font.columns, limit, tall).draw(rows).lines()
+        shown = "\n".join(map(plain_text, lines))
+        return sum(max(n - shown.count(text), 0) for text, n in facts.items()), font, lines
+
+    _, font, lines = min(map(draw, GRID_FONTS[2:]), key=lambda each: each[0])
+    shown = "\n".join(map(plain_text, lines))  # equal nodes may share a card
+    missing = any(row.now not in shown for view in views for row in view.rows)
+    grid = _place_grid(lines, font, top, bottom)
+    return Figure([grid], ["some fields are not shown"] if missing else [])

@@ -16,11 +16,11 @@ from playground.session.session import Session
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.grading.challenge import Task
 from playground.teaching.slides.lane_overview import VerdictRows, tabulate_verdicts
-from playground.teaching.slides.snapshots import Recorder, Snapshot
+from playground.teaching.slides.narration import parse_narration
+from playground.teaching.slides.snapshots import STUCK, Recorder, Snapshot
 from playground.text.english import format_count
 from playground.text.errors import BadInput, Place, describe_unknown
-from playground.text.markdown import parse_paragraphs
-from playground.text.styled_text import Line, line, plain_text, slice_line
+from playground.text.styled_text import Line, line
 from playground.views.hues import Hues
 from playground.views.stage.captions import describe_step
 from playground.why import Explanation, explain
@@ -30,9 +30,6 @@ MAX_UNNARRATED_STEPS = 300
 
 MAX_NAMED_LANES = 2
 """Narration that names more lanes than this is about the comparison as a whole."""
-
-_KEY_HINT = re.compile(r"\b[Pp]ress \0+(?![\w\0-])")
-_SENTENCE = re.compile(r".+?(?:[.?!]['\")]*(?:\s+|$)|$)")
 
 
 class Frame(NamedTuple):
@@ -101,6 +98,26 @@ def _check_figures(
             raise BadInput('the protocol has no picture; choose "diagram" or "stage"', where)
 
 
+def check_figures(script: Playback | SideBySide) -> None:
+    """Check the figures and fields that a script chooses. Raises BadInput.
+
+    A card may have a row only for a while, so a name that is unknown at first makes it play.
+    """
+    steps = script.scenario.step if isinstance(script, Playback) else script.comparison.step
+    if not any(step.figure or step.fields for step in steps):
+        return
+    recorders = (
+        follow_scenario(script) if isinstance(script, Playback) else follow_comparison(script)
+    )
+    known = {name for recorder in recorders for name in recorder.list_fields()}
+    if not all(known.issuperset(step.fields or ()) for step in steps):
+        for _ in script.play():
+            pass
+        for recorder in recorders:
+            recorder.take(ScenarioStep(), {})
+    _check_figures(steps, recorders, script.file.place)
+
+
 def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
     """Play a scenario up to step `until`. A challenge stops at its task. Raises BadInput."""
     script, [recorder] = playback.scenario, follow_scenario(playback)
@@ -115,7 +132,7 @@ def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
         unmet += _describe_unmet(expectations)
         if number == len(steps):
             unmet += _describe_unmet(playback.end())
-        recorder.choose_fields([step])
+        recorder.choose_fields(step.fields)
         if number in shown:
             expected = {**script.end, **step.expect} if number == len(steps) else step.expect
             run = recorder.take(step, expected, number == last)
@@ -144,7 +161,7 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
         checked = [*row.expectations, *(lanes.end() if row.number == len(steps) else ())]
         unmet += [f"{name}: {text}" for name, e in checked for text in _describe_unmet([e])]
         for recorder in recorders.values():
-            recorder.choose_fields([step])
+            recorder.choose_fields(step.fields)
         if row.number not in shown:
             continue
         narration = _narrate(step, hues) or _describe_commands(step)
@@ -199,14 +216,14 @@ def _choose_steps(
 
 
 def _list_figures(step: ScenarioStep | ComparisonStep) -> Sequence[FigureName]:
-    return [step.figure] if isinstance(step.figure, str) else step.figure or ()
+    return [step.figure] if isinstance(step.figure, str) else [*dict.fromkeys(step.figure or ())]
 
 
 def _choose_lanes(step: ComparisonStep, runs: Sequence[Snapshot]) -> list[int]:
     """Return the lanes that a step chooses, or else the active ones that its narration names."""
     names = [run.name for run in runs]
     if step.lanes is not None:
-        return [names.index(name) for name in step.lanes if name in names]
+        return [names.index(name) for name in dict.fromkeys(step.lanes) if name in names]
     said = " ".join(step.say.split())
     named: list[int] = []
     for name in sorted(names, key=len, reverse=True):  # "Paxos Commit" does not name "Paxos"
@@ -224,24 +241,13 @@ def _explain_failure(
 ) -> Iterator[tuple[Snapshot, Explanation]]:
     """Explain a violation, or else a stuck goal that the script expects."""
     words = {word for table in expected for word in table.values() if isinstance(word, str)}
-    stuck = [row for row in run.verdicts if row.word in words & {"blocked", "livelock"}]
+    stuck = [row for row in run.verdicts if row.word in words.intersection(STUCK)]
     try:
         if run.violation or stuck:
             found = explain(run.session, (run.violation or stuck[0]).name)
             yield from [(run, found)] if found else []
     except BadInput:  # the run is too long to explain, which does not spoil its other slides
         return
-
-
-def parse_narration(text: str) -> list[Line]:
-    """Return the paragraphs of Markdown, without sentences that tell the user to press a key."""
-    paragraphs = []
-    for cells in parse_paragraphs(text):
-        masked = "".join("\0" * len(words) if tag == "code" else words for words, tag in cells)
-        kept = [s.span() for s in _SENTENCE.finditer(masked) if not _KEY_HINT.search(s[0])]
-        rest = tuple(cell for span in kept for cell in slice_line(cells, *span))
-        paragraphs += [rest] if plain_text(rest).strip() or not masked.strip() else []
-    return paragraphs
 
 
 def _narrate(step: ScenarioStep | ComparisonStep, hues: Hues) -> list[Line]:

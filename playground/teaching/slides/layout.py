@@ -17,8 +17,9 @@ from playground.protocol.pictures import Network, Timeline
 from playground.teaching.slides import figures
 from playground.teaching.slides.diagram.drawing import Focus
 from playground.teaching.slides.diagram.layout import Page
-from playground.teaching.slides.frames import Frame, parse_narration
+from playground.teaching.slides.frames import Frame
 from playground.teaching.slides.lane_overview import MAX_COLUMNS, draw_overview
+from playground.teaching.slides.narration import drop_key_hints, parse_narration
 from playground.teaching.slides.prose import (
     Row,
     abridge,
@@ -58,6 +59,8 @@ NARRATION_WIDTH = TEXT_WIDTH - 40
 """It leaves room for a slightly wider font, which not every viewer can condense."""
 
 USUAL_TEXT_HEIGHT, MAX_TEXT_HEIGHT, TEXT_PADDING, ALARM_PADDING = 170, 206, 14, 6
+
+MAX_QUESTION_HEIGHT = 330
 
 MAX_LIFELINES = 12
 """The most nodes in a diagram. A larger run is shown on the stage."""
@@ -159,8 +162,8 @@ def _withhold(run: Snapshot, frame: Frame) -> Snapshot:
     narration has revealed stays.
     """
     said = " ".join(map(plain_text, frame.narration)).lower()
-    told = "violated" if "violat" in said else ""
-    known = [row for row in run.verdicts if row in run.known or row.word == told]
+    named = [row for row in run.verdicts if "violat" in said and row.caption.lower() in said]
+    known = [r for r in run.verdicts if r in run.known or (r.word == "violated" and r in named)]
     return run.paused or run._replace(verdicts=known, outside=())
 
 
@@ -222,9 +225,9 @@ def _make_panels(
     """Put the last answer, the narration and the next question under the figures."""
     asked = _describe_question(frame.question) if frame.question else []
     blocks = [[*frame.narration, *asked]] if asked else [[each] for each in frame.narration]
-    if asked and len(_paginate(blocks)) > 1:
-        blocks = [*([each] for each in frame.narration), asked]
-    pages = _paginate([answer, *blocks])
+    apart = bool(asked) and len(_paginate(blocks)) > 1
+    blocks = [*([each] for each in frame.narration), asked] if apart else blocks
+    pages = _paginate([answer, *blocks], whole_last=apart)
     before = _paginate([answer, *([each] for each in frame.narration)])[0]
     pairs = [*((shot, before) for shot in shots[:-1]), *((shots[-1], page) for page in pages)]
     for n, (shot, text) in enumerate(pairs, 1):
@@ -235,15 +238,18 @@ def _make_panels(
 
 
 def _style_question(question: Question) -> Line:
-    return tuple((text, tag or "title") for text, tag in style_prose(question.question))
+    cells = style_prose(question.question)
+    return tuple((text, tag or "title") for text, tag in drop_key_hints(cells) or cells)
 
 
 def _describe_question(question: Question) -> list[Line]:
-    """Return a question and its choices, which share a line if they fit."""
+    """Return a question and its choices, as many to a line as fit."""
     choices = [line((f"({n}) ", "key"), choice) for n, choice in enumerate(question.choices, 1)]
-    together = space_out(choices, 6)
-    fits = measure(together, NARRATION_SIZES[-1]) < NARRATION_WIDTH
-    return [_style_question(question), *([together] if fits else choices)]
+    for count in range(min(len(choices), 8), 0, -1):
+        rows = [space_out(choices[n : n + count], 6) for n in range(0, len(choices), count)]
+        if all(measure(row, NARRATION_SIZES[-1]) < NARRATION_WIDTH for row in rows):
+            break
+    return [_style_question(question), *rows]
 
 
 def _describe_answer(question: Question, run: Snapshot) -> list[Line]:
@@ -251,10 +257,11 @@ def _describe_answer(question: Question, run: Snapshot) -> list[Line]:
     return [line(*_style_question(question), "  ", (f"✓ {question.answer}", "right")), *why]
 
 
-def _paginate(blocks: Sequence[Sequence[Line]]) -> list[list[Row]]:
-    """Wrap text into pages. The paragraphs of a block stay on one, if possible."""
+def _paginate(blocks: Sequence[Sequence[Line]], whole_last: bool = False) -> list[list[Row]]:
+    """Wrap blocks of text into pages. With `whole_last`, these grow to hold the last block."""
     for size in NARRATION_SIZES:
         wrapped = [wrap_paragraphs(block, size, NARRATION_WIDTH) for block in blocks]
         if measure_height([row for block in wrapped for row in block]) <= USUAL_TEXT_HEIGHT:
             break
-    return paginate(wrapped, MAX_TEXT_HEIGHT)
+    tallest = measure_height(wrapped[-1]) if whole_last else 0
+    return paginate(wrapped, max(MAX_TEXT_HEIGHT, min(tallest, MAX_QUESTION_HEIGHT)))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, NamedTuple
@@ -22,7 +22,7 @@ from playground.teaching.slides.diagram.summary import Beat, list_words
 from playground.views.hues import Hues
 from playground.views.view import PropertyRow, event_text, node_view, property_rows
 
-MAX_SHARED_STEPS = 200
+MAX_SHARED_STEPS = 100
 """How much of the past a diagram keeps when its script goes back and takes another path."""
 
 STUCK = ("blocked", "livelock")
@@ -118,17 +118,17 @@ class Recorder:
         self._fields: Sequence[str] | None = None
         self.hues = hues
 
-    def choose_fields(self, steps: Iterable[ScenarioStep | ComparisonStep]) -> None:
-        """Show the fields that the last of these steps to name any has chosen."""
-        for step in steps:
-            self._fields = self._fields if step.fields is None else step.fields
+    def choose_fields(self, fields: Sequence[str] | None) -> None:
+        """Show these fields from now on. None keeps the earlier choice."""
+        self._fields = self._fields if fields is None else [*dict.fromkeys(fields)]
 
     def list_fields(self) -> Iterator[str]:
         """Yield the names of the nodes' fields, and of the rows that their cards have had."""
         state = self.session.state
         views = [node_view(pid, None, state) for pid in state.world.rules.pids]
         yield from (row.name for view in views for row in view.fields)
-        views += (event.view for step in self._track.steps for event in step.events.values())
+        steps = self._track.steps if self._track.moves else ()
+        views += (event.view for step in steps for event in step.events.values())
         yield from (row.name for view in views for row in view.rows)
 
     def take(
@@ -170,19 +170,20 @@ class Recorder:
         return shared
 
     def _find_answer(self, question: Question, first: int) -> int | None:
-        """Return the step with the last output, if that spells the answer to the question.
+        """Return the first step whose output spells the answer, if the last output does.
 
-        A question that names only other nodes refers to that output, and does not ask for it.
+        A question that names only other nodes refers to an output, and does not ask for it.
         """
-        steps = range(self.session.state.step, first - 1, -1)
-        record = next((r for r in map(self._track.make_record, steps) if r.told), None)
+        records = map(self._track.make_record, range(first, self.session.state.step + 1))
         answer, asked = list_words(question.answer.lower()), list_words(question.question)
         named = asked & self.session.world.nodes.keys()
-        for pid, output in record.told if record and answer else ():
-            spelled = list_words(event_text(output).lower())
-            if record and answer <= spelled and (pid in named or not named):
-                return record.n
-        return None
+        outputs = [(r.n, pid, event_text(output)) for r in records for pid, output in r.told]
+        spelling = [
+            n
+            for n, pid, text in outputs
+            if answer and answer <= list_words(text.lower()) and (pid in named or not named)
+        ]
+        return spelling[0] if spelling and (named or spelling[-1] == outputs[-1][0]) else None
 
     def _judge(
         self, expected: Mapping[str, Any], since: int, suspected: bool

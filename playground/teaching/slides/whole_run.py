@@ -42,7 +42,7 @@ def _draw_runs(runs: Mapping[str, Recorder], steps: Sequence[ScenarioStep | Comp
     elements: list[Element] = []
     y, whole = SPACING, ScenarioStep(" ".join(step.say for step in steps))
     for title, recorder in runs.items():
-        recorder.choose_fields(steps)
+        recorder.choose_fields([name for step in steps for name in step.fields or ()] or None)
         run = recorder.take(whole, {}, last=True)
         run.track.beats[:] = [run.track.beats[0]._replace(pages=None)]
         heading = abridge(line((title, "title")), TITLE_SIZE, 2)

@@ -20,6 +20,14 @@ from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, 
 from playground.teaching.slides.svg import render
 from playground.text.styled_text import line_width, plain_text
 
+BARE = """from playground.protocol import Model, Role
+class Node(Role): pass
+def model(nodes): return Model()
+def workload(nodes): return []
+def setup(): return [Node(pid="p1")]
+"""
+"""A protocol that does nothing, and has no picture."""
+
 
 def write_file(path: Path, keys: dict[str, Any]) -> Path:
     """Write TOML. Comparisons and courses are recognised by the headers of their tables."""

@@ -10,7 +10,8 @@ import pytest
 import tomli
 
 from playground.catalog import comparisons, courses, scenarios
-from playground.teaching.slides.frames import parse_narration
+from playground.cli.run import run
+from playground.teaching.slides.narration import parse_narration
 from playground.teaching.slides.slide import Grid, GridFont, Slide
 from playground.teaching.slides.svg import render
 from playground.text.errors import BadInput
@@ -18,6 +19,7 @@ from playground.text.markdown import BULLET
 from playground.text.styled_text import line, plain_text
 from tests.lessons import semester
 from tests.teaching.slides.checks import (
+    BARE,
     check_slide,
     is_legible,
     list_shapes,
@@ -32,13 +34,6 @@ SCRIPTS = scenarios.files() | {f"compare/{n}": path for n, path in comparisons.f
 EXAMPLES = ("rf_figure8", "pbft_equivocate", "dy_siblings", "om1_n4_commander", "pbft_vs_paxos")
 
 PROPOSE = "ask p1 Propose value=A"
-
-BARE = """from playground.protocol import Model, Role
-class Node(Role): pass
-def model(nodes): return Model()
-def workload(nodes): return []
-def setup(): return [Node(pid="p1")]
-"""
 
 
 def squeeze(text: str) -> str:
@@ -126,9 +121,10 @@ def test_the_slide_after_a_prediction_has_its_outcome_and_its_explanation() -> N
 def test_a_question_withholds_an_output_only_if_that_is_its_answer(tmp_path, question, hidden):
     do = [PROPOSE, "forge Decide p1>a1 value=A", "deliver Decide p1>a1"]
     ask = {"question": question, "choices": ["A", "B"], "answer": "A"}
-    _, asked, answered, *_ = make_slides(tmp_path, step=[{"say": "Go.", "do": do, "ask": ask}])
+    say = "So far no property is violated."
+    _, asked, answered, *_ = make_slides(tmp_path, step=[{"say": say, "do": do, "ask": ask}])
     assert ("Decided A" not in read_figure(asked)) == hidden and "forged" in read_figure(asked)
-    assert "violat" not in read_figure(asked) + read_prose(asked)
+    assert "violat" not in read_figure(asked) + read_prose(asked).replace(say, "")
     assert "Decided A" in read_figure(answered) and "violated" in read_prose(answered)
 
 
@@ -152,12 +148,31 @@ def test_a_run_that_has_not_failed_has_no_why(name, until) -> None:
     assert not [s for s in make_deck(scenarios.find(name), until).slides if "(why" in s.title]
 
 
-def test_only_sentences_about_keys_are_left_out() -> None:
-    said = "It fails, by 1.5 s. Press `!` to ask why. The press `x`-rays it? Then press `u`."
-    said += "\n\nPress `!`."
-    assert [plain_text(each).strip() for each in parse_narration(said)] == [
-        "It fails, by 1.5 s. The press x-rays it?"
-    ]
+@pytest.mark.parametrize(
+    ("said", "shown"),
+    [
+        ("It fails, by 1.5 s. Press `!` to ask why. So?", "It fails, by 1.5 s. So?"),
+        ("At the violation, press `!`.\n\nNow hit `space`. Type `:why`. Press Enter.", ""),
+        ("See e.g. Fig. 3, and press `x`. `p1` fails.", "See e.g. Fig. 3. p1 fails."),
+        ("Users press `Pay` twice. Type `:tick`.", "Users press Pay twice. Type :tick."),
+    ],
+)
+def test_only_hints_about_keys_are_left_out(said: str, shown: str) -> None:
+    assert " ".join(map(plain_text, parse_narration(said))) == shown
+
+
+def test_long_choices_stay_with_their_question(tmp_path: Path) -> None:
+    choices = [f"Choice {n} is {'very ' * 16}long" for n in range(5)]
+    ask = {"question": "Which?", "choices": choices, "answer": choices[0]}
+    asked = read_prose(find(make_slides(tmp_path, step=[{"say": "So.", "ask": ask}]), "question"))
+    assert "Which?" in asked and all(choice in asked for choice in choices)
+
+
+def test_a_question_about_a_decision_shows_no_node_deciding(tmp_path: Path) -> None:
+    ask = {"question": "Which value is decided?", "choices": ["A", "B"], "answer": "A"}
+    slides = make_slides(tmp_path, step=[{"say": "Go.", "do": [PROPOSE, "finish"], "ask": ask}])
+    asked = read_figure(find(slides, "question"))
+    assert "Accepted" in asked and "Decided" not in asked and "Decided A" in read_figure(slides[-1])
 
 
 def test_a_step_chooses_its_figures_and_fields(tmp_path: Path) -> None:
@@ -186,6 +201,7 @@ def test_a_wrong_choice_of_figure_is_refused(tmp_path, keys, message) -> None:
     (tmp_path / "bare.py").write_text(BARE)
     with pytest.raises(BadInput, match=message):
         make_slides(tmp_path, protocol=step.pop("protocol", "paxos"), step=[step])
+    assert run(["check", str(tmp_path / "script.toml")]) != 0
 
 
 def test_a_goal_that_cannot_be_reached_is_shown_as_blocked(tmp_path: Path) -> None:

@@ -21,6 +21,7 @@ from playground.text.errors import BadInput
 from playground.views.hues import Hues
 from tests.helpers import with_workload
 from tests.teaching.slides.checks import (
+    BARE,
     is_legible,
     list_points,
     list_shapes,
@@ -178,7 +179,7 @@ def test_a_crash_in_mid_step_leaves_only_the_messages_that_were_sent():
 
 
 def test_clocks_that_differ_are_read_at_their_events():
-    shown = read_figure(make_deck(scenarios.find("pc_skew"), 1).slides[-1])
+    shown = read_figure(make_deck(scenarios.find("pc_skew"), 1).slides[-2])
     assert "clock 5\nTell p2" in shown and "clock 1\n" in shown and "time 1" in shown
 
 
@@ -197,7 +198,15 @@ def test_a_step_of_hundreds_of_events_says_what_it_skips(tmp_path):
     do = [line for n in range(40) for line in (f"ask w1 Write value=v{n}", "finish")]
     slides = tell(tmp_path, do, protocol="registers/abd_mwmr")
     assert len(slides) == 3 and re.search(r"\d+ events skipped", read_prose(slides[-1]))
+    assert all("not drawn: " in read_prose(slide) for slide in slides)
     assert "→ Written v39" in read_figure(slides[-1], faded=False)
+
+
+def test_long_names_keep_their_ends(tmp_path):
+    source = BARE.replace('Node(pid="p1")', 'Node(pid="replica_" * 5 + str(n)) for n in (1, 2)')
+    (tmp_path / "long.py").write_text(source)
+    [slide] = tell(tmp_path, [], protocol="long.py")
+    assert re.search(r"replica.*ca_1\n.*\nreplica.*ca_2", read_figure(slide))
 
 
 def test_every_emphasised_mark_is_thicker_or_darker_than_an_earlier_one():

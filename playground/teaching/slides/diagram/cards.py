@@ -9,7 +9,7 @@ from playground.teaching.slides.diagram.record import find_operation
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, Wording
 from playground.teaching.slides.prose import measure, shorten
 from playground.teaching.slides.slide import MARGIN, Element, Shape, Text, trace_box
-from playground.text.styled_text import Line, line
+from playground.text.styled_text import Line, line, make_visible
 from playground.views.view import NodeView, event_text
 
 CARD_WIDTH, MAX_CARD_ROWS = 300, 5
@@ -26,8 +26,11 @@ def measure_name(view: NodeView) -> int:
 def draw_name(view: NodeView, y: int, room: int, gap: int) -> Iterator[Text]:
     role = ("traitor", "bad") if view.corrupt else (view.role.partition(",")[0], "dim")
     two = gap > NAME_SIZE + ROLE_SIZE + 8
-    name = shorten(line((view.pid, "title")), NAME_SIZE, room)
-    yield Text(MARGIN, y + (2 if two else 11), NAME_SIZE, name)
+    name = make_visible(view.pid)
+    size = max(min(int(room / measure(line((name, "title")), 1)), NAME_SIZE), ROLE_SIZE)
+    end = line((name[-4:], "title"))  # which often tells the nodes apart
+    start = shorten(line((name[:-4], "title")), size, room - measure(end, size) + 1)
+    yield Text(MARGIN, y + (2 if two else 11), size, (*start, *end))
     if two:
         yield Text(MARGIN, y + 30, ROLE_SIZE, shorten(line(role), ROLE_SIZE, room))
 

@@ -135,9 +135,9 @@ class Layout:
             self._wording.annotate(event, beat.fields, 2 if len(self._lanes) < 5 else 1)
             if event.n in beat.cited and (event.received or event.action or event.outputs):
                 number = line((f"step {event.n}", "now"))
-                event.heading = (
-                    [line(*number, " ", *event.heading[-1])] if event.heading else [number]
-                )
+                event.heading[:1] = [
+                    line(*number, " ", *event.heading[0]) if event.heading else number
+                ]
         groups, busy = rank_arrows(steps, beat)
 
         def split(kept: int, sketched: int, most: int | None) -> list[Page] | None:
@@ -163,7 +163,7 @@ class Layout:
                 kept = whole[-1]
         pages = split(kept, sketched, beat.pages)
         pages = pages or _skip_middle(split(0, 0, None) or [], beat, self._steps)
-        remarks = describe_omitted([m for _, arrows in groups[kept:] for m in arrows], thinned)
+        remarks = [*describe_omitted([m for _, arrows in groups[kept:] for m in arrows], thinned)]
         return [page._replace(remarks=(*page.remarks, *remarks)) for page in pages]
 
     # ---- pages

@@ -119,7 +119,7 @@ def thin_out(events: Sequence[Event], beat: Beat) -> None:
     for event in events:
         elected = event.status and event.view.leads
         if not (event.n in beat.cited or elected or event is last.get(event.pid)):
-            event.notes = event.notes[: min(len(event.outputs), 1)]
+            event.notes = event.notes[: min(len(event.outputs), 2)]
             event.heading = [] if event.action in ("fire", "choose", "") else event.heading
 
 

@@ -136,9 +136,8 @@ class Wording:
 
     def annotate(self, event: Event, fields: Sequence[str] | None, most: int) -> None:
         """Give an event its heading, which is its cause, and at most `most` rows of changes."""
-        view, paint = event.view, self.hues.paint
-        cause = line((event.cause, CAUSE_TAGS.get(event.action, "warn")))
-        event.heading = [shorten(paint(cause), SIZE, NOTE_WIDTH)] if event.cause else []
+        view, lines = event.view, min(most, 2)
+        event.heading = self._wrap(event.cause, CAUSE_TAGS.get(event.action, "warn"), lines)
         if fields is None:
             rows = [r for r in view.rows if self.rank(view, r) >= self._least[_name_role(view)]]
             # A client's fields only repeat its request and the reply.
@@ -150,30 +149,30 @@ class Wording:
         else:
             rows, most = self.choose_rows(view, fields), len(fields) + 1
         changes = [self.format_row(row, "") for row in rows if row.was is not None and view.up]
-        status = (
-            [line((event.status, "dim" if event.status == "ignored" else "now"))]
-            if event.status
-            else []
-        )
+        status = self._wrap(event.status, "dim" if event.status == "ignored" else "now", 1)
         notes = status + changes if view.leads else changes + status
-        outputs = [paint(line(("→ ", "good"), (text, "good"))) for text in event.outputs[-2:]]
-        if len(event.outputs) > 2:
-            outputs[0] = line((f"→ {len(event.outputs) - 1} outputs, then", "good"))
-        elif len(outputs) == 1 and most > 1:  # there is room for a second row
-            outputs = self._wrap_output(event.outputs[0])
+        texts = [f"→ {text}" for text in event.outputs]
+        if len(texts) > 2:
+            texts = [texts[-1], f"after {len(texts) - 1} other outputs"]
+        outputs = [
+            row for text in texts for row in self._wrap(text, "good", 1 if texts[1:] else lines)
+        ]
         notes = outputs + notes[: most - bool(outputs)]
         timely = event.action in ("ask", "fire", "clock") or event.outputs or event.status
         if self._skewed and view.clock and timely:
             event.heading.insert(0, line((view.clock, "dim")))
-        event.notes = [shorten(note, SIZE, NOTE_WIDTH) for note in notes]
+        event.notes = notes
 
-    def _wrap_output(self, output: str) -> list[Line]:
-        """Break an output that is too long between its parts, or else between its words."""
-        cells = self.hues.paint(line((f"→ {output}", "good")))
-        if measure(cells, SIZE) > NOTE_WIDTH and SEPARATOR in output:
-            parts = f"→ {output}".split(SEPARATOR, 1)
-            return [self.hues.paint(line((part, "good"))) for part in parts]
-        return [row.cells for row in abridge(cells, SIZE, 2, NOTE_WIDTH)]
+    def _wrap(self, text: str, tag: str, most: int) -> list[Line]:
+        """Break a text that is too long between its parts, or else between its words."""
+        cells = self.hues.paint(line((text, tag)))
+        if most > 1 and measure(cells, SIZE) > NOTE_WIDTH:
+            if SEPARATOR in text:
+                return [
+                    row for part in text.split(SEPARATOR, 1) for row in self._wrap(part, tag, 1)
+                ]
+            return [row.cells for row in abridge(cells, SIZE, most, NOTE_WIDTH)]
+        return [shorten(cells, SIZE, NOTE_WIDTH)] if text else []
 
     def format_row(self, row: VariableRow, tag: str, room: int = NOTE_WIDTH) -> Line:
         """Return a field's name and as much of its value as fits."""
