@@ -1,8 +1,8 @@
 """Compares the fuzzers of several checkouts on the same mutants, in processor seconds to a safety
 violation: `python -m benchmarks.checkouts HALF FOLDER...`, where `.` is this checkout.
 
-A checkout that cannot run today's protocol gets the same edit to its own version. Either way, the
-mutant's recorded script must violate its property there; otherwise the result is "n/a".
+Each checkout gets the edit in its own version of the protocol or, if that lacks the line, in
+today's. The mutant's script must violate its property there; otherwise the result is "n/a".
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ def attempt_in(checkout: Path, bug: Planted, seconds: float, seed: int) -> tuple
     with TemporaryDirectory() as today, TemporaryDirectory() as then:
         files = [str(bug.write(Path(today)))]
         with suppress(LookupError):
-            files.append(str(bug.translate(checkout).write(Path(then), checkout)))
+            files.insert(0, str(bug.translate(checkout).write(Path(then), checkout)))
         done = subprocess.run(
             [sys.executable, "-P", "-c", ATTEMPT],
             input=json.dumps([files, bug.setup, bug.script, bug.violates, seconds, seed]),
@@ -63,7 +63,7 @@ def _describe(result: tuple[bool, str] | None) -> str:
         return "n/a"
     found, line = result
     effort = re.match(r"[\d.]+ s", line)
-    return f"{'found' if found else '-':5} {effort[0] if effort else 'error':>7}"
+    return f"{'found' if found else '-':5} {effort[0]:>7}" if effort else f"error: {line}"
 
 
 def main() -> None:
