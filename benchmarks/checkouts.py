@@ -16,6 +16,7 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from typing import NamedTuple
 
 from benchmarks.planted import RECORDS, Planted, load_half
 
@@ -39,10 +40,15 @@ for file in files:
 """Runs in the other checkout, so it uses only what every release has."""
 
 
-def attempt_in(checkout: Path, bug: Planted, seconds: float, seed: int) -> tuple[bool, str] | None:
-    """Return whether a checkout's fuzzer finds a bug, and a line about it; None if the bug cannot
-    be planted there.
-    """
+class Result(NamedTuple):
+    """A miss counts as the whole budget, even if another kind of failure ended the campaign."""
+
+    found: bool
+    seconds: float
+
+
+def attempt_in(checkout: Path, bug: Planted, seconds: float, seed: int) -> Result | None:
+    """Run a checkout's fuzzer on a bug. Return None if the bug cannot be planted there."""
     with TemporaryDirectory() as today, TemporaryDirectory() as then:
         files = [str(bug.write(Path(today)))]
         with suppress(LookupError):
@@ -55,15 +61,16 @@ def attempt_in(checkout: Path, bug: Planted, seconds: float, seed: int) -> tuple
             text=True,
             check=True,
         )
-    return tuple(json.loads(done.stdout)) if done.stdout else None
+    if not done.stdout:
+        return None
+    found, line = json.loads(done.stdout)
+    if not (effort := re.match(r"([\d.]+) s", line)):
+        print(f"{bug.name} in {checkout.name}: {line}", file=sys.stderr)
+    return Result(found, float(effort[1]) if found and effort else seconds)
 
 
-def _describe(result: tuple[bool, str] | None) -> str:
-    if result is None:
-        return "n/a"
-    found, line = result
-    effort = re.match(r"[\d.]+ s", line)
-    return f"{'found' if found else '-':5} {effort[0]:>7}" if effort else f"error: {line}"
+def _describe(result: Result | None) -> str:
+    return f"{'found' if result.found else '-':5} {result.seconds:5.1f} s" if result else "n/a"
 
 
 def main() -> None:
@@ -87,8 +94,9 @@ def main() -> None:
         if re.search(options.only, bug.name):
             rows.append([attempt_in(c, bug, options.time, options.seed) for c in options.checkouts])
             print_row(bug.name, [_describe(result) for result in rows[-1]])
-    columns = ([result[0] for result in column if result] for column in zip(*rows, strict=True))
-    print_row("found", [f"{sum(column)} of {len(column)}" for column in columns])
+    columns = [[result for result in column if result] for column in zip(*rows, strict=True)]
+    print_row("found", [f"{sum(r.found for r in column)} of {len(column)}" for column in columns])
+    print_row("seconds in all", [f"{sum(r.seconds for r in column):.0f}" for column in columns])
 
 
 if __name__ == "__main__":
