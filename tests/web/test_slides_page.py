@@ -69,10 +69,12 @@ DIFFERENCE = """async ([one, other]) => {
     return context.getImageData(0, 0, 480, 270).data;
   };
   const [a, b] = [await read(one), await read(other)];
-  const ink = a.filter((value) => value < 200).length;
-  return a.filter((value, at) => Math.abs(value - b[at]) > 60).length / ink;
+  const near = [-1920, 0, 1920].flatMap((row) => [-8, -4, 0, 4, 8].map((column) => row + column));
+  const count = (a, b) =>
+    a.filter((value, at) => value < 170 && near.every((by) => b[at + by] > 215)).length;
+  return (count(a, b) + count(b, a)) / a.filter((value) => value < 170).length;
 }"""
-"""The share of the ink that differs between two pictures, when they are seen from afar."""
+"""The share of the ink that is only in one of two pictures. Text may drift by a few pixels."""
 
 
 @pytest.mark.skipif(not shutil.which("rsvg-convert"), reason="needs rsvg-convert")
@@ -82,8 +84,10 @@ def test_a_slide_looks_the_same_without_a_browser(chromium: Any, tmp_path: Path,
     for path in sorted(tmp_path.glob("*.svg")):
         other = subprocess.run(["rsvg-convert", path], capture_output=True, check=True).stdout
         pictures = [b64encode(each).decode() for each in (page.screenshot(), other)]
-        assert page.evaluate(DIFFERENCE, pictures) < 0.1, path.name
+        assert page.evaluate(DIFFERENCE, pictures) < 0.01, path.name
         page.keyboard.press("Space")
+    page.keyboard.press("Home")
+    assert page.evaluate(DIFFERENCE, [b64encode(page.screenshot()).decode(), pictures[1]]) > 0.3
 
 
 @pytest.mark.parametrize("name", ["px_duel", "cap_tour"])

@@ -254,11 +254,11 @@ def test_long_text_continues_on_further_slides(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("n", "mark"), [(9, "AppendEntries|RequestVote"), (60, r"\d+ nodes|-p")])
-def test_a_large_cluster_fits_or_is_abridged_visibly(tmp_path: Path, n: int, mark: str) -> None:
+def test_a_large_cluster_fits(tmp_path: Path, n: int, mark: str) -> None:
     step = {"say": "An election.", "do": ["fire p1 ElectionTimeout"]}
     slide = make_slides(tmp_path, protocol="raft", setup={"n": n}, step=[step])[1]
     assert re.search(mark, read_figure(slide))
-    assert n == 9 or "some fields are not shown" in read_prose(slide)
+    assert "not shown" not in read_prose(slide)
 
 
 def test_every_lane_of_a_wide_comparison_is_shown(tmp_path: Path) -> None:
