@@ -32,6 +32,7 @@ def vary_workload(session: Session, workload: Sequence[Ask], examples: Sequence[
             if request not in repeats:
                 repeats.append(request)
     others = [other for request in repeats if (other := _spread_over_keys(request)) != request]
+    others += [other for request in repeats for other in _repeat_one_access(request)]
     for ask in examples:
         for template in _vary_operation(ask.input, [each.input for each in examples]):
             others += [Request(pid, (template,)) for pid in domains.peers(ask.pid)]
@@ -56,6 +57,16 @@ def _spread_over_keys(request: Request) -> Request:
         return template
 
     return Request(request.pid, tuple(map(spread, request.templates)))
+
+
+def _repeat_one_access(request: Request) -> Iterator[Request]:
+    """From a transaction that reads and writes, derive ones that only read or only write."""
+    accesses = [template for template in request.templates if "key" in template.fields]
+    if 1 < len(accesses) < len(request.templates):
+        for access in accesses:
+            yield Request(
+                request.pid, tuple(access if t in accesses else t for t in request.templates)
+            )
 
 
 def _vary_operation(example: Input, examples: Sequence[Input]) -> Iterator[Template]:

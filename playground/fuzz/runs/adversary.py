@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from random import Random
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from playground.core import (
     Action,
@@ -53,6 +53,7 @@ class Rates(NamedTuple):
     improvise    that a forgery is derived from the run instead of taken from the prepared ones
     second       that the traitors echo what a correct node has just sent
     pause        that time skips some deadlines, if delays are unbounded
+    stagger      that only one of the timers that are due fires, so that it can have its effect
     """
 
     duplicate: float = 0
@@ -62,6 +63,7 @@ class Rates(NamedTuple):
     improvise: float = 0
     second: float = 0
     pause: float = 0
+    stagger: float = 0
 
     @classmethod
     def draw(cls, random: Random) -> Rates:
@@ -73,6 +75,7 @@ class Rates(NamedTuple):
             improvise=random.choice((0, 0.3, 0.9)),
             pause=random.choice((0, 0.3, 0.8)),
             second=random.choice((0, 0.5, 1, 1)),
+            stagger=random.choice((0, 0.5, 1)),
         )
 
 
@@ -83,6 +86,8 @@ class Adversary:
     unasked   what is left of the workload
     requests  further inputs, of which `quota` may be drawn; `serial` counts those drawn
     side      the nodes that the last wave reached
+    strayed   whether it has had an input that may rightly put a goal out of reach
+    recovery  the last node that sent messages as it recovered, and the observations until then
     twins     for each traitor that runs as twins, the state of the one that sleeps
     """
 
@@ -93,6 +98,8 @@ class Adversary:
         self.unasked = list(limits.plan.inputs.workload)
         self.requests: Sequence[Request] = ()
         self.quota = self.serial = self._nesting = 0
+        self.strayed = False
+        self.recovery: tuple[Pid, tuple[Any, ...]] | None = None
         self.policy = Policy(random)
         self.side: Sequence[Pid] = run.pids
         self.twins: Map[Pid, Body] = Map()
@@ -293,7 +300,8 @@ class Adversary:
                 self.attempt(Elapse(by))
         timers = [fire for pid in side for fire in run.timers(pid)]
         self.random.shuffle(timers)
-        for fire in timers:
+        staggered = self.rates.stagger and self.random.random() < self.rates.stagger
+        for fire in timers[:1] if staggered else timers:
             self.handle_event(fire)
 
     def drift(self, side: Sequence[Pid]) -> None:
@@ -315,7 +323,10 @@ class Adversary:
             self.recover(pid)
 
     def recover(self, pid: Pid) -> None:
+        waiting = len(self.fresh)
         if self.attempt(Recover(pid)):
+            if len(self.fresh) > waiting:
+                self.recovery = pid, self.run.ghosts
             self.choose(pid)
 
     def report_oracle(self, side: Sequence[Pid], kinds: Sequence[type[Input]] = ()) -> None:
@@ -353,13 +364,15 @@ class Adversary:
         idle = [pid for pid in side if run.body(pid).program is None]
         options: list[Ask | Request] = [ask for pid in side if (ask := run.next_input(pid))]
         options += [ask for ask in self.unasked if ask.pid in idle]
-        if self.serial < self.quota and (not options or self.random.random() < 0.8):
+        if self.serial < self.quota and (not options or self.random.random() < 0.9):
             options += [request for request in requests if request.pid in idle]
         tried = self.random.sample(options, min(len(options), candidates))
-        asks = [self._invent(each) if isinstance(each, Request) else each for each in tried]
+        asks = {self._invent(each) if isinstance(each, Request) else each: each for each in tried}
         possible = [ask for ask in asks if ask and self.limits.allows(run, ask)]
         if possible:  # a leader sends more on a request than a node that only queues it
-            self._submit(max(possible, key=lambda ask: len(run.reaction(ask.pid, ask).sent)))
+            ask = max(possible, key=lambda ask: len(run.reaction(ask.pid, ask).sent))
+            self.strayed |= asks[ask] in self.limits.plan.inputs.others
+            self._submit(ask)
 
     def _submit(self, ask: Ask) -> None:
         if ask in self.unasked:
@@ -373,8 +386,9 @@ class Adversary:
 
     def ask_unanimously(self) -> None:
         """Give the correct nodes one input in place of the workload, to test validity."""
+        self.strayed = True
         for ask in self.limits.plan.inputs.draw_unanimous(self.random):
-            if ask.pid not in self.run.corrupt and self._is_accepted(ask):
+            if ask.pid not in self.run.corrupt and self.is_accepted(ask):
                 self._submit(ask)
                 self.unasked = [other for other in self.unasked if other.pid != ask.pid]
 
@@ -388,9 +402,9 @@ class Adversary:
             ask = request.draw(self.random, self.serial)
         except ValueError:
             return None
-        return ask if self._is_accepted(ask) else None
+        return ask if self.is_accepted(ask) else None
 
-    def _is_accepted(self, ask: Ask) -> bool:
+    def is_accepted(self, ask: Ask) -> bool:
         try:
             return self.limits.allows(self.run, ask) and self.run.has_effect(ask)
         except Raised as raised:

@@ -7,10 +7,11 @@ from __future__ import annotations
 
 import gc
 from collections.abc import Callable
+from functools import partial
 from random import Random
 from typing import Literal
 
-from playground.core import Crash, Drop
+from playground.core import Ask, Crash, Drop
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.convergence import Stall, stall
 from playground.fuzz.runs.epochs import run_epoch
@@ -40,13 +41,16 @@ PORTFOLIO: tuple[tuple[Callable[[Strategy], None], int], ...] = (
     (Strategy.race, 1),
     (Strategy.scatter, 6),
     (Strategy.partition, 6),
-    (Strategy.hold_message_kinds, 5),
     (run_wave, 6),
-    *[(run_epoch, 3)] * 4,
+    *[(run_epoch, 3)] * 2,
 )
 """The kinds of phase, each with the number of phases in a short run."""
 
-WAVE_SHARE = 0.5
+DEEP_SHARE, STAGE_SHARE, MAX_STAGES = 0.05, 0.02, 25
+"""The share of deep runs in later batches, in addition to the others: a base, and an increment for
+each stage of a conflict that runs have reached."""
+
+WAVE_SHARE = 0.6
 """The share of continuations that consist of waves. The others draw from the portfolio."""
 
 TWINS_SHARE = 0.5
@@ -69,7 +73,10 @@ STEPS_AFTER_DEAD_END = 10_000
 
 StallKind = Literal["dead_end", "no_progress"]
 
-RunKind = Literal["fresh", "liveness", "resumed"]
+RunKind = Literal["fresh", "liveness", "resumed", "deep"]
+
+RESUMED: dict[RunKind, float] = {"fresh": 0, "liveness": 0.5, "resumed": 1, "deep": 0.75}
+"""The share of each kind of run that continues a saved one."""
 
 
 class Fuzzer:
@@ -112,24 +119,39 @@ class Fuzzer:
                 self._empty_caches(emptied := effort.steps, report)
                 guide.move_to(self.runner, self._checker)
                 gc.collect()  # campaigns pause the collector
+            if number:
+                shares["deep"] = DEEP_SHARE + STAGE_SHARE * min(len(guide.stages), MAX_STAGES)
+                spent.setdefault("deep", 0)
             kind = min(spent, key=lambda kind: spent[kind] / shares[kind])
             effort.runs += 1
             before = effort.steps
+            # The first liveness checks are for shallow bugs, which fresh runs find sooner.
+            resumes = (number or kind != "liveness") and random.random() < RESUMED[kind]
             try:
-                self._run_once(kind, guide, random, tally)
+                self._run_once(kind, bool(resumes), guide, random, tally)
             finally:
                 effort.steps = self.runner.steps
             spent[kind] += effort.steps - before + (CHECK_COST if kind == "liveness" else 1)
 
-    def _run_once(self, kind: RunKind, guide: Guide, random: Random, tally: Tally) -> None:
-        resumed = kind == "resumed" and bool(guide)
-        adversary = guide.resume() if resumed else Adversary(self._start_run(), self.limits, random)
+    def _run_once(
+        self, kind: RunKind, resumes: bool, guide: Guide, random: Random, tally: Tally
+    ) -> None:
+        deep = kind == "deep"
+        guide.release()
+        saved = guide.pick(deep) if resumes else None
+        if saved and kind == "liveness" and (saved.strayed or saved.twins):
+            guide.release()
+            saved = None
+        adversary = saved or Adversary(self._start_run(), self.limits, random)
         try:
-            if resumed:
-                self._continue(adversary, guide)
-            else:
+            if not saved:
                 self._begin(adversary, kind == "liveness")
-                guide.follow(adversary.run)
+            guide.follow(adversary, deep)
+            if deep:
+                self._deepen(adversary, guide)
+            elif saved:
+                self._continue(adversary, guide, kind == "liveness")
+            else:
                 lengths = (0, 0, 0.4, 1, 2) if kind == "liveness" else (0, 0, 0, 0, 0, 1.5, 2, 3)
                 phase, count = random.choice(PORTFOLIO)
                 length = random.choice(lengths)
@@ -170,16 +192,33 @@ class Fuzzer:
         if rounds or random.random() < 0.3:
             adversary.ask_workload()
 
-    def _continue(self, adversary: Adversary, guide: Guide) -> None:
+    def _continue(self, adversary: Adversary, guide: Guide, liveness: bool) -> None:
         """Add a few phases to a run from the archive."""
         random, inputs = adversary.random, self.plan.inputs
         adversary.policy = adversary.policy.mutate()
         adversary.quota = random.choice((0, 3, MAX_INPUTS, MAX_INPUTS))
-        adversary.requests = (*inputs.repeats, *inputs.others)
+        adversary.requests = inputs.repeats if liveness else (*inputs.repeats, *inputs.others)
         if random.random() < WAVE_SHARE:
             self._explore(adversary, guide, run_wave, random.randint(1, 4))
         else:
             self._explore(adversary, guide, random.choice(PORTFOLIO)[0], random.randint(1, 2))
+
+    def _deepen(self, adversary: Adversary, guide: Guide) -> None:
+        """Add a few epochs to a run, mostly with the kinds of request that it already has."""
+        random, inputs = adversary.random, self.plan.inputs
+        adversary.policy, adversary.quota = adversary.policy.mutate(), MAX_INPUTS
+        used = {type(action.input) for action in adversary.run.log if isinstance(action, Ask)}
+        if inputs.others and random.random() < (0.1 if used else 0.5):
+            used.add(random.choice(inputs.others).templates[0].kind)
+        others = [request for request in inputs.others if request.templates[0].kind in used]
+        only = others and random.random() < 0.6
+        adversary.requests = others if only else (*inputs.repeats, *others)
+        epoch = partial(run_epoch, note=guide.note_stage)
+        for _ in range(random.randint(2, 4)):
+            had_rivals = guide.conflicts.has_rivals
+            self._explore(adversary, guide, run_wave if random.random() < 0.15 else epoch, 1)
+            if had_rivals and not guide.conflicts.has_rivals and random.random() < 0.7:
+                break
 
     def _explore(
         self, adversary: Adversary, guide: Guide, phase: Callable[[Strategy], None], count: int

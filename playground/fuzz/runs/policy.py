@@ -6,6 +6,8 @@ from collections.abc import Callable, Hashable, Sequence
 from random import Random
 from typing import Any, TypeVar
 
+from playground.core import Envelope
+
 T = TypeVar("T")
 
 WEIGHTS = (0, 0.3, 1, 1, 3)
@@ -27,6 +29,9 @@ class Policy:
             self._settings[name] = self._random.choice(options)
         setting: T = self._settings[name]
         return setting
+
+    def get_speed(self, e: Envelope) -> int:
+        return self.get(("speed", type(e.message)), range(100))
 
     def select_kind(self, things: Sequence[T], kind_of: Callable[[T], type]) -> list[T]:
         """Draw a kind by its weight and return the things of that kind, if any has a weight."""

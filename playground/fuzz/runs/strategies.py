@@ -26,11 +26,12 @@ class Strategy:
     side          the nodes that the current partition leaves connected
     forgery_rate  forgeries before each delivery, on average
     crashes       the weight of crashes among the moves
+    note          called before each hop of an epoch
 
     The others are probabilities:
 
     stale       that an old message arrives in place of a new one
-    hold        that a kind of message is held back, or an election is interrupted
+    hold        that an election is interrupted
     delay       that a single message is held back
     unfinished  that a request is interrupted
     calm        that the next step is a delivery
@@ -41,6 +42,7 @@ class Strategy:
         choice = self.random.choice
         adversary.rates = Rates.draw(self.random)
         self.side: Sequence[Pid] = self.run.pids
+        self.note: Callable[[Adversary], None] | None = None
         self.stale = choice((0, 0, 0, 0.2, 0.6))
         self.hold = choice((0.1, 0.3, 0.45))
         self.forgery_rate = choice((0, 0.3, 1, 3)) if self.run.corrupt else 0
@@ -121,35 +123,6 @@ class Strategy:
                     self.deliver(envelope)
                     left -= 1
         adversary.fresh.clear()
-
-    def hold_message_kinds(self) -> None:
-        """Make a few moves while some kinds of message reach one node or none."""
-        self._repartition()
-        for _ in range(self.random.choice((0, 0, 1, 2))):
-            self._pick_move()(self.side)
-        receivers: dict[type, Sequence[Pid]] = {}
-        move = self._pick_move()
-        for _ in range(self._pick_repeat_count(move)):
-            move(self.side)
-            self._deliver_by_kind(receivers)
-
-    def _deliver_by_kind(self, receivers: dict[type, Sequence[Pid]]) -> None:
-        adversary, random = self.adversary, self.random
-        for _ in range(BURST_STEPS):
-            self.send_forgeries()
-            if not adversary.fresh:
-                return
-            envelope = adversary.take_fresh()
-            kind, dst = type(envelope.message), envelope.dst
-            if kind not in receivers:
-                held = random.random() < self.hold
-                receivers[kind] = (
-                    random.sample(self.side, random.randrange(2)) if held else self.side
-                )
-            if dst in receivers[kind]:
-                self.deliver(envelope)
-            elif random.random() < self.stale / 2:  # the sender may take an old reply for a new one
-                adversary.deliver_stale([envelope.src])
 
     def deliver(self, envelope: Envelope) -> None:
         """Deliver a message, or an older one of its kind in its place."""

@@ -96,8 +96,8 @@ class _Wave:
             if arriving and not left and random.random() < 0.5:
                 side = [random.choice(arriving).dst]
             if self.quirk == "race":
-                fastest = max(map(self._get_speed, arriving), default=0)
-                arriving = [e for e in arriving if self._get_speed(e) == fastest]
+                fastest = max(map(self.policy.get_speed, arriving), default=0)
+                arriving = [e for e in arriving if self.policy.get_speed(e) == fastest]
             random.shuffle(arriving)
             for e in arriving[: BURST_STEPS // 2]:
                 stale = self.quirk == "stale" and random.random() < 0.3
@@ -105,9 +105,6 @@ class _Wave:
                     continue
                 if self._can_pass(e, side):
                     adversary.deliver(e)
-
-    def _get_speed(self, e: Envelope) -> int:
-        return self.policy.get(("speed", type(e.message)), range(100))
 
     def _can_pass(self, e: Envelope, side: Sequence[Pid]) -> bool:
         return e.dst in side and (

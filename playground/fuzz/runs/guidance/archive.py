@@ -70,18 +70,21 @@ class _Entry:
 
 
 class Archive:
-    """The cells that runs have entered, in a queue with the cheapest first."""
+    """The cells that runs have entered, in a queue with the cheapest first.
+
+    picked  the run that gets the credit for new cells
+    """
 
     def __init__(self) -> None:
         self._queue: list[tuple[float, int, _Entry]] = []
         self._serial = count()
-        self._picked: _Saved | None = None
+        self.picked: _Saved | None = None
 
     def __len__(self) -> int:
         return len(self._queue)
 
-    def add(self, adversary: Adversary, cells: Sequence[Cell]) -> None:
-        """Record that a run has entered these cells. Raises Violated.
+    def add(self, adversary: Adversary, cells: Sequence[Cell], visit: bool = True) -> None:
+        """Record that a run has entered these cells, and count a `visit`. Raises Violated.
 
         It replaces a saved run with a larger handicap, and in time one that leads nowhere: a cell
         may hold both promising states and dead ends.
@@ -91,44 +94,40 @@ class Archive:
         saved, handicap = None, _compute_handicap(adversary.run)
         for grid, key in cells:
             if entry := grid.entries.get(key):
-                entry.visits += 1
+                entry.visits += visit
                 if handicap < entry.saved.handicap * (1 + entry.saved.barren / 10):
                     entry.saved = saved = saved or _save(adversary, handicap)
             else:
                 saved = saved or _save(adversary, handicap)
                 entry = grid.entries[key] = _Entry(grid, saved)
                 heappush(self._queue, (entry.compute_cost(), next(self._serial), entry))
-                if self._picked:
-                    self._picked.barren = 0
+                if self.picked:
+                    self.picked.barren = 0
 
     def pick(self) -> Adversary:
-        """Return a copy of the cheapest run. Call `release` when it has ended."""
+        """Return a copy of the cheapest run."""
         while True:  # costs mostly rise, so they are updated only at the head of the queue
             old, _, entry = self._queue[0]
             cost = entry.compute_cost()
             heapreplace(self._queue, (cost, next(self._serial), entry))
             if cost <= 1.2 * old:
-                saved = self._picked = entry.saved
+                saved = self.picked = entry.saved
                 saved.picks += 1
                 saved.barren += 1
                 return saved.adversary.fork()
-
-    def release(self) -> None:
-        """Stop crediting new cells to the run that was picked."""
-        self._picked = None
 
     def list_runs(self) -> list[Adversary]:
         """Return each saved run once."""
         return list(dict.fromkeys(entry.saved.adversary for _, _, entry in self._queue))
 
     def make_room(self) -> list[Grid]:
-        """If the archive is full, empty the largest grids until a fifth is free. Return them."""
+        """If the archive is full, empty and return the finest grids, until a fifth is free."""
         size = len(self)
         if size < MAX_CELLS:
             return []
         emptied = []
         grids = dict.fromkeys(entry.grid for _, _, entry in self._queue)
-        for grid in sorted(grids, key=lambda grid: -len(grid.entries)):
+        for grid in sorted(grids, key=lambda grid: -len(grid.entries) / grid.weight):
             if size > 0.8 * MAX_CELLS:
                 size -= len(grid.entries)
                 grid.entries.clear()

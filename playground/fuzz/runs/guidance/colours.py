@@ -45,5 +45,10 @@ class Colouring:
             found = self._known[value] = hash((*counts, *nodes))
         return found
 
+    def summarize(self, value: Outline) -> tuple[int, int]:
+        """Return the strongest colour of a value's items, and the median one of its nodes."""
+        nodes = sorted([self.nodes[i] for i in {*value.pids}]) or [0]
+        return max(map(self._colour_item, value.items), default=0), nodes[(len(nodes) - 1) // 2]
+
     def _colour_item(self, item: Hashable) -> int:
         return sum([(item in items) << k for k, items in enumerate(self.observed)])

@@ -20,6 +20,9 @@ from playground.protocol.roles import variables
 Table = dict[str, tuple[Outline, ...]]
 """For each field, the outline of its value at each node."""
 
+State = tuple[Table, Table, Colouring]
+"""The nodes' variables, what was observed of them, and the colours that follow."""
+
 
 class _Row(NamedTuple):
     """A node's fields. `items` are the records and payloads in the important ones, or in all."""
@@ -40,11 +43,14 @@ class Fields:
     """Reads the states of one Behaviour. `read` are the attribute names that properties use.
 
     important  the fields that are stable, observed or read by a property
+    whole      the fields that are variables, and not parts of them
     """
 
     def __init__(self, behaviour: Behaviour, shapes: Shapes, read: Set[str]) -> None:
         self.shapes = shapes
         self.important: set[str] = set()
+        self.whole: set[str] = set()
+        self._last: tuple[Hashable, State] | None = None
         self._behaviour, self._read = behaviour, read
         self._rows: list[dict[int, _Row]] = [{} for _ in behaviour.pids]
         self._names: dict[tuple[str, ...], tuple[str, ...]] = {}
@@ -53,8 +59,13 @@ class Fields:
         self._colourings: dict[Hashable, Colouring] = {}
         self._steps: dict[Change, int] = {}
 
-    def read_state(self, run: Run) -> tuple[Table, Table, Colouring]:
-        """Return the nodes' variables, what was observed of them, and the colours that follow."""
+    def read_state(self, run: Run) -> State:
+        state = (*run.bodies, run.ghosts, run.corrupt)
+        if self._last is None or state != self._last[0]:
+            self._last = state, self._read_state(run)
+        return self._last[1]
+
+    def _read_state(self, run: Run) -> State:
         known = self._rows
         rows = [known[i].get(n) or self._read_row(i, n) for i, n in enumerate(run.bodies)]
         seen = {
@@ -101,6 +112,7 @@ class Fields:
         row, kept = {"(down)": self.shapes.outline(body.down)}, []
         for name, value, stable in variables(body.role):
             row |= (parts := self._split(name, value))
+            self.whole.add(name)
             if stable or name.rpartition(".")[2] in self._read:
                 self.important.update(parts)
                 kept.append(parts[name])

@@ -7,6 +7,7 @@ from random import Random
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.guidance.archive import Archive, Cell, Grid
 from playground.fuzz.runs.guidance.cells import Cells
+from playground.fuzz.runs.guidance.conflicts import Conflicts
 from playground.fuzz.runs.guidance.declared import project_state
 from playground.fuzz.runs.guidance.fields import Fields
 from playground.fuzz.runs.guidance.shapes import Shapes
@@ -23,36 +24,38 @@ projection."""
 class Guide:
     """The guidance of one batch.
 
-    read  the attribute names that the safety properties use
+    read    the attribute names that the safety properties use
+    stages  the archive of the conflicts, which deep runs continue
     """
 
     def __init__(self, plan: Plan, runner: Runner, random: Random) -> None:
         self.read = find_names(p.check for p in plan.properties if p.kind != "eventually")
         self._plan, self._random = plan, random
-        self._cells = Cells(self._make_fields(runner), random)
-        self._automatic, self._declared = Archive(), Archive()
+        self._cells, self.conflicts = Cells(self._make_fields(runner), random), Conflicts()
+        self._archives = Archive(), Archive(), Archive()
+        self._automatic, self._declared, self.stages = self._archives
         self._grids = {Grid(1): projection for projection in plan.projections}
         self._views: list[Cell] = []
+        self._stage: list[Cell] = []
+        self._is_deep = False
 
-    def __bool__(self) -> bool:
-        return bool(self._automatic)
-
-    def follow(self, run: Run) -> None:
-        """Turn to a new run."""
-        self._automatic.release()
-        self._declared.release()
-        self._cells.follow(run)
-        self._views = self._project(run)
-
-    def resume(self) -> Adversary:
-        """Turn to a copy of a saved run, and return it."""
-        self._automatic.release()
-        self._declared.release()
+    def pick(self, deep: bool) -> Adversary | None:
+        """Return a copy of a saved run, if there is one."""
         declared = self._declared and self._random.random() < DECLARED_SHARE
-        adversary = (self._declared if declared else self._automatic).pick()
-        self._cells.follow(adversary.run)
-        self._views = self._project(adversary.run)
-        return adversary
+        archive = self._declared if declared else self.stages if deep else self._automatic
+        return archive.pick() if archive else None
+
+    def follow(self, adversary: Adversary, deep: bool) -> None:
+        """Turn to a run. A deep one skips the automatic projections, which take the most time."""
+        self._is_deep, self._views = deep, self._project(adversary.run)
+        self._stage = self.conflicts.project(adversary, self._cells.fields)
+        if not deep:
+            self._cells.follow(adversary.run)
+
+    def release(self) -> None:
+        """Stop crediting new cells to the run that was picked."""
+        for archive in self._archives:
+            archive.picked = None
 
     def note(self, adversary: Adversary) -> None:
         """Record the state that the run has reached. Raises Violated."""
@@ -60,17 +63,26 @@ class Guide:
         before, self._views = self._views, self._project(run)
         self._declared.add(adversary, [cell for cell in self._views if cell not in before])
         self._declared.make_room()  # a declared projection then starts again
-        if run.changes:
+        self.note_stage(adversary)
+        if run.changes and not self._is_deep:
             self._automatic.add(adversary, self._cells.find_entered(run))
-            run.changes.clear()
             for grid in self._automatic.make_room():
                 self._cells.retire(grid)
+        run.changes.clear()
+
+    def note_stage(self, adversary: Adversary) -> None:
+        """Record only the conflicts. Raises Violated."""
+        before, self._stage = self._stage, self.conflicts.project(adversary, self._cells.fields)
+        # Other runs pass through the early stages so often that these would never be picked.
+        self.stages.add(adversary, [c for c in self._stage if c not in before], self._is_deep)
+        self.stages.make_room()
 
     def move_to(self, runner: Runner, checker: Checker) -> None:
         """Hand the saved runs over to a runner with empty caches, so that the old can be freed."""
         self._cells.fields = self._make_fields(runner)
-        for adversary in (*self._automatic.list_runs(), *self._declared.list_runs()):
-            adversary.move_to(runner, checker)
+        for archive in self._archives:
+            for adversary in archive.list_runs():
+                adversary.move_to(runner, checker)
 
     def _make_fields(self, runner: Runner) -> Fields:
         shapes = Shapes(runner.behaviour.pids, self._plan.inputs.list_texts())

@@ -33,9 +33,10 @@ class Outline:
 
     skeleton  a hash of what is left without the numbers, payloads and node names
     items     the records and payloads in it, such as log entries
+    entries   the values of a map or sequence by key; any other value with items is its only entry
     """
 
-    __slots__ = ("items", "numbers", "payloads", "pids", "size", "skeleton")
+    __slots__ = ("entries", "items", "numbers", "payloads", "pids", "size", "skeleton")
 
     def __init__(self, size: int) -> None:
         self.size, self.skeleton = size, 0
@@ -43,6 +44,7 @@ class Outline:
         self.payloads: tuple[int, ...] = ()
         self.pids: tuple[int, ...] = ()
         self.items: tuple[Hashable, ...] = ()
+        self.entries: dict[Hashable, Outline] = {}
 
 
 class Shapes:
@@ -59,6 +61,12 @@ class Shapes:
         found = self._outlines.get(key)
         if found is None:
             found = self._outlines[key] = self._take_apart(value)
+            if isinstance(value, dict):
+                found.entries = {key: self.outline(inner) for key, inner in value.items()}
+            elif isinstance(value, tuple) and len({*map(type, value)}) == 1:
+                found.entries = dict(enumerate(map(self.outline, value)))
+            elif found.items:
+                found.entries = {0: found}
         return found
 
     def _take_apart(self, value: Any) -> Outline:

@@ -19,7 +19,7 @@ def classify_step(before: Body, action: Action, after: Body) -> Hashable:
     # In a crash, every combination of lost variables would count as a discovery.
     new = {} if after.down else _read_variables(after.role)
     moved = [(n, _compare(old.get(n), v)) for n, v in new.items() if v != old.get(n)]
-    return _classify_event(action, old), *moved
+    return _classify_event(action, old), before.crash_point, *moved
 
 
 def _read_variables(node: Role) -> dict[str, Any]:
