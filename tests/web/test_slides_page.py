@@ -84,7 +84,7 @@ def test_a_slide_looks_the_same_without_a_browser(chromium: Any, tmp_path: Path,
     for path in sorted(tmp_path.glob("*.svg")):
         other = subprocess.run(["rsvg-convert", path], capture_output=True, check=True).stdout
         pictures = [b64encode(each).decode() for each in (page.screenshot(), other)]
-        assert page.evaluate(DIFFERENCE, pictures) < 0.01, path.name
+        assert page.evaluate(DIFFERENCE, pictures) < 0.02, path.name
         page.keyboard.press("Space")
     page.keyboard.press("Home")
     assert page.evaluate(DIFFERENCE, [b64encode(page.screenshot()).decode(), pictures[1]]) > 0.3

@@ -34,14 +34,14 @@ BOLD_TAGS = frozenset({*HUES, "title", "name", "key", "now", "strong", "bad", "r
 
 REGULAR_WIDTHS = {
     222: "'ijl’", 278: " !,./:;I[\\]ft|·", 333: "()-`r{}", 389: '"*•', 401: "₀₁₂₃₄₅₆₇₈₉",
-    500: "Jcksvxyz^",
+    500: "Jcksvxyz^▸",
     556: "#$0123456789?L_abdeghnopqu–", 584: "+<=>~×", 611: "FTZ", 667: "&ABEKPSVXY",
-    722: "CDHNRUw", 778: "GOQ", 833: "Mm", 944: "%W",
+    722: "CDHNRUw", 778: "GOQ", 833: "Mm✓✗", 944: "%W",
 }  # fmt: skip
 BOLD_WIDTHS = {
-    278: " ',./I\\ijl|’·", 333: "!()-:;[]`ft", 389: "*r{}•", 438: "₀₁₂₃₄₅₆₇₈₉", 500: '"z',
+    278: " ',./I\\ijl|’·", 333: "!()-:;[]`ft", 389: "*r{}•", 438: "₀₁₂₃₄₅₆₇₈₉", 500: '"z▸',
     556: "#$0123456789J_aceksvxy–", 584: "+<=>^~×", 611: "?FLTZbdghnopqu", 667: "EPSVXY",
-    722: "&ABCDHKNRU", 778: "GOQw", 833: "M", 889: "%m", 944: "W",
+    722: "&ABCDHKNRU", 778: "GOQw", 833: "M✓✗", 889: "%m", 944: "W",
 }  # fmt: skip
 """The characters of each advance width, in thousandths of the font size."""
 
