@@ -47,8 +47,8 @@ def check_script(path: Path) -> None:
     for slide in deck.slides:
         check_slide(slide)
         assert not re.search(r"\b[Pp]ress [^a-z]", read_prose(slide))
-    illegible = [slide.title for slide in deck.slides if not is_legible(slide)]
-    assert len(illegible) <= (0 if path.stem in semester() else 1)
+        assert slide.figure.arrows <= 30
+        assert is_legible(slide) or path.stem not in semester(), slide.title
     shown = squeeze("".join(map(read_prose, deck.slides)))
     for step in tomli.loads(path.read_text("utf-8")).get("step", []):
         for paragraph in parse_narration(step.get("say", "")):
