@@ -42,7 +42,7 @@ PORTFOLIO: tuple[tuple[Callable[[Strategy], None], int], ...] = (
     (Strategy.scatter, 6),
     (Strategy.partition, 6),
     (run_wave, 6),
-    *[(run_epoch, 3)] * 2,
+    (run_epoch, 3),
 )
 """The kinds of phase, each with the number of phases in a short run."""
 

@@ -5,12 +5,13 @@ global projection has a cell for each combination of all nodes, in any order. A 
 for each value of a single node, so it is coarse enough for a new cell to stand out.
 
 No single projection suits every protocol, so there are many: each column that changes for the first
-time is used alone, with the node's colour, and with other columns drawn at random.
+time is used alone, and an important one also with the node's colour and with other important ones.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from functools import partial
 from random import Random
 from typing import NamedTuple
 
@@ -43,7 +44,7 @@ class Cells:
         self.fields, self._random = fields, random
         self._steps = Grid(STEP_WEIGHT)
         self._grids: dict[Column, dict[Grid, _Recipe]] = {COLOUR: {}}
-        self._weights = {COLOUR: IMPORTANT_WEIGHT}
+        self._important = [COLOUR]
         self._table: Table = {}
         self._colouring: Colouring | None = None
         self._columns: dict[Column, Abstraction] = {}
@@ -103,24 +104,20 @@ class Cells:
         return columns
 
     def _add_grids(self, new: Column) -> None:
-        (name, level), weights = new, self._weights
-        important = name in self.fields.important or level == "colours"
-        whole = [[new], [*self._draw_columns(self._random.choice((1, 2))), new]]
-        local = [[*self._draw_columns(1), new]] if level != "names" else []
-        if important and local:
-            local.append([COLOUR, new])
-        self._grids[new], weights[new] = {}, IMPORTANT_WEIGHT if important else 1
+        name, level = new
+        whole, local, weight = [[new]], [], 1
+        if name in self.fields.important or level == "colours":
+            draw, weight = partial(self._random.choices, self._important), IMPORTANT_WEIGHT
+            whole.append([*draw(k=self._random.choice((1, 2))), new])
+            local = [[*draw(k=1), new], [COLOUR, new]] if level != "names" else []
+            self._important.append(new)
+        self._grids[new] = {}
         for is_local, groups in ((False, whole), (True, local)):
             for columns in _list_distinct(groups):
-                weight = sum(map(weights.__getitem__, columns)) / len(columns)
-                if is_local and all(level == "colours" for _, level in columns):
-                    weight *= 2
-                grid = Grid(weight)
+                is_coloured = is_local and all(level == "colours" for _, level in columns)
+                grid = Grid(2 * weight if is_coloured else weight)
                 for column in columns:
                     self._grids[column][grid] = _Recipe(columns, is_local)
-
-    def _draw_columns(self, count: int) -> list[Column]:
-        return self._random.choices(list(self._weights), list(self._weights.values()), k=count)
 
 
 def _list_distinct(groups: Iterable[Iterable[Column]]) -> Iterator[tuple[Column, ...]]:
