@@ -457,13 +457,14 @@ def kinds(node: Role) -> Iterator[Role]:
     """
     yield node
     parts = [part for _, part in below(node)]
-    parts += [part for held in vars(node).values() for part in roles_in(held)]
+    for held in vars(node).values():
+        parts += [v for v in (held.values() if isinstance(held, Map) else [held]) if _is_role(v)]
     for part in dict.fromkeys(parts):
         yield from kinds(part)
 
 
-def roles_in(held: object) -> list[Role]:
-    return [v for v in (held.values() if isinstance(held, Map) else [held]) if isinstance(v, Role)]
+def _is_role(value: object) -> bool:
+    return isinstance(value, Role)
 
 
 def variables(node: Role, hidden: bool = False) -> Iterator[tuple[str, Any, bool]]:

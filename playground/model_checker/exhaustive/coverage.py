@@ -17,7 +17,8 @@ from playground.model_checker.exhaustive.call_graph import find_callees, find_na
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.protocol import Instant, Message, Role
 from playground.protocol.events import Effect, Request
-from playground.protocol.roles import acted, kinds, roles_in
+from playground.protocol.roles import acted, kinds
+from playground.values import Map
 
 T = TypeVar("T")
 
@@ -126,7 +127,7 @@ class LineTracer:
         """Return whether a call of this handler needs to be traced, which makes it much slower."""
         missing = self._reachable.get((type(node), handler))
         if missing is None:
-            holders = [name for name, value in vars(node).items() if roles_in(value)]
+            holders = [name for name, value in vars(node).items() if _holds_roles(value)]
             callees = find_callees(type(node), handler, [*node.layers, *holders])
             codes = self._codes if callees is None else [each.__code__ for each in callees]
             missing = [self._missing[id(code)] for code in codes if id(code) in self._missing]
@@ -204,6 +205,10 @@ class LineTracer:
     def find_methods_used(self, functions: Iterable[object]) -> set[str]:
         """Return the names of the methods that these functions may call, however indirectly."""
         return find_names(functions, self._methods) & {each.__name__ for each in self._methods}
+
+
+def _holds_roles(value: object) -> bool:
+    return any(isinstance(v, Role) for v in (value.values() if isinstance(value, Map) else [value]))
 
 
 def _claim_tool_id() -> int | None:
