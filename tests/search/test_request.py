@@ -52,7 +52,7 @@ def test_the_last_value_of_a_repeated_bound_counts_with_a_warning(verb: str) -> 
         report = fuzz_report(run, request, (), lambda _: None)
     else:
         report = answer(run, request, run_request(run, request))
-    assert report.grounds[-1].text == "The bound time is given 3 times; using the last, time=0."
+    assert report.grounds[0].text == "The bound time is given 3 times; using the last, time=0."
 
 
 @pytest.mark.parametrize("name", [b for b, option in SCREEN_OPTIONS.items() if option.lifts])
