@@ -2,7 +2,16 @@
 
 import pytest
 
+from playground.core import Ask
+from playground.fuzz.planning import Scope, make_plan
+from playground.fuzz.runs.convergence import stall
+from playground.fuzz.runs.limits import Limits
+from playground.model_checker.packed.behaviour import Behaviour
+from playground.model_checker.walks.runner import Run, Runner
+from playground.model_checker.walks.safety import Checker
+from playground.protocol.registers import Get
 from playground.testing import fuzz, load
+from tests.helpers import session
 
 STORE = '''"""Store: a server logs what its clients send while they hold a lock."""
 from playground.protocol import *
@@ -81,3 +90,12 @@ def test_a_goal_that_waits_for_a_crashed_node_gets_a_hint(tmp_path):
     declaration = 'stored = stored.unless("permanent crash")'
     assert declaration in str(fuzz(store(tmp_path, goal, model), 1_000))
     assert fuzz(store(tmp_path, goal + declaration, model), 1_000).violation is None
+
+
+def test_the_workload_waits_for_a_client_that_is_busy_with_another_request():
+    plan = make_plan(session("causal_store"), Scope())
+    runner = Runner(Behaviour(plan.start, trusting=True))
+    run = Run(runner, Checker(runner.behaviour, plan.properties))
+    for pid in run.pids:  # the goal needs a write, and only the workload has one
+        run.apply(Ask(pid, Get("y"), (Get("x"),)))
+    assert stall(run, Limits(plan)) is None

@@ -118,6 +118,10 @@ def _stop_faults(adversary: Adversary) -> None:
     asked = Counter(action for action in run.log if isinstance(action, Ask))
     adversary.unasked = list((Counter(adversary.unasked) - asked).elements())
     adversary.ask_workload()
+    if any(ask.pid not in run.down and run.body(ask.pid).program for ask in adversary.unasked):
+        # A client is busy with another request. A goal may need its part of the workload.
+        settle(adversary, run.checker.goals)
+        adversary.ask_workload()
 
 
 def _owed_goals(run: Run, limits: Limits) -> list[Check]:
