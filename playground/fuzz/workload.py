@@ -60,9 +60,13 @@ def _spread_over_keys(request: Request) -> Request:
 
 
 def _repeat_one_access(request: Request) -> Iterator[Request]:
-    """From a transaction that reads and writes, derive ones that only read or only write."""
+    """From a transaction that reads and writes, derive ones that only read or only write.
+
+    Other sequences may have to keep their order, as a lock and its release do.
+    """
     accesses = [template for template in request.templates if "key" in template.fields]
-    if 1 < len(accesses) < len(request.templates):
+    kinds = {access.kind.__name__ for access in accesses}
+    if kinds == {"Read", "Write"} and len(accesses) < len(request.templates):
         for access in accesses:
             yield Request(
                 request.pid, tuple(access if t in accesses else t for t in request.templates)

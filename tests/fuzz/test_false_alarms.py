@@ -9,6 +9,7 @@ from playground.fuzz.runs.limits import Limits
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.walks.runner import Run, Runner
 from playground.model_checker.walks.safety import Checker
+from playground.protocol import containment
 from playground.protocol.registers import Get
 from playground.testing import fuzz, load
 from tests.helpers import session
@@ -99,3 +100,70 @@ def test_the_workload_waits_for_a_client_that_is_busy_with_another_request():
     for pid in run.pids:  # the goal needs a write, and only the workload has one
         run.apply(Ask(pid, Get("y"), (Get("x"),)))
     assert stall(run, Limits(plan)) is None
+
+
+PAIRED = """
+from playground.protocol import *
+
+class Lock(Input): key: str
+class Work(Input): pass
+class Unlock(Input): key: str
+class Done(Decision): pass
+
+class Client(Role):
+    held: int = 0
+
+    @upon(Lock)
+    def lock(self, key):
+        self.held += 1
+        self.output(Done())
+
+    @upon(Work)
+    def work(self): self.output(Done())
+
+    @upon(Unlock)
+    def unlock(self, key):
+        self.held -= 1
+        self.output(Done())
+
+def setup(): return [Client("c1")]
+def model(nodes): return Model(byzantine=0, crashes=0)
+def workload(nodes): return [("c1", Lock("x"), Work(), Unlock("x"))]
+
+@always()
+def paired(system: System) -> Verdict:
+    return all(client.held >= 0 for client in system.all(Client))
+"""
+
+
+def test_a_sequence_that_is_no_transaction_keeps_its_inputs(tmp_path):
+    (tmp_path / "paired.py").write_text(PAIRED)
+    fuzz(load(str(tmp_path / "paired.py")), steps=300).check()
+
+
+ECHO = """
+from playground.protocol import *
+
+class Go(Input): pass
+class Ping(Message): n: int
+
+class Node(Role):
+    n: int = 0
+
+    @upon(Go)
+    def go(self): self.send(Ping(1), to="p2")
+
+    @upon(Ping)
+    def ping(self, src, n): self.n = n
+
+def setup(): return [Node(pid) for pid in pids("p", 4)]
+def model(nodes): return Model(byzantine=1)
+def workload(nodes): return [("p1", Go())]
+"""
+
+
+def test_each_property_of_a_tampered_run_has_a_limit_of_its_own(tmp_path, monkeypatch):
+    monkeypatch.setattr(containment, "MAX_LINES", 1_000)
+    slow = "@always()\ndef {}(system): return sum(1 for _ in range(300)) > 0\n"
+    (tmp_path / "heavy.py").write_text(ECHO + "".join(map(slow.format, "abc")))
+    fuzz(load(str(tmp_path / "heavy.py")), steps=100).check()

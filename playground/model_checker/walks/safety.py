@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable
+from contextlib import suppress
 from itertools import compress, count
 from operator import itemgetter, ne
 from typing import Any, TypeVar
@@ -13,7 +14,7 @@ from playground.core.system import SystemView
 from playground.model_checker.errors import PropertyRaised
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.protocol import Instant, Pid, Property, Role
-from playground.protocol.containment import bounded, describe_exception
+from playground.protocol.containment import Overrun, bounded, describe_exception
 from playground.protocol.observations import InFlight, Observation, granted
 from playground.values import Record, replace
 
@@ -152,7 +153,12 @@ class Checker:
                     raise Violated(check.property)
 
         # Since Python 3.12, starting a limit costs more than most checks, so they share one.
-        return bounded(check_all) if unknown and state.tampered else check_all()
+        if unknown and state.tampered:
+            with suppress(Violated, Overrun):
+                return bounded(check_all)
+            for check in unknown:  # together they may have exceeded it, so each gets its own
+                check.verdicts.pop(check.make_key(state), None)
+        return check_all()
 
     def check_step(self, before: Snapshot, after: Snapshot) -> None:
         """Check the step properties; per-node ones once per node transition. Raises Violated."""
