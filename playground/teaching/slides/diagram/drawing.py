@@ -1,21 +1,27 @@
 """Draws a page of a diagram: its own events emphasised, after as much of the past as fits.
 
-Nothing that is drawn depends on a later page, except how much room is left for it. In particular,
-a message in flight looks the same whatever will become of it.
+A page shows nothing of what comes later, so that it can pose a question. In particular, a message
+in flight looks the same whatever will become of it.
 """
 
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 from math import inf
 from typing import NamedTuple
 
 from playground.protocol import Pid
-from playground.session.state import State
 from playground.teaching.slides.diagram import cards
+from playground.teaching.slides.diagram.arrows import (
+    UNDER_WAY,
+    Arrow,
+    draw_arrow,
+    label_arrows,
+    route,
+)
 from playground.teaching.slides.diagram.layout import (
     MAX_ARROWS,
     PAGE_WIDTH,
@@ -29,13 +35,12 @@ from playground.teaching.slides.diagram.placement import (
     Box,
     Label,
     Placer,
-    Point,
     Scene,
     Spot,
     draw_label,
     is_in_the_way,
 )
-from playground.teaching.slides.diagram.record import Message, Step
+from playground.teaching.slides.diagram.record import Step
 from playground.teaching.slides.diagram.summary import Beat, count_kinds, list_words
 from playground.teaching.slides.diagram.wording import Wording
 from playground.teaching.slides.slide import (
@@ -62,8 +67,6 @@ LEAD_IN, LEAD_OUT, KEPT_PAST = 50, 150, 330
 """The room before and after the events, and the least of the past that stays after scrolling."""
 
 MIN_ZOOM, MAX_ZOOM, MAX_GAP = 0.85, 2.2, 320
-
-UNDER_WAY = ("in flight", "held up")
 
 
 class Focus(NamedTuple):
@@ -143,13 +146,6 @@ def order_lanes(steps: Sequence[Step]) -> list[Pid]:
     return sorted(shown, key=lambda pid: side.get(pid, len(sides)))
 
 
-class _Arrow(NamedTuple):
-    message: Message
-    points: list[Point]
-    fate: str
-    emphasised: bool
-
-
 class _Drawing:
     """One page in its window."""
 
@@ -185,8 +181,8 @@ class _Drawing:
         back += [*draw_lifelines(window, steps, now), *draw_partitions(window, steps)]
         back += [shape for step in self._steps for shape in self._draw_moment(step)]
         for arrow in arrows:
-            self._draw_arrow(arrow)
-        self._label_arrows(arrows)
+            self._add_arrow(arrow)
+        self._labels += label_arrows(arrows, STUB * window.zoom, page.beat.cited)
         for step in self._steps:
             self._draw_events(step)
         placed = placer.place(self._labels, self._scene)
@@ -207,7 +203,7 @@ class _Drawing:
                 yield from cards.draw_name(view, y, diagram.left - MARGIN - 14, window.gap)
                 yield from cards.draw_card(rows, RIGHT + 10, y)
 
-    def _describe_network(self, arrows: Sequence[_Arrow]) -> Iterator[str]:
+    def _describe_network(self, arrows: Sequence[Arrow]) -> Iterator[str]:
         """Name what no line shows: cuts, unused nodes, and messages from before the window."""
         world = self._state.world
         partition = partition_of(world)
@@ -240,11 +236,7 @@ class _Drawing:
         rings = [line((text, "now")) for n, text in self._focus.rings if n == step.n]
         if step.violates and step.n <= self._focus.judged:
             rings.append(line(("✗ violation", "bad")))
-        blamed = (
-            {word for _, why in step.record.broken for word in list_words(why)}
-            if step.record
-            else ()
-        )
+        blamed = list_words(" ".join(why for _, why in step.record.broken) if step.record else "")
         ringed = [event for event in events if event.outputs and event.mode != "traitor"] or events
         ringed = ([event for event in ringed if event.pid in blamed] or ringed[:1]) if rings else []
         for event in events:
@@ -289,8 +281,9 @@ class _Drawing:
 
     # ---- messages
 
-    def _list_arrows(self) -> Iterator[_Arrow]:
+    def _list_arrows(self) -> Iterator[Arrow]:
         now, left = self._state.step, self._window.area.left
+        since = self._first if self._focus.alone else 0
         messages = dict.fromkeys(m for step in self._steps for m in (*step.ended, *step.sent))
         words = self._page.beat.words if self._focus.in_flight else frozenset()
         flying = (m for m in messages if m.n < self._first and m.end > now)
@@ -301,106 +294,14 @@ class _Drawing:
             if message.is_shown(ended) or (ended and message.sketched):
                 new = (message.end if ended else message.n) >= self._first
                 new &= message.is_shown(ended)
-                arrow = self._route(message, ended, new or message in asked)
+                arrow = route(message, self._window, self._diagram.steps, self._state, since)
                 sent = self._window.to_x(message.source.x)
                 if new or (arrow.points[-1][0] > left + 70 and (ended or sent > left)):
-                    yield arrow
+                    yield arrow._replace(emphasised=new or message in asked)
 
-    def _route(self, message: Message, ended: bool, emphasised: bool) -> _Arrow:
-        """An arrow from before the window enters it beside its sender's lifeline. One that a
-        partition holds up runs along that until it heals.
-        """
-        window, (src, dst) = self._window, message.link
-        x, y, to = window.to_x(message.source.x), float(window.ys[src]), window.ys[dst]
-        sign = 1 if to > y else -1
-        if x < window.area.left or (self._focus.alone and message.n < self._first):
-            x, y = window.area.left, y + 12 * sign
-        steps, stub = (
-            self._diagram.steps,
-            min(x + max(message.stub, STUB) * window.zoom, RIGHT - 12),
-        )
-
-        def find_wall(state: State) -> float | None:
-            cut = message.link in state.world.cuts
-            walls = [
-                w - 9 * sign
-                for w in window.list_walls(state.world)
-                if cut and (w - y) * (to - w) > 0
-            ]
-            return min(walls, key=lambda wall: abs(wall - y), default=None)
-
-        if not ended:
-            wall, held = find_wall(self._state), message.link in self._state.world.cuts
-            points = [(x, y), (stub, wall or to - sign * 0.3 * window.gap)]
-            return _Arrow(message, points, "held up" if held else "in flight", emphasised)
-        if message.target is None:
-            wall = find_wall(steps[message.end - steps[0].n].state)
-            end = max(window.to_x(message.x), x + 40), wall or to - sign * 0.36 * window.gap
-            return _Arrow(message, [(x, y), end], "lost", emphasised)
-        points = [(x, y), (window.to_x(message.target.x), to)]
-        if (healed := message.healed) and (until := window.to_x(healed.x or 0)) > x:
-            wall = find_wall(steps[healed.n - steps[0].n - 1].state)
-            points[1:1] = [(min(stub, until), wall), (until, wall)] if wall else []
-        return _Arrow(message, points, "delivered", emphasised)
-
-    def _draw_arrow(self, arrow: _Arrow) -> None:
-        message, points, fate, emphasised = arrow
-        colour, layer = message.hue or "message", self._layers[emphasised]
-        faded = not emphasised and fate != "in flight"  # it is still part of the present
-        start, tip = complex(*points[-2]), complex(*points[-1])
-        unit = (tip - start) / max(abs(tip - start), 1)
-        tip -= unit * 8 if fate == "delivered" else 0
-        base = tip if fate == "lost" else tip - unit * 16
-        dashes, width = "9 8" if fate in UNDER_WAY else "", 3.5 if emphasised else 2
-        path = trace_line(*points[:-1], (base.real, base.imag))
-        layer.append(Shape(fate.replace(" ", "-"), path, colour, "", width, dashes, faded))
-        if fate == "lost":
-            layer.append(Shape("loss", trace_cross(*points[-1], 10), "bad", "", 5, "", faded))
-        else:
-            corners = tip, base + unit * 6j, base - unit * 6j
-            head = trace_line(*((each.real, each.imag) for each in corners)) + "z"
-            fill = "paper" if fate in UNDER_WAY else colour
-            layer.append(Shape("head", head, colour, fill, 2, "", faded))
-        if message.origin in ("forged", "edited"):
-            x, y = points[0]
-            diamond = trace_line((x - 13, y), (x, y - 13), (x + 13, y), (x, y + 13)) + "z"
-            layer.append(Shape("forgery", diamond, "bad", "paper", 3, "", faded))
-        if emphasised or fate != "delivered":
-            self._scene.marks.extend(Box.around(p.real, p.imag, 9) for p in (tip, base))
-        (self._scene.arrows if emphasised else self._scene.earlier).extend(pairwise(points))
-
-    def _label_arrows(self, arrows: Sequence[_Arrow]) -> None:
-        """Give one label to a broadcast, or to a batch of equal replies."""
-        batches: dict[object, list[list[_Arrow]]] = defaultdict(list)
-        labelled = (a for a in arrows if not (a.message.sketched and a.fate == "delivered"))
-        for arrow in sorted(labelled, key=lambda arrow: arrow.points[-2][0]):
-            alike = batches[arrow.message.label, arrow.fate, arrow.emphasised]
-            if (
-                not alike
-                or arrow.points[-2][0] - alike[-1][0].points[-2][0] > STUB * self._window.zoom
-            ):
-                alike.append([])
-            alike[-1].append(arrow)
-        for batch in (batch for alike in batches.values() for batch in alike):
-            message, _, fate, emphasised = batch[0]
-            rows = [*message.label]
-            if fate != "delivered":
-                cited = f"step {message.end} " if message.end in self._page.beat.cited else ""
-                rows.append(line((cited, "now"), (fate, "bad" if fate == "lost" else "dim")))
-            segments = [(arrow.points[-2], arrow.points[-1]) for arrow in batch]
-            spots = [
-                Spot(
-                    abs(t - 0.5) * 6 + 4 * abs(across),
-                    ax + (bx - ax) * t,
-                    ay + (by - ay) * t,
-                    across,
-                )
-                for (ax, ay), (bx, by) in segments[:6]
-                for t in (n / 12 for n in range(2, 12))
-                for across in (0, 0.85, -0.85)
-            ]
-            tampered = message.origin or message.source.mode == "traitor"
-            priority, least = 1 if tampered else 4, 2 if message.origin else 1
-            label = Label((message, fate), rows, spots, emphasised, priority, least, segments)
-            colour = message.hue or "message"
-            self._labels.append(label._replace(border=colour, content=len(message.label)))
+    def _add_arrow(self, arrow: Arrow) -> None:
+        self._layers[arrow.emphasised] += draw_arrow(arrow)
+        if arrow.emphasised or arrow.fate != "delivered":
+            self._scene.marks.extend(Box.around(p.real, p.imag, 9) for p in arrow.find_head())
+        obstacles = self._scene.arrows if arrow.emphasised else self._scene.earlier
+        obstacles += pairwise(arrow.points)
