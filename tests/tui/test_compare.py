@@ -18,6 +18,7 @@ from playground.tui.keys.actions import COMPARE_ACTIONS
 from playground.tui.screens.compare import Compare
 from playground.tui.widgets.prose import Prose
 from playground.views.partitions import partition_of
+from tests.cli.test_masked_bugs import COMPARISON
 from tests.tui.driver import Driver, on_screen, starting
 
 
@@ -104,6 +105,14 @@ async def test_other_protocols_show_failed_properties_and_outputs() -> None:
         assert "outside the model: 1 traitor > 0" in d.pane("lane-1")
     async with starting(Playground(lanes=open_comparison("where_votes_are", 4))) as d:
         assert "Decided(abort)" in verdicts(d)[1] and "Decided(commit)" in verdicts(d)[2]
+
+
+@on_screen
+async def test_a_lane_with_a_masked_bug_is_named(tmp_path) -> None:
+    (path := tmp_path / "masked.toml").write_text(COMPARISON)
+    async with starting(beside(str(path))) as d:
+        await d.until(lambda: "wrong: The bug count_old_terms cannot violate" in d.notices())
+        assert "noop = false" in d.notices() and "right:" not in d.notices()
 
 
 @on_screen

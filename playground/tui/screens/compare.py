@@ -116,6 +116,11 @@ class Compare(QuizScreen, CommandScreen):
     def complete_command(self, start: str) -> Iterator[str]:
         return suggest.lane_lines(self.side_by_side, start, self._chosen)
 
+    def on_mount(self) -> None:
+        for name, session in self.side_by_side.sessions.items():
+            if masked := session.mask.describe("file"):
+                self.call_after_refresh(self.warn, f"{name}: {masked}")
+
     def on_resize(self, event: events.Resize) -> None:
         fit_terminal(self, event.size)
         self.sync()
