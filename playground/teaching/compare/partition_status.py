@@ -8,15 +8,19 @@ Reads elsewhere are ignored, which shows on which side a read was stale.
 from __future__ import annotations
 
 from collections.abc import Collection, Hashable, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from typing import Any
 
-from playground.core import World
+from playground.core import Cut, Heal, World
 from playground.protocol import Crashed, Event, Input, Pid, registers, services
 from playground.protocol.consistency import registers as kinds
 from playground.protocol.consistency.causality import convergent
 from playground.protocol.consistency.history import UNKNOWN, History, format_value
+from playground.protocol.observations import Trace
 from playground.session.session import Session
 from playground.views.view import format_positional
+
+Events = tuple[tuple[Pid, Event], ...]
 
 
 @dataclass(frozen=True)
@@ -55,7 +59,8 @@ class PartitionStatus:
     totals   the status of each side
     agreed   whether the last reads after all writes agree; None if there are too few
 
-    `event_count` is the number of invocations and responses so far.
+    `event_count` is the number of invocations and responses so far, and `recent` are those since
+    the partition began; all of them if there is none.
     """
 
     sides: tuple[tuple[Pid, ...], ...]
@@ -63,6 +68,7 @@ class PartitionStatus:
     totals: tuple[ClientStatus, ...] = ()
     agreed: bool | None = None
     event_count: int = 0
+    recent: Events = ()
 
     @property
     def waiting(self) -> tuple[Pid, ...]:
@@ -86,8 +92,17 @@ def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]
     for number, end in enumerate(ends):
         whole = "after" if number else "before" if len(ends) > 1 else "overall"
         names = [f"side {s.side + 1}" if len(end.sides) > 1 else whole for s in end.totals]
-        found += zip(names, end.totals, strict=True)
+        found += zip(names, [_limit_to_phase(end, each) for each in end.totals], strict=True)
     return found
+
+
+def _limit_to_phase(status: PartitionStatus, total: ClientStatus) -> ClientStatus:
+    """Give a side no credit for the requests that it answered before the partition."""
+    own = [event for pid, event in status.recent if pid in status.sides[total.side]]
+    if total.available is False or any(isinstance(event, registers.Returned) for event in own):
+        return total
+    consistent = False if total.consistent is False else None
+    return replace(total, available=total.available if own else None, consistent=consistent)
 
 
 def partition_status(session: Session) -> PartitionStatus:
@@ -95,9 +110,10 @@ def partition_status(session: Session) -> PartitionStatus:
     world = session.world
     parts = partition_sides(world)
     sees = {observation for p in session.properties for observation in p.sees}
-    if registers.operations in sees:
-        events, busy = world.told(registers.operations), registers.waiting(world)
-    elif services.operations in sees and (calls := _as_register(world)):
+    operations: Trace[Any]
+    if (operations := registers.operations) in sees:
+        events, busy = world.told(operations), registers.waiting(world)
+    elif (operations := services.operations) in sees and (calls := _as_register(world)):
         events, busy = calls, [client.pid for client in world.up(services.Client) if client.asked]
     else:
         return PartitionStatus(parts)
@@ -119,7 +135,20 @@ def partition_status(session: Session) -> PartitionStatus:
         if pid in asked
     ]
     totals = tuple(_side_totals(parts, clients, history))
-    return PartitionStatus(parts, tuple(clients), totals, convergent(history).holds, len(events))
+    recent = events[len(_find_last_split(session).told(operations)) :] if parts[1:] else events
+    agreed = convergent(history).holds
+    return PartitionStatus(parts, tuple(clients), totals, agreed, len(events), recent)
+
+
+def _find_last_split(session: Session) -> World:
+    """Return the last world before the present sides formed."""
+    history, sides = session.history, partition_sides(session.world)
+    for step in range(session.state.step, 0, -1):
+        if isinstance(history.action(step), Cut | Heal):
+            before = history.at(step - 1).world
+            if partition_sides(before) != sides:
+                return before
+    return history.at(0).world
 
 
 def _is_available(last: Event, waits: bool, down: bool) -> bool | None:
@@ -127,11 +156,11 @@ def _is_available(last: Event, waits: bool, down: bool) -> bool | None:
     return False if waits else None if down or isinstance(last, Input | Crashed) else True
 
 
-def _as_register(world: World) -> tuple[tuple[Pid, Event], ...]:
+def _as_register(world: World) -> Events:
     """Translate a service's operations into register reads and writes; () if it is no register."""
     if any(client.object != "register" for client in world.all(services.Client)):
         return ()
-    events: tuple[tuple[Pid, Event], ...] = ()
+    events: Events = ()
     asked: dict[Pid, Input] = {}
     for pid, event in world.told(services.operations):
         match event, asked.get(pid):

@@ -156,6 +156,24 @@ def test_a_side_without_requests_has_no_availability_verdict() -> None:
     assert [name for name, _ in phases([partition_status(session)])] == ["side 1", "side 2"]
 
 
+def test_a_phase_counts_only_the_requests_since_its_partition_began() -> None:
+    session = Session(catalog.load("registers/abd_mwmr"))
+
+    def judge(*lines):
+        for line in lines:
+            session.say(line)
+        return [status.verdict for _, status in phases([partition_status(session)])]
+
+    judge("ask w1 Write value=A", "finish", "ask r1 Read", "finish")
+    assert judge("cut {w1,r1,S1,S2} | {r2,w2,S3}") == ["not asked", "not asked"]
+    assert judge("ask w1 Write value=B", "run fifo 40") == ["available", "not asked"]
+    assert judge("cut {w1} | {r1}") == ["available", "not asked"]  # the sides stay the same
+    assert judge("ask r1 Read", "ask r2 Read", "run fifo 40") == [
+        "available, consistent",
+        "not available",
+    ]
+
+
 def test_a_replicated_register_service_is_checked_like_a_register() -> None:
     *_, split, elected, read = SideBySide(comparisons.find("cap_paxos")).play(5)
     sides = [
