@@ -187,36 +187,6 @@ def wrap(cells: Line, columns: int, indent: int = 0) -> list[Line]:
     return lines or [()]
 
 
-def wrap_value(notation: str, columns: int) -> list[str]:
-    """Wrap a printed value to `columns`, breaking between a collection's entries if possible."""
-    lines: list[str] = []
-    for entry in _split_entries(notation):
-        if lines and width(lines[-1] + entry) <= columns:
-            lines[-1] += entry
-        else:
-            lines.append(entry.lstrip() if lines else entry)
-    return [plain_text(part) for found in lines for part in wrap(((found, ""),), columns)]
-
-
-def _split_entries(notation: str) -> list[str]:
-    """Split the text of a collection into its entries, keeping the brackets.
-
-    The text of any other value is returned as one piece.
-    """
-    depth, start = 0, 0
-    found: list[str] = []
-    for match in re.finditer(r'"(?:[^"\\]|\\.)*"|[({\[]|[)}\]]|,', notation):
-        sign = match.group()
-        depth += (sign in "({[") - (sign in ")}]")
-        if sign == "," and depth == 1:
-            found.append(notation[start : match.end()])
-            start = match.end()
-    rest = notation[start:]
-    if found and rest in (")", "}"):  # the end of a one-element tuple
-        return [*found[:-1], found[-1] + rest]
-    return [*found, rest]
-
-
 _WORD = re.compile(r"\s*(?:,+|(?:\([^\s()]*\)|\(\d+, \w+\)|[^\s,])+?(?:,+|(?<=\)):|(?=\s|$)))")
 """A unit of wrapping: text up to a space or comma. Tuples such as "(c,l1)" and "(1, p2)" stay
 whole, but a line may break after one that is a map key.
