@@ -24,7 +24,7 @@ def _time_raft(steps: int) -> float:
     ]
     source = scenario.dump(scenario.Scenario("Raft", "raft", step=script))
     began, deck = process_time(), Deck()
-    deck.add_scenario(Playback(scenario.parse(source, Path("raft.toml"))))
+    deck.add_script(Playback(scenario.parse(source, Path("raft.toml"))))
     for slide in deck.slides:
         render(slide)
     return process_time() - began

@@ -15,7 +15,7 @@ HERE = Path(__file__).parents[1]
 
 def draw_figures() -> dict[Path, str]:
     deck = Deck()
-    deck.add_scenario(Playback(scenario.load(scenarios.find("px_duel"))), 5)
+    deck.add_script(Playback(scenario.load(scenarios.find("px_duel"))), 5)
     whole = as_svg(ExportSubject("kafka_lost_record"))
     return {HERE / "slide.svg": render(deck.slides[-1]), HERE / "lost_record.svg": whole}
 

@@ -24,7 +24,6 @@ from playground.text.writing import refuse_overwrite, write_text
 
 if TYPE_CHECKING:
     from playground.session.playback.playback import Playback
-    from playground.session.session import Session
     from playground.teaching.compare.lanes import SideBySide
 
 
@@ -54,16 +53,10 @@ class ExportSubject:
     def title(self) -> str:
         return self.playback.scenario.title
 
-    def sessions(self) -> dict[str, Session]:
-        """Return the sessions by title: one for a scenario, one per column for a comparison."""
-        if not self.compared:
-            return {self.title: self.playback.session}
-        return dict(self.lanes.sessions)
-
     @cached_property
     def lanes(self) -> SideBySide:
         """The comparison, played up to `until` or to its end."""
-        side_by_side = self.side_by_side()
+        side_by_side = open_comparison(self.name)
         for _ in side_by_side.play(self.until):
             pass
         return side_by_side
@@ -73,9 +66,6 @@ class ExportSubject:
         """Whether the name refers to a comparison."""
         return comparisons.exists(self.name)
 
-    def side_by_side(self) -> SideBySide:
-        return open_comparison(self.name)
-
 
 def as_json(wanted: ExportSubject) -> str:
     """Return the JSON that `playground play --json` or `compare --json` prints."""
@@ -84,7 +74,7 @@ def as_json(wanted: ExportSubject) -> str:
     from playground.cli import compare
 
     if wanted.compared:
-        found = compare.comparison_json(wanted.name, wanted.side_by_side(), wanted.until)
+        found = compare.comparison_json(wanted.name, open_comparison(wanted.name), wanted.until)
     else:
         found = scenario_json(wanted.name, wanted.until)
     return json.dumps(found, indent=2) + "\n"
@@ -99,9 +89,8 @@ def as_text(wanted: ExportSubject) -> str:
 
     if not wanted.compared:
         return as_text(wanted.playback.session)
-    runs = [
-        f"{make_visible(title)}\n{as_text(session)}" for title, session in wanted.sessions().items()
-    ]
+    sessions = wanted.lanes.sessions
+    runs = [f"{make_visible(name)}\n{as_text(session)}" for name, session in sessions.items()]
     return "\n".join([*runs, _format_verdicts(wanted.lanes)])
 
 
@@ -121,9 +110,9 @@ def _format_verdicts(lanes: SideBySide) -> str:
 
 def as_svg(wanted: ExportSubject) -> str:
     """Return the space-time diagram as SVG."""
-    from playground.teaching.slides.whole_run import draw_comparison, draw_scenario
+    from playground.teaching.slides.whole_run import draw_whole_run
 
-    return draw_comparison(wanted.lanes) if wanted.compared else draw_scenario(wanted.playback)
+    return draw_whole_run(wanted.lanes if wanted.compared else wanted.playback)
 
 
 def as_mermaid(wanted: ExportSubject) -> str:
@@ -200,14 +189,13 @@ def export_slides(wanted: ExportSubject, force: bool) -> int:
     name, deck = wanted.name, Deck()
     if wanted.output is None:
         raise BadInput("slides are several files; name their folder with -o, such as -o slides")
-    if wanted.compared:
-        deck.add_comparison(wanted.side_by_side(), wanted.until)
-    elif courses.exists(name):
+    if courses.exists(name) and not wanted.compared:
         if wanted.until is not None:
             raise BadInput(f"--until counts the steps of one script, and {name} is a course")
         deck.add_course(load(courses.find(name)))
     else:
-        deck.add_scenario(open_playback(name), wanted.until)
+        script = open_comparison(name) if wanted.compared else open_playback(name)
+        deck.add_script(script, wanted.until)
     write_slides(deck.slides, wanted.output, force)
     print_text(f"Wrote {len(deck.slides):,} slides; open {wanted.output / INDEX_NAME}")
     for sentence in deck.unmet:

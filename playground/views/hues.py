@@ -89,10 +89,6 @@ class Hues:
         """Return the colour of the first value or ballot in a text, or ""."""
         return next((tag for _, tag in self.paint(((text, ""),)) if tag), "")
 
-    def of_leader(self, pid: str) -> str:
-        """Return the colour of the first value that a node was asked to propose, or ""."""
-        return self._leaders.get(pid, "")
-
     def _paint_cells(self, cells: Line, prose: bool) -> Line:
         return tuple(part for cell in cells for part in self._paint_cell(cell, prose))
 

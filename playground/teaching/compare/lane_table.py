@@ -112,10 +112,12 @@ def _qualify_goals(session: Session, state: State) -> dict[str, Cell]:
     """Return each verdict of a lane with whom it affects, as far as a column has room for that."""
     words = session.verdicts()
     outlook = run_to_end(foresee(state, session.properties, list_cut_off(state), words))
-    if waiting := node_list(dict.fromkeys(r.pid for r in list_unanswerable(state, outlook))):
+    asking = dict.fromkeys(request.pid for request in list_unanswerable(state, outlook))
+    # A node that is down waits for nothing: it is what the others wait for.
+    if waiting := node_list(pid for pid in asking if pid not in state.world.down):
         return {word: (f"{word} for {waiting}", "bad") for word in words.values()}
-    rows = qualify_rows(property_rows(session, words), state, outlook)
-    return {row.word: row.verdict for row in rows}
+    rows = qualify_rows(property_rows(session, words), state, outlook._replace(unanswered=()))
+    return {row.word: (row.verdict[0], "bad") if asking else row.verdict for row in rows}
 
 
 def _join(facts: Sequence[Cell], between: str) -> Line:

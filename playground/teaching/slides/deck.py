@@ -12,11 +12,7 @@ from playground.protocol.pictures import Network
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.slides.figures import draw_picture, list_pictures
-from playground.teaching.slides.frames import (
-    Frame,
-    record_comparison,
-    record_scenario,
-)
+from playground.teaching.slides.frames import check_figures, record_comparison, record_scenario
 from playground.teaching.slides.layout import HEADING_HEIGHT, draw_heading, lay_out
 from playground.teaching.slides.narration import parse_narration
 from playground.teaching.slides.prose import measure_height, paginate, place_rows, wrap_paragraphs
@@ -42,27 +38,33 @@ class Deck:
         self.slides: list[Slide] = []
         self.unmet: list[str] = []
 
-    def add_scenario(
-        self, playback: Playback, until: Until | None = None, title: str = "", caption: str = ""
+    def add_script(
+        self,
+        script: Playback | SideBySide,
+        until: Until | None = None,
+        title: str = "",
+        caption: str = "",
     ) -> None:
-        """Add a scenario's slides up to step `until`. Raises BadInput."""
-        script = playback.scenario
-        frames = [*record_scenario(playback, until)]
-        concludes = playback.over and not script.challenge  # it may describe the solution
-        kind = "Challenge" if script.challenge else playback.session.protocol.title
-        lesson = playback.conclusion if concludes else ""
-        self._add_script(title or script.title, caption or kind, frames, lesson)
-
-    def add_comparison(
-        self, lanes: SideBySide, until: Until | None = None, title: str = "", caption: str = ""
-    ) -> None:
-        """Add a comparison's slides up to step `until`. Raises BadInput."""
-        script = lanes.comparison
-        frames = [*record_comparison(lanes, until)]
-        caption = caption or " · ".join(lanes.sessions)
-        self._add_script(
-            title or script.title, caption, frames, script.lesson if lanes.over else ""
-        )
+        """Add a title slide, the steps up to `until` and any conclusion. Raises BadInput."""
+        check_figures(script)
+        if isinstance(script, Playback):
+            frames, challenge = [*record_scenario(script, until)], script.scenario.challenge
+            title = title or script.scenario.title
+            caption = caption or ("Challenge" if challenge else script.session.protocol.title)
+            lesson = "" if challenge else script.conclusion  # it may describe the solution
+        else:
+            frames, lesson = [*record_comparison(script, until)], script.comparison.lesson
+            title = title or script.comparison.title
+            caption = caption or " · ".join(script.sessions)
+        self.slides += _draw_title(title, caption, "")
+        self.slides += lay_out(title, frames)
+        for run, explanation in frames[-1].failures:
+            self.slides += draw_why(title, run, explanation)
+        if script.over and (paragraphs := parse_narration(lesson)):
+            self.slides += _draw_conclusion(title, paragraphs, frames[-1].runs)
+        self.unmet += [
+            f"{title}, step {frame.place}: {text}" for frame in frames for text in frame.unmet
+        ]
 
     def add_course(self, file: CourseFile) -> None:
         """Add a course's title slide and all its parts. Raises BadInput.
@@ -82,25 +84,11 @@ class Deck:
                 self.slides += _draw_title(title, part.slide, pointer)
             else:
                 first_slides[script] = len(self.slides) + 1
-                self._add_part(script, part.title, part.slide or place)
+                self.add_script(open_script(script), None, part.title, part.slide or place)
 
-    def _add_part(self, script: Path, title: str, place: str) -> None:
-        if comparisons.exists(str(script)):
-            self.add_comparison(SideBySide(script), None, title, place)
-        else:
-            self.add_scenario(Playback(scenario.load(script)), None, title, place)
 
-    def _add_script(self, title: str, caption: str, frames: list[Frame], lesson: str) -> None:
-        """Add a title slide, the steps and the conclusion, if there is one."""
-        self.slides += _draw_title(title, caption, "")
-        self.slides += lay_out(title, frames)
-        for run, explanation in frames[-1].failures:
-            self.slides += draw_why(title, run, explanation)
-        if paragraphs := parse_narration(lesson):
-            self.slides += _draw_conclusion(title, paragraphs, frames[-1].runs)
-        self.unmet += [
-            f"{title}, step {frame.place}: {text}" for frame in frames for text in frame.unmet
-        ]
+def open_script(path: Path) -> Playback | SideBySide:
+    return SideBySide(path) if comparisons.exists(str(path)) else Playback(scenario.load(path))
 
 
 def _draw_title(title: str, caption: str, lesson: str) -> Iterator[Slide]:

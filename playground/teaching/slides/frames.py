@@ -3,23 +3,22 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from playground.catalog.comparison import ComparisonStep
 from playground.catalog.parts import Numbering, Until
 from playground.catalog.scenario import FigureName, Question, Scenario, ScenarioStep
-from playground.session.playback.expectations import Expectation, flatten
-from playground.session.playback.fields import split_field_name
+from playground.session.outlook import STUCK
+from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback
-from playground.session.session import Session
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.grading.challenge import Task
 from playground.teaching.slides.lane_overview import VerdictRows, tabulate_verdicts
 from playground.teaching.slides.narration import parse_narration
-from playground.teaching.slides.snapshots import STUCK, Recorder, Snapshot
+from playground.teaching.slides.snapshots import Recorder, Snapshot
 from playground.text.english import format_count
-from playground.text.errors import BadInput, Place, describe_unknown
+from playground.text.errors import BadInput, describe_unknown
 from playground.text.styled_text import Line, line
 from playground.views.hues import Hues
 from playground.views.stage.captions import describe_step
@@ -54,73 +53,55 @@ class Frame(NamedTuple):
     failures: Sequence[tuple[Snapshot, Explanation]] = ()
 
 
-def follow_scenario(playback: Playback) -> list[Recorder]:
-    script = playback.scenario
-    hues = Hues(command for step in script.step for command in step.do)
-    return [_follow(playback.session, hues, _list_tables(script))]
+def follow(script: Playback | SideBySide) -> list[Recorder]:
+    """Return a recorder for the run of a scenario, or for each lane of a comparison."""
+    if isinstance(script, Playback):
+        hues = Hues(command for step in script.scenario.step for command in step.do)
+        return [Recorder(script.session, hues, _list_tables(script.scenario))]
+    hues = Hues(script.list_commands())
+    return [
+        Recorder(script.sessions[lane.name], hues, script.list_expectations(lane), lane.name)
+        for lane in script.lanes
+    ]
+
+
+def list_steps(script: Playback | SideBySide) -> Sequence[ScenarioStep | ComparisonStep]:
+    return script.scenario.step if isinstance(script, Playback) else script.comparison.step
 
 
 def _list_tables(script: Scenario) -> list[Mapping[str, Any]]:
     return [*(step.expect for step in script.step), script.end]
 
 
-def follow_comparison(lanes: SideBySide) -> list[Recorder]:
-    hues = Hues(lanes.list_commands())
-    return [
-        _follow(lanes.sessions[lane.name], hues, lanes.list_expectations(lane), lane.name)
-        for lane in lanes.lanes
-    ]
-
-
-def _follow(
-    session: Session, hues: Hues, expected: Iterable[Mapping[str, Any]], name: str = ""
-) -> Recorder:
-    keys = (key for table in expected for key, _ in flatten(session, table))
-    fields = (split_field_name(session, key) for key in keys)
-    return Recorder(session, hues, {field[1] for field in fields if field}, name)
-
-
-def _check_figures(
-    steps: Sequence[ScenarioStep | ComparisonStep],
-    recorders: Collection[Recorder],
-    locate: Callable[..., Place],
-) -> None:
-    """Refuse a picture that no run has, and a field that none has had. Raises BadInput."""
-    chosen = any(step.fields for step in steps)
-    known = {name: None for each in recorders if chosen for name in each.list_fields()}
-    pictured = any(each.session.protocol.pictures for each in recorders)
-    for number, step in enumerate(steps):
-        if unknown := [name for name in step.fields or () if name not in known]:
-            where = locate("step", number, "fields")
-            raise BadInput(describe_unknown("field", unknown[0], known), where)
-        if "picture" in _list_figures(step) and not pictured:
-            where = locate("step", number, "figure")
-            raise BadInput('the protocol has no picture; choose "diagram" or "stage"', where)
-
-
 def check_figures(script: Playback | SideBySide) -> None:
-    """Check the figures and fields that a script chooses. Raises BadInput.
+    """Refuse a picture that no run has, and a field that none ever has. Raises BadInput.
 
-    A card may have a row only for a while, so a name that is unknown at first makes it play.
+    A card may have a row only for a while, so a name that is unknown now makes a copy play.
     """
-    steps = script.scenario.step if isinstance(script, Playback) else script.comparison.step
-    if not any(step.figure or step.fields for step in steps):
-        return
-    recorders = (
-        follow_scenario(script) if isinstance(script, Playback) else follow_comparison(script)
-    )
-    known = {name for recorder in recorders for name in recorder.list_fields()}
-    if not all(known.issuperset(step.fields or ()) for step in steps):
-        for _ in script.play():
+    steps, recorders = list_steps(script), follow(script)
+    chosen = {name for step in steps for name in step.fields or ()}
+    known = {name: None for each in recorders if chosen for name in each.list_fields()}
+    if chosen - known.keys():
+        copy = Playback(script.file) if isinstance(script, Playback) else SideBySide(script.path)
+        recorders = follow(copy)
+        for _ in copy.play():
             pass
         for recorder in recorders:
             recorder.take(ScenarioStep(), {})
-    _check_figures(steps, recorders, script.file.place)
+            known |= dict.fromkeys(recorder.list_fields())
+    pictured = any(each.session.protocol.pictures for each in recorders)
+    for number, step in enumerate(steps):
+        if unknown := [name for name in step.fields or () if name not in known]:
+            where = script.file.place("step", number, "fields")
+            raise BadInput(describe_unknown("field", unknown[0], known), where)
+        if "picture" in _list_figures(step) and not pictured:
+            where = script.file.place("step", number, "figure")
+            raise BadInput('the protocol has no picture; choose "diagram" or "stage"', where)
 
 
 def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
     """Play a scenario up to step `until`. A challenge stops at its task. Raises BadInput."""
-    script, [recorder] = playback.scenario, follow_scenario(playback)
+    script, [recorder] = playback.scenario, follow(playback)
     steps, hues = script.step, recorder.hues
     shown = _choose_steps(steps, playback.numbering, until)
     rules = _describe_challenge(playback)
@@ -142,13 +123,11 @@ def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
             frame = Frame(playback.place, [*narration, *rules], step.ask, [run], unmet=unmet)
             yield frame._replace(figures=_list_figures(step), failures=failures)
             unmet = unmet if number == last else []  # the last frame also reports on the tail
-    if playback.over:
-        _check_figures(steps, [recorder], playback.file.place)
 
 
 def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]:
     """Play a comparison up to step `until`. Raises BadInput."""
-    recorders = dict(zip(lanes.sessions, follow_comparison(lanes), strict=True))
+    recorders = dict(zip(lanes.sessions, follow(lanes), strict=True))
     steps, hues = lanes.comparison.step, recorders[lanes.lanes[0].name].hues
     shown = _choose_steps(steps, lanes.numbering, until)
     last = max(shown, default=0)
@@ -192,8 +171,6 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
             failures,
         )
         unmet = unmet if row.number == last else []
-    if lanes.over:
-        _check_figures(steps, recorders.values(), lanes.file.place)
 
 
 def _choose_steps(
@@ -243,8 +220,8 @@ def _explain_failure(
     words = {word for table in expected for word in table.values() if isinstance(word, str)}
     stuck = [row for row in run.verdicts if row.word in words.intersection(STUCK)]
     try:
-        if run.violation or stuck:
-            found = explain(run.session, (run.violation or stuck[0]).name)
+        if failed := run._replace(known=()).violation or next(iter(stuck), None):
+            found = explain(run.session, failed.name)
             yield from [(run, found)] if found else []
     except BadInput:  # the run is too long to explain, which does not spoil its other slides
         return

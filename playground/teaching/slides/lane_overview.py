@@ -8,14 +8,16 @@ from functools import partial
 
 from playground.protocol import Pid
 from playground.protocol.services import Executed
+from playground.session.outlook import STUCK
 from playground.teaching.compare.lane_table import SERVICE_WORDS, list_verdicts
 from playground.teaching.compare.lanes import SideBySide, summarize
 from playground.teaching.compare.partition_status import partition_sides
 from playground.teaching.compare.verdict_table import Service, tabulate_phases
 from playground.teaching.slides.diagram.record import Step
+from playground.teaching.slides.diagram.wording import spell_none
 from playground.teaching.slides.prose import LINE_SPACING, abridge, measure
 from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, Figure
-from playground.teaching.slides.snapshots import STUCK, Snapshot
+from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.tables import TableRow, draw_table, measure_padding, measure_row
 from playground.text.styled_text import Line, line, plain_text, slice_line
 from playground.views.partitions import list_servers, node_list
@@ -133,7 +135,7 @@ def _describe_state(run: Snapshot) -> list[Line]:
     """Return the fields that the step shows or checks, for the nodes that are up."""
     views = (node_view(pid, None, run.state) for pid in run.state.world.rules.pids if run.fields)
     facts = (
-        (view.pid, f"{row.name} {row.now}")
+        (view.pid, f"{row.name} {spell_none(row.now)}")
         for view in views
         for row in (run.track.diagram.wording.choose_rows(view, run.fields) if view.up else ())
     )
@@ -141,7 +143,8 @@ def _describe_state(run: Snapshot) -> list[Line]:
         line((f"{node_list(pids.split(','))}: ", "dim"), fact)
         for pids, fact in group_by_fact(facts)
     ]
-    lines[MAX_STATE_ROWS:] = [line(("…", "dim"))] if lines[MAX_STATE_ROWS:] else []
+    if len(lines) > MAX_STATE_ROWS + 1:
+        lines[MAX_STATE_ROWS:] = [line(("…", "dim"))]
     return [*map(run.track.hues.paint, lines)]
 
 

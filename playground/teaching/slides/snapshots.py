@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, NamedTuple
@@ -11,6 +11,7 @@ from playground.catalog.comparison import ComparisonStep
 from playground.catalog.scenario import Question, ScenarioStep
 from playground.protocol import Pid
 from playground.session.events import StepRecord, step_record
+from playground.session.outlook import STUCK
 from playground.session.playback.expectations import flatten
 from playground.session.playback.fields import split_field_name
 from playground.session.session import Session
@@ -24,8 +25,6 @@ from playground.views.view import PropertyRow, event_text, node_view, property_r
 
 MAX_SHARED_STEPS = 100
 """How much of the past a diagram keeps when its script goes back and takes another path."""
-
-STUCK = ("blocked", "livelock")
 
 
 @dataclass
@@ -93,9 +92,9 @@ class Snapshot(NamedTuple):
 
     @property
     def violation(self) -> PropertyRow | None:
-        """The most important violation: a bug, or else the first in the protocol's order."""
+        """The most important violation: a new one, then a bug, then the protocol's first."""
         violated = (row for row in self.verdicts if row.word == "violated")
-        return min(violated, key=lambda row: not row.blame.bug, default=None)
+        return min(violated, key=lambda row: (row in self.known, not row.blame.bug), default=None)
 
     @property
     def only_event(self) -> StepRecord | None:
@@ -105,14 +104,15 @@ class Snapshot(NamedTuple):
 
 
 class Recorder:
-    """Takes the snapshots of one session. `expected` are the fields that its script checks."""
+    """Takes the snapshots of one session. `tables` are its script's expectations."""
 
     def __init__(
-        self, session: Session, hues: Hues, expected: Collection[str], name: str = ""
+        self, session: Session, hues: Hues, tables: Iterable[Mapping[str, Any]], name: str = ""
     ) -> None:
         hues.complete(session.protocol)
         self.session, self._name = session, name
         self._verdicts: list[PropertyRow] = []
+        expected = {name for table in tables for name in self._list_checked(table)}
         self._track = Track(session.history.at(0), hues, expected, steady=not name)
         self._before, self._branch = self._track.start, session.history.branch
         self._fields: Sequence[str] | None = None
@@ -140,8 +140,7 @@ class Recorder:
         track.extend(session, state.step)
         words = list_words(f"{step.say} {step.ask.question if step.ask else ''}")
         beat = Beat(state.step, words, self._fields, 1 if step.summary else 3)
-        checked = (split_field_name(session, key) for key, _ in flatten(session, expected))
-        fields = self._fields or [*dict.fromkeys(name for _, name in filter(None, checked))]
+        fields = self._fields or self._list_checked(expected)
         run = Snapshot(self._name, session, track, len(track.beats), before, state, fields)
         if step.ask and (answered := self._find_answer(step.ask, first)):
             paused = run._replace(state=track.get_state(answered - 1))
@@ -155,6 +154,11 @@ class Recorder:
         shown = {(row.name, row.word) for row in earlier}
         known = [row for row in self._verdicts if (row.name, row.word) in shown]
         return run._replace(verdicts=self._verdicts, known=known, outside=session.outside())
+
+    def _list_checked(self, table: Mapping[str, Any]) -> list[str]:
+        """Return the fields that a table of expectations checks."""
+        fields = (split_field_name(self.session, key) for key, _ in flatten(self.session, table))
+        return [*dict.fromkeys(name for _, name in filter(None, fields))]
 
     def _rewind(self) -> int:
         """Return the last step that has stayed. If the script went back, begin a new track."""
@@ -193,8 +197,8 @@ class Recorder:
         words: Mapping[str, Status] = dict.fromkeys((p.name for p in session.properties), "holds")
         words = {**words, **dict.fromkeys(session.state.goals, "reached")}
         words = {**words, **{broken.property: "violated" for broken in session.state.broken}}
-        earlier = (row.word for row in self._verdicts)
-        if judged := suspected or any(word in STUCK for word in (*expected.values(), *earlier)):
+        hints = *expected.values(), *(row.word for row in self._verdicts)
+        if judged := suspected or any(word in hints for word in STUCK):
             words = session.verdicts()
         for row in property_rows(session, words):
             named = not expected.keys().isdisjoint((row.name, row.label, *row.ids))

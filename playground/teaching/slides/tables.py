@@ -36,7 +36,7 @@ def draw_table(
             if column and not any(plain_text(cells).strip() for cells in lines):
                 yield Shape("cell", box, "faint", width=1.5)
             elif column:
-                bad = len(lines) == 1 and any(tag == "bad" for _, tag in lines[0])
+                bad = any(tag == "bad" for _, tag in lines[0][:1])
                 yield Shape("cell", box, fill="alarm" if bad else "card" if number else "head")
             for n, cells in enumerate(lines):
                 baseline = y + padding // 2 + n * round(size * LINE_SPACING) + size

@@ -14,16 +14,21 @@ SIZE, REMARK_SIZE, ALARM_SIZE = 26, 22, 26
 FOOTER_HEIGHT = 38
 
 
+def quote_caption(caption: str) -> str:
+    """Quote a property's name where needed: "No deadlock is violated" would read as good news."""
+    return f'"{caption}"' if caption.lower().startswith("no") else caption
+
+
 def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Row]:
     """Return the expectations that are not met, and the run's most important violation."""
     alarms = []
     if unmet:
         alarms.append(line(("✗ This run contradicts its script: ", "bad"), "; ".join(unmet)))
     if run and (first := run.violation):
-        # "No deadlock is violated" would read as good news.
-        name = f'"{first.caption}"' if first.caption.lower().startswith("no") else first.caption
         verdict = "was violated earlier" if first in run.known else "is violated"
-        alarms.append(line((f"✗ {name} {verdict}", "bad"), f": {first.why}"))
+        alarms.append(
+            line((f"✗ {quote_caption(first.caption)} {verdict}", "bad"), f": {first.why}")
+        )
     return [row._replace(gap=0) for alarm in alarms for row in abridge(alarm, ALARM_SIZE, 2)]
 
 

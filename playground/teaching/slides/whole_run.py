@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-
-from playground.catalog.comparison import ComparisonStep
 from playground.catalog.scenario import ScenarioStep
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.slides import figures
 from playground.teaching.slides.diagram.drawing import Focus
-from playground.teaching.slides.frames import follow_comparison, follow_scenario
+from playground.teaching.slides.frames import check_figures, follow, list_steps
 from playground.teaching.slides.prose import abridge, measure_height, place_rows
 from playground.teaching.slides.slide import MARGIN, WIDTH, Band, Element, Slide
-from playground.teaching.slides.snapshots import Recorder, Snapshot
+from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.svg import render_figure
 from playground.teaching.slides.verdicts import (
     FOOTER_HEIGHT,
@@ -26,29 +23,21 @@ from playground.text.styled_text import line
 TITLE_SIZE, PICTURE_SIZE, SPACING = 36, 28, 16
 
 
-def draw_scenario(playback: Playback) -> str:
-    """Return an SVG of a scenario, as far as it has been played."""
-    [recorder] = follow_scenario(playback)
-    return _draw_runs({playback.scenario.title: recorder}, playback.scenario.step[: playback.done])
-
-
-def draw_comparison(lanes: SideBySide) -> str:
-    """Return an SVG with each lane of a comparison below its name."""
-    recorders = dict(zip(lanes.sessions, follow_comparison(lanes), strict=True))
-    return _draw_runs(recorders, lanes.comparison.step[: lanes.done])
-
-
-def _draw_runs(runs: Mapping[str, Recorder], steps: Sequence[ScenarioStep | ComparisonStep]) -> str:
+def draw_whole_run(script: Playback | SideBySide) -> str:
+    """Return an SVG of a script as far as it has been played, with each run below its name."""
+    check_figures(script)
+    titles = [script.scenario.title] if isinstance(script, Playback) else [*script.sessions]
+    steps = list_steps(script)[: script.done]
     elements: list[Element] = []
     y, whole = SPACING, ScenarioStep(" ".join(step.say for step in steps))
-    for title, recorder in runs.items():
+    for title, recorder in zip(titles, follow(script), strict=True):
         recorder.choose_fields([name for step in steps for name in step.fields or ()] or None)
         run = recorder.take(whole, {}, last=True)
         run.track.beats[:] = [run.track.beats[0]._replace(pages=None)]
         heading = abridge(line((title, "title")), TITLE_SIZE, 2)
         elements += place_rows(heading, MARGIN, y)
         y = _add_run(elements, run._replace(before=run.state), y + measure_height(heading))
-    return render_figure(Slide(", ".join(runs), elements), WIDTH, y)
+    return render_figure(Slide(", ".join(titles), elements), WIDTH, y)
 
 
 def _add_run(elements: list[Element], run: Snapshot, y: int) -> int:

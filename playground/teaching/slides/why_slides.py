@@ -2,19 +2,29 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
+from playground.protocol import Pid
+from playground.session.state import State
 from playground.teaching.slides import figures
 from playground.teaching.slides.diagram.drawing import Focus
 from playground.teaching.slides.diagram.summary import Beat, list_words
+from playground.teaching.slides.diagram.wording import spell_none
 from playground.teaching.slides.layout import MAX_LIFELINES, Panel, Shot, draw_panels
 from playground.teaching.slides.prose import Row, measure_height, wrap_paragraphs
 from playground.teaching.slides.slide import TEXT_WIDTH, Slide
 from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.slides.verdicts import quote_caption
+from playground.text.property_names import caption, full_title
 from playground.text.styled_text import line, plain_text
+from playground.views.node_rows import VariableRow
+from playground.views.view import node_view
 from playground.why import Explanation, wording
+from playground.why.facts import list_changes
+from playground.why.phrases import contrast_values, describe_fact
 
 SIZE, TEXT_HEIGHT, CROWDED_TEXT_HEIGHT, LAST_ROW = 26, 345, 280, 36
 """The text leaves a diagram of many nodes more room."""
@@ -25,7 +35,7 @@ STEP_INDENT, CODE_INDENT = 130, 250
 def draw_why(title: str, run: Snapshot, found: Explanation) -> Iterator[Slide]:
     """Yield the facts and the faults first, and the decisive step last."""
     sections: list[list[wording.Row]] = []
-    for row in found.rows():
+    for row in _reword(found, run):
         sections += [[]] if row.indent < wording.MARGIN else []
         sections[-1].append(row)
     sections.sort(key=lambda rows: any(row.indent > wording.MARGIN for row in rows))
@@ -41,6 +51,39 @@ def draw_why(title: str, run: Snapshot, found: Explanation) -> Iterator[Slide]:
         place = f"why · {n}/{len(pages)}" if pages[1:] else "why"
         text = _wrap(rows, run)[: (most + LAST_ROW) // Row((), SIZE).height]
         yield from draw_panels(title, [Panel(_shoot(run, found, rows), place, [], text)])
+
+
+def _reword(found: Explanation, run: Snapshot) -> Iterator[wording.Row]:
+    """Yield the rows with the property's name, and with collections, as the other slides have them.
+
+    `why` prints identifiers and exact values, which suit the author of a protocol.
+    """
+    failed = found.failed
+    title = quote_caption(caption(failed.name, failed.label))
+    better = {"This run has no faults": "Up to there, the run has no faults"}
+    better |= {f"{full_title(failed.name, failed.label)} is ": f"{title} is "}
+    for fact in found.facts:
+        states = map(run.session.history.at, (max(fact.step - 1, 0), fact.step))
+        if row := _find_row(fact.pid, fact.name, *states):
+            better[describe_fact(fact)] = f"{fact.pid}.{fact.name} = {spell_none(row.now)}"
+    if found.bug and found.bug.results:
+        wrong, right = (result.state for result in found.bug.results)
+        for (pid, _, field), correct, value in list_changes(right.world, wrong.world):
+            if row := _find_row(pid, field, right, wrong):
+                raw, now, was = contrast_values(value, correct), row.now, row.was or ""
+                change = f"is {spell_none(now)} instead of {spell_none(was)}"
+                better[f"{pid}.{field} {raw}"] = f"{pid}.{field} {change}"
+    pattern = re.compile("|".join(map(re.escape, sorted(better, reverse=True))))
+    for each in found.rows():
+        cells = ((pattern.sub(lambda m: better[m[0]], text), tag) for text, tag in each.text)
+        yield each._replace(text=tuple(cells))
+
+
+def _find_row(pid: Pid, name: str, before: State, after: State) -> VariableRow | None:
+    """Return the card's row for a field that has changed to a collection, a record or none."""
+    view = node_view(pid, before, after)
+    nested = any(row.name == name and row.now.endswith((")", "}", "-")) for row in view.fields)
+    return next((r for r in view.rows if nested and r.name == name and r.was is not None), None)
 
 
 def _wrap(rows: Sequence[wording.Row], run: Snapshot) -> list[Row]:
@@ -71,14 +114,13 @@ def _shoot(run: Snapshot, found: Explanation, rows: Sequence[wording.Row]) -> Sh
     beat = Beat(last, words, old.beats[run.beat].fields, 1, cited)
     moves = old.moves[: last - old.start.step]
     diagram = replace(old, moves=moves, beats=[beat]).diagram
-    decisive = [n for n in found.decisive[:1] if n in cited]
+    decisive = next((n for n in found.decisive[:1] if n in cited), None)
 
     def count_cited(steps: range) -> tuple[bool, int, int]:
         own = {diagram.steps[index].n for index in steps}
-        return not own.isdisjoint(decisive), len(own & cited), steps.stop
+        return decisive in own, len(own & cited), steps.stop
 
     page = max(diagram.pages[0], key=lambda page: count_cited(page.steps))
-    focus = Focus(alone=True, rings=tuple((n, "decisive step") for n in decisive))
     if last < run.state.step:
         page = page._replace(remarks=(f"the run up to step {last}", *page.remarks))
-    return Shot(partial(diagram.draw, page, focus=focus), bare)
+    return Shot(partial(diagram.draw, page, focus=Focus(alone=True, decisive=decisive)), bare)

@@ -11,10 +11,8 @@ from xml.etree import ElementTree
 
 import tomli_w
 
-from playground.catalog import comparisons, course, courses, scenario
-from playground.session.playback.playback import Playback
-from playground.teaching.compare.lanes import SideBySide
-from playground.teaching.slides.deck import Deck
+from playground.catalog import course, courses
+from playground.teaching.slides.deck import Deck, open_script
 from playground.teaching.slides.prose import measure
 from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, Shape, Slide, Text
 from playground.teaching.slides.svg import render
@@ -40,12 +38,10 @@ def write_file(path: Path, keys: dict[str, Any]) -> Path:
 
 def make_deck(path: Path, until: int | None = None) -> Deck:
     deck = Deck()
-    if comparisons.exists(str(path)):
-        deck.add_comparison(SideBySide(path), until)
-    elif courses.exists(str(path)):
+    if courses.exists(str(path)):
         deck.add_course(course.load(path))
     else:
-        deck.add_scenario(Playback(scenario.load(path)), until)
+        deck.add_script(open_script(path), until)
     return deck
 
 

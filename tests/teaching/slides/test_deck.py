@@ -27,6 +27,7 @@ from tests.teaching.slides.checks import (
     make_slides,
     read_figure,
     read_prose,
+    write_file,
 )
 
 SCRIPTS = scenarios.files() | {f"compare/{n}": path for n, path in comparisons.files().items()}
@@ -201,7 +202,59 @@ def test_a_wrong_choice_of_figure_is_refused(tmp_path, keys, message) -> None:
     (tmp_path / "bare.py").write_text(BARE)
     with pytest.raises(BadInput, match=message):
         make_slides(tmp_path, protocol=step.pop("protocol", "paxos"), step=[step])
-    assert run(["check", str(tmp_path / "script.toml")]) != 0
+    path, out = str(tmp_path / "script.toml"), str(tmp_path / "out")
+    assert run(["check", path]) != 0 and run(["export", path, "--to", "svg"]) != 0
+    assert run(["export", path, "--to", "slides", "--until", "0", "-o", out]) != 0
+
+
+@pytest.mark.parametrize("keys", [{"fields": ["promissed"]}, {"lanes": ["Z"]}])
+@pytest.mark.parametrize("to", ["svg", "slides"])
+def test_a_part_of_a_comparison_is_refused_for_a_misspelt_name(tmp_path, capsys, keys, to) -> None:
+    lanes = [{"name": name, "protocol": "paxos"} for name in "XY"]
+    script = {"title": "T", "lane": lanes, "step": [{"say": "One.", **keys}, {"say": "Two."}]}
+    path = write_file(tmp_path / "x.toml", script)
+    assert run(["export", str(path), "--to", to, "--until", "1", "-o", str(tmp_path / "out")]) != 0
+    assert "unknown" in capsys.readouterr().err
+
+
+def test_a_row_that_appears_later_may_be_chosen_before_it_does(tmp_path: Path) -> None:
+    later = {"do": ["ask c1 Call f=write value=A", "step"]}
+    steps = [{"say": "One.", "fields": ["prepares"]}, later]
+    path = write_file(tmp_path / "x.toml", {"title": "T", "protocol": "pbft", "step": steps})
+    assert len(make_deck(path, 1).slides) == 2
+
+
+def test_why_has_the_names_and_values_of_the_other_slides() -> None:
+    slides = make_deck(scenarios.find("kafka_lost_record")).slides
+    said = " ".join(read_prose(slide) for slide in slides if "(why" in slide.title)
+    assert '"No committed record is lost" is violated at step 9' in said
+    assert "b2.log = (none)" in said and "b2.log is (none) instead of A₁" in said
+
+
+def test_a_new_violation_is_announced_and_the_first_is_explained() -> None:
+    *_, last, why, _ = map(read_prose, make_deck(scenarios.find("fb_causal_violation")).slides)
+    assert "Total Order is violated" in last and "Causal Order: violated" in last
+    assert "Causal Order is violated" in why
+
+
+@pytest.mark.parametrize(("name", "outcome"), [("pbft_vs_paxos", "Committed"), ("elections", "p4")])
+def test_a_comparison_asks_before_it_shows_the_outcome(name: str, outcome: str) -> None:
+    slides = make_deck(comparisons.find(name), 2).slides
+    lane = find(slides, "answer")
+    assert outcome in read_figure(lane, faded=False)
+    assert not re.search("Committed|crash", read_figure(find(slides, "question")))
+
+
+def test_an_overview_blames_no_crashed_node_for_waiting_and_hides_no_single_row(tmp_path) -> None:
+    lanes = [{"name": name, "protocol": "two_phase_commit"} for name in "XY"]
+    do = ["ask c Begin", "deliver Prepare c>*", "crash c"]
+    steps = [
+        {"say": "Go.", "do": do[:2], "fields": ["phase", "votes", "state", "locks"]},
+        {"say": "Stop.", "do": do[2:]},
+    ]
+    _, first, second, *_ = map(read_figure, make_slides(tmp_path, lane=lanes, step=steps))
+    assert "phase waiting" in first and "locks held" in first
+    assert "blocked while c is down" in " ".join(second.split())
 
 
 def test_a_goal_that_cannot_be_reached_is_shown_as_blocked(tmp_path: Path) -> None:

@@ -10,7 +10,7 @@ from random import Random
 
 import pytest
 
-from playground.catalog import catalog, scenarios
+from playground.catalog import catalog, comparisons, scenarios
 from playground.catalog.scenario import ScenarioStep
 from playground.core import Deliver, NotEnabled
 from playground.session.transitions import CrashInStep
@@ -18,6 +18,7 @@ from playground.teaching.slides.diagram.drawing import Focus
 from playground.teaching.slides.slide import Shape, Text
 from playground.teaching.slides.snapshots import Recorder
 from playground.text.errors import BadInput
+from playground.text.styled_text import plain_text
 from playground.views.hues import Hues
 from tests.helpers import with_workload
 from tests.teaching.slides.checks import (
@@ -213,3 +214,78 @@ def test_every_emphasised_mark_is_thicker_or_darker_than_an_earlier_one():
     slide = make_deck(scenarios.find("px_duel"), 5).slides[-1]
     arrows = [e for e in slide.elements if isinstance(e, Shape) and e.name == "delivered"]
     assert min(e.width for e in arrows if not e.faded) > max(e.width for e in arrows if e.faded)
+
+
+def test_a_lost_message_passes_no_event_of_a_copy_that_arrived():
+    slide = make_deck(scenarios.find("px_unknown_success"), 2).slides[-1]
+    lost = map(list_points, list_shapes(slide, "lost"))
+    [((ax, ay), (bx, by))] = [(a, b) for a, b in lost if a[1] < b[1]]
+    arrived = [list_points(e)[0] for e in list_shapes(slide, "event")]
+    passed = [(x + 6, y) for x, y in arrived if ay < y < by]
+    assert passed and all(abs(ax + (bx - ax) * (y - ay) / (by - ay) - x) > 15 for x, y in passed)
+
+
+def test_cuts_that_separate_the_nodes_that_are_up_are_drawn_as_a_partition(tmp_path):
+    [slide] = tell(tmp_path, ["crash p1", "cut {a2} | {a1,a3}"], setup={"proposers": 1})
+    assert len(list_shapes(slide, "partition")) == 1
+    assert re.findall(r"^[pa]\d$", read_figure(slide), re.MULTILINE) == ["p1", "a1", "a3", "a2"]
+
+
+def test_a_timer_has_the_colour_of_its_nodes_latest_value_in_the_same_run(tmp_path):
+    asks = [f"ask w1 Write value={value}" for value in "AB"]
+    do = [asks[0], "finish"], [asks[1]], ["fire w1 Again"]
+    _, asked, fired = tell(tmp_path, *do, protocol="registers/abd_mwmr")
+    assert [list_shapes(slide, "event")[-1].stroke for slide in (asked, fired)] == ["hue2"] * 2
+    blocked = next(
+        s for s in make_deck(comparisons.find("commit_vs_paxos")).slides if "4a" in s.title
+    )
+    assert {shape.stroke for shape in list_shapes(blocked, "delivered")} == {"message"}
+
+
+def test_no_card_names_a_round_after_the_last():
+    slides = make_deck(scenarios.find("loyal_generals")).slides
+    assert "end of round 2" in read_figure(slides[-2]) and "round 3" not in read_figure(slides[-2])
+
+
+@pytest.mark.parametrize(
+    ("name", "until", "label"),
+    [
+        ("rf_figure8", 1, "LEADER · term 1"),  # between arrowheads and a neighbour's label
+        ("tt_no_commit_wait", 5, "→ Snapshot x=0 y=2 at 14"),  # at the right edge
+        ("happens_before", 2, "time 1 · {p3:1}"),  # below the last lifeline
+    ],
+)
+def test_an_outcome_finds_room_beside_its_event(name, until, label):
+    slide = [s for s in make_deck(scenarios.find(name), until).slides if " of " in s.title][-1]
+    assert label in [
+        plain_text(e.cells) for e in slide.elements if isinstance(e, Text) and e.centred
+    ]
+
+
+def test_a_collection_that_is_emptied_is_noted(tmp_path):
+    source = BARE.replace("import Model, Role", "import Input, Model, Role, upon").replace(
+        "class Node(Role): pass",
+        "class Wipe(Input): pass\nclass Node(Role):\n    log: tuple[int, ...] = (1,)\n"
+        "    @upon(Wipe)\n    def wipe(self): self.log = ()",
+    )
+    (tmp_path / "wipe.py").write_text(source)
+    [slide] = tell(tmp_path, ["ask p1 Wipe"], protocol="wipe.py")
+    assert read_figure(slide).count("log: ()") == 2  # beside the event, and on the card
+
+
+def test_a_question_emphasises_the_messages_that_it_names_in_lower_case(tmp_path):
+    ask = {"question": "Will the prepare arrive?", "choices": ["yes", "no"], "answer": "yes"}
+    steps = [{"say": "Go.", "do": [PROPOSE]}, {"do": ["crash p2"], "ask": ask}]
+    assert make_slides(tmp_path, step=steps, setup={"proposers": 2})[2].figure.arrows == 3
+
+
+def test_a_retry_leaves_after_the_loss_of_the_reply(tmp_path):
+    do = ["ask c1 Deposit amount=10", "deliver Call c1>s", "drop Result s>c1", "fire c1 Timeout"]
+    [slide] = tell(tmp_path, do, protocol="rpc")
+    [lost], [retry] = list_shapes(slide, "lost"), list_shapes(slide, "in-flight")
+    assert list_points(lost)[-1][0] <= list_points(retry)[0][0]
+
+
+def test_why_numbers_a_cited_line_and_not_the_losses_at_it():
+    shown = read_figure(make_deck(scenarios.find("flood_short")).slides[-2])
+    assert "step 9 end of round 1" in shown and "step 9 lost" not in shown

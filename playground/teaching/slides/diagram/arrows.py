@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from playground.session.state import State
-from playground.teaching.slides.diagram.layout import STUB
+from playground.teaching.slides.diagram.layout import LOSS_GAP, STUB
 from playground.teaching.slides.diagram.lifelines import Window
 from playground.teaching.slides.diagram.placement import Label, Point, Spot
 from playground.teaching.slides.diagram.record import Message, Step
@@ -58,7 +58,7 @@ def route(message: Message, window: Window, steps: Sequence[Step], now: State, s
         return Arrow(message, points, "held up" if message.link in now.world.cuts else "in flight")
     if message.target is None:
         wall = find_wall(steps[message.end - steps[0].n].state)
-        end = max(window.to_x(message.x), x + 40), wall or to - sign * 0.36 * window.gap
+        end = max(window.to_x(message.x), x + 40), wall or to - sign * LOSS_GAP * window.gap
         return Arrow(message, [(x, y), end], "lost")
     points = [(x, y), (window.to_x(message.target.x), to)]
     if (healed := message.healed) and (until := window.to_x(healed.x or 0)) > x:

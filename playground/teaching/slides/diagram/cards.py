@@ -41,9 +41,8 @@ def list_card_rows(
     """Return the rows that fit, each with whether it has changed. Chosen fields come first."""
     room, most = CARD_WIDTH - 22, min((gap - 8) // ROW_HEIGHT, MAX_CARD_ROWS)
     status = ("✗ down", "bad") if not view.up else (view.status, "strong")
-    head = (
-        [(line(status), view.status_changed)] if status[0] not in ("", *view.role.split()) else []
-    )
+    known = "", *view.role.split(), f"round {state.ticks}"  # the last tick begins no round
+    head = [] if status[0] in known else [(line(status), view.status_changed)]
     head += [(line(("☠ traitor", "bad")), False)] if view.corrupt else []
     if (operation := find_operation(view.pid, state)) is not None:
         head.append((line(("called: ", "dim"), event_text(operation)), False))

@@ -30,7 +30,12 @@ from playground.teaching.slides.diagram.layout import (
     Page,
     name_moment,
 )
-from playground.teaching.slides.diagram.lifelines import Window, draw_lifelines, draw_partitions
+from playground.teaching.slides.diagram.lifelines import (
+    Window,
+    draw_lifelines,
+    draw_partitions,
+    number_sides,
+)
 from playground.teaching.slides.diagram.placement import (
     Box,
     Label,
@@ -75,13 +80,13 @@ class Focus(NamedTuple):
     alone      without the past, as one row of a single figure
     in_flight  emphasising the messages in flight that the text mentions, as a question needs
     judged     the last step at which a violation is marked, if not all are
-    rings      a label for each step that is to be ringed
+    decisive   a step to ring as the decisive one
     """
 
     alone: bool = False
     in_flight: bool = False
     judged: float = inf
-    rings: tuple[tuple[int, str], ...] = ()
+    decisive: int | None = None
 
 
 class Diagram:
@@ -123,7 +128,7 @@ class Diagram:
 
     def draw(self, page: Page, top: int, bottom: int, focus: Focus) -> Figure:
         count = len(self.lanes)
-        gap = min(MAX_GAP, (bottom - top - 150) // max(count - 1, 1))
+        gap = min(MAX_GAP, (bottom - top - 154) // max(count - 1, 1))
         middle = (top + bottom + 6) // 2
         ys = {pid: middle + gap * (2 * n + 1 - count) // 2 for n, pid in enumerate(self.lanes)}
         scroll = page.left - 18 if focus.alone else self._scrolls[page.steps.stop]
@@ -139,11 +144,10 @@ def order_lanes(steps: Sequence[Step]) -> list[Pid]:
     pids = steps[-1].state.world.rules.pids
     used = {pid for step in steps for pid in step.events}
     used |= {pid for step in steps for message in step.sent for pid in message.link}
-    cuts = (partition_of(step.state.world) for step in steps if step.action == "cut")
-    sides = next((partition.sides for partition in cuts if partition.split), ())
-    side = {pid: n for n, some in enumerate(sides) for pid in some}
+    cuts = (number_sides(step.state.world) for step in steps if step.action == "cut")
+    side = next((sides for sides in cuts if any(sides.values())), {})
     shown = [pid for pid in pids if pid in used or len(pids) <= 9] or pids
-    return sorted(shown, key=lambda pid: side.get(pid, len(sides)))
+    return sorted(shown, key=lambda pid: side.get(pid, 0))
 
 
 class _Drawing:
@@ -182,7 +186,8 @@ class _Drawing:
         back += [shape for step in self._steps for shape in self._draw_moment(step)]
         for arrow in arrows:
             self._add_arrow(arrow)
-        self._labels += label_arrows(arrows, STUB * window.zoom, page.beat.cited)
+        moments = {step.n for step in self._steps if step.x is not None}  # lines have their numbers
+        self._labels += label_arrows(arrows, STUB * window.zoom, page.beat.cited - moments)
         for step in self._steps:
             self._draw_events(step)
         placed = placer.place(self._labels, self._scene)
@@ -226,14 +231,16 @@ class _Drawing:
         if step.x is not None and (x := self._window.to_x(step.x)) > left:
             yield Shape("moment", trace_line((x, top + 32), (x, bottom)), "wire", "", 2, "4 7")
             spots = [Spot(abs(across), x, top, across, 1) for across in (0, 0.8, -0.8)]
-            self._labels.append(Label(step, [name_moment(step)], spots, step.n >= self._first, 1))
+            number = f"step {step.n} " if step.n in self._page.beat.cited else ""
+            name = line((number, "now"), *name_moment(step))
+            self._labels.append(Label(step, [name], spots, step.n >= self._first, 1))
 
     def _draw_events(self, step: Step) -> None:
         emphasised, window = step.n >= self._first, self._window
         events = [
             e for e in step.events.values() if e.shown and window.to_x(e.x) > window.area.left
         ]
-        rings = [line((text, "now")) for n, text in self._focus.rings if n == step.n]
+        rings = [line(("decisive step", "now"))] if step.n == self._focus.decisive else []
         if step.violates and step.n <= self._focus.judged:
             rings.append(line(("✗ violation", "bad")))
         blamed = list_words(" ".join(why for _, why in step.record.broken) if step.record else "")
@@ -275,7 +282,7 @@ class _Drawing:
                 down,
             )
             for down in (1, -1)
-            for away in ((near, near + 12) if self._window.gap > 100 else (near,))
+            for away in ((near, near + 12, near + 24) if self._window.gap > 100 else (near,))
             for across in (0, -0.5, 0.5, -0.95, 0.95, -1.2, 1.2)
         ]
 
@@ -287,7 +294,7 @@ class _Drawing:
         messages = dict.fromkeys(m for step in self._steps for m in (*step.ended, *step.sent))
         words = self._page.beat.words if self._focus.in_flight else frozenset()
         flying = (m for m in messages if m.n < self._first and m.end > now)
-        asked = {m for m in flying if not words.isdisjoint((m.kind, "flight", "way"))}
+        asked = {m for m in flying if words & {m.kind, m.kind.lower(), "flight", "way"}}
         asked = asked if len(asked) + self._page.arrows <= MAX_ARROWS else set()
         for message in messages:
             ended = message.end <= now

@@ -16,6 +16,7 @@ from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
+from math import copysign
 from typing import NamedTuple
 
 from playground.protocol import Pid
@@ -48,6 +49,9 @@ ARROW_PITCH = 34
 
 SLANT, SKETCHED_SLANT, STUB = 104, 34, 150
 """The least width of an arrow and of a sketched one, and that of a message in flight."""
+
+LOSS_GAP = 0.36
+"""How far before its receiver a lost message ends, as a share of the gap between lifelines."""
 
 EVENT_GAP, ORDER_GAP, LAG = 22, 52, 70
 """The least distances on a lifeline and between events whose order must show, and how far an event
@@ -234,8 +238,11 @@ class Layout:
         for message in step.ended:
             if message.fate == "lost":
                 expired = step.x if message.n < step.n else None
-                message.x = expired or max(cursor.floor, self._find_arrival(message, cursor))
-                cursor.reach = max(cursor.reach, message.x if message in ended else 0)
+                message.x = expired or self._find_loss(message, cursor)
+                if message in ended:  # its receiver's next message must not run through the cross
+                    on = "on", self._lanes[message.envelope.dst]
+                    cursor.ends[on] = max(cursor.ends[on], message.x - 2 * EVENT_GAP)
+                    cursor.reach = max(cursor.reach, message.x)
         step.reach = cursor.reach
         return ended | {message for message in step.sent if message.shown_in_flight}
 
@@ -308,6 +315,17 @@ class Layout:
             cursor.ends.update({gap: end} if gap else {})
         cursor.ink += ARROW_PITCH
         return max(sent + max(SLANT, 0.6 * room), cursor.labelled[message.label], cursor.ink)
+
+    def _find_loss(self, message: Message, cursor: _Cursor) -> float:
+        """Return where a lost message ends, so that it does not hide a copy that has arrived."""
+        x, source = max(cursor.floor, self._find_arrival(message, cursor)), message.source
+        src, dst = (self._lanes[pid] for pid in message.link)
+        arrived = (m.target for m in source.sent if m.target and m.end < message.end)
+        for event in sorted(arrived, key=lambda event: event.x):
+            share = (self._lanes[event.pid] - src) / (dst - src - copysign(LOSS_GAP, dst - src))
+            if 0 < share < 1 and abs(source.x + share * (x - source.x) - event.x) < EVENT_GAP:
+                x = source.x + (event.x + EVENT_GAP - source.x) / share
+        return x
 
     def _name_above(self, lane: int) -> tuple[str, int]:
         """Between many lifelines, there is room for only one row of labels."""

@@ -29,16 +29,19 @@ class Window(NamedTuple):
 
     def list_walls(self, world: World) -> list[float]:
         """Return the heights at which a partition runs between two lifelines."""
-        side = {pid: n for n, pids in enumerate(partition_of(world).sides) for pid in pids}
+        side = number_sides(world)
         pairs = pairwise(pid for pid in self.ys if pid in side)
-        walls = [self.ys[a] + self.gap / 2 for a, b in pairs if side[a] != side[b]]
-        up = [pid for pid in self.ys if pid not in world.down] if world.cuts else []
-        # Single cuts may also separate all nodes that are up.
-        return walls or [
-            self.ys[up[n]] - self.gap / 2
-            for n in range(1, len(up))
-            if all({(a, b), (b, a)} <= world.cuts for a in up[:n] for b in up[n:])
-        ]
+        return [self.ys[a] + self.gap / 2 for a, b in pairs if side[a] != side[b]]
+
+
+def number_sides(world: World) -> dict[Pid, int]:
+    """Return each node's side. Cuts that separate the nodes that are up are a partition too."""
+    sides = partition_of(world).sides
+    if world.cuts and not sides[1:]:
+        up = [pid for pid in world.rules.pids if pid not in world.down]
+        reached = (*dict.fromkeys(tuple(b for b in up if (a, b) not in world.cuts) for a in up),)
+        sides = reached if sum(map(len, reached)) == len(up) else ()
+    return {pid: n for n, pids in enumerate(sides) for pid in pids}
 
 
 def draw_lifelines(window: Window, steps: Sequence[Step], now: float) -> Iterator[Shape]:

@@ -61,11 +61,16 @@ class Wording:
         constant: dict[str, set[str]] = {}  # the parts that all messages of a kind share
         for message, own in parts.items():
             constant[message.kind] = constant.get(message.kind, {*own}) & {*own}
+        inputs = (e for step in steps[::-1] for e in step.events.values() if e.action == "ask")
+        # A node's timers have the colour of its latest value, or else of its first.
+        proposed = {e.pid: hue for e in inputs if (hue := self.hues.find(e.cause))}
         for step in steps:
             for event in step.events.values():
                 inherited = (m.hue for m in event.received if m.hue != "bad")
-                led = self.hues.of_leader(event.pid) if event.action else ""
-                event.hue = self.hues.find(event.cause) or next(inherited, "") or led
+                if hue := self.hues.find(event.cause):
+                    proposed[event.pid] = hue
+                led = proposed.get(event.pid, "") if event.action not in ("", "ask") else ""
+                event.hue = hue or next(inherited, "") or led
             for message in step.sent:
                 echoed = {part for cause in message.source.received for part in parts[cause]}
                 own, shared = parts[message], constant[message.kind]
@@ -144,7 +149,7 @@ class Wording:
             rows = [] if event.action == "ask" and event.mode == "waits" else rows
             said = {*re.findall(r"\w+", " ".join([event.cause, *event.outputs]).lower())}
             said |= {"-"} if event.outputs else set()
-            rows = [r for r in rows if not {*re.findall(r"\w+|^-$", r.now.lower())} <= said]
+            rows = [r for r in rows if not {*re.findall(r"\w+|^\W+$", r.now.lower())} <= said]
             rows.sort(key=lambda row: -self.rank(view, row))
         else:
             rows, most = self.choose_rows(view, fields), len(fields) + 1
@@ -177,7 +182,7 @@ class Wording:
     def format_row(self, row: VariableRow, tag: str, room: int = NOTE_WIDTH) -> Line:
         """Return a field's name and as much of its value as fits."""
         for columns in range(26, 5, -2):
-            value = "(none)" if row.now == "-" else fit_value(row, columns)
+            value = spell_none(fit_value(row, columns))
             value = _OMITTED_ENTRIES.sub("…", value) if row.listing else value
             cells = self.hues.paint(line((f"{row.name}: ", tag), value))
             if measure(cells, SIZE) <= room:
@@ -190,6 +195,10 @@ class Wording:
         if not self._card_rows.issuperset(names):
             rows |= {row.name: row for row in view.fields if row.name not in self._card_rows}
         return [rows[name] for name in names if name in rows]
+
+
+def spell_none(value: str) -> str:
+    return "(none)" if value == "-" else value
 
 
 def _name_role(view: NodeView) -> str:
