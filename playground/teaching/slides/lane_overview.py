@@ -65,12 +65,8 @@ def draw_overview(
     runs: Sequence[Snapshot], table: VerdictRows, lanes: range, top: int, bottom: int
 ) -> Figure:
     """Draw some of the lanes, in the largest text in which all their operations fit."""
-    entries = [_collect_entries(runs[n]) for n in lanes]
-    operations = [[*_word_entries(runs[n], own)] for n, own in zip(lanes, entries, strict=True)]
-    verdicts = [
-        [_qualify(name, row[n], own) for n, own in zip(lanes, entries, strict=True)]
-        for name, row in table
-    ]
+    operations = [[*_word_entries(runs[n])] for n in lanes]
+    verdicts = [[row[n] for n in lanes] for _, row in table]
     states = [_describe_state(runs[n]) for n in lanes]
     verdicts += [[each or [line(("–", "dim"))] for each in states]] if any(states) else []
     rest = ["state", "operations"] if any(states) else ["operations"]
@@ -148,12 +144,6 @@ def _describe_state(run: Snapshot) -> list[Line]:
     return [*map(run.track.hues.paint, lines)]
 
 
-def _qualify(phase: str, verdict: Sequence[Line], entries: Sequence[_Entry]) -> Sequence[Line]:
-    """Do not praise a side for the requests that it answered before the partition."""
-    untried = phase.startswith("side") and not any(entry.side == phase for entry in entries)
-    return [line(SERVICE_WORDS[None, None])] if untried and verdict[0][0][1] == "good" else verdict
-
-
 def _collect_entries(run: Snapshot) -> list[_Entry]:
     """Return a run's requests with their replies, its other outputs and its faults."""
     entries: list[_Entry] = []
@@ -167,9 +157,9 @@ def _collect_entries(run: Snapshot) -> list[_Entry]:
     return entries
 
 
-def _word_entries(run: Snapshot, entries: Sequence[_Entry]) -> Iterator[Line]:
+def _word_entries(run: Snapshot) -> Iterator[Line]:
     pending = {(r.pid, event_text(r.input)) for r in run.state.requests if r.pending}
-    for entry in entries:
+    for entry in _collect_entries(run):
         new = entry.n > run.before.step
         who = ", ".join(filter(None, [node_list(entry.pids), entry.side]))
         waits = not (entry.reply or entry.tag) and (entry.pids[0], entry.text) in pending
