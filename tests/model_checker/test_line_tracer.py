@@ -111,7 +111,7 @@ def test_generated_methods_are_not_traced():
 @pytest.mark.parametrize("name", EVERY_PROTOCOL)
 def test_rerunning_only_handlers_covers_what_whole_steps_do(name, monkeypatch):
     start = session(name)
-    faults, bounds = Faults(crashes=1, timers=2), Bounds(states=100)
+    faults, bounds = Faults(crashes=1, recoveries=1, timers=2), Bounds(states=100)
     behaviour = search(start.protocol, (), faults, bounds).behaviour
     fast, plain = (LineTracer(start.world.nodes.values()) for _ in range(2))
     everything = fast.unrun
