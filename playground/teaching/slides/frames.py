@@ -80,15 +80,14 @@ def check_figures(script: Playback | SideBySide) -> None:
     """
     steps, recorders = list_steps(script), follow(script)
     chosen = {name for step in steps for name in step.fields or ()}
-    known = {name: None for each in recorders if chosen for name in each.list_fields()}
+    known = {name: None for each in recorders if chosen for name in each.collect_fields()}
     if chosen - known.keys():
         copy = Playback(script.file) if isinstance(script, Playback) else SideBySide(script.path)
         recorders = follow(copy)
         for _ in copy.play():
-            pass
-        for recorder in recorders:
-            recorder.take(ScenarioStep(), {})
-            known |= dict.fromkeys(recorder.list_fields())
+            known |= {name: None for each in recorders for name in each.collect_fields()}
+            if chosen <= known.keys():
+                break
     pictured = any(each.session.protocol.pictures for each in recorders)
     for number, step in enumerate(steps):
         if unknown := [name for name in step.fields or () if name not in known]:

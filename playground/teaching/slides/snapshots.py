@@ -122,13 +122,16 @@ class Recorder:
         """Show these fields from now on. None keeps the earlier choice."""
         self._fields = self._fields if fields is None else [*dict.fromkeys(fields)]
 
-    def list_fields(self) -> Iterator[str]:
-        """Yield the names of the nodes' fields, and of the rows that their cards have had."""
-        state = self.session.state
+    def collect_fields(self) -> Iterator[str]:
+        """Take a snapshot. Yield the nodes' fields, and the rows of their cards since the last."""
+        earlier, count = self._track, len(self._track.moves)
+        track, state = self.take(ScenarioStep(), {}).track, self.session.state
+        first = count if track is earlier else 0
         views = [node_view(pid, None, state) for pid in state.world.rules.pids]
         yield from (row.name for view in views for row in view.fields)
-        steps = self._track.steps if self._track.moves else ()
-        views += (event.view for step in steps for event in step.events.values())
+        if moves := track.moves[first:]:
+            steps = record_run(track.get_state(track.start.step + first), moves)
+            views += (event.view for step in steps for event in step.events.values())
         yield from (row.name for view in views for row in view.rows)
 
     def take(

@@ -217,9 +217,10 @@ def test_a_part_of_a_comparison_is_refused_for_a_misspelt_name(tmp_path, capsys,
     assert "unknown" in capsys.readouterr().err
 
 
-def test_a_row_that_appears_later_may_be_chosen_before_it_does(tmp_path: Path) -> None:
+@pytest.mark.parametrize("last", ["step", "goto 0", "deliver m9999"])
+def test_a_row_that_appears_later_may_be_chosen_before_it_does(tmp_path: Path, last: str) -> None:
     later = {"do": ["ask c1 Call f=write value=A", "step"]}
-    steps = [{"say": "One.", "fields": ["prepares"]}, later]
+    steps = [{"say": "One.", "fields": ["prepares"]}, later, {"do": [last]}]
     path = write_file(tmp_path / "x.toml", {"title": "T", "protocol": "pbft", "step": steps})
     assert len(make_deck(path, 1).slides) == 2
 
