@@ -148,7 +148,7 @@ def _describe_sides(partition_status: PartitionStatus, named: bool) -> Iterator[
     Nodes are named only if `named` is set, because protocols that behave alike may name their nodes
     differently.
     """
-    for status in partition_status.totals:
+    for status in partition_status.judge_sides():
         wrong = [
             c.who
             for c in partition_status.clients

@@ -200,7 +200,8 @@ class SideBySide:
         if not turn.scripted and all(refused.values()):
             self.back()
             raise BadInput(next(iter(refused.values()))[0])
-        views = {name: summarize(s, refused[name]) for name, s in self.sessions.items()}
+        last = self.rows[-1].views if self.rows else {}
+        views = {n: summarize(s, refused[n], last.get(n)) for n, s in self.sessions.items()}
         self.rows.append(self._row_for(number, turn, views))
         return self.rows[-1]
 
@@ -333,8 +334,10 @@ class SideBySide:
                 raise error.at(self.file.place(*keys, what)) from None
 
 
-def summarize(session: Session, refused: tuple[str, ...] = ()) -> LaneSummary:
-    """Summarize the current state of a session."""
+def summarize(
+    session: Session, refused: tuple[str, ...] = (), last: LaneSummary | None = None
+) -> LaneSummary:
+    """Summarize the current state of a session. `last` is the summary before, if any."""
     words = session.verdicts()
     goals = [p.name for p in session.properties if p.kind == "eventually"]
     outputs = session.state.told
@@ -348,6 +351,6 @@ def summarize(session: Session, refused: tuple[str, ...] = ()) -> LaneSummary:
         ),
         broken=tuple(name for name, word in words.items() if word == "violated"),
         refused=refused,
-        partition_status=partition_status(session),
+        partition_status=partition_status(session, last.partition_status if last else None),
         labels=Map((p.name, p.label) for p in session.properties),
     )

@@ -59,21 +59,33 @@ class PartitionStatus:
     totals   the status of each side
     agreed   whether the last reads after all writes agree; None if there are too few
 
-    `event_count` is the number of invocations and responses so far, and `recent` are those since
-    the partition began; all of them if there is none.
+    `events` are the invocations and responses so far, of which `earlier` came before the partition.
     """
 
     sides: tuple[tuple[Pid, ...], ...]
     clients: tuple[ClientStatus, ...] = ()
     totals: tuple[ClientStatus, ...] = ()
     agreed: bool | None = None
-    event_count: int = 0
-    recent: Events = ()
+    events: Events = ()
+    earlier: int = 0
 
     @property
     def waiting(self) -> tuple[Pid, ...]:
         """The clients that are waiting for a reply."""
         return tuple(status.who for status in self.clients if status.available is False)
+
+    def judge_sides(self) -> Iterator[ClientStatus]:
+        """Yield `totals`, without credit for the replies from before the partition."""
+        for side, total in zip(self.sides, self.totals, strict=False):
+            own = (event for pid, event in self.events[self.earlier :] if pid in side)
+            replies = [event for event in own if not isinstance(event, Input | Crashed)]
+            has_read = any(isinstance(reply, registers.Returned) for reply in replies)
+            if total.available is False or has_read:
+                yield total
+            else:
+                available = total.available if replies else None
+                consistent = False if total.consistent is False else None
+                yield replace(total, available=available, consistent=consistent)
 
 
 def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]]:
@@ -85,28 +97,19 @@ def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]
     ends: list[PartitionStatus] = []
     for now in statuses:
         if ends and ends[-1].sides == now.sides:
-            ends[-1] = now
-        elif not ends or ends[-1].event_count != now.event_count:
+            ends[-1] = replace(now, earlier=ends[-1].earlier)
+        elif not ends or len(ends[-1].events) != len(now.events):
             ends.append(now)
     found: list[tuple[str, ClientStatus]] = []
     for number, end in enumerate(ends):
         whole = "after" if number else "before" if len(ends) > 1 else "overall"
         names = [f"side {s.side + 1}" if len(end.sides) > 1 else whole for s in end.totals]
-        found += zip(names, [_limit_to_phase(end, each) for each in end.totals], strict=True)
+        found += zip(names, end.judge_sides(), strict=True)
     return found
 
 
-def _limit_to_phase(status: PartitionStatus, total: ClientStatus) -> ClientStatus:
-    """Give a side no credit for the requests that it answered before the partition."""
-    own = [event for pid, event in status.recent if pid in status.sides[total.side]]
-    if total.available is False or any(isinstance(event, registers.Returned) for event in own):
-        return total
-    consistent = False if total.consistent is False else None
-    return replace(total, available=total.available if own else None, consistent=consistent)
-
-
-def partition_status(session: Session) -> PartitionStatus:
-    """Return the current partition status of a session."""
+def partition_status(session: Session, last: PartitionStatus | None = None) -> PartitionStatus:
+    """Return the current partition status of a session. `last` is the one before, if any."""
     world = session.world
     parts = partition_sides(world)
     sees = {observation for p in session.properties for observation in p.sees}
@@ -118,26 +121,29 @@ def partition_status(session: Session) -> PartitionStatus:
     else:
         return PartitionStatus(parts)
     history = registers.history_of(events)
-    last, stale = dict(events), _find_stale_readers(history)
+    latest, stale = dict(events), _find_stale_readers(history)
     asked = {pid: event for pid, event in events if isinstance(event, Input)}
     clients = [
         ClientStatus(
             pid,
             side,
             format_positional(asked[pid]),
-            _format_answer(last[pid]),
-            _is_available(last[pid], pid in busy, pid in world.down),
+            _format_answer(latest[pid]),
+            _is_available(latest[pid], pid in busy, pid in world.down),
             is_consistent(history, {pid}),
-            isinstance(last[pid], registers.Returned) and pid in stale,
+            isinstance(latest[pid], registers.Returned) and pid in stale,
         )
         for side, part in enumerate(parts)
         for pid in part
         if pid in asked
     ]
     totals = tuple(_side_totals(parts, clients, history))
-    recent = events[len(_find_last_split(session).told(operations)) :] if parts[1:] else events
+    if last and last.sides == parts:
+        earlier = min(last.earlier, len(events))
+    else:
+        earlier = len(_find_last_split(session).told(operations)) if parts[1:] else 0
     agreed = convergent(history).holds
-    return PartitionStatus(parts, tuple(clients), totals, agreed, len(events), recent)
+    return PartitionStatus(parts, tuple(clients), totals, agreed, events, earlier)
 
 
 def _find_last_split(session: Session) -> World:

@@ -13,6 +13,7 @@ from playground.teaching.compare.partition_status import partition_status, phase
 from playground.text.errors import BadInput
 from tests import lessons
 from tests.session.test_long_run import FAILING
+from tests.teaching.slides.checks import write_file
 
 SCRIPT = """\
 title = "Who survives"
@@ -172,6 +173,25 @@ def test_a_phase_counts_only_the_requests_since_its_partition_began() -> None:
         "available, consistent",
         "not available",
     ]
+
+
+CUT = "cut {S1,w1,r1} | {S2,S3,w2,r2}"
+
+
+@pytest.mark.parametrize(
+    ("steps", "verdict"),
+    [
+        (["ask r2 Read", "run fifo 30", "heal", CUT], "available, consistent"),
+        (["ask r2 Read", "run fifo 30", "cut w1>r1", "heal w1>r1"], "available, consistent"),
+        (["ask r2 Read", "crash r2"], "not asked"),
+    ],
+)
+def test_a_side_keeps_the_verdict_that_its_replies_have_earned(tmp_path, steps, verdict) -> None:
+    lanes = [{"name": name, "protocol": "registers/abd_mwmr"} for name in "XY"]
+    script = [{"do": [line]} for line in ("ask w2 Write value=A", "finish", CUT, *steps)]
+    path = write_file(tmp_path / "x.toml", {"title": "T", "lane": lanes, "step": script})
+    found = dict(phases(row.views["X"].partition_status for row in SideBySide(path).play()))
+    assert found["side 2"].verdict == verdict
 
 
 def test_a_replicated_register_service_is_checked_like_a_register() -> None:
