@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from enum import Enum
+from itertools import combinations
 from string import ascii_uppercase
 from typing import Annotated, Any, Literal, get_args, get_origin
 
@@ -16,6 +17,7 @@ from playground.protocol.replies import payload_field
 from playground.protocol.services import OBJECTS, Call, Client, reads, understood
 from playground.session.session import Session
 from playground.text.notation import fields_of, types_in
+from playground.values import fixed
 
 VALUE_NAMES = [f"{letter}{suffix}" for suffix in ("", 2, 3) for letter in ascii_uppercase]
 
@@ -34,7 +36,7 @@ def vary_workload(session: Session, workload: Sequence[Ask], examples: Sequence[
     others = [other for request in repeats if (other := _spread_over_keys(request)) != request]
     others += [other for request in repeats for other in _repeat_one_access(request)]
     for ask in examples:
-        for template in _vary_operation(ask.input, [each.input for each in examples]):
+        for template in _vary_operation(ask.input, [each.input for each in examples], domains):
             others += [Request(pid, (template,)) for pid in domains.peers(ask.pid)]
     for pid, node in nodes.items():
         used = {t.kind for request in repeats if request.pid == pid for t in request.templates}
@@ -73,16 +75,20 @@ def _repeat_one_access(request: Request) -> Iterator[Request]:
             )
 
 
-def _vary_operation(example: Input, examples: Sequence[Input]) -> Iterator[Template]:
+def _vary_operation(example: Input, others: list[Input], domains: _Domains) -> Iterator[Template]:
     """Yield the example with the operations that no example has, such as a `remove` of what it
-    adds. An operation is a value of an enumerated field other than the payload."""
+    adds. An operation is a set of nodes, or a value of an enumerated field that is no payload."""
     same = {name: [getattr(example, name)] for name in example.names()}
-    alike = [each for each in examples if type(each) is type(example)]
+    alike = [each for each in others if type(each) is type(example)]
     for name, kind in fields_of(type(example)).items():
         used = [getattr(each, name) for each in alike]
         unused = [option for option in _enumerate_values(kind) if option not in used]
         if unused and kind is not bool and name != _payload_name(example):
             yield Template(type(example), {**same, name: unused})
+        elif isinstance(used[0], frozenset) and used[0] and used[0] <= domains.roles.keys():
+            peers = domains.peers(min(used[0]))[:7]
+            sets = [fixed(frozenset(each)) for n in (1, 2, 3) for each in combinations(peers, n)]
+            yield Template(type(example), {**same, name: sets})
 
 
 def _is_request(kind: type[Input]) -> bool:
@@ -101,7 +107,7 @@ class _Domains:
     """The values that fields of inputs may take."""
 
     def __init__(self, session: Session, examples: Sequence[Input]) -> None:
-        self._roles = {node.pid: type(node) for node in session.nodes}
+        self.roles = {node.pid: type(node) for node in session.nodes}
         self._examples = examples
         self._keys: dict[str, list[Any]] = {}  # the other fields, such as the key of a Put
         for each in examples:
@@ -115,7 +121,7 @@ class _Domains:
         earlier = [request.input for request in session.state.requests]
         used = {getattr(each, name) for each in (*examples, *earlier) for name in each.names()}
         self._names = FreshValue(
-            [n for n in VALUE_NAMES if n not in used and n not in self._roles] or VALUE_NAMES
+            [n for n in VALUE_NAMES if n not in used and n not in self.roles] or VALUE_NAMES
         )
         self._numbers = FreshValue([n for n in range(1, 100 + len(used)) if n not in used])
 
@@ -123,7 +129,7 @@ class _Domains:
         """Return a node and the others of its role."""
         return [
             pid,
-            *(p for p, role in self._roles.items() if role is self._roles[pid] and p != pid),
+            *(p for p, role in self.roles.items() if role is self.roles[pid] and p != pid),
         ]
 
     def vary(self, example: Input, pid: Pid) -> Template:
@@ -132,7 +138,7 @@ class _Domains:
         fields: dict[str, Sequence[Any]] = {}
         for name, kind in fields_of(type(example)).items():
             value = getattr(example, name)
-            if isinstance(value, str) and value in self._roles:
+            if isinstance(value, str) and value in self.roles:
                 fields[name] = [p for p in self.peers(value) if p != pid] or [value]
             elif options := _enumerate_values(kind):
                 fields[name] = options
@@ -167,7 +173,7 @@ class _Domains:
     def _values_of_type(self, kind: Any) -> Sequence[Any]:
         if get_origin(kind) is Annotated:
             base, *marks = get_args(kind)
-            return list(self._roles) if "pid" in marks else self._values_of_type(base)
+            return list(self.roles) if "pid" in marks else self._values_of_type(base)
         if kind in (int, str):
             return [self._numbers if kind is int else self._names]
         return _enumerate_values(kind)

@@ -87,6 +87,7 @@ class Adversary:
     requests  further inputs, of which `quota` may be drawn; `serial` counts those drawn
     side      the nodes that the last wave reached
     strayed   whether it has had an input that may rightly put a goal out of reach
+    operation the only kind of input that the run gets, if it is an operator's
     recovery  the last node that sent messages as it recovered, and the observations until then
     twins     for each traitor that runs as twins, the state of the one that sleeps
     """
@@ -99,6 +100,7 @@ class Adversary:
         self.requests: Sequence[Request] = ()
         self.quota = self.serial = self._nesting = 0
         self.strayed = False
+        self.operation: type[Input] | None = None
         self.recovery: tuple[Pid, tuple[Any, ...]] | None = None
         self.policy = Policy(random)
         self.side: Sequence[Pid] = run.pids
@@ -274,6 +276,7 @@ class Adversary:
         unlucky = pid not in self.run.down and self.random.random() < 3 * self.rates.crash_point
         crashes = unlucky and self._crash_mid_step(pid, Tick())
         self.fresh = list(self.run.apply(Tick()))
+        self.run.check()  # the next deliveries often end a violation
         if crashes:
             self._maybe_reboot(pid)
         for pid in self.run.pids:
@@ -297,6 +300,7 @@ class Adversary:
             if self.random.random() < 0.15 and by.denominator < 100:
                 by *= self.random.choice((Instant(1, 2), Instant(9, 10)))
             if by:
+                run.check()  # a violation may expire with a lease
                 self.attempt(Elapse(by))
         timers = [fire for pid in side for fire in run.timers(pid)]
         self.random.shuffle(timers)

@@ -159,6 +159,10 @@ def _serve(strategy: Strategy) -> bool:
     adversary, run, side = strategy.adversary, strategy.run, strategy.side
     requests = adversary.policy.select_kind(adversary.requests, lambda r: r.templates[0].kind)
     adversary.ask(side, 2 * len(side), requests or None)
+    if adversary.operation and strategy.random.random() < 0.5:  # the quorums may have shrunk
+        spare = [pid for pid in side if pid not in _recent_nodes(run)[:1]]
+        left_out = strategy.random.choice(spare or side)
+        side = strategy.side = [pid for pid in side if pid != left_out] or side
     before = run.ghosts
     if not _exchange(strategy, interrupt=strategy.unfinished):
         return False

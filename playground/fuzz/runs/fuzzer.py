@@ -11,10 +11,11 @@ from functools import partial
 from random import Random
 from typing import Literal
 
-from playground.core import Ask, Crash, Drop
+from playground.core import Ask, Corrupt, Crash, Drop
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.convergence import Stall, stall
 from playground.fuzz.runs.epochs import run_epoch
+from playground.fuzz.runs.failures import run_failures
 from playground.fuzz.runs.guidance.guide import Guide
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Plan
@@ -50,8 +51,14 @@ DEEP_SHARE, STAGE_SHARE, MAX_STAGES = 0.05, 0.02, 25
 """The share of deep runs in later batches, in addition to the others: a base, and an increment for
 each stage of a conflict that runs have reached."""
 
+OPERATED_SHARE = 0.3
+"""The further share of an operator's runs: deep ones with one kind of input, which names a node."""
+
 WAVE_SHARE = 0.6
 """The share of continuations that consist of waves. The others draw from the portfolio."""
+
+FAILURES_SHARE = 0.4
+"""With reliable links, the share of the runs, other than deep ones, that consist of failures."""
 
 TWINS_SHARE = 0.5
 """The share of runs without a liveness check in which traitors run as twins."""
@@ -73,9 +80,9 @@ STEPS_AFTER_DEAD_END = 10_000
 
 StallKind = Literal["dead_end", "no_progress"]
 
-RunKind = Literal["fresh", "liveness", "resumed", "deep"]
+RunKind = Literal["fresh", "liveness", "resumed", "deep", "operated"]
 
-RESUMED: dict[RunKind, float] = {"fresh": 0, "liveness": 0.5, "resumed": 1, "deep": 0.75}
+RESUMED = {"fresh": 0, "liveness": 0.5, "resumed": 1, "deep": 0.75, "operated": 0.85}
 """The share of each kind of run that continues a saved one."""
 
 
@@ -89,7 +96,11 @@ class Fuzzer:
         self._confirm = confirm
         self._stalled = False
         self._size = 0
+        self._is_reliable = "lossy" not in self.limits.model.links
+        self._operations = plan.inputs.list_operations(plan.start.rules.pids)
         self._empty_caches(0, lambda: None)
+        goals = {goal.property.name for goal in self._checker.goals}
+        self._has_safety = not goals or any(p.name not in goals for p in plan.properties)
 
     def _empty_caches(self, steps: int, poll: Callable[[], None]) -> None:
         self.runner = Runner(Transitions(self.plan.start, self.meter), poll)
@@ -109,9 +120,12 @@ class Fuzzer:
         guide, emptied = Guide(self.plan, self.runner, random), 0
         self._size, liveness = LATER_BATCHES if number else FIRST_BATCH
         fresh = FRESH_SHARES[bool(number)]
+        if not self._has_safety:  # other runs could only raise exceptions, and fill the archive
+            fresh, liveness = 0.03, 0.9
         shares: dict[RunKind, float] = {"fresh": fresh, "liveness": liveness}
-        shares["resumed"] = 1 - fresh - liveness
-        spent = {kind: 0 for kind in shares if kind != "liveness" or self._checker.goals}
+        shares |= {"resumed": 1 - fresh - liveness, "deep": 1, "operated": OPERATED_SHARE}
+        used = True, self._checker.goals, True, number, number and self._operations
+        spent = {kind: 0 for kind, is_used in zip(shares, used, strict=True) if is_used}
         # Runs count too, as they may have no steps.
         while effort.size < self._size and not tally.has_found("safety"):
             report()
@@ -119,9 +133,7 @@ class Fuzzer:
                 self._empty_caches(emptied := effort.steps, report)
                 guide.move_to(self.runner, self._checker)
                 gc.collect()  # campaigns pause the collector
-            if number:
-                shares["deep"] = DEEP_SHARE + STAGE_SHARE * min(len(guide.stages), MAX_STAGES)
-                spent.setdefault("deep", 0)
+            shares["deep"] = DEEP_SHARE + STAGE_SHARE * min(len(guide.stages), MAX_STAGES)
             kind = min(spent, key=lambda kind: spent[kind] / shares[kind])
             effort.runs += 1
             before = effort.steps
@@ -136,18 +148,26 @@ class Fuzzer:
     def _run_once(
         self, kind: RunKind, resumes: bool, guide: Guide, random: Random, tally: Tally
     ) -> None:
-        deep = kind == "deep"
+        deep = kind in ("deep", "operated")
         guide.release()
-        saved = guide.pick(deep) if resumes else None
+        saved = guide.pick(deep, kind == "operated") if resumes else None
         if saved and kind == "liveness" and (saved.strayed or saved.twins):
             guide.release()
             saved = None
         adversary = saved or Adversary(self._start_run(), self.limits, random)
         try:
+            if not saved and kind == "operated":
+                adversary.operation, adversary.unasked = random.choice(self._operations), []
             if not saved:
                 self._begin(adversary, kind == "liveness")
             guide.follow(adversary, deep)
-            if deep:
+            is_judged = self._checker.goals and not (adversary.strayed or adversary.twins)
+            fails = not deep and (is_judged or not self.limits.byzantine)  # omissions harm goals
+            if self._is_reliable and fails and random.random() < FAILURES_SHARE:
+                self._explore(adversary, guide, run_failures, 1)
+                if is_judged and not adversary.strayed and random.random() < 0.3:
+                    kind = "liveness"  # the run has almost settled, so the check is cheap
+            elif deep:
                 self._deepen(adversary, guide)
             elif saved:
                 self._continue(adversary, guide, kind == "liveness")
@@ -213,6 +233,8 @@ class Fuzzer:
         others = [request for request in inputs.others if request.templates[0].kind in used]
         only = others and random.random() < 0.6
         adversary.requests = others if only else (*inputs.repeats, *others)
+        if kind := adversary.operation:
+            adversary.requests = [r for r in inputs.others if r.templates[0].kind is kind]
         epoch = partial(run_epoch, note=guide.note_stage)
         for _ in range(random.randint(2, 4)):
             had_rivals = guide.conflicts.has_rivals
@@ -255,8 +277,12 @@ class Fuzzer:
     def _check_liveness(self, adversary: Adversary, tally: Tally) -> None:
         """Lose some of the delayed messages, then stop the faults."""
         run = adversary.run
+        # A traitor that goes on with the honest code would make up for its omissions.
+        silenced = run.corrupt if self._is_reliable else frozenset()
+        for pid in sorted(silenced & self.plan.traitors.keys() - dict(run.strategies).keys()):
+            adversary.attempt(Corrupt(pid, self.plan.traitors[pid][0]))
         for envelope in run.network[:]:
-            if adversary.random.random() < adversary.rates.loss:
+            if envelope.src in silenced or adversary.random.random() < adversary.rates.loss:
                 adversary.attempt(Drop(envelope))
         tally.effort.liveness_checks += 1
         actions = tuple(run.log)
@@ -265,11 +291,9 @@ class Fuzzer:
         if found and not self._stalled and (kind := self._confirm(found)):
             self._stalled = True  # only the first is reported, and confirming is slow
             tally.note(Failure("liveness", found.goal.name, actions))
-            goals = {goal.property.name for goal in self._checker.goals}
-            has_safety = any(p.name not in goals for p in self.plan.properties)
-            if kind == "dead_end" or not has_safety:
+            if kind == "dead_end" or not self._has_safety:
                 tally.settled = True
-                self._size = self.runner.steps + (STEPS_AFTER_DEAD_END if has_safety else 0)
+                self._size = self.runner.steps + (STEPS_AFTER_DEAD_END if self._has_safety else 0)
 
 
 def _describe_failure(error: Violated | Raised, run: Run) -> Failure:

@@ -73,6 +73,12 @@ class Inputs:
             values += option.values if isinstance(option, FreshValue) else ()
         return [value for value in values if type(value) is str]
 
+    def list_operations(self, pids: Collection[Pid]) -> list[type[Input]]:
+        """Return the other kinds of input that name a node, as a change of membership does."""
+        firsts = (request.templates[0] for request in self.others)
+        named = (t.kind for t in firsts if any(each[0] in pids for each in t.fields.values()))
+        return list(dict.fromkeys(named))
+
     def draw_unanimous(self, random: Random) -> list[Ask]:
         """Draw one input for all nodes that take it, unless its payload has to be unique."""
         templates = random.choice(self.repeats).templates if self.repeats else ()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from random import Random
 
 from playground.fuzz.runs.adversary import Adversary
@@ -25,22 +26,25 @@ class Guide:
     """The guidance of one batch.
 
     read    the attribute names that the safety properties use
-    stages  the archive of the conflicts, which deep runs continue
+    stages  the archive of the conflicts, which deep runs continue; an operator's use `operated`
     """
 
     def __init__(self, plan: Plan, runner: Runner, random: Random) -> None:
         self.read = find_names(p.check for p in plan.properties if p.kind != "eventually")
         self._plan, self._random = plan, random
         self._cells, self.conflicts = Cells(self._make_fields(runner), random), Conflicts()
-        self._archives = Archive(), Archive(), Archive()
-        self._automatic, self._declared, self.stages = self._archives
+        self._archives = Archive(), Archive(), Archive(), Archive()
+        self._automatic, self._declared, self.stages, self.operated = self._archives
+        self._conflicts: dict[type | None, Conflicts] = defaultdict(Conflicts)
         self._grids = {Grid(1): projection for projection in plan.projections}
         self._views: list[Cell] = []
         self._stage: list[Cell] = []
         self._is_deep = False
 
-    def pick(self, deep: bool) -> Adversary | None:
+    def pick(self, deep: bool, operated: bool = False) -> Adversary | None:
         """Return a copy of a saved run, if there is one."""
+        if operated:
+            return self.operated.pick() if self.operated else None
         declared = self._declared and self._random.random() < DECLARED_SHARE
         archive = self._declared if declared else self.stages if deep else self._automatic
         return archive.pick() if archive else None
@@ -48,6 +52,7 @@ class Guide:
     def follow(self, adversary: Adversary, deep: bool) -> None:
         """Turn to a run. A deep one skips the automatic projections, which take the most time."""
         self._is_deep, self._views = deep, self._project(adversary.run)
+        self.conflicts = self._conflicts[adversary.operation]
         self._stage = self.conflicts.project(adversary, self._cells.fields)
         if not deep:
             self._cells.follow(adversary.run)
@@ -74,8 +79,9 @@ class Guide:
         """Record only the conflicts. Raises Violated."""
         before, self._stage = self._stage, self.conflicts.project(adversary, self._cells.fields)
         # Other runs pass through the early stages so often that these would never be picked.
-        self.stages.add(adversary, [c for c in self._stage if c not in before], self._is_deep)
-        self.stages.make_room()
+        archive = self.operated if adversary.operation else self.stages
+        archive.add(adversary, [c for c in self._stage if c not in before], self._is_deep)
+        archive.make_room()
 
     def move_to(self, runner: Runner, checker: Checker) -> None:
         """Hand the saved runs over to a runner with empty caches, so that the old can be freed."""
