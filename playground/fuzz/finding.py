@@ -147,9 +147,9 @@ def confirm_stall(session: Session, stall: Stall) -> StallKind | None:
     """Check whether the live schedule also misses the goal, and whether it ends in a dead end."""
     session, first = copy_session(session), session.state.step
     replay_actions(session, stall.faulty)
-    # The runs do not know the crash bounds that depend on the state, as on a configuration.
+    live = run_live(session, stall)  # it may lower a crash bound that depends on the state
     left = {each.breach.assumption for each in session.state.outside if each.step > first}
-    if "crash bound" in left & stall.goal.needs or run_live(session, stall) is None:
+    if live is None or "crash bound" in left & stall.goal.needs:
         return None
     return "dead_end" if is_dead_end(session.world, stall.goal) else "no_progress"
 

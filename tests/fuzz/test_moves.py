@@ -115,8 +115,9 @@ def test_an_operator_finds_the_flaw_in_membership_changes(monkeypatch):
     assert len({ask.pid for ask in asks}) > 1
 
 
-def test_no_goal_is_owed_beyond_a_crash_bound():
-    start = session("mongo_reconfig")
-    crashes = tuple(Crash(node.pid) for node in start.nodes)
-    stall = Stall(start.protocol.property("caught_up"), crashes, ())
+def test_no_goal_is_owed_once_a_new_configuration_tolerates_no_crash():
+    start = Session(load("mongo_reconfig"), {"n": 3})
+    asks = make_plan(start, Scope()).inputs.workload
+    [removal] = [ask for ask in asks if type(ask.input).__name__ == "RemoveMember"]
+    stall = Stall(start.protocol.property("caught_up"), (Crash("p3"), removal), (asks[:2],))
     assert finding.confirm_stall(start, stall) is None
