@@ -6,14 +6,15 @@ from typing import Any
 
 import pytest
 
-from playground.core import World, step
+from playground.core import World, begin, step
 from playground.core.ranks import canonical_key
 from playground.model_checker.faults import Faults
+from playground.model_checker.liveness.dead_ends import is_dead_end
 from playground.model_checker.liveness.goals import find_dead_end, find_liveness_violation
 from playground.model_checker.liveness.livelock import find_livelock
 from playground.model_checker.result import Bounds
 from playground.model_checker.valency import find_valence
-from playground.protocol import Instant, System, Verdict, eventually
+from playground.protocol import Instant, Message, Model, Role, System, Verdict, eventually
 from playground.search.find import compute_valence, find_path, find_violation
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
@@ -26,6 +27,18 @@ from tests.model_checker.models import Proposer, paxos
 def success(system: System) -> Verdict:
     """Some proposer succeeds."""
     return any(p.phase == 3 for p in system.all(Proposer))
+
+
+class Number(Message):
+    n: int
+
+
+class Counter(Role):
+    messages: int
+
+    def start(self) -> None:
+        for n in range(self.messages):
+            self.send(Number(n), "b")
 
 
 def pair(**setup: Any) -> Session:
@@ -54,6 +67,15 @@ def test_two_phase_commit_does_not_block_with_a_recovery() -> None:
         properties=["decided"], asks=parse_inputs(pair()), crashes=1, recoveries=1
     )
     assert find_violation(pair(), quarry).result.complete
+
+
+@pytest.mark.parametrize(("messages", "is_proved"), [(20, True), (600, False)])
+def test_a_crowded_network_shortens_the_proof_of_a_dead_end(messages, is_proved) -> None:
+    """The states form a chain, so only the number of messages can end the proof."""
+    nodes = [Counter("a", messages), Counter("b", 0)]
+    world = begin(nodes, Model(links=("fifo",)))
+    assert len(world.network) == messages
+    assert is_dead_end(world, success) == is_proved
 
 
 def test_of_several_goals_none_is_forgotten() -> None:

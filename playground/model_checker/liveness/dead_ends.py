@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import reduce
+from math import ceil
 from random import Random
 from time import monotonic
 
@@ -45,7 +46,9 @@ from playground.protocol.properties import Excuse
 from playground.protocol.replies import reply_rule
 from playground.protocol.roles import taker
 
-PROOF_BOUNDS = Bounds(states=3_000)
+PROOF_STATES, PROOF_MESSAGES = 3_000, 100
+"""The states that a proof may visit, and the number of messages in flight above which it gets
+fewer. The time for a state grows with about the square of that number."""
 
 RETRIES, RETRY_STEPS = 3, 300
 """How often clients repeat their requests after a fault, and the steps that follow each time."""
@@ -70,10 +73,12 @@ def is_dead_end(world: World, goal: Property, recoveries: int = 0) -> bool:
 
 def _is_unreachable(world: World, goal: Property, recoveries: int, copies: bool) -> bool:
     behaviour, faults, widths = Behaviour(world), Faults(recoveries=recoveries), Widths()
+    crowding = max(len(world.network) / PROOF_MESSAGES, 1) ** 2
+    bounds = Bounds(states=ceil(PROOF_STATES / crowding))
     while True:
         try:
             space = GoalSpace(behaviour, faults, copies, widths, len(world.nodes))
-            search = _SearchForGoal(space, (goal,), PROOF_BOUNDS, lambda _: None, monotonic(), None)
+            search = _SearchForGoal(space, (goal,), bounds, lambda _: None, monotonic(), None)
             search.explore()
             return not (search.stopped or search.checks.reached)
         except Overflow as overflow:
