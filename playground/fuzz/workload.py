@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from enum import Enum
-from itertools import combinations
+from itertools import combinations, islice
 from string import ascii_uppercase
 from typing import Annotated, Any, Literal, get_args, get_origin
 
@@ -20,6 +20,9 @@ from playground.text.notation import fields_of, types_in
 from playground.values import fixed
 
 VALUE_NAMES = [f"{letter}{suffix}" for suffix in ("", 2, 3) for letter in ascii_uppercase]
+
+MAX_SETS = 40
+"""The number of sets of nodes that a field may take."""
 
 
 def vary_workload(session: Session, workload: Sequence[Ask], examples: Sequence[Ask]) -> Inputs:
@@ -77,7 +80,8 @@ def _repeat_one_access(request: Request) -> Iterator[Request]:
 
 def _vary_operation(example: Input, others: list[Input], domains: _Domains) -> Iterator[Template]:
     """Yield the example with the operations that no example has, such as a `remove` of what it
-    adds. An operation is a set of nodes, or a value of an enumerated field that is no payload."""
+    adds. An operation is a value of an enumerated field other than the payload, or a set of nodes
+    that is the only field, as in a change of membership."""
     same = {name: [getattr(example, name)] for name in example.names()}
     alike = [each for each in others if type(each) is type(example)]
     for name, kind in fields_of(type(example)).items():
@@ -85,10 +89,8 @@ def _vary_operation(example: Input, others: list[Input], domains: _Domains) -> I
         unused = [option for option in _enumerate_values(kind) if option not in used]
         if unused and kind is not bool and name != _payload_name(example):
             yield Template(type(example), {**same, name: unused})
-        elif isinstance(used[0], frozenset) and used[0] and used[0] <= domains.roles.keys():
-            peers = domains.peers(min(used[0]))[:7]
-            sets = [fixed(frozenset(each)) for n in (1, 2, 3) for each in combinations(peers, n)]
-            yield Template(type(example), {**same, name: sets})
+        elif len(same) == 1 and (sets := domains.list_like_sets(getattr(example, name))):
+            yield Template(type(example), {name: sets})
 
 
 def _is_request(kind: type[Input]) -> bool:
@@ -107,7 +109,7 @@ class _Domains:
     """The values that fields of inputs may take."""
 
     def __init__(self, session: Session, examples: Sequence[Input]) -> None:
-        self.roles = {node.pid: type(node) for node in session.nodes}
+        self._roles = {node.pid: type(node) for node in session.nodes}
         self._examples = examples
         self._keys: dict[str, list[Any]] = {}  # the other fields, such as the key of a Put
         for each in examples:
@@ -121,7 +123,7 @@ class _Domains:
         earlier = [request.input for request in session.state.requests]
         used = {getattr(each, name) for each in (*examples, *earlier) for name in each.names()}
         self._names = FreshValue(
-            [n for n in VALUE_NAMES if n not in used and n not in self.roles] or VALUE_NAMES
+            [n for n in VALUE_NAMES if n not in used and n not in self._roles] or VALUE_NAMES
         )
         self._numbers = FreshValue([n for n in range(1, 100 + len(used)) if n not in used])
 
@@ -129,8 +131,16 @@ class _Domains:
         """Return a node and the others of its role."""
         return [
             pid,
-            *(p for p, role in self.roles.items() if role is self.roles[pid] and p != pid),
+            *(p for p, role in self._roles.items() if role is self._roles[pid] and p != pid),
         ]
+
+    def list_like_sets(self, value: Any) -> list[frozenset[Pid]]:
+        """For a set of nodes of one role, return some sets of as many nodes of that role."""
+        if not (isinstance(value, frozenset) and value and value <= self._roles.keys()):
+            return []
+        peers = self.peers(min(value))
+        sets = combinations(peers, len(value)) if value.issubset(peers) else ()
+        return [fixed(frozenset(each)) for each in islice(sets, MAX_SETS)]
 
     def vary(self, example: Input, pid: Pid) -> Template:
         """Vary an example.  Its payload becomes unique, so that lost and reordered requests show;
@@ -138,7 +148,7 @@ class _Domains:
         fields: dict[str, Sequence[Any]] = {}
         for name, kind in fields_of(type(example)).items():
             value = getattr(example, name)
-            if isinstance(value, str) and value in self.roles:
+            if isinstance(value, str) and value in self._roles:
                 fields[name] = [p for p in self.peers(value) if p != pid] or [value]
             elif options := _enumerate_values(kind):
                 fields[name] = options
@@ -173,7 +183,7 @@ class _Domains:
     def _values_of_type(self, kind: Any) -> Sequence[Any]:
         if get_origin(kind) is Annotated:
             base, *marks = get_args(kind)
-            return list(self.roles) if "pid" in marks else self._values_of_type(base)
+            return list(self._roles) if "pid" in marks else self._values_of_type(base)
         if kind in (int, str):
             return [self._numbers if kind is int else self._names]
         return _enumerate_values(kind)

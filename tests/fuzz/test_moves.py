@@ -98,7 +98,115 @@ def test_a_node_fails_just_as_it_sends(name, setup, seed, steps, move):
 def test_a_set_of_nodes_in_the_workload_is_varied():
     others = make_plan(session("raft_joint"), Scope()).inputs.others
     sets = {each for request in others for each in request.templates[0].fields.get("servers", ())}
-    assert {frozenset({"p1"}), frozenset({"p2", "p3"})} <= sets
+    assert len(sets) > 3 and {len(each) for each in sets} == {3}
+
+
+GROUPS = '''
+"""Fails on any input but those of the same shape as the workload's."""
+from playground.protocol import *
+
+class Pair(Input): nodes: frozenset[Pid]
+class Mixed(Input): nodes: frozenset[Pid]
+class Post(Input): nodes: frozenset[Pid]; value: str
+
+class Server(Role): pass
+
+class Client(Role):
+    posted: frozenset[str] = frozenset()
+
+    @upon(Pair)
+    def pair(self, nodes): assert len(nodes) == 2
+
+    @upon(Mixed)
+    def mixed(self, nodes): assert "c" in nodes and len(nodes) == 2
+
+    @upon(Post)
+    def post(self, nodes, value):
+        assert value not in self.posted
+        self.posted |= {value}
+
+def setup(): return [Client("c"), *map(Server, pids("s", 3))]
+def model(nodes): return Model()
+def workload(nodes):
+    two = frozenset({"s1", "s2"})
+    return [("c", Pair(two)), ("c", Mixed(frozenset({"c", "s1"}))), ("c", Post(two, "A"))]
+
+@always()
+def harmless(system): return True
+'''
+
+ROUNDS = '''
+"""Needs its workload before round 1, and takes another input that names a node."""
+from playground.protocol import *
+
+class Go(Input): pass
+class Greet(Input): who: Pid
+
+class Node(Role):
+    ready: bool = False
+    greeted: bool = False
+
+    @upon(Go)
+    def go(self): self.ready = True
+
+    @upon(Greet)
+    def greet(self, who): self.greeted = True
+
+    @upon(Tick)
+    def tick(self): assert self.ready
+
+def setup(): return [Node("p1"), Node("p2")]
+def model(nodes): return Model(timing="rounds")
+def workload(nodes): return [(node.pid, Go()) for node in nodes]
+
+@always()
+def harmless(system): return True
+'''
+
+
+@pytest.mark.parametrize("source", [GROUPS, ROUNDS], ids=["sets", "rounds"])
+def test_made_up_inputs_keep_to_what_the_workload_shows(tmp_path, source):
+    (tmp_path / "fine.py").write_text(source, "utf-8")
+    assert fuzz(load(str(tmp_path / "fine.py")), 3_500).violation is None
+
+
+PULSE = '''
+"""A follower waits for the order for as long as the leader sends anything."""
+from playground.protocol import *
+
+class Order(Message): pass
+class Pulse(Message): pass
+
+class Node(Role):
+    patient: bool = True
+    done: bool = False
+
+    @upon(Tick)
+    def tick(self):
+        if self.pid == "p1":
+            self.send(Pulse(), to=["p2", "p3", "p4"])
+            self.send(Order(), to=[] if self.done else ["p2", "p3", "p4"])
+        self.done |= self.pid == "p1" or not self.patient
+        self.patient = False
+
+    @upon(Pulse)
+    def pulse(self, src): self.patient |= src == "p1"
+
+    @upon(Order)
+    def order(self, src): self.done |= src == "p1"
+
+def setup(): return [*map(Node, pids("p", 4))]
+def model(nodes): return Model(timing="rounds", byzantine=1)
+def workload(nodes): return []
+
+@eventually()
+def all_done(system): return all(node.done for node in system.correct(Node))
+'''
+
+
+def test_a_traitor_may_prevent_progress_by_not_falling_silent(tmp_path):
+    (tmp_path / "pulse.py").write_text(PULSE, "utf-8")
+    assert fuzz(load(str(tmp_path / "pulse.py")), 3_000, seed=2).violation.kind == "dead_end"
 
 
 def test_an_operator_finds_the_flaw_in_membership_changes(monkeypatch):

@@ -60,6 +60,9 @@ WAVE_SHARE = 0.6
 FAILURES_SHARE = 0.4
 """With reliable links, the share of the runs, other than deep ones, that consist of failures."""
 
+SILENT_SHARE = 0.7
+"""With reliable links, the share of the liveness checks before which the traitors fall silent."""
+
 TWINS_SHARE = 0.5
 """The share of runs without a liveness check in which traitors run as twins."""
 
@@ -97,7 +100,8 @@ class Fuzzer:
         self._stalled = False
         self._size = 0
         self._is_reliable = "lossy" not in self.limits.model.links
-        self._operations = plan.inputs.list_operations(plan.start.rules.pids)
+        pids, needs_workload = plan.start.rules.pids, self.limits.model.timing == "rounds"
+        self._operations = [] if needs_workload else plan.inputs.list_operations(pids)
         self._empty_caches(0, lambda: None)
         goals = {goal.property.name for goal in self._checker.goals}
         self._has_safety = not goals or any(p.name not in goals for p in plan.properties)
@@ -278,7 +282,9 @@ class Fuzzer:
         """Lose some of the delayed messages, then stop the faults."""
         run = adversary.run
         # A traitor that goes on with the honest code would make up for its omissions.
-        silenced = run.corrupt if self._is_reliable else frozenset()
+        # But one that keeps sending may also be what prevents progress.
+        is_silent = run.corrupt and self._is_reliable and adversary.random.random() < SILENT_SHARE
+        silenced = run.corrupt if is_silent else frozenset()
         for pid in sorted(silenced & self.plan.traitors.keys() - dict(run.strategies).keys()):
             adversary.attempt(Corrupt(pid, self.plan.traitors[pid][0]))
         for envelope in run.network[:]:
