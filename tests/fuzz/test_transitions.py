@@ -28,7 +28,7 @@ def take_steps(name, steps):
 
 @pytest.mark.parametrize("name", EVERY_PROTOCOL)
 def test_every_transition_of_a_batch_equals_that_of_the_core(name):
-    fast, _ = take_steps(name, 400)
+    fast, _ = take_steps(name, 600)
     core = Behaviour(fast.start)
     for i, table in enumerate(fast._reactions):
         for (body, action, now), got in table.items():
