@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Container
+from collections.abc import Container, Sequence
 from importlib import import_module
 from typing import Annotated, Any
 
@@ -19,8 +19,14 @@ from playground.catalog.entries import KINDS
 from playground.cli import names
 from playground.cli.interrupts import report_exception, report_interrupt
 from playground.cli.out import print_error, print_json
-from playground.cli.table import COMMANDS, COMPLETION_VARIABLE
-from playground.cli.usage import describe_repeats, describe_usage_error
+from playground.cli.table import (
+    COMMAND_GROUPS,
+    COMMANDS,
+    COMPLETION_VARIABLE,
+    FIRST_STEPS,
+    OPTION_GROUPS,
+)
+from playground.cli.usage import describe_repeats, describe_usage_error, long_flags
 from playground.consent import FLAG
 from playground.text.errors import BadInput, nearest_name
 
@@ -82,6 +88,31 @@ class PlaygroundCommand(TyperCommand):
         """Show required arguments without braces, as man pages do."""
         return [piece.strip("{}") for piece in super().collect_usage_pieces(ctx)]
 
+    def format_options(self, ctx: Any, formatter: Any) -> None:
+        _write_parameters(self, ctx, formatter)
+
+
+def _write_parameters(command: Any, ctx: Any, formatter: Any) -> None:
+    """Write the help of a command's arguments, and that of its options under their headings."""
+    arguments, options = [], {}
+    for parameter in command.get_params(ctx):
+        if record := parameter.get_help_record(ctx):
+            if parameter.param_type_name == "argument":
+                arguments.append(record)
+            else:
+                options[long_flags(parameter)[0]] = record
+    groups = OPTION_GROUPS.get(command.name, {})
+    _write_section(formatter, "Arguments", arguments)
+    for heading, flags in groups.items():
+        _write_section(formatter, heading, [options.pop(flag) for flag in flags.split()])
+    _write_section(formatter, "Other options" if groups else "Options", [*options.values()])
+
+
+def _write_section(formatter: Any, heading: str, rows: Sequence[tuple[str, str]]) -> None:
+    if rows:
+        with formatter.section(heading):
+            formatter.write_dl(rows)
+
 
 def _is_from_protocol(error: BaseException | None) -> bool:
     """Check whether an error stems from an exception in a handler or a property."""
@@ -125,6 +156,14 @@ class CommandGroup(TyperGroup):
         ):
             raise BadInput(f"unknown command {args[0]!r}; did you mean {near}?")
         return "open", self.commands["open"], args
+
+    def format_options(self, ctx: Any, formatter: Any) -> None:
+        _write_section(formatter, "Start here", FIRST_STEPS)
+        width = max(map(len, COMMANDS))
+        for heading, group in COMMAND_GROUPS.items():
+            rows = [(name.ljust(width), entry.help) for name, entry in group.items()]
+            _write_section(formatter, heading, rows)
+        _write_parameters(self, ctx, formatter)
 
     def shell_complete(self, ctx: Any, incomplete: str) -> list[CompletionItem]:
         found = super().shell_complete(ctx, incomplete)
@@ -171,7 +210,7 @@ def playground(
 
     Give the name of a scenario, protocol, comparison or course to open it, or no name to open the
     menu. Without a terminal, the run is printed as plain text. Use --set for a protocol's sizes,
-    options and known bugs: playground raft --set n=5.
+    options and known bugs: playground raft --set n=5. Each command has its own --help.
     """
     ctx.obj = resume
     if ctx.invoked_subcommand:
@@ -186,6 +225,7 @@ def playground(
 def app(used: Container[str]) -> typer.Typer:
     """Build the Typer application, importing only the commands in `used`."""
     made = typer.Typer(
+        name="playground",
         cls=CommandGroup,
         invoke_without_command=True,
         context_settings={"help_option_names": ["-h", "--help"]},

@@ -20,53 +20,47 @@ DEFAULT_WORKLOAD, DEFAULT_NODES = "lin-kv", 5
 MAX_REQUESTS, MAX_SECONDS = 200_000, 3_600
 
 
-def _make_option(flag: str, metavar: str, text: str, **limits: Any) -> Any:
-    panel = "Maelstrom's options, for a program"
-    return typer.Option(flag, metavar=metavar, help=text, rich_help_panel=panel, **limits)
+def _make_option(metavar: str, text: str, **limits: Any) -> Any:
+    return typer.Option(metavar=metavar, help=text, **limits)
 
 
 Bin = Annotated[
     str,
-    _make_option(
+    typer.Option(
         "--bin",
-        "PROGRAM",
-        "Test this program with Maelstrom's defaults: a timed run, 5 nodes, and no partitions.",
+        metavar="PROGRAM",
+        help="Test this program with Maelstrom's defaults: a timed run, 5 nodes, and no "
+        "partitions.",
     ),
 ]
 TimeLimit = Annotated[
-    float | None, _make_option("--time-limit", "S", "The timed run sends requests for S seconds.")
+    float | None, _make_option("S", "Send requests for S seconds in a timed run.")
 ]
 Rate = Annotated[
-    float | None, _make_option("--rate", "N", "Its requests per second; 5 by default.", min=0)
+    float | None, _make_option("N", "Requests per second in a timed run; 5 by default.", min=0)
 ]
 Concurrency = Annotated[
-    str, _make_option("--concurrency", "N", "Its clients; 2n is two for each node. 1n by default.")
+    str, _make_option("N", "Clients in a timed run; 2n is two for each node. 1n by default.")
 ]
 Latency = Annotated[
-    float | None,
-    _make_option(
-        "--latency", "MS", "The milliseconds that its messages between nodes take.", min=0
-    ),
+    float | None, _make_option("MS", "Message delay between nodes in a timed run.", min=0)
 ]
 Availability = Annotated[
     str,
-    _make_option(
-        "--availability", "SHARE", "How many of its requests must succeed: total, or 0 to 1."
-    ),
+    _make_option("SHARE", "Share of a timed run's requests that must succeed: total, or 0 to 1."),
 ]
 Topology = Annotated[
-    str, _make_option("--topology", "NAME", "For broadcast: grid, line, total, or tree2 to tree4.")
+    str, _make_option("NAME", "For broadcast: grid, line, total, or tree2 to tree4.")
 ]
-Nemesis = Annotated[str, _make_option("--nemesis", "partition", "Partition the nodes at times.")]
+Nemesis = Annotated[str, _make_option("partition", "Partition the nodes at times.")]
 ConsistencyModels = Annotated[
-    str,
-    _make_option("--consistency-models", "MODELS", "For txn-rw-register, such as read-committed."),
+    str, _make_option("MODELS", "For txn-rw-register, such as read-committed.")
 ]
 
 
 @dataclass(frozen=True)
 class MaelstromOptions:
-    """As they were typed. The methods raise BadInput."""
+    """Unvalidated Maelstrom options. The methods raise BadInput for an invalid one."""
 
     bin: str = ""
     time_limit: float | None = None

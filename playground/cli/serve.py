@@ -28,9 +28,14 @@ def command(
     follow: Annotated[
         bool, typer.Option("--follow", help="Show the lecture on this machine, read-only.")
     ] = False,
-    port: Annotated[int, typer.Option(min=1, max=65535, help="The port to listen on.")] = 8000,
+    port: Annotated[
+        int, typer.Option(min=1, max=65535, metavar="N", help="The port to listen on.")
+    ] = 8000,
     host: Annotated[
-        str, typer.Option(help="An address of this machine; others can reach it then.")
+        str,
+        typer.Option(
+            metavar="ADDRESS", help="An address of this machine; others can reach it then."
+        ),
     ] = "localhost",
     public_url: Annotated[
         str, typer.Option(metavar="URL", help="The page's address behind a proxy or an alias.")

@@ -1,4 +1,4 @@
-"""The table of commands, so that they can be listed without being imported."""
+"""The table of commands, so that they can be listed without being imported, and their headings."""
 
 from __future__ import annotations
 
@@ -19,67 +19,137 @@ class CommandEntry(NamedTuple):
     accepts: tuple[str, ...] = ()
 
 
+COMMAND_GROUPS = {
+    "Learn": {
+        "list": CommandEntry(
+            "listing:command", "List protocols, lessons and courses, or those that fit a filter."
+        ),
+        "course": CommandEntry(
+            "course:command",
+            "Follow a course of scenarios and pages, or list the courses.",
+            accepts=("course",),
+        ),
+        "explain": CommandEntry("explain:command", "Describe a protocol.", accepts=("protocol",)),
+        "play": CommandEntry(
+            "play:command",
+            "Play scenarios as plain text and check their expectations.",
+            accepts=("scenario",),
+        ),
+        "compare": CommandEntry(
+            "compare:command",
+            "Play one script on several protocols side by side.",
+            accepts=("comparison",),
+        ),
+    },
+    "Find and explain bugs": {
+        "simulate": CommandEntry(
+            "simulate:command",
+            "Run a protocol with random faults and measure its costs.",
+            accepts=("protocol",),
+        ),
+        "search": CommandEntry(
+            "search:command",
+            "Search all runs within bounds for a property violation.",
+            accepts=("protocol", "scenario"),
+        ),
+        "fuzz": CommandEntry(
+            "fuzz:command",
+            "Find bugs in random runs with every allowed fault.",
+            accepts=("protocol", "scenario"),
+        ),
+        "why": CommandEntry(
+            "why:command", "Explain a scenario's violation or blocked goal.", accepts=("scenario",)
+        ),
+    },
+    "Test real systems": {
+        "node": CommandEntry("node:command", "Run a Maelstrom program as the nodes of a cluster."),
+        "lincheck": CommandEntry(
+            "lincheck:command", "Check whether a recorded history is linearizable."
+        ),
+    },
+    "Write your own": {
+        "new": CommandEntry("new:command", "Create a protocol or scenario from a template."),
+        "check": CommandEntry(
+            "check:command", "Validate scenarios, comparisons and courses without playing them."
+        ),
+        "schema": CommandEntry(
+            "check:schema", "Print the JSON schema of scenario files, for editors."
+        ),
+    },
+    "Teach and share": {
+        "grade": CommandEntry("grade:command", "Grade saved solutions of challenges."),
+        "export": CommandEntry(
+            "export:command",
+            "Export a scenario's run as slides, a diagram or for other tools.",
+            accepts=("scenario", "comparison"),
+        ),
+        "serve": CommandEntry(
+            "serve:command",
+            "Open the screen in a browser on this machine.",
+            accepts=("scenario", "protocol", "comparison", "course"),
+        ),
+        "site": CommandEntry("site:command", "Write a static web site that runs the playground."),
+    },
+    "Configure": {
+        "locate": CommandEntry(
+            "locate:command", "Print where settings, journals and crash reports are kept."
+        ),
+    },
+}
+"""The commands that `playground --help` lists, under their headings."""
+
 COMMANDS = {
     "open": CommandEntry("open_tui:command", ""),
-    "list": CommandEntry(
-        "listing:command", "List protocols, lessons and courses, or those that fit a filter."
-    ),
-    "explain": CommandEntry("explain:command", "Describe a protocol.", accepts=("protocol",)),
-    "play": CommandEntry(
-        "play:command",
-        "Play scenarios as plain text and check their expectations.",
-        accepts=("scenario",),
-    ),
-    "why": CommandEntry(
-        "why:command", "Explain a scenario's violation or blocked goal.", accepts=("scenario",)
-    ),
-    "simulate": CommandEntry(
-        "simulate:command",
-        "Run a protocol with random faults and measure its costs.",
-        accepts=("protocol",),
-    ),
-    "search": CommandEntry(
-        "search:command",
-        "Search all runs within bounds for a property violation.",
-        accepts=("protocol", "scenario"),
-    ),
-    "fuzz": CommandEntry(
-        "fuzz:command",
-        "Find bugs in random runs with every allowed fault.",
-        accepts=("protocol", "scenario"),
-    ),
-    "node": CommandEntry("node:command", "Run a Maelstrom program as the nodes of a cluster."),
-    "compare": CommandEntry(
-        "compare:command",
-        "Play one script on several protocols side by side.",
-        accepts=("comparison",),
-    ),
-    "course": CommandEntry(
-        "course:command",
-        "Follow a course of scenarios and pages, or list the courses.",
-        accepts=("course",),
-    ),
-    "grade": CommandEntry("grade:command", "Grade saved solutions of challenges."),
-    "lincheck": CommandEntry(
-        "lincheck:command", "Check whether a recorded history is linearizable."
-    ),
-    "serve": CommandEntry(
-        "serve:command",
-        "Open the screen in a browser on this machine.",
-        accepts=("scenario", "protocol", "comparison", "course"),
-    ),
-    "site": CommandEntry("site:command", "Write a static web site that runs the playground."),
-    "check": CommandEntry(
-        "check:command", "Validate scenarios, comparisons and courses without playing them."
-    ),
-    "schema": CommandEntry("check:schema", "Print the JSON schema of scenario files, for editors."),
-    "export": CommandEntry(
-        "export:command",
-        "Export a scenario's run as slides, a diagram or for other tools.",
-        accepts=("scenario", "comparison"),
-    ),
-    "locate": CommandEntry(
-        "locate:command", "Print where settings, journals and crash reports are kept."
-    ),
-    "new": CommandEntry("new:command", "Create a protocol or scenario from a template."),
+    **{name: entry for group in COMMAND_GROUPS.values() for name, entry in group.items()},
 }
+
+FIRST_STEPS = (
+    ("playground tutorial", "Learn the keys in a guided run."),
+    ("playground semester", "Study distributed systems, week by week."),
+    ("playground", "Choose from the menu."),
+)
+
+MAELSTROM_HEADING = "Maelstrom's options, for a program"
+
+OPTION_GROUPS = {
+    "playground": {
+        "Session options": "--resume --allow-programs",
+        "Lecture options": "--notes --follow",
+        "Other options": "--version --install-completion --show-completion --help",
+    },
+    "simulate": {
+        "Set-up": "--set --ask --vary",
+        "Runs": "--runs --seed --schedule",
+        "Faults": "--loss --duplicate --crash",
+        "Output": "--histogram --json --verbose",
+    },
+    "search": {
+        "What to search": "--set --ask --until --property --auth",
+        "Faults in one run": "--crashes --recoveries --timers --drops --duplicates --reports",
+        "Byzantine faults": "--corrupt --forgeries",
+        "Clocks": "--drifts --horizon --grain",
+        "Limits": "--depth --states --time --memory",
+        "Method": "--auto --exact --symmetry --walks --seed --cluster",
+        "Output": "--save --force --json --verbose",
+        "Other options": "--help --fast",
+    },
+    "fuzz": {
+        "What to test": "--set --ask --until --property",
+        "Runs": "--time --steps --seed --jobs --cluster",
+        "Output": "--save --force --json --verbose",
+        MAELSTROM_HEADING: "--workload --nodes --bin --time-limit --rate --concurrency --latency "
+        "--availability --topology --nemesis --consistency-models",
+    },
+    "node": {"Set-up": "--set", MAELSTROM_HEADING: "--workload --nodes"},
+    "lincheck": {
+        "What to check": "--model --init --guarantee --time",
+        "How to read the history": "--porcupine --strict",
+        "Output": "--json",
+    },
+    "grade": {
+        "What to grade": "--challenge",
+        "Limits": "--time --steps --memory",
+        "Output": "--json --csv",
+    },
+}
+"""The headings in a command's help, each with its flags. Any others follow as "Other options"."""

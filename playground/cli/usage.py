@@ -30,7 +30,7 @@ def describe_repeats(command: Any, ctx: Any, arguments: list[str]) -> Iterator[s
     values, _, given = command.make_parser(ctx).parse_args(args=list(arguments))
     for option, times in Counter(given).items():
         if times > 1 and not (option.multiple or option.is_flag):
-            flag, last = _long_flags(option)[0], values[option.name]
+            flag, last = long_flags(option)[0], values[option.name]
             yield f"{flag} is given {times} times but takes one value; using the last, {last!r}"
 
 
@@ -39,7 +39,7 @@ def describe_usage_error(bad: typer.TyperException) -> str:
     ctx = getattr(bad, "ctx", None)
     message = bad.format_message().rstrip(".")
     if isinstance(bad, NoSuchOption) and ctx:
-        flags = [flag for option in ctx.command.get_params(ctx) for flag in _long_flags(option)]
+        flags = [flag for option in ctx.command.get_params(ctx) for flag in long_flags(option)]
         message = bad.message + _suggest_flag(bad.option_name, flags, ctx.info_name)
     for name, words in (("float", "a number"), ("integer", "an integer"), ("int", "an integer")):
         message = re.sub(f"a valid {name}( range)?", words, message)
@@ -50,7 +50,7 @@ def describe_usage_error(bad: typer.TyperException) -> str:
     return f"{message}; try {ctx.command_path.strip()} --help" if ctx else message
 
 
-def _long_flags(option: Any) -> list[str]:
+def long_flags(option: Any) -> list[str]:
     return [flag for flag in option.opts if flag.startswith("--")]
 
 
