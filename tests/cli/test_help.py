@@ -39,7 +39,7 @@ def test_the_help_starts_with_the_tutorial_and_lists_each_command_once(cli):
 def test_the_first_steps_name_what_exists(cli):
     names = [name for line, _ in FIRST_STEPS for name in line.split()[1:]]
     ran = cli("check", *names)
-    assert (ran.status, ran.err) == (0, "")
+    assert ran.status == 0 and ran.out.count(": fine") == 2
 
 
 @pytest.mark.parametrize("name", ["", *LISTED])
