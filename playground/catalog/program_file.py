@@ -19,7 +19,7 @@ from playground.maelstrom.finishing import finish
 from playground.maelstrom.messages import JsonMessage, classes_with_fields, line_of
 from playground.maelstrom.node import Node
 from playground.maelstrom.reactions import Program
-from playground.maelstrom.run import Run
+from playground.maelstrom.run import SteppedRun
 from playground.maelstrom.settling import Abandoned
 from playground.maelstrom.sources import source_files
 from playground.maelstrom.workloads import WORKLOADS
@@ -93,7 +93,7 @@ class ProgramFile(ProtocolFile):
         return cast(list[type[E]], classes_with_fields(name, fields, self.module.program.kinds))
 
     def finish(self, world: World) -> Sequence[Action]:
-        run = Run(world)
+        run = SteppedRun(world)
         try:
             finish(run, self.module.requests)
         except Abandoned as error:

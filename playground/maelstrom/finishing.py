@@ -11,7 +11,7 @@ from playground.core.choices import pending_options
 from playground.maelstrom.clients import Client, GiveUp, Request
 from playground.maelstrom.node import Alarm, Wake
 from playground.maelstrom.process import SECOND
-from playground.maelstrom.run import Run
+from playground.maelstrom.run import SteppedRun
 from playground.maelstrom.services import SeqKv, StaleKv
 from playground.maelstrom.settling import (
     MAX_HOLDUP,
@@ -38,7 +38,7 @@ class _Storm(Exception):
     pass
 
 
-def finish(run: Run, workload: Workload, max_steps: int = MAX_STEPS) -> None:
+def finish(run: SteppedRun, workload: Workload, max_steps: int = MAX_STEPS) -> None:
     """Continue a run without partitions to its end. Raises Violated, Abandoned and CannotStep."""
     # The steps must follow from the world alone, or a replay would take others.
     run.in_flight = list(run.world.network)
@@ -59,7 +59,7 @@ def finish(run: Run, workload: Workload, max_steps: int = MAX_STEPS) -> None:
 
 
 class _SteppedCluster:
-    def __init__(self, run: Run, max_steps: int) -> None:
+    def __init__(self, run: SteppedRun, max_steps: int) -> None:
         self._run, self._max_steps = run, max_steps
         self._last_step = len(run.actions) + max_steps
         self._stale = False  # otherwise the services answer from their current state
@@ -117,7 +117,7 @@ class _SteppedCluster:
 class _VirtualCluster(_SteppedCluster):
     """All messages arrive before a clock moves on."""
 
-    def __init__(self, run: Run, max_steps: int) -> None:
+    def __init__(self, run: SteppedRun, max_steps: int) -> None:
         super().__init__(run, max_steps)
         self._max_in_flight = 3 * len(run.in_flight) + MAX_PER_LINK * (len(run.nodes) + 1) ** 2
 

@@ -48,7 +48,7 @@ MAX_LOG_BYTES = 16_384
 
 
 @dataclass
-class Limits:
+class ReactionLimits:
     """What a single reaction may use."""
 
     cpu_seconds: float = 3
@@ -58,7 +58,7 @@ class Limits:
     output_bytes: int = 4_000_000
 
 
-LIMITS = Limits()
+LIMITS = ReactionLimits()
 
 
 class Wait(Enum):

@@ -17,7 +17,7 @@ class Violated(Exception):
         self.property = broken
 
 
-class Run:
+class SteppedRun:
     """`in_flight` is in the order of sending.  `poll` is called before each step, and may raise."""
 
     def __init__(

@@ -26,7 +26,7 @@ DETAIL_LEVELS = ((4, True), (2, True), (2, False), (1, False))
 """From long to short: how many changed fields a sentence names, and whether it spells messages."""
 
 
-class Trial(Record):
+class TriedStep(Record):
     """The outcome of a step that is tried and discarded.
 
     step      its record, or None if it cannot be taken or previewed
@@ -42,38 +42,40 @@ class Trial(Record):
     caveat: str = ""
 
 
-def try_delivery(session: Session, state: State, key: int) -> Trial:
+def try_delivery(session: Session, state: State, key: int) -> TriedStep:
     """Try to deliver a message that is in flight in `state`."""
     flight = state.flights[key]
     pid = flight.envelope.dst
     if flight.held:
-        return Trial(pid, state, state, obstacle="It is held, and cannot arrive until released.")
+        return TriedStep(
+            pid, state, state, obstacle="It is held, and cannot arrive until released."
+        )
     if instead := session.protocol.no_preview(state.world, flight.envelope):
-        return Trial(pid, state, state, obstacle=f"{pid} runs a program: {instead[-1]}.")
+        return TriedStep(pid, state, state, obstacle=f"{pid} runs a program: {instead[-1]}.")
     why = why_not_deliverable(state, flight) or ""
     return _try_action(session, state, pid, MessageAction("deliver", key), why)
 
 
-def try_at_node(session: Session, state: State, action: Fire | Ask) -> Trial:
+def try_at_node(session: Session, state: State, action: Fire | Ask) -> TriedStep:
     """Try to fire a timer that is set in `state`, or to give a node an input."""
     if session.protocol.hosts_program(state.world, action.pid):
         obstacle = f"{action.pid} runs a program: to see what it does, take the step and undo."
-        return Trial(action.pid, state, state, obstacle=obstacle)
+        return TriedStep(action.pid, state, state, obstacle=obstacle)
     return _try_action(session, state, action.pid, action, "")
 
 
 def _try_action(
     session: Session, state: State, pid: Pid, action: MessageAction | Fire | Ask, why: str
-) -> Trial:
+) -> TriedStep:
     try:
         result = advance(state, action, session.monitor)
     except NotEnabled as error:
         waits = f"It cannot arrive: {why or error}. It stays in flight."
         obstacle = f"It cannot fire: {error}." if isinstance(action, Fire) else waits
-        return Trial(pid, state, state, obstacle=obstacle)
+        return TriedStep(pid, state, state, obstacle=obstacle)
     except CannotStep as error:
-        return Trial(pid, state, state, obstacle=f"It would fail: {error}")
-    return Trial(pid, state, result.state, step_record(state, action, result), caveat=why)
+        return TriedStep(pid, state, state, obstacle=f"It would fail: {error}")
+    return TriedStep(pid, state, result.state, step_record(state, action, result), caveat=why)
 
 
 def describe_effect(session: Session, state: State, key: int, columns: int) -> Line:
@@ -81,7 +83,7 @@ def describe_effect(session: Session, state: State, key: int, columns: int) -> L
     return describe_trial(session, try_delivery(session, state, key), columns)
 
 
-def describe_trial(session: Session, trial: Trial, columns: int) -> Line:
+def describe_trial(session: Session, trial: TriedStep, columns: int) -> Line:
     """Return the most detailed sentence that fits. A violation is the last thing to be cut."""
     if trial.step is None:
         return elide_line(line((make_visible(trial.obstacle), "warn")), columns)
@@ -107,7 +109,7 @@ def _describe_alarm(step: StepRecord, caveat: str) -> Line:
     return line((" This breaks an assumption.", "warn")) if step.outside else ()
 
 
-def _list_clauses(trial: Trial, step: StepRecord, fields: int, spelt: bool) -> Iterator[Line]:
+def _list_clauses(trial: TriedStep, step: StepRecord, fields: int, spelt: bool) -> Iterator[Line]:
     if step.rejected:
         yield line(("reject it", "refusal"), ": its tag does not verify")
         return
@@ -123,7 +125,7 @@ def _list_clauses(trial: Trial, step: StepRecord, fields: int, spelt: bool) -> I
     yield from clauses or _describe_timers(trial, step)
 
 
-def _describe_changes(trial: Trial, step: StepRecord, most: int) -> Iterator[Line]:
+def _describe_changes(trial: TriedStep, step: StepRecord, most: int) -> Iterator[Line]:
     """Name the changes that the card shows, or else the first one that it hides."""
     view = node_view(trial.pid, trial.before, trial.after)
     changed = [row for row in view.rows if row.was is not None] if view.up else []
@@ -174,7 +176,7 @@ def _describe_sends(step: StepRecord, spelt: bool) -> Iterator[Line]:
         yield line(*verb, (text, "strong"), f" to {receivers}")
 
 
-def _describe_timers(trial: Trial, step: StepRecord) -> Iterator[Line]:
+def _describe_timers(trial: TriedStep, step: StepRecord) -> Iterator[Line]:
     """Describe a step that leaves no trace on the card but, perhaps, in the timers."""
     old, new = trial.before, trial.after
     if isinstance(step.done, Fire):

@@ -67,7 +67,7 @@ def network_lines(
     return [part for row in _list_nodes(graph) for part in wrap(row, columns, indent=4)]
 
 
-class Link(NamedTuple):
+class Connector(NamedTuple):
     """The arrows between two nodes, drawn as one line.
 
     `back` and `forth` are the labels of the two directions, or None for no arrowhead.
@@ -117,7 +117,7 @@ class _Graph:
         text, new = text_of(state), state != self._then.nodes.get(name, "")
         return line((name, "name"), (text and f" {text}", tag_of(state, new)))
 
-    def link(self, a: str, b: str) -> Link:
+    def link(self, a: str, b: str) -> Connector:
         """Return the link between two nodes. Two opposite unlabelled arrows become a plain line."""
         both = [self.arrows.get((b, a)), self.arrows.get((a, b))]
         back, forth = (add_symbol(arrow.text, arrow.mark) if arrow else None for arrow in both)
@@ -126,7 +126,7 @@ class _Graph:
         tags = [self.tag(arrow) for arrow in both if arrow]
         tag = min(tags, key=lambda tag: (tag != "bad", tag != "now", tag == "dim"))
         mark = next((arrow.mark for arrow in both if arrow and arrow.mark in STROKES), "")
-        return Link(back, forth, STROKES.get(mark, Strokes()), tag)
+        return Connector(back, forth, STROKES.get(mark, Strokes()), tag)
 
     def tag(self, arrow: Arrow) -> str:
         new = arrow != self._old.get((arrow.src, arrow.dst))
@@ -272,7 +272,7 @@ class Route(NamedTuple):
 
     start: Place
     end: Place
-    link: Link
+    link: Connector
     arc: int
 
 

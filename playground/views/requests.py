@@ -30,54 +30,56 @@ MAX_SCANNED_MESSAGES = 500
 """The maximum number of messages in flight to scan when checking whether a request was lost."""
 
 
-class Outcome(NamedTuple):
+class RequestOutcome(NamedTuple):
     sign: str
     text: str
     tag: str
     obstructed: bool = False  # a crash or a partition is in its way
 
 
-def request_outcome(request: ClientRequest, state: State, again_key: str = "") -> Outcome:
+def request_outcome(request: ClientRequest, state: State, again_key: str = "") -> RequestOutcome:
     """Describe what became of a request. `again_key` is offered if the protocol runs only once."""
     pid = request.pid
     if request.discarded:
-        return Outcome("✗", f"discarded: {pid} cannot handle it", "bad")
+        return RequestOutcome("✗", f"discarded: {pid} cannot handle it", "bad")
     offer = f"; {again_key} starts again" if again_key and _is_over(request, state) else ""
     earlier = f"already {_format_reply(request.decided)}" if request.decided is not None else ""
     if request.ignored is not None:
         why = earlier or _explain_ignored(request.ignored, pid, request.input)
         if why or not expects_reply(request.input):
-            return Outcome("–", f"ignored: {why or f'nothing changed at {pid}'}{offer}", "warn")
+            return RequestOutcome(
+                "–", f"ignored: {why or f'nothing changed at {pid}'}{offer}", "warn"
+            )
         if request.reply is None:  # if it asked for the default value, it may still be answered
-            return Outcome("–", f"changed nothing at {pid}{offer}", "warn")
+            return RequestOutcome("–", f"changed nothing at {pid}{offer}", "warn")
     if request.reply is not None:
         rule = reply_rule(request.reply)
         if rule.refusal if rule else is_refusal(request.reply):
-            return Outcome("✗", _format_replies(request), "bad")
+            return RequestOutcome("✗", _format_replies(request), "bad")
         whose = " (this or an equal request)" * request.shared
-        return Outcome("✓", _format_replies(request) + whose + offer, "good")
+        return RequestOutcome("✓", _format_replies(request) + whose + offer, "good")
     if earlier and pid in state.decisions:
-        return Outcome("–", f"too late: {earlier}{offer}", "warn")
+        return RequestOutcome("–", f"too late: {earlier}{offer}", "warn")
     if not expects_reply(request.input):
-        return Outcome("·", "no reply expected", "dim")
+        return RequestOutcome("·", "no reply expected", "dim")
     if not can_be_answered(request, state.world):
-        return Outcome("·", "submitted; this protocol outputs no Decision as a reply", "dim")
+        return RequestOutcome("·", "submitted; this protocol outputs no Decision as a reply", "dim")
     if request.abandoned:
         why = f"{pid} crashed" if request.crashed else f"{pid} started another request"
-        return Outcome("?", f"outcome unknown: {why}", "warn")
+        return RequestOutcome("?", f"outcome unknown: {why}", "warn")
     field = payload_field(request.input)
     if field and (stuck := _stuck_outcome(getattr(request.input, field), state)):
         return stuck
     if request.crashed and not field:
-        return Outcome("?", f"no reply: {pid} crashed", "warn")
+        return RequestOutcome("?", f"no reply: {pid} crashed", "warn")
     if why := _unreachable_nodes(state).get(pid, ""):
-        return Outcome("…", f"pending: {pid} is {why}", "warn", True)
+        return RequestOutcome("…", f"pending: {pid} is {why}", "warn", True)
     if not field and (peers := _unreachable_receivers(pid, state)):
-        return Outcome("…", f"pending: {pid} cannot reach {node_list(peers)}", "warn", True)
+        return RequestOutcome("…", f"pending: {pid} cannot reach {node_list(peers)}", "warn", True)
     if earlier:
-        return Outcome("…", f"pending: {earlier} elsewhere", "warn")
+        return RequestOutcome("…", f"pending: {earlier} elsewhere", "warn")
     idle = not (state.flights or state.world.timers or state.world.rules.model.timing == "rounds")
-    return Outcome("…", "pending, and nothing is under way" if idle else "pending", "warn")
+    return RequestOutcome("…", "pending, and nothing is under way" if idle else "pending", "warn")
 
 
 def _is_over(request: ClientRequest, state: State) -> bool:
@@ -167,7 +169,7 @@ def _unreachable_receivers(pid: Pid, state: State) -> list[Pid]:
     return naturally(receivers) if blocked else []
 
 
-def _stuck_outcome(payload: Any, state: State) -> Outcome | None:
+def _stuck_outcome(payload: Any, state: State) -> RequestOutcome | None:
     """Report a command that is stuck on unreachable nodes or in flight, or that has been lost."""
     world, unreachable = state.world, _unreachable_nodes(state)
     holders = []
@@ -178,19 +180,19 @@ def _stuck_outcome(payload: Any, state: State) -> Outcome | None:
             holders.append(pid)
     if holders:
         why = " or ".join(sorted({unreachable[pid] for pid in holders}))
-        return Outcome("…", f"pending: only at {node_list(holders)} ({why})", "warn", True)
+        return RequestOutcome("…", f"pending: only at {node_list(holders)} ({why})", "warn", True)
     if len(state.flights) > MAX_SCANNED_MESSAGES or any(
         _contains(t, payload) for _, t in world.timers
     ):
         return None
     carriers = [f for f in state.in_flight() if _contains(f.envelope.message, payload)]
     if not carriers:
-        return Outcome("✗", "lost: no node or message holds it", "bad")
+        return RequestOutcome("✗", "lost: no node or message holds it", "bad")
     reasons = [why_not_deliverable(state, flight) for flight in carriers]
     if not all(reasons):
-        return Outcome("…", "pending: only in messages in flight", "warn")
+        return RequestOutcome("…", "pending: only in messages in flight", "warn")
     kind = type(carriers[0].envelope.message).__name__
-    return Outcome("…", f"pending: stuck in {kind}, {reasons[0]}", "warn", True)
+    return RequestOutcome("…", f"pending: stuck in {kind}, {reasons[0]}", "warn", True)
 
 
 def _holds_payload(node: Role, payload: Any) -> bool:

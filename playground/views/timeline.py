@@ -25,7 +25,7 @@ SHORT_LABEL_LENGTH = 12
 """The width to which labels are clipped before a marked bar is dropped."""
 
 
-class Span(NamedTuple):
+class PlacedBar(NamedTuple):
     """A bar with its clipped label, or an ellipsis if `bar` is None."""
 
     start: Point
@@ -50,12 +50,12 @@ def timeline_lines(now: Timeline, then: Timeline, columns: int) -> Iterator[Line
             yield clip_line(line(label, *_draw_row(row, old, places)), columns)
 
 
-def _select_bars(lanes: Lanes, columns: int) -> list[list[Span]]:
+def _select_bars(lanes: Lanes, columns: int) -> list[list[PlacedBar]]:
     """Return as many of the most important bars as fit."""
     bars = [(y, n) for y, lane in enumerate(lanes) for n in range(len(lane))]
     bars.sort(key=lambda at: _bar_priority(lanes[at[0]][at[1]]), reverse=True)
 
-    def spans(count: int, longest: int) -> list[list[Span]]:
+    def spans(count: int, longest: int) -> list[list[PlacedBar]]:
         kept: list[list[int]] = [[] for _ in lanes]
         for y, n in sorted(bars[:count]):
             kept[y].append(n)
@@ -80,23 +80,23 @@ def _bar_priority(bar: Bar) -> tuple[bool, bool, float, int]:
     return bar.mark == "bad", bar.mark == "warn", inf if bar.end is None else bar.end, bar.start
 
 
-def _lane_spans(lane: Sequence[Bar], kept: Sequence[int], longest: int) -> Iterator[Span]:
+def _lane_spans(lane: Sequence[Bar], kept: Sequence[int], longest: int) -> Iterator[PlacedBar]:
     """Yield the kept bars, and an ellipsis for each run of omitted ones."""
     following = 0
     for n in (*kept, len(lane)):
         if n > following:
             gap = (lane[following].start, 1) if following else START_POINT
-            yield Span(gap, gap)
+            yield PlacedBar(gap, gap)
         if n < len(lane):
             bar = lane[n]
             end = END_POINT if bar.end is None else max((bar.end, 0), (bar.start, 2))
-            yield Span((bar.start, 1), end, clip(add_symbol(bar.text, bar.mark), longest), bar)
+            yield PlacedBar((bar.start, 1), end, clip(add_symbol(bar.text, bar.mark), longest), bar)
         following = n + 1
 
 
-def _assign_columns(lanes: Sequence[Sequence[Span]]) -> dict[Point, int]:
+def _assign_columns(lanes: Sequence[Sequence[PlacedBar]]) -> dict[Point, int]:
     """Return the column of each point, so that every label fits in its bar."""
-    ending: dict[Point, list[Span]] = {}
+    ending: dict[Point, list[PlacedBar]] = {}
     for spans in lanes:
         for span in spans:
             ending.setdefault(span.start, [])
@@ -111,9 +111,9 @@ def _assign_columns(lanes: Sequence[Sequence[Span]]) -> dict[Point, int]:
     return places
 
 
-def _assign_rows(spans: Sequence[Span]) -> list[list[Span]]:
+def _assign_rows(spans: Sequence[PlacedBar]) -> list[list[PlacedBar]]:
     """Distribute a lane's bars over rows, so that none overlap."""
-    rows: list[list[Span]] = [[]]
+    rows: list[list[PlacedBar]] = [[]]
     for span in spans:
         free = next((row for row in rows if not row or row[-1].end < span.start), None)
         if free is None:
@@ -123,7 +123,9 @@ def _assign_rows(spans: Sequence[Span]) -> list[list[Span]]:
     return rows
 
 
-def _draw_row(row: Sequence[Span], old: Sequence[Bar], places: dict[Point, int]) -> Iterator[Cell]:
+def _draw_row(
+    row: Sequence[PlacedBar], old: Sequence[Bar], places: dict[Point, int]
+) -> Iterator[Cell]:
     column = 0
     for start, end, text, bar in row:
         yield " " * (places[start] - column), ""

@@ -11,7 +11,7 @@ from playground.fuzz import campaign
 from playground.fuzz.planning import Scope
 from playground.fuzz.programs import fuzzer
 from playground.maelstrom.finishing import finish
-from playground.maelstrom.run import Run
+from playground.maelstrom.run import SteppedRun
 from playground.maelstrom.settling import Abandoned
 from playground.maelstrom.timed.schedule import Load
 from playground.testing import fuzz, load
@@ -57,7 +57,7 @@ def test_a_test_does_not_pass_on_an_inconclusive_result(monkeypatch):
 def test_finish_does_not_give_up_silently():
     session = opened(echo_program(NEVER_FORWARDS), "g-set", "ask c0 add element=1", nodes=2)
     with pytest.raises(Abandoned, match="over 30 messages"):
-        finish(Run(session.world), session.protocol.module.requests, 30)
+        finish(SteppedRun(session.world), session.protocol.module.requests, 30)
 
 
 def test_a_small_budget_is_bounded_and_lists_what_it_did_not_check(cli):
@@ -75,7 +75,7 @@ def test_a_pass_says_in_how_many_runs_each_property_was_checked():
 def test_finish_takes_the_same_steps_in_a_run_and_in_its_replay():
     lines = "ask c1 add element=2", "ask c0 add element=1"
     session = opened("g_set.py", "g-set", *lines, nodes=2)
-    run = Run(session.world)
+    run = SteppedRun(session.world)
     run.in_flight.reverse()  # a run has them in the order of sending
     finish(run, session.protocol.module.requests)
     assert run.actions == session.protocol.finish(session.world)

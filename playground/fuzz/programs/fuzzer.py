@@ -10,7 +10,7 @@ from playground.fuzz.programs.strategy import Strategy
 from playground.fuzz.programs.subject import Subject
 from playground.maelstrom.finishing import MAX_STEPS, finish
 from playground.maelstrom.node import Node
-from playground.maelstrom.run import Run, Violated
+from playground.maelstrom.run import SteppedRun, Violated
 from playground.maelstrom.settling import Abandoned
 from playground.protocol import Property
 from playground.values import Record
@@ -36,7 +36,7 @@ class Failure(Record):
     settling: Actions = ()
 
 
-def describe_failure(run: Run, violated: Violated, length: int | None) -> Failure:
+def describe_failure(run: SteppedRun, violated: Violated, length: int | None) -> Failure:
     """`length` is the number of steps before `finish`, if that has begun."""
     broken, actions = violated.property, tuple(run.actions)
     why, settling = broken.why(broken(run.world)), () if length is None else actions[length:]
@@ -51,7 +51,7 @@ class Fuzzer:
         self.poll: Callable[[], None] = lambda: None
         self.runs = self.settled = self._steps = self._settling_steps = 0
         self.is_in_first_check = self._settles_quickly = False
-        self._run: Run | None = None
+        self._run: SteppedRun | None = None
 
     @property
     def steps(self) -> int:
@@ -64,7 +64,7 @@ class Fuzzer:
         self.runs += 1
         pasts = [node.past for node in self._start.all(Node) if node.past]
         known = [dict(past.children) for past in pasts]
-        run = self._run = Run(self._start, subject.properties, self.poll)
+        run = self._run = SteppedRun(self._start, subject.properties, self.poll)
         length = None
         try:
             # The first runs are short, because a short failure shrinks fast.
@@ -88,7 +88,7 @@ class Fuzzer:
             past.children = children  # frees the run's memory
         return None
 
-    def _settle(self, run: Run, is_essential: bool) -> None:
+    def _settle(self, run: SteppedRun, is_essential: bool) -> None:
         """A check that is not essential gets few steps, unless the one before gave up."""
         subject, gave_up = self._subject, ""
         is_brief = self._settles_quickly and not is_essential

@@ -10,7 +10,7 @@ from threading import Event
 from playground.core import World
 from playground.maelstrom.node import Node
 from playground.maelstrom.timed.schedule import Schedule
-from playground.maelstrom.timed.trial import Outcome, Trial
+from playground.maelstrom.timed.trial import Trial, TrialResult
 from playground.maelstrom.workloads.base import Workload
 from playground.protocol import Property
 
@@ -36,7 +36,7 @@ class TrialPool:
         fitting = max(min(jobs * RUNS_PER_JOB, processes // len(nodes)), 1)
         self.width = fitting if nodes[0].real_time else 1
         self.busiest = 1
-        self._running: dict[Future[Outcome], Trial] = {}
+        self._running: dict[Future[TrialResult], Trial] = {}
         self._earlier_steps = 0
 
     @property
@@ -48,7 +48,7 @@ class TrialPool:
         schedules: Iterable[Schedule],
         poll: Callable[[], None],
         is_wanted: Callable[[Trial], bool] = lambda _: True,
-    ) -> Generator[Outcome, None, None]:
+    ) -> Generator[TrialResult, None, None]:
         """Yield the outcomes as they come. A run is cancelled once it is not wanted, and all are
         when `poll` raises or the generator is closed. Raises CannotRun.
         """
@@ -83,7 +83,7 @@ class TrialPool:
         trial = Trial(self._start, self._workload, self._properties, schedule, poll)
         return trial
 
-    def _adapt(self, outcome: Outcome) -> Outcome:
+    def _adapt(self, outcome: TrialResult) -> TrialResult:
         if outcome.abandoned:  # the machine may be overloaded
             self.width = max(self.width // 2, 1)
         return outcome

@@ -18,7 +18,7 @@ from playground.fuzz.programs.subject import Subject
 from playground.maelstrom.errors import CannotRun
 from playground.maelstrom.finishing import finish
 from playground.maelstrom.node import Node, Wake
-from playground.maelstrom.run import Run, Violated
+from playground.maelstrom.run import SteppedRun, Violated
 from playground.maelstrom.services import Lag, StaleKv
 from playground.maelstrom.settling import Abandoned
 from playground.model_checker.errors import Stopped
@@ -69,7 +69,7 @@ class ProgramReduction:
     def _repeat(self, actions: Actions, poll: Poll, lag: int) -> None:
         """A node's timers fire when its next message is due."""
         subject, length = self._subject, None
-        run = Run(subject.start.world, [self._failure.property], poll)
+        run = SteppedRun(subject.start.world, [self._failure.property], poll)
         try:
             for action in actions:
                 if isinstance(action, Deliver | Drop | Duplicate):

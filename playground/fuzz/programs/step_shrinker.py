@@ -13,7 +13,7 @@ from playground.maelstrom.errors import CannotRun
 from playground.maelstrom.finishing import finish
 from playground.maelstrom.messages import ID_KEYS
 from playground.maelstrom.node import Wake
-from playground.maelstrom.run import Run, Violated
+from playground.maelstrom.run import SteppedRun, Violated
 from playground.maelstrom.settling import Abandoned
 from playground.maelstrom.workloads.base import Workload
 from playground.model_checker.traces.minimise import delta_debug
@@ -32,7 +32,9 @@ def shrink_steps(
         if tuple(actions) in tried:
             return None
         tried.add(tuple(actions))
-        found = _replay(Run(start, [failure.property], poll), workload, actions, failure.finish)
+        found = _replay(
+            SteppedRun(start, [failure.property], poll), workload, actions, failure.finish
+        )
         if found is None or len(found.actions) >= len(best.actions):
             return None
         best = found
@@ -53,7 +55,7 @@ def shrink_steps(
 
 
 def _replay(
-    run: Run, workload: Workload, actions: Sequence[Action], finishes: bool
+    run: SteppedRun, workload: Workload, actions: Sequence[Action], finishes: bool
 ) -> Failure | None:
     down, length = run.world.down, None
     try:
@@ -69,7 +71,7 @@ def _replay(
     return None
 
 
-def _overtakes_service(run: Run, action: Fire) -> bool:
+def _overtakes_service(run: SteppedRun, action: Fire) -> bool:
     """A call that times out may violate the same property sooner, but for another reason."""
     return action.timer == Wake() and run.is_calling_service(action.pid)
 
@@ -103,7 +105,7 @@ def _without_one_request(actions: Actions) -> Iterator[Actions]:
                 yield (*actions[:index], *rest)
 
 
-def apply_if_possible(run: Run, action: Action) -> None:
+def apply_if_possible(run: SteppedRun, action: Action) -> None:
     if isinstance(action, Deliver | Drop | Duplicate):
         envelope = find_most_similar(run, action.envelope)
         if envelope is None:
@@ -117,7 +119,7 @@ def apply_if_possible(run: Run, action: Action) -> None:
         return
 
 
-def find_most_similar(run: Run, wanted: Envelope) -> Envelope | None:
+def find_most_similar(run: SteppedRun, wanted: Envelope) -> Envelope | None:
     """Removing a step changes the ids and terms in later messages, so an exact match is rare."""
     like = wanted.src, wanted.dst, type(wanted.message)
     candidates = [e for e in run.in_flight if (e.src, e.dst, type(e.message)) == like]

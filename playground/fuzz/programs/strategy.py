@@ -23,7 +23,7 @@ from playground.core import (
 from playground.core.choices import pending_options
 from playground.maelstrom.clients import Client
 from playground.maelstrom.node import Node, Wake
-from playground.maelstrom.run import Run
+from playground.maelstrom.run import SteppedRun
 from playground.maelstrom.workloads.base import Workload
 from playground.protocol import Pid
 
@@ -36,7 +36,7 @@ class Strategy:
 
     def __init__(
         self,
-        run: Run,
+        run: SteppedRun,
         workload: Workload,
         random: Random,
         asks: Sequence[Ask] | None,

@@ -12,7 +12,7 @@ from playground.maelstrom.process import SECOND
 from playground.maelstrom.settling import TIMEOUT
 from playground.maelstrom.timed.measures import Latencies, Measures
 from playground.maelstrom.timed.schedule import Load, Partition, Restart
-from playground.maelstrom.timed.trial import Outcome
+from playground.maelstrom.timed.trial import TrialResult
 from playground.protocol.display import describe
 from playground.text.english import format_count
 
@@ -54,7 +54,7 @@ def _describe_latencies(name: str, found: Latencies | None) -> list[str]:
     return [f"{name}: median {found.median:,} ms, maximum {found.max:,} ms"] if found else []
 
 
-def complain_of_availability(outcome: Outcome) -> list[str]:
+def complain_of_availability(outcome: TrialResult) -> list[str]:
     """Return a sentence if fewer requests have succeeded than the load demands."""
     if outcome.is_available:
         return []
@@ -71,7 +71,7 @@ def complain_of_availability(outcome: Outcome) -> list[str]:
     ]
 
 
-def list_timeline(outcome: Outcome) -> tuple[str, ...]:
+def list_timeline(outcome: TrialResult) -> tuple[str, ...]:
     """Return the last faults and operations of a failed run, up to its violation."""
     assert outcome.violation is not None
     entries = [

@@ -16,7 +16,7 @@ from playground.fuzz.programs.subject import Subject
 from playground.fuzz.programs.timed_report import list_timeline
 from playground.fuzz.programs.timed_shrinker import shrink_schedule
 from playground.maelstrom.timed.schedule import Schedule
-from playground.maelstrom.timed.trial import Outcome, Trial
+from playground.maelstrom.timed.trial import Trial, TrialResult
 from playground.model_checker.errors import Stopped
 from playground.model_checker.walks.campaign import Budget, Poll, Reason
 from playground.model_checker.walks.tally import Effort, Tally
@@ -37,7 +37,7 @@ class TimedSampler:
         world = subject.start.world
         self.pool = TrialPool(world, subject.workload, subject.properties, budget.jobs)
         self.stopped: Reason | None = None
-        self.last: Outcome | None = None
+        self.last: TrialResult | None = None
 
     def count_steps(self, number: int) -> float:
         return inf
@@ -82,7 +82,7 @@ class _TimedReduction:
     """Shrinks the schedule, and then repeats the run as steps, which a user can replay and undo."""
 
     def __init__(
-        self, subject: Subject, pool: TrialPool, outcome: Outcome, clock: Callable[[], float]
+        self, subject: Subject, pool: TrialPool, outcome: TrialResult, clock: Callable[[], float]
     ) -> None:
         self._subject, self._pool, self._outcome, self._clock = subject, pool, outcome, clock
         self._stepped = self._prepare_steps()

@@ -11,8 +11,8 @@ from itertools import chain, islice
 from playground.core import Ask
 from playground.fuzz.programs.pool import TrialPool
 from playground.maelstrom.process import SECOND
-from playground.maelstrom.timed.schedule import Event, Partition, Schedule
-from playground.maelstrom.timed.trial import Outcome
+from playground.maelstrom.timed.schedule import Partition, Schedule, TimedInput
+from playground.maelstrom.timed.trial import TrialResult
 
 SHORT_GAP, SHORT_TAIL = SECOND // 50, SECOND // 10
 """The time between two events of a hurried schedule, and after its last one."""
@@ -21,15 +21,15 @@ MAX_LONE_REQUESTS = 8
 
 
 def shrink_schedule(
-    failed: Outcome, pool: TrialPool, poll: Callable[[], None]
-) -> Iterator[Outcome]:
+    failed: TrialResult, pool: TrialPool, poll: Callable[[], None]
+) -> Iterator[TrialResult]:
     """Yield ever simpler runs that violate the same property.
 
     A failure that only shows at the end takes ten seconds in real time. So the boldest attempts
     come first, and as many as the pool allows run at once.
     """
     assert failed.violation is not None
-    broken, tried = failed.violation.property, set[tuple[tuple[Event, ...], int]]()
+    broken, tried = failed.violation.property, set[tuple[tuple[TimedInput, ...], int]]()
 
     def is_new(schedule: Schedule) -> bool:
         key = schedule.events, schedule.end
@@ -51,7 +51,7 @@ def _measure(schedule: Schedule) -> tuple[int, int]:
     return len(schedule.events), schedule.end
 
 
-def _list_candidates(failed: Outcome) -> Iterator[Schedule]:
+def _list_candidates(failed: TrialResult) -> Iterator[Schedule]:
     assert failed.violation is not None
     schedule, at = replace(failed.schedule, is_full=False), failed.violation.at
     if at is not None:
@@ -82,5 +82,5 @@ def _hurry(schedule: Schedule) -> Schedule:
     events, at, previous = [], 0, 0
     for event in schedule.events:
         at, previous = at + min(event.at - previous, SHORT_GAP), event.at
-        events.append(Event(at, event.what))
+        events.append(TimedInput(at, event.what))
     return replace(schedule, events=tuple(events), end=min(at + SHORT_TAIL, schedule.end))

@@ -52,7 +52,7 @@ class Restart(NamedTuple):
     node: Pid
 
 
-class Event(NamedTuple):
+class TimedInput(NamedTuple):
     """None stands for the next request of any client that is not waiting."""
 
     at: int
@@ -69,7 +69,7 @@ class Schedule:
     is_full      it is Maelstrom's whole test: with its mix of requests and its 10 s of recovery
     """
 
-    events: tuple[Event, ...]
+    events: tuple[TimedInput, ...]
     end: int
     seed: str
     load: Load
@@ -81,7 +81,7 @@ class Schedule:
 def draw_full_schedule(load: Load, nodes: Sequence[Pid], model: Model, seed: str) -> Schedule:
     """Return the test that Maelstrom would run."""
     random, end = Random(seed), int(load.time_limit * SECOND)
-    requests = [Event(at, None) for at in _stagger(random, load.rate / SECOND, end)]
+    requests = [TimedInput(at, None) for at in _stagger(random, load.rate / SECOND, end)]
     # The first partition outlasts a client's timeout, so that one run shows what waits for its end.
     first_heal = TIMEOUT + random.randint(SECOND, TIMEOUT)
     later = _stagger(random, 1 / NEMESIS_INTERVAL, end, first_heal)
@@ -105,7 +105,7 @@ def draw_short_schedule(
     changes = [random.choice([0, 0, random.randrange(end // 2)])]
     changes += sorted(random.randrange(changes[0], end) for _ in range(random.choice([0, 0, 1, 2])))
     faults = _draw_faults(random, nodes, model, changes if random.random() < 0.8 else [], end)
-    events = tuple(merge(faults, map(Event, times, inputs), key=lambda event: event.at))
+    events = tuple(merge(faults, map(TimedInput, times, inputs), key=lambda event: event.at))
     jitter = random.choice([0, 2_000, 20_000])
     return Schedule(events, end, seed, load, jitter, random.choice([0.1, 0.3]) * _duplicates(model))
 
@@ -124,14 +124,16 @@ def _stagger(random: Random, rate: float, end: int, first: int = 0) -> Iterator[
 
 def _draw_faults(
     random: Random, nodes: Sequence[Pid], model: Model, changes: Sequence[int], end: int
-) -> list[Event]:
+) -> list[TimedInput]:
     """Start and end partitions in turn at the times in `changes`, and restart a node."""
     faults = []
     if "lossy" in model.links and len(nodes) > 1:
         for index, at in enumerate(changes):
-            faults.append(Event(at, Partition() if index % 2 else _draw_partition(random, nodes)))
+            faults.append(
+                TimedInput(at, Partition() if index % 2 else _draw_partition(random, nodes))
+            )
     if model.crashes and random.random() < 0.7:
-        faults.append(Event(random.randrange(end + 1), Restart(random.choice(nodes))))
+        faults.append(TimedInput(random.randrange(end + 1), Restart(random.choice(nodes))))
     return sorted(faults, key=lambda event: event.at)
 
 

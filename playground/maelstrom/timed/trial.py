@@ -33,12 +33,12 @@ from playground.maelstrom.settling import (
 )
 from playground.maelstrom.timed.cluster import NodeMisbehaved, SlowMachine, TimedCluster
 from playground.maelstrom.timed.measures import Measures, has_succeeded, measure
-from playground.maelstrom.timed.schedule import Event, Partition, Restart, Schedule
+from playground.maelstrom.timed.schedule import Partition, Restart, Schedule, TimedInput
 from playground.maelstrom.workloads.base import History, Undecided, Workload
 from playground.protocol import Pid, Property
 
 
-class Violation(NamedTuple):
+class TimedViolation(NamedTuple):
     """`at` is its time, or None if it came after the faults had stopped."""
 
     property: Property
@@ -47,7 +47,7 @@ class Violation(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Outcome:
+class TrialResult:
     """What a timed run has shown.
 
     schedule    has the requests that were really sent
@@ -64,7 +64,7 @@ class Outcome:
     times: Sequence[int]
     requested: int
     actions: tuple[Action, ...]
-    violation: Violation | None
+    violation: TimedViolation | None
     has_settled: bool
     abandoned: str
     undecided: str
@@ -100,7 +100,7 @@ class Trial:
         self._generator = workload.generator(self._random)
         self._cluster = TimedCluster(start, schedule, poll)
         self._asked: dict[Pid, int] = {}  # the position of each client's last request
-        self._events: list[Event] = []
+        self._events: list[TimedInput] = []
         self._continuations = 0  # requests that belong to an earlier operation
         self._began = 0
         self._ended: tuple[int, int] | None = None  # the numbers of actions and history entries
@@ -114,7 +114,7 @@ class Trial:
     def is_settling(self) -> bool:
         return self._ended is not None
 
-    def run(self) -> Outcome:
+    def run(self) -> TrialResult:
         """Raises CannotRun."""
         cluster, misbehaved, abandoned, measures = self._cluster, None, "", None
         hosts, is_slow = cluster.hosts, False
@@ -137,7 +137,7 @@ class Trial:
             abandoned = f"{misbehaved[0]} {misbehaved[1].how}"
         actions, entries = self._ended or (len(cluster.actions), len(cluster.told))
         operations = cluster.operations
-        outcome = Outcome(
+        outcome = TrialResult(
             replace(self._schedule, events=tuple(self._events)),
             operations,
             [at - self._began for at in cluster.times],
@@ -172,7 +172,7 @@ class Trial:
                     cluster.restart(what.node)
                 case None:
                     continue
-            self._events.append(Event(at, what))
+            self._events.append(TimedInput(at, what))
         self._run_until(schedule.end)
         if schedule.is_full:  # as in Maelstrom, the last requests end before the partition does
             cluster.pass_time(TIMEOUT, until=lambda: not any(map(self._is_busy, self._asked)))
@@ -189,7 +189,7 @@ class Trial:
             for client, _ in cluster.told[seen:]:
                 if (last := self._find_last_operation(client)) and continues(last):
                     self._send(ask := Ask(client, self._generator(client, last)))
-                    self._events.append(Event(min(cluster.now - self._began, at), ask))
+                    self._events.append(TimedInput(min(cluster.now - self._began, at), ask))
                     self._continuations += 1
             if cluster.now >= end:
                 return
@@ -246,7 +246,7 @@ class Trial:
             settle(cluster, workload, PAUSES)
         return measures
 
-    def _find_violation(self, misbehaved: tuple[Pid, Any] | None) -> Violation | None:
+    def _find_violation(self, misbehaved: tuple[Pid, Any] | None) -> TimedViolation | None:
         """Check the whole history once, and bisect it only if that fails."""
         cluster, length = self._cluster, len(self._cluster.told)
         world = self._observe(length, misbehaved)
@@ -261,7 +261,7 @@ class Trial:
             world, at = self._observe(length), cluster.times[length - 1]
         is_late = self._ended is not None and (length > self._ended[1] or at == cluster.now)
         why = broken.why(broken(world))
-        return Violation(broken, why, None if is_late else max(at - self._began, 0))
+        return TimedViolation(broken, why, None if is_late else max(at - self._began, 0))
 
     def _observe(self, entries: int, misbehaved: tuple[Pid, Any] | None = None) -> World:
         """Return a world that has seen the start of this run's history."""

@@ -29,7 +29,7 @@ from playground.text.english import add_full_stop
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, make_visible, wrap
 from playground.values import replace
-from playground.views.effect import Trial, describe_trial, try_delivery
+from playground.views.effect import TriedStep, describe_trial, try_delivery
 from playground.views.trace import last_condition, trace_handlers
 from playground.views.view import event_text, is_refusal
 
@@ -55,7 +55,7 @@ class Attack(NamedTuple):
 
     name: str
     draft: Draft
-    trial: Trial | None = None
+    trial: TriedStep | None = None
     obstacle: str = ""
 
     @property
@@ -180,7 +180,7 @@ def _differs(forger: Forger, draft: Draft, original: Envelope) -> bool:
         return False
 
 
-def _is_duplicate(trial: Trial) -> bool:
+def _is_duplicate(trial: TriedStep) -> bool:
     *_, forged = flights = trial.before.in_flight()[-MAX_TRIALS:]
     return sum(strip(flight.envelope) == strip(forged.envelope) for flight in flights) > 1
 
@@ -218,7 +218,7 @@ def _pick_distinct(attacks: Iterable[Attack], selected: set[Draft]) -> list[Atta
     return found
 
 
-def _outcome(trial: Trial) -> tuple[Any, ...]:
+def _outcome(trial: TriedStep) -> tuple[Any, ...]:
     step = trial.step
     if step is None or not (step.changes or step.sent or step.told):
         return ()

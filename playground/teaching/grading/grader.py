@@ -11,7 +11,7 @@ from pathlib import Path, PureWindowsPath
 
 from playground.catalog import scenarios
 from playground.teaching.grading import jobs
-from playground.teaching.grading.jobs import Challenge, Contents
+from playground.teaching.grading.jobs import ChallengeRef, Contents
 from playground.teaching.grading.rows import Row
 from playground.teaching.grading.submissions import Submission
 from playground.teaching.grading.worker import UNLIMITED, Limits, Worker
@@ -45,12 +45,12 @@ def grade(submissions: Sequence[Submission], names: Sequence[str], limits: Limit
     return list(rows.values())
 
 
-def _find_chosen(names: Sequence[str]) -> list[Challenge]:
+def _find_chosen(names: Sequence[str]) -> list[ChallengeRef]:
     """Return the named challenges, each file once. Raises BadInput."""
-    found: dict[Path, Challenge] = {}
+    found: dict[Path, ChallengeRef] = {}
     for name in names:
         path = scenarios.find(name)
-        found.setdefault(path.resolve(), Challenge(name, path, trusted=True))
+        found.setdefault(path.resolve(), ChallengeRef(name, path, trusted=True))
     return list(found.values())
 
 
@@ -72,12 +72,12 @@ def warnings(rows: Sequence[Row]) -> list[str]:
 
 
 class _Grader:
-    def __init__(self, worker: Worker, limits: Limits, chosen: Sequence[Challenge]) -> None:
+    def __init__(self, worker: Worker, limits: Limits, chosen: Sequence[ChallengeRef]) -> None:
         self._chosen = chosen
         self._worker = worker
         self._limits = limits
         self._installed = scenarios.installed_files()
-        self._given: list[Challenge] = []
+        self._given: list[ChallengeRef] = []
 
     def grade_each(self, submissions: Sequence[Submission]) -> Iterator[Row]:
         """Yield a row for each submission, in any order.
@@ -101,11 +101,11 @@ class _Grader:
         except BadInput as error:
             return _error_row(submission.file, None, error)
         path = _submission_path(submission)
-        challenge = Challenge(submission.file, path, path.absolute() in self._installed.values())
+        challenge = ChallengeRef(submission.file, path, path.absolute() in self._installed.values())
         self._given.append(challenge)
         return self.prove(challenge)
 
-    def prove(self, challenge: Challenge) -> Row:
+    def prove(self, challenge: ChallengeRef) -> Row:
         seconds, steps, memory = self._limits
         limits = Limits(seconds * PROOF_FACTOR, steps, memory * PROOF_FACTOR)
         try:
@@ -138,7 +138,7 @@ class _Grader:
         unreadable = any(row.kind == "unreadable" for row in rows)
         return Row(file, why=why, kind="unreadable" if unreadable else "solution")
 
-    def _replay(self, file: str, contents: Contents, challenge: Challenge) -> Row:
+    def _replay(self, file: str, contents: Contents, challenge: ChallengeRef) -> Row:
         try:
             self._prepare(challenge)
             job = partial(jobs.replay, challenge, contents, self._limits.steps)
@@ -146,7 +146,7 @@ class _Grader:
         except BadInput as error:
             return _error_row(file, challenge, error)
 
-    def _find_candidates(self, file: str, solves: str) -> Sequence[Challenge]:
+    def _find_candidates(self, file: str, solves: str) -> Sequence[ChallengeRef]:
         """Return the challenges that a submission may be meant for. Raises BadInput.
 
         Students rename files, so if `solves` names no chosen challenge, it may be any of them.
@@ -161,11 +161,11 @@ class _Grader:
         job = partial(jobs.read, _submission_path(submission), follow_links=submission.explicit)
         return self._worker.run(job, self._limits)
 
-    def _prepare(self, challenge: Challenge) -> None:
+    def _prepare(self, challenge: ChallengeRef) -> None:
         limits = UNLIMITED if challenge.trusted else self._limits
         self._worker.run(partial(jobs.prepare, challenge), limits)
 
-    def _find_challenge(self, file: str, solves: str) -> Challenge:
+    def _find_challenge(self, file: str, solves: str) -> ChallengeRef:
         """Return the installed or given challenge that a submission's `solves` key names.
 
         The name is untrusted, so it is never opened as a path. Raises BadInput.
@@ -174,7 +174,7 @@ class _Grader:
             raise BadInput(f"{file} does not name a challenge; give one with --challenge")
         for name, path in self._installed.items():
             if solves in (name, path.stem, str(path)):
-                return Challenge(name, path, trusted=True)
+                return ChallengeRef(name, path, trusted=True)
         name = PureWindowsPath(solves).name  # splits at either kind of slash
         found = [each for each in self._given if each.path.name == name]
         if not found:
@@ -190,7 +190,7 @@ def _submission_path(submission: Submission) -> Path:
     return Path(name) if on_disk else scenarios.find(name)
 
 
-def _make_row(file: str, challenge: Challenge, outcome: jobs.Outcome) -> Row:
+def _make_row(file: str, challenge: ChallengeRef, outcome: jobs.JobResult) -> Row:
     moves, par, why = outcome
     short = challenge.path.stem
     return Row(
@@ -198,7 +198,7 @@ def _make_row(file: str, challenge: Challenge, outcome: jobs.Outcome) -> Row:
     )
 
 
-def _error_row(file: str, challenge: Challenge | None, error: BadInput) -> Row:
+def _error_row(file: str, challenge: ChallengeRef | None, error: BadInput) -> Row:
     short, name = (challenge.path.stem, challenge.name) if challenge else ("", "")
     return Row(
         file, short, why=shorten(str(error), MAX_REASON_LENGTH), kind="unreadable", judged_by=name

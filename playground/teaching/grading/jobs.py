@@ -36,7 +36,7 @@ class Contents(NamedTuple):
     is_challenge: bool
 
 
-class Challenge(NamedTuple):
+class ChallengeRef(NamedTuple):
     """A challenge to grade against. Only a `trusted` one may load Python files."""
 
     name: str
@@ -44,7 +44,7 @@ class Challenge(NamedTuple):
     trusted: bool
 
 
-class Outcome(NamedTuple):
+class JobResult(NamedTuple):
     """The result of a job. `why` is "" for a valid solution or a verified par."""
 
     moves: int | None
@@ -82,34 +82,36 @@ def _check_file(path: Path, follow_links: bool) -> None:
             raise BadInput(f"this is {kind}, not a saved solution (.toml)")
 
 
-def prepare(challenge: Challenge) -> None:
+def prepare(challenge: ChallengeRef) -> None:
     """Load a challenge. Raises BadInput if it is invalid."""
     _load_task(challenge)
 
 
-def replay(challenge: Challenge, contents: Contents, max_steps: int) -> Outcome:
+def replay(challenge: ChallengeRef, contents: Contents, max_steps: int) -> JobResult:
     task = _load_task(challenge)
     opening = [line for step in task.file.scenario.step for line in step.do]
     if contents.is_challenge and contents.lines == opening:
-        return Outcome(None, task.challenge.par, "this is a copy of the challenge, not a solution")
+        return JobResult(
+            None, task.challenge.par, "this is a copy of the challenge, not a solution"
+        )
     with _permissions(challenge):
         grade = task.grade(contents.lines, max_steps)
-    return Outcome(None if grade.wrong else grade.moves, grade.par, grade.wrong)
+    return JobResult(None if grade.wrong else grade.moves, grade.par, grade.wrong)
 
 
-def prove(challenge: Challenge) -> Outcome:
+def prove(challenge: ChallengeRef) -> JobResult:
     """Search for a shortest solution and compare its length with the stated par."""
     task = _load_task(challenge)
     with _permissions(challenge):
         grade, par = task.prove(), task.challenge.par
     if grade is None:
-        return Outcome(None, par, "the search finds no solution")
+        return JobResult(None, par, "the search finds no solution")
     differs = "" if grade.moves == par else f"a shortest solution takes {grade.moves} moves"
-    return Outcome(grade.moves, par, grade.wrong or differs)
+    return JobResult(grade.moves, par, grade.wrong or differs)
 
 
 @cache
-def _load_task(challenge: Challenge) -> Task:
+def _load_task(challenge: ChallengeRef) -> Task:
     from playground.catalog.scenario import load
     from playground.teaching.grading.challenge import Task
 
@@ -117,7 +119,7 @@ def _load_task(challenge: Challenge) -> Task:
         return Task(load(challenge.path))
 
 
-def _permissions(challenge: Challenge) -> AbstractContextManager[None]:
+def _permissions(challenge: ChallengeRef) -> AbstractContextManager[None]:
     from playground.catalog.modules import refuse_files
 
     advice = f"if this challenge is your own, pass --challenge {challenge.name}"

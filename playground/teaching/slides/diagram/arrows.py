@@ -9,7 +9,7 @@ from typing import NamedTuple
 from playground.session.state import State
 from playground.teaching.slides.diagram.layout import LOSS_GAP, STUB
 from playground.teaching.slides.diagram.lifelines import Window
-from playground.teaching.slides.diagram.placement import Label, Point, Spot
+from playground.teaching.slides.diagram.placement import Anchor, Label, Point
 from playground.teaching.slides.diagram.record import Message, Step
 from playground.teaching.slides.slide import Shape, trace_cross, trace_line
 from playground.text.styled_text import line
@@ -104,7 +104,7 @@ def label_arrows(arrows: Iterable[Arrow], near: float, cited: Collection[int]) -
             rows.append(line((number, "now"), (fate, "bad" if fate == "lost" else "dim")))
         segments = [(arrow.points[-2], arrow.points[-1]) for arrow in batch]
         spots = [
-            Spot(abs(t - 0.5) * 6 + 4 * abs(side), ax + (bx - ax) * t, ay + (by - ay) * t, side)
+            Anchor(abs(t - 0.5) * 6 + 4 * abs(side), ax + (bx - ax) * t, ay + (by - ay) * t, side)
             for (ax, ay), (bx, by) in segments[:6]
             for t in (n / 12 for n in range(2, 12))
             for side in (0, 0.85, -0.85)

@@ -37,11 +37,11 @@ from playground.teaching.slides.diagram.lifelines import (
     number_sides,
 )
 from playground.teaching.slides.diagram.placement import (
+    Anchor,
     Box,
     Label,
     Placer,
-    Scene,
-    Spot,
+    Surroundings,
     draw_label,
     is_in_the_way,
 )
@@ -168,7 +168,7 @@ class _Drawing:
         self._changed_since = None if focus.alone else steps[max(first - 1, 0)].state
         self._layers: dict[bool, list[Element]] = {False: [], True: []}
         self._labels: list[Label] = []
-        self._scene = Scene(
+        self._scene = Surroundings(
             window.area._replace(left=window.area.left - 8), [], [], [], [*window.ys.values()]
         )
 
@@ -230,7 +230,7 @@ class _Drawing:
         left, top, _, bottom = self._window.area
         if step.x is not None and (x := self._window.to_x(step.x)) > left:
             yield Shape("moment", trace_line((x, top + 32), (x, bottom)), "wire", "", 2, "4 7")
-            spots = [Spot(abs(across), x, top, across, 1) for across in (0, 0.8, -0.8)]
+            spots = [Anchor(abs(across), x, top, across, 1) for across in (0, 0.8, -0.8)]
             number = f"step {step.n} " if step.n in self._page.beat.cited else ""
             name = line((number, "now"), *name_moment(step))
             self._labels.append(Label(step, [name], spots, step.n >= self._first, 1))
@@ -271,10 +271,10 @@ class _Drawing:
                     label = Label((event, *rows), rows, spots, stressed, priority, least)
                     self._labels.append(label._replace(content=len(rows)))
 
-    def _list_spots(self, x: float, y: float, near: int, side: int) -> list[Spot]:
+    def _list_spots(self, x: float, y: float, near: int, side: int) -> list[Anchor]:
         """Return the spots around an event, the cheapest on `side`: above if -1, and below if 1."""
         return [
-            Spot(
+            Anchor(
                 5 * abs(across) + (across < 0) + (4 if down != side else 0) + away / 4,
                 x,
                 y + down * away,

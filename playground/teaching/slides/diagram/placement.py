@@ -50,7 +50,7 @@ class Box(NamedTuple):
         return min(ys) < self.bottom and max(ys) > self.top
 
 
-class Spot(NamedTuple):
+class Anchor(NamedTuple):
     """A point, and where a label's centre may lie from it, in halves of its width and height."""
 
     cost: float
@@ -68,7 +68,7 @@ class Label(NamedTuple):
 
     key: Hashable
     rows: Sequence[Line]
-    spots: Sequence[Spot]
+    spots: Sequence[Anchor]
     emphasised: bool
     priority: int
     least: int = 1
@@ -81,7 +81,7 @@ class Label(NamedTuple):
         return [*rows, line(*last, (" …", "dim")) if count < self.content else last]
 
 
-class Scene(NamedTuple):
+class Surroundings(NamedTuple):
     """The area for labels, the marks that they never cover, and what they avoid if they can."""
 
     area: Box
@@ -101,7 +101,7 @@ class Placer:
         moved = self._boxes.items()
         self._boxes = {k: b._replace(left=b.left - by, right=b.right - by) for k, b in moved}
 
-    def place(self, labels: Sequence[Label], scene: Scene) -> list[tuple[Label, Box]]:
+    def place(self, labels: Sequence[Label], scene: Surroundings) -> list[tuple[Label, Box]]:
         """Return the labels that found room, each with its box."""
         earlier = {each.key: self._boxes[each.key] for each in labels if each.key in self._boxes}
         placed, taken = [], [*scene.marks]
@@ -124,19 +124,21 @@ class Placer:
         return placed
 
 
-def is_in_the_way(label: Label, box: Box, scene: Scene) -> bool:
+def is_in_the_way(label: Label, box: Box, scene: Surroundings) -> bool:
     """Check whether an earlier arrow's label lies on a new arrow, and would seem to be its own."""
     return bool(label.border) and not label.emphasised and any(map(box.is_crossed, scene.arrows))
 
 
-def _is_free(box: Box, scene: Scene, taken: Sequence[Box]) -> bool:
+def _is_free(box: Box, scene: Surroundings, taken: Sequence[Box]) -> bool:
     area = scene.area
     if box.left < area.left or box.right > area.right:
         return False
     return area.top <= box.top and box.bottom <= area.bottom and not any(map(box.overlaps, taken))
 
 
-def _find_box(label: Label, scene: Scene, taken: list[Box], earlier: list[Box]) -> Box | None:
+def _find_box(
+    label: Label, scene: Surroundings, taken: list[Box], earlier: list[Box]
+) -> Box | None:
     best, lowest = None, float("inf")
     others = [arrow for arrow in scene.arrows if arrow not in label.arrows]
     faint = [arrow for arrow in scene.earlier if label.border and arrow not in label.arrows]
