@@ -10,10 +10,13 @@ from playground.core.actions import Drop as Drop
 from playground.core.actions import Duplicate as Duplicate
 from playground.core.actions import Edit as Edit
 from playground.core.actions import Elapse as Elapse
+from playground.core.actions import FaultAction as FaultAction
 from playground.core.actions import Fire as Fire
 from playground.core.actions import Forge as Forge
 from playground.core.actions import Heal as Heal
+from playground.core.actions import OrdinaryAction as OrdinaryAction
 from playground.core.actions import Recover as Recover
+from playground.core.actions import RepairAction as RepairAction
 from playground.core.actions import Replay as Replay
 from playground.core.actions import SetClock as SetClock
 from playground.core.actions import Tick as Tick

@@ -113,21 +113,14 @@ class Tick(Record):
     """End the current round and begin the next."""
 
 
-Action = (
-    Deliver
-    | Drop
-    | Duplicate
-    | Replay
-    | Forge
-    | Edit
-    | Fire
-    | Ask
-    | Crash
-    | Recover
-    | Cut
-    | Heal
-    | Corrupt
-    | Tick
-    | Elapse
-    | SetClock
-)
+OrdinaryAction = Deliver | Fire | Ask | Tick | Elapse
+"""The kinds of action that occur in a run in which nothing goes wrong."""
+
+FaultAction = Drop | Duplicate | Replay | Forge | Edit | Crash | Cut | Corrupt | SetClock
+"""The kinds of action by which a node, a link or a clock fails, or an adversary attacks."""
+
+RepairAction = Recover | Heal
+"""The kinds of action that end a fault."""
+
+Action = OrdinaryAction | FaultAction | RepairAction
+"""A new kind joins one of the three classes. mypy then lists the places that must handle it."""

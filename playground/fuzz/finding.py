@@ -10,7 +10,7 @@ from itertools import chain
 from typing import Literal
 
 from playground.catalog.program_names import is_program
-from playground.core import Action, CannotStep, step
+from playground.core import Action, CannotStep, FaultAction, step
 from playground.core.assumptions import describe_breaches
 from playground.fuzz.liveness import Line, run_live
 from playground.fuzz.runs.convergence import Stall
@@ -23,7 +23,6 @@ from playground.model_checker.liveness.dead_ends import is_dead_end
 from playground.model_checker.liveness.goals import find_dead_end
 from playground.model_checker.result import Bounds
 from playground.model_checker.traces.causality import reorder
-from playground.model_checker.traces.simplify import Fault
 from playground.model_checker.walks.tally import Failure
 from playground.protocol import Clash, Property
 from playground.search.counterexample import (
@@ -223,7 +222,7 @@ class Reduction:
         """
         plan = self._fuzzer.plan
         if plan.start.rules.model.timing != "async" or any(
-            isinstance(a, Fault) for a in stall.faulty
+            isinstance(a, FaultAction) for a in stall.faulty
         ):
             return ()
         faults, bounds = Faults(extra=plan.inputs.workload), Bounds(SEARCH_STATES)

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Generator, Sequence
 
 from playground import protocol
-from playground.core import Ask, Elapse, Fire, Tick
+from playground.core import Ask, RepairAction
 from playground.core.perfect_detector import oracle_corrections
 from playground.protocol.detector import Oracle
 from playground.session.history import History
-from playground.session.transitions import MessageAction, SessionAction
+from playground.session.transitions import is_fault
 
 
 def unsubmitted_requests(
@@ -17,7 +17,8 @@ def unsubmitted_requests(
 ) -> Generator[None, None, list[Ask]]:
     """Return the requests of the default workload whose kind has not been submitted in this run.
 
-    Return [] if the run contains a fault, because further requests could hide its effect.
+    Return [] if the run contains a fault or a repair, because further requests could hide the
+    fault's effect.
     """
     asks = [Ask(pid, first, tuple(then)) for pid, first, *then in workload]
     asks = [ask for ask in asks if not isinstance(ask.input, Oracle)]
@@ -25,12 +26,6 @@ def unsubmitted_requests(
         yield
         if isinstance(action, Ask):
             asks = [ask for ask in asks if type(ask.input) is not type(action.input)]
-        if not asks or _is_fault(action):
+        if not asks or is_fault(action) or isinstance(action, RepairAction):
             return []
     return [*oracle_corrections(history.state.world), *asks]  # a request may need a leader
-
-
-def _is_fault(action: SessionAction) -> bool:
-    if isinstance(action, MessageAction):
-        return action.verb in ("drop", "duplicate")
-    return not isinstance(action, Ask | Fire | Tick | Elapse)

@@ -17,6 +17,7 @@ from playground.core import (
     Edit,
     Elapse,
     Envelope,
+    FaultAction,
     Fire,
     Forge,
     Heal,
@@ -101,6 +102,17 @@ SessionAction = (
     | Elapse
     | SetClock
 )
+
+
+def is_fault(action: SessionAction) -> bool:
+    """Check whether a session action is, or stands for, a `FaultAction` of the core."""
+    match action:
+        case MessageAction(verb):
+            return verb in ("drop", "duplicate")
+        case EditInFlight() | ReplayMessage() | CrashInStep():
+            return True
+    core_action: Action = action  # mypy objects if a session's own action has no case above
+    return isinstance(core_action, FaultAction)
 
 
 def is_choice(action: SessionAction) -> bool:

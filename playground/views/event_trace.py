@@ -16,7 +16,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import takewhile
 from typing import NamedTuple
 
-from playground.core import Ask, Corrupt, Crash, Cut, Fire, Forge, Recover, SetClock, Tick
+from playground.core import Ask, Fire, Forge, Recover, SetClock, Tick
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.session.events import StepRecord, step_record
@@ -28,6 +28,7 @@ from playground.session.transitions import (
     MessageAction,
     ReplayMessage,
     is_choice,
+    is_fault,
 )
 from playground.text.delta import change_label
 from playground.text.styled_text import Line, line, make_visible, plain_text, width
@@ -139,7 +140,7 @@ class EventTrace:
             case Tick():
                 return "", line((f"round {after.ticks} begins", "strong"))
         sentence = make_visible(describe_action(step)).removesuffix(".")
-        tag = "warn" if is_fault(step) else ""
+        tag = "warn" if is_harmful(step) else ""
         if step.pid and sentence.startswith(f"{step.pid} "):
             return step.pid, line((sentence.removeprefix(f"{step.pid} "), tag))
         return "", line((sentence[0].lower() + sentence[1:], tag))
@@ -167,7 +168,7 @@ class EventTrace:
         else:  # a partition has swallowed it at once
             assert step.what is not None
             label = self._labels.format(step.what)
-        return line((f"{words}: ", "warn" if is_fault(step) else ""), *label)
+        return line((f"{words}: ", "warn" if is_harmful(step) else ""), *label)
 
     def _label_message(self, flight: InFlightMessage, state: State) -> Line:
         envelope = flight.envelope
@@ -211,17 +212,16 @@ class EventTrace:
             yield src, line("sends ", ids, f" to {receivers}: ", *label)
 
 
-def is_fault(step: StepRecord) -> bool:
-    """Check whether a step is a failure of a node, a link or a clock, or an attack."""
+def is_harmful(step: StepRecord) -> bool:
+    """Check whether a step is marked as a fault. So is a recovery that loses the disk, but not a
+    clock that is set right.
+    """
     match step.done:
-        case MessageAction(verb):
-            return verb in ("drop", "duplicate")
         case Recover(_, amnesia):
             return amnesia
         case SetClock(_, rate, offset):
             return rate not in (None, 1) or bool(offset)
-    faults = Crash | CrashInStep | Cut | Corrupt | Forge | EditInFlight | ReplayMessage
-    return isinstance(step.done, faults)
+    return is_fault(step.done)
 
 
 def _is_mishap(step: StepRecord) -> bool:
@@ -232,7 +232,7 @@ def _is_mishap(step: StepRecord) -> bool:
 def _choose_mark(step: StepRecord) -> str:
     if step.broken:
         return VIOLATION_MARK
-    return FAULT_MARK if is_fault(step) or step.outside or _is_mishap(step) else " "
+    return FAULT_MARK if is_harmful(step) or step.outside or _is_mishap(step) else " "
 
 
 def _style_change(change: str) -> Line:

@@ -7,7 +7,7 @@ the messages that a loss, crash or partition kept from arriving are delivered as
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from typing import Literal, NamedTuple
+from typing import Literal, NamedTuple, assert_never
 
 from playground.core import (
     Ask,
@@ -18,7 +18,9 @@ from playground.core import (
     Fire,
     Forge,
     Heal,
+    OrdinaryAction,
     Recover,
+    RepairAction,
     SetClock,
     Tick,
 )
@@ -26,7 +28,13 @@ from playground.protocol import Input
 from playground.protocol.detector import Accuse
 from playground.protocol.membership import NewView
 from playground.session.long_run import Slices
-from playground.session.transitions import EditInFlight, MessageAction, ReplayMessage, advance
+from playground.session.transitions import (
+    CrashInStep,
+    EditInFlight,
+    MessageAction,
+    ReplayMessage,
+    advance,
+)
 from playground.why.replay import Change, Owed, Replayer, combine
 from playground.why.run import Move, Origin, Run
 from playground.why.subsets import shrink
@@ -135,6 +143,10 @@ def _classify(run: Run, index: int, move: Move) -> Iterator[tuple[Kind, Change]]
             yield "timing", omit
         case MessageAction("deliver") if mistimed:
             yield "reorder", Change(overdue={index: _list_overtaken(run, move)})
+        case MessageAction() | Cut() | CrashInStep():
+            pass  # nothing is lost or newly cut; a run holds a `CrashInStep` as a `Crash`
+        case other if not isinstance(other, OrdinaryAction | RepairAction):
+            assert_never(other)  # every `FaultAction` needs a way to undo it
 
 
 def _is_false_suspicion(asked: Input, move: Move) -> bool:

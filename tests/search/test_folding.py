@@ -28,7 +28,7 @@ from playground.session.transitions import is_choice
 from playground.testing import FuzzResult, load, replay
 from playground.text.styled_text import plain_text
 from playground.tui.gestures.search_gestures import answer_page
-from playground.views.event_trace import is_fault
+from playground.views.event_trace import is_harmful
 from playground.why import explain
 from tests.helpers import played
 
@@ -91,7 +91,7 @@ def list_eventful_folded_steps(found: Counterexample) -> list[int]:
     return [
         step.n
         for step in folded
-        if is_fault(step) or is_choice(step.done) or step.broken or step.n in found.cited
+        if is_harmful(step) or is_choice(step.done) or step.broken or step.n in found.cited
     ]
 
 

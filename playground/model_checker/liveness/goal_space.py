@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 
-from playground.core import Ask, Deliver, Drop, Elapse, Envelope, Fire, Recover, Tick, World
+from playground.core import Ask, Drop, Envelope, FaultAction, World
 from playground.core.assumptions import counted_nodes
 from playground.core.client_programs import owed_input
 from playground.model_checker.faults import Faults
@@ -13,8 +13,6 @@ from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.packed.detector_space import DetectorSpace
 from playground.model_checker.packed.networks import Move, StepCache, Steps, Table, Widths
 from playground.protocol import Pid
-
-FAULT_FREE_ACTIONS = Deliver | Fire | Ask | Recover | Tick | Elapse
 
 
 class GoalSpace(DetectorSpace):
@@ -82,4 +80,4 @@ class GoalSpace(DetectorSpace):
 
 
 def _filter_fault_free(moves: Iterable[Move]) -> Iterator[Move]:
-    return (move for move in moves if all(isinstance(a, FAULT_FREE_ACTIONS) for a in move.actions))
+    return (move for move in moves if not any(isinstance(a, FaultAction) for a in move.actions))

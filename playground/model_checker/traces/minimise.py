@@ -10,6 +10,7 @@ from playground.core import (
     Action,
     Deliver,
     Envelope,
+    FaultAction,
     Fire,
     Forge,
     HandlerFailed,
@@ -23,7 +24,7 @@ from playground.core.assumptions import find_breaches
 from playground.model_checker.errors import Stopped
 from playground.model_checker.traces import simplify
 from playground.model_checker.traces.replay import Actions, Attempt, Ended, Tolerance, replay
-from playground.model_checker.traces.simplify import Fault, cost_of
+from playground.model_checker.traces.simplify import cost_of
 from playground.protocol import Choice, Pid, Property
 from playground.protocol.model import Assumption
 
@@ -93,7 +94,7 @@ class _Shrinking:
 
 
 def _find_faults(run: Actions) -> list[int]:
-    return [i for i, action in enumerate(run) if isinstance(action, Fault)]
+    return [i for i, action in enumerate(run) if isinstance(action, FaultAction)]
 
 
 def _find_optional_steps(run: Actions) -> list[int]:

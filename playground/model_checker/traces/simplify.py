@@ -13,16 +13,14 @@ from playground.core import (
     Drop,
     Duplicate,
     Elapse,
+    FaultAction,
     Forge,
     Recover,
-    Replay,
     SetClock,
     Tick,
 )
 from playground.model_checker.traces.replay import Actions, route_of
 from playground.protocol import Pid
-
-Fault = Corrupt | Forge | Crash | Drop | Duplicate | Replay | SetClock
 
 
 class Cost(NamedTuple):
@@ -42,7 +40,7 @@ def cost_of(actions: Sequence[Action]) -> Cost:
     return Cost(
         sum(isinstance(a, Corrupt) for a in actions),
         sum(isinstance(a, Forge) for a in actions),
-        sum(isinstance(a, Fault) for a in actions),
+        sum(isinstance(a, FaultAction) for a in actions),
         sum(
             (isinstance(a, Corrupt) and a.strategy is not None)
             or (isinstance(a, Crash) and a.after is not None)
@@ -58,7 +56,7 @@ def remove_fault_groups(actions: Actions) -> Iterator[Actions]:
     """
 
     def without(unwanted: Callable[[Action], bool]) -> Actions:
-        return tuple(a for a in actions if not (isinstance(a, Fault) and unwanted(a)))
+        return tuple(a for a in actions if not (isinstance(a, FaultAction) and unwanted(a)))
 
     yield without(lambda _: True)
     traitors = [a.pid for a in actions if isinstance(a, Corrupt)]
