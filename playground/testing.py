@@ -15,7 +15,7 @@ from playground.fuzz import campaign
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
 from playground.protocol import Map, Pid
-from playground.protocol.roles import taker
+from playground.protocol.execution import can_handle
 from playground.search import Bounds, Faults, Result
 from playground.search import inputs as search_inputs
 from playground.search.library import search
@@ -210,7 +210,7 @@ def _is_impossible_now(session: Session, line: str, error: BadInput) -> bool:
         return False
     if isinstance(command, AskCommand):  # an input is always possible at a node that accepts it
         ask = session.resolver.ask(command)
-        if taker(session.world.nodes[ask.pid], type(ask.input)) is None:
+        if not can_handle(session.world.nodes[ask.pid], type(ask.input)):
             return False
     cause = error.__cause__
     return isinstance(cause, NotEnabled) or not isinstance(cause, CannotStep)

@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import Any
 
 from playground.protocol import Pid, Role
-from playground.protocol.roles import outspoken
+from playground.protocol.execution import find_unsilenced_base
 
 
 @lru_cache
@@ -27,7 +27,7 @@ def make_silent(role: Any) -> type[Role]:
 def make_silent_to(role: Any, pids: frozenset[Pid]) -> type[Role]:
     """Return a subclass of `role` that sends nothing to `pids` and otherwise behaves the same."""
     if role._ignores:
-        plain: Any = outspoken(role)
+        plain: Any = find_unsilenced_base(role)
         return make_silent_to(plain, pids | role._ignores)
     own = {"_ignores": pids, "__reduce__": _make_reducer(make_silent_to, role, pids)}
     return type(role.__name__, (role,), own | {"__module__": role.__module__})

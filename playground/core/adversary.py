@@ -9,7 +9,8 @@ from playground.core.network import Envelope
 from playground.core.world import World
 from playground.protocol import Pid, Role
 from playground.protocol.crypto import Tagged, needed, seal
-from playground.protocol.roles import kinds, outspoken, taker, turned
+from playground.protocol.execution import find_handling_layer, find_unsilenced_base, with_strategy
+from playground.protocol.roles import kinds
 from playground.values import replace, text
 
 
@@ -33,7 +34,8 @@ def as_forged(world: World, envelope: Envelope) -> Envelope:
     sealed = seal(envelope.message, envelope.src, auth)
     passed_on = sealed and sealed <= world.spoken
     tagged = auth in ("mac", "sig") and envelope.src not in world.corrupt and not passed_on
-    path = envelope.path or taker(world.nodes[envelope.dst], type(envelope.message)) or ()
+    receiver = world.nodes[envelope.dst]
+    path = envelope.path or find_handling_layer(receiver, type(envelope.message)) or ()
     return replace(envelope, genuine=not tagged, path=path)
 
 
@@ -54,7 +56,7 @@ def corrupt_node(world: World, pid: Pid, strategy: type[Role] | None) -> World:
     """Corrupt a node. With a strategy, it keeps its fields but runs the strategy's handlers."""
     node = world.nodes[pid]
     if strategy is not None:
-        node = turned(node, strategy)
+        node = with_strategy(node, strategy)
     nodes = world.nodes | {pid: node}
     tampered = world.tampered or is_byzantine(world.nodes[pid], strategy)
     return replace(world, nodes=nodes, corrupt=world.corrupt | {pid}, tampered=tampered)
@@ -62,6 +64,6 @@ def corrupt_node(world: World, pid: Pid, strategy: type[Role] | None) -> World:
 
 def is_byzantine(node: Role, strategy: type[Role] | None) -> bool:
     """Return whether the strategy does more than omit messages to some or all nodes."""
-    if strategy is None or outspoken(strategy) is outspoken(type(node)):
+    if strategy is None or find_unsilenced_base(strategy) is find_unsilenced_base(type(node)):
         return False
     return bool(strategy.handlers or strategy.layers)

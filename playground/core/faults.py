@@ -11,14 +11,14 @@ from playground.core.errors import HandlerFailed, NotEnabled
 from playground.core.network import Envelope
 from playground.core.world import World
 from playground.protocol import Pid, Role, Timer
-from playground.protocol.roles import forgotten
+from playground.protocol.execution import reset_volatile
 from playground.values import replace
 
 
 def crash_node(world: World, pid: Pid, node: Role) -> World:
     """Mark a node as down, and discard its volatile fields and timers."""
     try:
-        left = forgotten(node)
+        left = reset_volatile(node)
     except Exception as error:  # `initially` runs protocol code
         raise HandlerFailed(pid, None, error) from error
     return replace(

@@ -30,16 +30,16 @@ from playground.protocol.events import (
     Write,
     dotted,
 )
-from playground.protocol.roles import (
-    acted,
+from playground.protocol.execution import (
     below,
+    find_handling_layer,
     layer_at,
     part_of,
     place_of,
-    stack,
-    taker,
+    run_handler,
     with_layer,
 )
+from playground.protocol.roles import stack
 from playground.values import Record, replace
 
 
@@ -98,9 +98,9 @@ def run_call(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Role, 
 
 def _run_in_role(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Role, list[Effect]]:
     if call.handler is not TICK:
-        return acted(node, call.handler, call.args, clock, call.original)
+        return run_handler(node, call.handler, call.args, clock, call.original)
     tick = node.handlers.get(Tick)
-    return (node, []) if tick is None else acted(node, tick, (), clock)
+    return (node, []) if tick is None else run_handler(node, tick, (), clock)
 
 
 def _run_below(
@@ -156,7 +156,7 @@ def route_effects(
 def _pass_down(node: Role, asked: Request, clock: Instant | None) -> tuple[Role, list[Effect]]:
     place = (asked.layer, *asked.key)
     layer = part_of(node, place)
-    path = taker(layer, type(asked.input))
+    path = find_handling_layer(layer, type(asked.input))
     call = None if path is None else call_for(layer, asked.input, path=path)
     if call is None:
         raise TypeError(f"{type(layer).__name__} takes no {type(asked.input).__name__}")

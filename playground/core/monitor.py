@@ -11,9 +11,9 @@ from playground.core.step import Step
 from playground.core.system import SystemView
 from playground.core.world import World, in_flight_indices
 from playground.protocol import Instant, Pid, Property, Role, Verdict
+from playground.protocol.execution import pair_layers
 from playground.protocol.measures import Measure, Number
 from playground.protocol.observations import InFlight, Observation, granted
-from playground.protocol.roles import compared
 from playground.values import Record
 
 R = TypeVar("R", bound=Role)
@@ -196,7 +196,7 @@ class Monitor:
             return []
         pids = {node_step.pid for node_step in step.node_steps}
         change = Change(
-            nodes=[p for pid in pids for p in compared(before.nodes[pid], after.nodes[pid])],
+            nodes=[p for pid in pids for p in pair_layers(before.nodes[pid], after.nodes[pid])],
             seen=[*changed_observations(before.ghosts, after.ghosts), *moved],
             clocks=clocks,
             moved=before.down is not after.down or before.corrupt is not after.corrupt,

@@ -78,10 +78,10 @@ from playground.protocol.events import (
     Write,
 )
 from playground.protocol.events import Tick as TickEvent
+from playground.protocol.execution import apply_write, find_handling_layer, part_of, reset_all
 from playground.protocol.memory import Memory
 from playground.protocol.model import Auth
 from playground.protocol.observations import NodeStep, Observation
-from playground.protocol.roles import erased, part_of, taker, written
 from playground.values import Map, Record, replace
 
 
@@ -278,7 +278,7 @@ def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
 
 def _input_path(node: Role, asked: Input) -> Path:
     """Return the path to the highest layer that handles this input."""
-    path = taker(node, type(asked))
+    path = find_handling_layer(node, type(asked))
     if path is not None:
         return path
     raise NotEnabled(
@@ -347,7 +347,7 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
 def _refuse_effect(node_step: NodeStep, error: Exception) -> HandlerFailed:
     """Return the failure for an invalid effect, located at the handler, which has returned."""
     node, event = node_step.after, node_step.event
-    if event is not None and (path := taker(node, type(event))) is not None:
+    if event is not None and (path := find_handling_layer(node, type(event))) is not None:
         part = part_of(node, path)
         point_at(error, getattr(part, part.handlers[type(event)]))
     return HandlerFailed(node.pid, event, error)
@@ -400,7 +400,7 @@ def _run_until_crash(world: World, pid: Pid, event: Event | None, call: LayerCal
         effects = list(node_step.effects)[:left]
         for effect in effects:
             if type(effect) is Write:
-                disk = written(disk, effect, node_step.after)
+                disk = apply_write(disk, effect, node_step.after)
         done.append(replace(node_step, after=disk, effects=effects, interrupted=True))
         left -= len(effects)
         if not left:
@@ -421,7 +421,7 @@ def _recover(world: World, pid: Pid, amnesia: bool) -> Step:
         raise NotEnabled(f"{pid} is not down")
     world = replace(world, down=world.down - {pid})
     if amnesia:
-        world = replace(world, nodes=world.nodes | {pid: erased(world.nodes[pid])})
+        world = replace(world, nodes=world.nodes | {pid: reset_all(world.nodes[pid])})
     return _run(world, pid, None, RECOVER)
 
 

@@ -19,6 +19,7 @@ from collections.abc import Sized
 from contextlib import suppress
 from typing import Any
 
+from playground.protocol.execution import thaw
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.labels import Listing as Listing
 from playground.protocol.labels import as_list as as_list
@@ -26,7 +27,7 @@ from playground.protocol.labels import as_log as as_log
 from playground.protocol.labels import as_pairs as as_pairs
 from playground.protocol.labels import describe as describe
 from playground.protocol.labels import label_as as label_as
-from playground.protocol.roles import Role, awake
+from playground.protocol.roles import Role
 from playground.values import Instant, Record
 
 _SUBSCRIPTS = str.maketrans("0123456789-", "₀₁₂₃₄₅₆₇₈₉₋")
@@ -114,7 +115,7 @@ def declared_pane(role: Role, clock: Instant | None = None) -> Pane | None:
     declaration = getattr(type(role), "__pane__", None)
     if declaration is None:
         return None
-    copy, _ = awake(role)  # a copy can read its clock, and whatever else it does is discarded
+    copy, _ = thaw(role)  # a copy can read its clock, and whatever else it does is discarded
     object.__setattr__(copy, "_clock", clock)
     pane = declaration(copy)
     if not isinstance(pane, Pane):

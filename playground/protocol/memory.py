@@ -29,9 +29,10 @@ from typing import Any
 
 from playground.protocol.display import Pane, as_pairs, describe, pane_of
 from playground.protocol.events import Input, Pid
+from playground.protocol.execution import with_fields
 from playground.protocol.fields import layers
 from playground.protocol.nodes import Layers
-from playground.protocol.roles import Role, with_fields
+from playground.protocol.roles import Role
 from playground.values import Map
 
 

@@ -28,7 +28,8 @@ from playground.protocol.events import (
     Request,
     Timer,
 )
-from playground.protocol.roles import Role, compared, taker
+from playground.protocol.execution import find_handling_layer, pair_layers
+from playground.protocol.roles import Role
 from playground.values import Record
 
 I = TypeVar("I", bound=Input)
@@ -90,7 +91,9 @@ class _Between(Observation[F]):
         event = node_step.event
         if not self.of:
             return [event]
-        path = taker(node_step.before, type(event)) if isinstance(event, Input) else None
+        path = (
+            find_handling_layer(node_step.before, type(event)) if isinstance(event, Input) else None
+        )
         found = [_add_key(path[1:], event)] if path and path[0] == self.of else []  # by the user
         requests = [e for e in node_step.effects if type(e) is Request]
         return found + [_add_key(e.key, e.input) for e in requests if e.layer == self.of]
@@ -181,7 +184,7 @@ class _Ever(Observation[F]):
         look: Any = attrgetter(*self.fields)
         return [
             (node_step.pid, look(now))
-            for was, now in compared(node_step.before, node_step.after)
+            for was, now in pair_layers(node_step.before, node_step.after)
             if isinstance(now, self.kind) and look(now) != look(was)
         ]
 

@@ -13,9 +13,10 @@ from warnings import warn
 
 from playground.protocol.containment import bounded, in_plain_words, point_at
 from playground.protocol.events import Pid
+from playground.protocol.execution import pair_layers
 from playground.protocol.model import EVERYTHING, TRUST, Assumption
 from playground.protocol.observations import F, InFlight, M, Observation, Trace
-from playground.protocol.roles import Role, compared, stack
+from playground.protocol.roles import Role, stack
 from playground.values import Instant, text
 
 R = TypeVar("R", bound=Role)
@@ -177,7 +178,7 @@ def _zip_nodes(role: type[Role], systems: Sequence[System]) -> Iterable[tuple[Ro
         return zip(*(system.all(role) for system in systems), strict=True)
     # A step may create or remove layers, so they are paired by path and not by position.
     nodes = zip(*map(_whole_nodes, systems), strict=True)
-    return [pair for both in nodes for pair in compared(*both) if isinstance(pair[1], role)]
+    return [pair for both in nodes for pair in pair_layers(*both) if isinstance(pair[1], role)]
 
 
 def _whole_nodes(system: System) -> Iterator[Role]:

@@ -1,15 +1,16 @@
-"""Roles: the state and the event handlers of a node."""
+"""Roles: the state and the event handlers of a node.
+
+The machinery that runs them is in `execution`, whose released names can be imported from here too.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import suppress
-from dataclasses import MISSING, dataclass, field, fields
-from itertools import islice
-from typing import TYPE_CHECKING, Any, ClassVar, TypeVar, dataclass_transform, overload
+from dataclasses import MISSING, fields
+from typing import TYPE_CHECKING, Any, ClassVar, TypeVar, overload
 from warnings import warn
 
-from playground.protocol.aliases import find_handler_name, keyword_alias, link_members
+from playground.protocol.aliases import find_handler_name
 from playground.protocol.crypto import Signed, Tagged
 from playground.protocol.events import (
     CancelTimer,
@@ -21,7 +22,6 @@ from playground.protocol.events import (
     Input,
     Message,
     Output,
-    Path,
     Pid,
     Request,
     RestartTimer,
@@ -32,12 +32,38 @@ from playground.protocol.events import (
     Write,
     dotted,
 )
+from playground.protocol.execution import (
+    MUTABLE_TYPES,
+    OVERRIDABLE_NAMES,
+    RoleBase,
+    effects_slot,
+    hash_role,
+    make_mutable_field_error,
+    reset_fields,
+)
+from playground.protocol.execution import apply_write as apply_write
+from playground.protocol.execution import below as below
+from playground.protocol.execution import copy_in_handler as copy_in_handler
+from playground.protocol.execution import find_handling_layer as find_handling_layer
+from playground.protocol.execution import find_unsilenced_base as find_unsilenced_base
+from playground.protocol.execution import layer_at as layer_at
+from playground.protocol.execution import one_of_many as one_of_many
+from playground.protocol.execution import pair_layers as pair_layers
+from playground.protocol.execution import part_of as part_of
+from playground.protocol.execution import place_of as place_of
+from playground.protocol.execution import reset_all as reset_all
+from playground.protocol.execution import reset_volatile as reset_volatile
+from playground.protocol.execution import run_handler as run_handler
+from playground.protocol.execution import stack as stack
+from playground.protocol.execution import thaw as thaw
+from playground.protocol.execution import with_fields as with_fields
+from playground.protocol.execution import with_layer as with_layer
+from playground.protocol.execution import with_strategy as with_strategy
 from playground.protocol.fields import GIVEN, First, assigned_in, first_value, is_given
 from playground.protocol.fields import layer as layer
 from playground.protocol.fields import stable as stable
 from playground.protocol.handlers import Heard, own_handlers
 from playground.protocol.handlers import upon as upon
-from playground.protocol.mutable import check_defaults
 from playground.values import UNFIXED_TYPES, Instant, Map, fixed, naturally
 
 # Protocol files may import these from here.  Their module imports this one, so they load lazily.
@@ -61,41 +87,15 @@ R = TypeVar("R", bound="Role")
 B = TypeVar("B")
 Needs = str | Callable[..., str]
 
-_MUTABLE_TYPES: dict[type[Any], str] = {
-    list: "a tuple",
-    dict: "a Map",
-    set: "a frozenset",
-    bytearray: "bytes",
-}
 
-
-_OVERRIDABLE_NAMES = frozenset({"blank", "choose", "original", "restart_timer", "volatile_fields"})
-"""Names that a subclass may redefine, because some earlier versions of Role did not have them."""
-
-
-@dataclass_transform()
-class _Record:
-    __slots__ = ("__dict__", "_clock", "_effects", "_hash", "_original")
-
-    _clock: Instant
-    _original: Signed[Any]
-    _effects: list[Effect] | None
-    _hash: int
-
-    def __init_subclass__(cls) -> None:
-        for name in _OVERRIDABLE_NAMES.intersection(cls.__annotations__).difference(vars(cls)):
-            setattr(cls, name, field())  # else the method would be its default
-        check_defaults(cls)
-        with link_members(cls):
-            dataclass(eq=True, unsafe_hash=True)(cls)
-
-
-class Role(_Record):
+class Role(RoleBase):
     """The base class of every kind of process.
 
     A field without a default is a constant. A field with a plain default is volatile and is reset
     by a crash; one declared with `stable(...)` survives. Fields hold immutable values, and only the
     node's own handlers may assign them.
+
+    `class Shopper(Role, client=True)` declares that its nodes are clients; see `is_client`.
     """
 
     pid: Pid
@@ -104,6 +104,7 @@ class Role(_Record):
     volatile_fields: ClassVar[dict[str, Any]] = {}  # the plain defaults that a crash restores
     layers: ClassVar[tuple[str, ...]] = ()
     __hidden__: ClassVar[frozenset[str]] = frozenset()  # fields that are never shown or saved
+    __client__: ClassVar[bool | None] = None  # None unless the class or a base declares it
     _first_values: ClassVar[dict[str, First]] = {}
     _assigned: ClassVar[frozenset[str]] = frozenset()  # fields that methods assign
     _given: ClassVar[tuple[str, ...]] = ()  # variables that setup() initialises
@@ -113,8 +114,12 @@ class Role(_Record):
     _hears: ClassVar[dict[Heard, str]] = {}  # handlers for the outputs of a named layer
     _ignores: ClassVar[frozenset[Pid]] = frozenset()  # nodes to which a traitor sends nothing
 
-    def __init_subclass__(cls) -> None:
+    def __init_subclass__(cls, *, client: bool | None = None) -> None:
         super().__init_subclass__()
+        if client is not None:
+            if type(client) is not bool:
+                raise TypeError(f"{cls.__name__} has client={client!r}; write True or False")
+            cls.__client__ = client
         cls.stable_fields = frozenset(f.name for f in fields(cls) if "stable" in f.metadata)
         declared = fields(cls)
         cls.volatile_fields = {
@@ -143,13 +148,13 @@ class Role(_Record):
         cls.handlers = {event: name for (of, event), name in hears.items() if not of}
         cls._hears = {heard: name for heard, name in hears.items() if heard[0]}
         cls._check_names()
-        cls.__hash__ = _hash  # type: ignore[method-assign, assignment]
+        cls.__hash__ = hash_role  # type: ignore[method-assign, assignment]
 
     @classmethod
     def _check_names(cls) -> None:
         """Raise TypeError for a name that shadows a Role method or refers to an unknown layer."""
         for name in (*cls.names(), *own_handlers(cls, cls._makers).values()):
-            if name not in _OVERRIDABLE_NAMES and callable(getattr(Role, name, None)):
+            if name not in OVERRIDABLE_NAMES and callable(getattr(Role, name, None)):
                 problem = (
                     f"needs another name: every Role has a {name}()"  # `start` would run unasked
                 )
@@ -170,7 +175,7 @@ class Role(_Record):
 
     def blank(self) -> dict[str, Any]:
         """Return the initial value of each variable, as after a crash that also loses the disk."""
-        initial = erased(self)
+        initial = reset_all(self)
         return {name: getattr(initial, name) for name in self.variables()}
 
     def start(self) -> None:
@@ -209,7 +214,8 @@ class Role(_Record):
             else self._require_handler(Input, event)
         )
         if layer not in self.layers or len(key) != (layer in self._makers):
-            like = f"({layer!r}, {'key, ' * (layer in self._makers)}{type(event).__name__}(...))"
+            with_key = "key, " if layer in self._makers else ""
+            like = f"({layer!r}, {with_key}{type(event).__name__}(...))"
             known = ", ".join(self.layers) or "none"
             raise TypeError(f"the layers are {known}; call self.request{like}")
         effects.append(Request(layer, event, tuple(key)))
@@ -282,12 +288,12 @@ class Role(_Record):
         return self._effects
 
     def __post_init__(self) -> None:
-        _effects_slot.__set__(self, None)
+        effects_slot.__set__(self, None)
         state = self.__dict__
         if given := Map((name, state[name]) for name in self._given):
             state[GIVEN] = given
         state.update((name, Map()) for name in self._makers)
-        _reset(self, [name for name in self._first_values if name not in state])
+        reset_fields(self, [name for name in self._first_values if name not in state])
 
     def __getstate__(self) -> dict[str, Any]:
         """Omit the cached hash, which differs between processes."""
@@ -295,7 +301,7 @@ class Role(_Record):
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         self.__dict__.update(state)
-        _effects_slot.__set__(self, None)
+        effects_slot.__set__(self, None)
 
     def __setattr__(self, name: str, value: Any) -> None:
         state = self.__dict__
@@ -314,83 +320,23 @@ class Role(_Record):
                     effects[-1].values[name] = value
                 else:
                     effects.append(Write({name: value}))
-        if type(value) in _MUTABLE_TYPES:
-            raise _mutable_field_error(self, name, value)
+        if type(value) in MUTABLE_TYPES:
+            raise make_mutable_field_error(self, name, value)
         state[name] = value
 
 
-_dict_slot: Any = vars(_Record)["__dict__"]
-_effects_slot: Any = vars(_Record)["_effects"]
-_hash_slot: Any = vars(_Record)["_hash"]
-_clock_slot: Any = vars(_Record)["_clock"]
-_original_slot: Any = vars(_Record)["_original"]
-
-
-def _mutable_field_error(node: Role, name: str, value: object) -> TypeError:
-    kind = type(value)
-    problem = f"a {kind.__name__} is mutable; use {_MUTABLE_TYPES[kind]}"
-    return TypeError(f"{type(node).__name__}.{name}: {problem}")
-
-
-def _hash(self: Role) -> int:
-    try:
-        return self._hash
-    except AttributeError:
-        value = hash((type(self).__name__, *self.__dict__.values()))
-        _hash_slot.__set__(self, value)
-        return value
-
-
-def awake(node: R) -> tuple[R, list[Effect]]:
-    """Return a mutable copy of `node`, and the list that collects its effects."""
-    copy = object.__new__(type(node))
-    _dict_slot.__set__(copy, node.__dict__.copy())
-    effects: list[Effect] = []
-    _effects_slot.__set__(copy, effects)
-    return copy, effects
-
-
-def twin(node: R) -> R:
-    """Return a mutable copy of a node whose handler is running. Messages and other effects of the
-    copy are discarded.
+def is_client(role: type[Role]) -> bool:
+    """Return whether a role's nodes are clients, which do not count towards the size of a
+    partition's side. A role declares it with `class Shopper(Role, client=True)` or `client=False`,
+    and its subclasses inherit that. By default, a role is a client if it or one of its bases is
+    called Client, Reader or Writer.
     """
-    copy, _ = awake(node)
-    for slot in (_clock_slot, _original_slot):
-        with suppress(AttributeError):  # no clock, or no signed message
-            slot.__set__(copy, slot.__get__(node))
-    return copy
+    if role.__client__ is not None:
+        return role.__client__
+    return any(base.__name__ in ("Client", "Reader", "Writer") for base in role.__mro__)
 
 
-def acted(
-    node: R,
-    handler: str,
-    args: Iterable[Any],
-    clock: Instant | None = None,
-    original: Signed[Any] | None = None,
-) -> tuple[R, list[Effect]]:
-    """Run a handler and return the new node and its effects. Exceptions propagate."""
-    copy, effects = awake(node)
-    if clock is not None:
-        _clock_slot.__set__(copy, clock)
-    if original is not None:
-        _original_slot.__set__(copy, original)
-    given = tuple(args)
-    plain = UNFIXED_TYPES.isdisjoint(map(type, given))
-    getattr(copy, handler)(*(given if plain else map(fixed, given)))
-    _effects_slot.__set__(copy, None)  # freezes the copy
-    return copy, effects
-
-
-def with_fields(node: R, values: dict[str, Any]) -> R:
-    """Return a copy of `node` with these field values."""
-    copy = object.__new__(type(node))
-    copy.__dict__.update(node.__dict__)
-    copy.__dict__.update(values)
-    _effects_slot.__set__(copy, None)
-    return copy
-
-
-def renamed(node: R, names: Mapping[Pid, Pid]) -> R:
+def rename_nodes(node: R, names: Mapping[Pid, Pid]) -> R:
     """Return a copy of the node with node names substituted. This lets one node take part in
     several instances of a protocol, each led by a different node.
     """
@@ -410,45 +356,9 @@ def _rename_value(value: Any, names: Mapping[Pid, Pid]) -> Any:
         case Map():
             return Map((_rename_value(k, names), _rename_value(v, names)) for k, v in value.items())
         case Role():
-            return renamed(value, names)
+            return rename_nodes(value, names)
         case _:
             return value
-
-
-def below(node: Role) -> list[tuple[Path, Role]]:
-    """Return the layers directly below a role, each with its path."""
-    found: list[tuple[Path, Role]] = []
-    for name in node.layers:
-        held = getattr(node, name)
-        if name in node._makers:
-            found += [((name, key), part) for key, part in held.items()]
-        else:
-            found.append(((name,), held))
-    return found
-
-
-def stack(node: Role) -> Iterator[tuple[Path, Role]]:
-    """Yield the node and all its layers from the top down, each with its path."""
-    yield (), node
-    for place, lower in below(node) if node.layers else ():
-        for path, part in stack(lower) if lower.layers else [((), lower)]:
-            yield (*place, *path), part
-
-
-def compared(before: Role, after: Role) -> Iterator[tuple[Role, Role]]:
-    """Yield (before, after) for the node and each layer. A layer created in the step is paired with
-    its initial state.
-    """
-    yield before, after
-    for path, part in islice(stack(after), 1, None) if after.layers else ():
-        yield layer_at(before, path) or part, part
-
-
-def taker(node: Role, event: type[Event]) -> Path | None:
-    """Return the path to the highest layer that handles this event type, or None."""
-    if event in node.handlers:
-        return ()
-    return next((path for path, part in stack(node) if event in part.handlers), None)
 
 
 def kinds(node: Role) -> Iterator[Role]:
@@ -458,13 +368,10 @@ def kinds(node: Role) -> Iterator[Role]:
     yield node
     parts = [part for _, part in below(node)]
     for held in vars(node).values():
-        parts += [v for v in (held.values() if isinstance(held, Map) else [held]) if _is_role(v)]
+        values = held.values() if isinstance(held, Map) else [held]
+        parts += [value for value in values if isinstance(value, Role)]
     for part in dict.fromkeys(parts):
         yield from kinds(part)
-
-
-def _is_role(value: object) -> bool:
-    return isinstance(value, Role)
 
 
 def variables(node: Role, hidden: bool = False) -> Iterator[tuple[str, Any, bool]]:
@@ -474,128 +381,6 @@ def variables(node: Role, hidden: bool = False) -> Iterator[tuple[str, Any, bool
         for name in part._first_values:
             if hidden or name not in part.__hidden__:
                 yield prefix + name, getattr(part, name), name in part.stable_fields
-
-
-def place_of(node: Role, path: Path) -> tuple[Path, Path]:
-    """Split a layer path into its first hop and the rest. The first hop is a field name, followed
-    by an instance key if the field is declared with `layers()`.
-    """
-    steps = 2 if path[0] in node._makers else 1
-    return path[:steps], path[steps:]
-
-
-def layer_at(node: Role, path: Path, making: bool = True, remote: bool = False) -> Role | None:
-    """Return the layer at `path`, creating it if necessary, or None if it does not exist.
-
-    `remote` looks the layer up for a message, which may not create every kind of instance.
-    """
-    while path:
-        (name, *key), path = place_of(node, path)
-        held = getattr(node, name)
-        if key:
-            known = key[0] in held or not making or (remote and name in node._requested)
-            held = held.get(key[0]) if known else node._makers[name](node, key[0])
-            if held is None:
-                return None
-            if not isinstance(held, Role):
-                raise TypeError(f"{type(node).__name__}.{name} must hold Roles, not {held!r}")
-        node = held
-    return node
-
-
-def one_of_many(node: Role, path: Path) -> str:
-    """Return `path` formatted as in "slots.3" if it passes through an instance of a `layers()`
-    field, and "" otherwise.
-    """
-    rest = path
-    while rest:
-        (name, *key), rest = place_of(node, rest)
-        if key:
-            return dotted(path)
-        node = getattr(node, name)
-    return ""
-
-
-def part_of(node: Role, path: Path) -> Role:
-    """Return the layer at `path`. Raises LookupError if it does not exist."""
-    part = layer_at(node, path)
-    if part is None:
-        raise LookupError(f"{type(node).__name__} has no layer {dotted(path)}")
-    return part
-
-
-def with_layer(node: R, place: Path, layer: Role) -> R:
-    """Return a copy of `node` in which the direct sublayer at the path `place` is `layer`."""
-    name, *key = place
-    return with_fields(node, {name: getattr(node, name) | {key[0]: layer} if key else layer})
-
-
-@keyword_alias("values", "write")
-def written(node: R, write: Write | Mapping[str, Any], after: Role | None = None) -> R:
-    """Return a copy of `node` with a disk write applied.
-
-    `write` is a Write, or a mapping from dotted field names to values. `after` is the node at the
-    end of the step; it supplies any layer that the step created and the write refers to.
-    """
-    if not isinstance(write, Write):
-        for name, value in write.items():
-            *path, last = name.split(".")
-            node = written(node, Write({last: value}, tuple(path)))
-        return node
-    if not write.path:
-        return with_fields(node, write.values)
-    place, rest = place_of(node, write.path)
-    made = layer_at(node if after is None else after, place)
-    if made is None:  # created and discarded in the same step
-        return node
-    held = dict(below(node)).get(place) or erased(made)
-    return with_layer(node, place, written(held, Write(write.values, rest), made))
-
-
-def forgotten(node: R) -> R:
-    """Return the node after a crash, with its volatile fields reset."""
-    for place, lower in below(node):
-        node = with_layer(node, place, forgotten(lower))
-    left = with_fields(node, {})
-    _reset(left, [name for name in node._first_values if name not in node.stable_fields])
-    return left
-
-
-def erased(node: R) -> R:
-    """Return the node after a crash that also loses stable storage."""
-    left = with_fields(node, dict.fromkeys(node._makers, Map()))
-    for place, lower in below(left):
-        left = with_layer(left, place, erased(lower))
-    _reset(left, node._first_values)
-    return left
-
-
-def turned(node: Role, strategy: type[R]) -> R:
-    """Return a copy of `node` whose class is `strategy`. It keeps its fields, and variables that
-    only `strategy` declares get their initial values.
-    """
-    other = object.__new__(strategy)
-    other.__dict__.update(node.__dict__)
-    _effects_slot.__set__(other, None)
-    _reset(other, [name for name in strategy._first_values if name not in other.__dict__])
-    return other
-
-
-def outspoken(role: type[R]) -> type[R]:
-    """Return the base class of a role that was derived only to omit messages to some nodes.
-
-    Any other role is returned unchanged.
-    """
-    return role.__mro__[1] if "_ignores" in vars(role) and role is not Role else role
-
-
-def _reset(node: Role, names: Iterable[str]) -> None:
-    """Reset variables to their initial values. The node must not be shared yet."""
-    for name in names:
-        value = node._first_values[name](node)
-        if type(value) in _MUTABLE_TYPES:
-            raise _mutable_field_error(node, name, value)
-        node.__dict__[name] = value
 
 
 def breaks(
@@ -621,3 +406,27 @@ def breaks(
         return cls
 
     return mark
+
+
+awake = thaw
+"""The former name of `thaw`."""
+twin = copy_in_handler
+"""The former name of `copy_in_handler`."""
+acted = run_handler
+"""The former name of `run_handler`."""
+renamed = rename_nodes
+"""The former name of `rename_nodes`."""
+compared = pair_layers
+"""The former name of `pair_layers`."""
+taker = find_handling_layer
+"""The former name of `find_handling_layer`."""
+written = apply_write
+"""The former name of `apply_write`."""
+forgotten = reset_volatile
+"""The former name of `reset_volatile`."""
+erased = reset_all
+"""The former name of `reset_all`."""
+turned = with_strategy
+"""The former name of `with_strategy`."""
+outspoken = find_unsilenced_base
+"""The former name of `find_unsilenced_base`."""

@@ -18,7 +18,8 @@ from typing import Annotated, Any, Literal, NamedTuple, Union, get_args, get_ori
 
 from playground.core import Envelope
 from playground.protocol import Map, Message, Model, Pid, Role, Signed
-from playground.protocol.roles import one_of_many, stack
+from playground.protocol.execution import one_of_many
+from playground.protocol.roles import stack
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text.commands import AskCommand, Command, FinishCommand, RunCommand

@@ -30,7 +30,8 @@ from playground.protocol import Message, Pid
 from playground.protocol.crypto import unproved
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit, dotted
-from playground.protocol.roles import outspoken, variables
+from playground.protocol.execution import find_unsilenced_base
+from playground.protocol.roles import variables
 from playground.session.state import BrokenProperty, InFlightMessage, Outside, State
 from playground.session.transitions import (
     CrashInStep,
@@ -228,7 +229,11 @@ def spell(before: State, action: SessionAction) -> str:
             return "cut " + spell_partition(links)
         case Corrupt(pid, strategy):
             role = type(before.world.nodes[pid])
-            if strategy and strategy._ignores and outspoken(strategy) is outspoken(role):
+            if (
+                strategy
+                and strategy._ignores
+                and find_unsilenced_base(strategy) is find_unsilenced_base(role)
+            ):
                 to = naturally(strategy._ignores - role._ignores) or naturally(strategy._ignores)
                 return str(c.CorruptCommand(pid, "silent", to=tuple(to)))
             return str(c.CorruptCommand(pid, to_snake_case(strategy.__name__) if strategy else ""))

@@ -58,8 +58,8 @@ from playground.core import Ask, Elapse, Fire, Tick, World, step
 from playground.core.enabled import time_until_due
 from playground.protocol import Input, Pid, Property, Timer
 from playground.protocol.detector import Accuse, Appoint, Clear
+from playground.protocol.execution import can_handle
 from playground.protocol.membership import NewView
-from playground.protocol.roles import taker
 from playground.session.nominal import report_topic
 from playground.session.schedule import (
     FairSchedule,
@@ -240,7 +240,7 @@ def _fire_earliest(state: State, timers: Sequence[tuple[Pid, Timer]]) -> Fire | 
 def _accepting_nodes(world: World, kind: type[Input]) -> list[Pid]:
     """Return the running nodes that accept this input."""
     up = (pid for pid in world.rules.pids if pid not in world.down)
-    return [pid for pid in up if taker(world.nodes[pid], kind) is not None]
+    return [pid for pid in up if can_handle(world.nodes[pid], kind)]
 
 
 def _are_connected(world: World, one: Pid, other: Pid) -> bool:

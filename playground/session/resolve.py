@@ -15,7 +15,7 @@ from playground.core.perfect_detector import detector_inputs
 from playground.protocol import Choice, Event, Input, Message, Pid, Role, Timer
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Path, dotted
-from playground.protocol.roles import layer_at, place_of
+from playground.protocol.execution import layer_at, place_of
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight
 from playground.text import commands as c

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from playground.protocol import Event, Pid
 from playground.protocol.events import Path, dotted
+from playground.protocol.execution import one_of_many
 from playground.protocol.labels import SEPARATOR, describe
-from playground.protocol.roles import one_of_many
 from playground.session.state import State
 from playground.text.signatures import format_compact
 from playground.text.styled_text import Line, format_short, line, make_visible

@@ -12,7 +12,7 @@ from typing import Any
 
 from playground.protocol import Role
 from playground.protocol.display import describe
-from playground.protocol.roles import twin
+from playground.protocol.execution import copy_in_handler
 from playground.text.elision import elide
 from playground.text.styled_text import format_short
 from playground.values import Map, Record
@@ -75,7 +75,7 @@ def _copy_variables(frame: FrameType) -> dict[str, Any]:
     names = dict(frame.f_globals)
     for name, value in frame.f_locals.items():
         if isinstance(value, Role):
-            names[name] = twin(value)
+            names[name] = copy_in_handler(value)
         elif isinstance(value, list | set | dict | deque):
             names[name] = copy(value)
         elif isinstance(value, Iterator | FunctionType | MethodType):

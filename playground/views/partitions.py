@@ -9,7 +9,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from playground.core import World
 from playground.core.assumptions import counted_nodes
 from playground.core.network import Link
-from playground.protocol import Pid, Role
+from playground.protocol import Pid
+from playground.protocol.roles import is_client
 from playground.values import Map, Record
 
 CUT_OFF_LABEL, LINK_CUT_LABEL = "cut off", "link cut"
@@ -57,11 +58,7 @@ def partition_of(world: World) -> Partition:
 
 def list_servers(world: World) -> frozenset[Pid]:
     nodes = world.nodes
-    return frozenset(pid for pid in counted_nodes(world) if not _is_client(nodes[pid]))
-
-
-def _is_client(node: Role) -> bool:
-    return any(role.__name__ in ("Client", "Reader", "Writer") for role in type(node).__mro__)
+    return frozenset(pid for pid in counted_nodes(world) if not is_client(type(nodes[pid])))
 
 
 def _compute_partition(

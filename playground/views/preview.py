@@ -12,7 +12,7 @@ from playground.core.monitor import Monitor
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Role
 from playground.protocol.events import dotted
-from playground.protocol.roles import layer_at
+from playground.protocol.execution import layer_at
 from playground.session.events import StepRecord, step_record
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session

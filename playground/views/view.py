@@ -13,8 +13,9 @@ from playground.protocol import Model, Pid, Role, Timer
 from playground.protocol.crypto import unproved
 from playground.protocol.detector import LETTERS
 from playground.protocol.display import Pane, describe, pane_of
+from playground.protocol.execution import one_of_many
 from playground.protocol.replies import reply_rule
-from playground.protocol.roles import kinds, one_of_many
+from playground.protocol.roles import kinds
 from playground.session.events import StepRecord
 from playground.session.history import History
 from playground.session.schedule import FIFO_REASON, why_not_deliverable

@@ -15,8 +15,9 @@ from typing import Any, Literal, NamedTuple
 from playground.core import Envelope, World
 from playground.protocol import Pid, Property
 from playground.protocol.events import Path, Write, dotted
+from playground.protocol.execution import apply_write, layer_at, part_of
 from playground.protocol.observations import InFlight, Observation
-from playground.protocol.roles import layer_at, part_of, stack, written
+from playground.protocol.roles import stack
 from playground.session.long_run import Slices
 from playground.values import replace
 from playground.why.run import Run
@@ -55,7 +56,7 @@ class Variable(NamedTuple):
         return self.name in part_of(world.nodes[self.pid], self.path).stable_fields
 
     def set_in(self, world: World, value: Any) -> World:
-        node = written(world.nodes[self.pid], Write({self.name: value}, self.path))
+        node = apply_write(world.nodes[self.pid], Write({self.name: value}, self.path))
         return replace(world, nodes=world.nodes | {self.pid: node})
 
 

@@ -12,7 +12,7 @@ from typing import Any, Literal, NamedTuple
 from playground.core import CannotStep, World
 from playground.core.monitor import Monitor
 from playground.protocol import Map, Role
-from playground.protocol.roles import turned, with_fields
+from playground.protocol.execution import with_fields, with_strategy
 from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.session.state import State
@@ -165,7 +165,7 @@ def _convert_role(node: Role, old: type[Role], new: type[Role]) -> Role:
     """Change the class of a node, its layers and the templates of its future layers."""
     if parts := dict(_convert_parts(node, old, new)):
         node = with_fields(node, parts)
-    return turned(node, new) if type(node) is old else node
+    return with_strategy(node, new) if type(node) is old else node
 
 
 def _convert_parts(node: Role, old: type[Role], new: type[Role]) -> Iterator[tuple[str, Any]]:

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from playground.core import Crash, Recover, World, step
 from playground.core.monitor import Monitor
 from playground.protocol import Pid
-from playground.protocol.roles import erased
+from playground.protocol.execution import reset_all
 from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance, record_verdicts
@@ -81,7 +81,7 @@ def _compare(pid: Pid, before: World, after: World) -> Values:
 
 
 def _erase(world: World, pid: Pid) -> World:
-    return replace(world, nodes=world.nodes | {pid: erased(world.nodes[pid])})
+    return replace(world, nodes=world.nodes | {pid: reset_all(world.nodes[pid])})
 
 
 def _restore(state: State, world: World, values: Values) -> State:

@@ -26,7 +26,7 @@ from playground.protocol.agreement import order
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
 from playground.protocol.consensus import Propose
 from playground.protocol.display import Pane
-from playground.protocol.roles import renamed
+from playground.protocol.roles import rename_nodes, renamed as renamed
 from protocols.synchronous import ic_from_bg, om
 from protocols.synchronous.c_from_ic import processes
 
@@ -104,7 +104,7 @@ def subordinates(p: tuple[Pid, ...], m: int) -> Mapping[Pid, Role]:
     bg = {node.pid: node for node in om.setup(len(p) - 1, m)}
     inner = processes({node.pid: node for node in ic_from_bg.generals(bg)})
     names = dict(zip([node.pid for node in inner], p[1:], strict=True))
-    return {names[node.pid]: renamed(node, names) for node in inner}
+    return {names[node.pid]: rename_nodes(node, names) for node in inner}
 
 
 def generals(c: Mapping[Pid, Role], p: tuple[Pid, ...]) -> list[General]:

@@ -23,7 +23,7 @@ from playground.protocol.agreement import Learned, order
 from playground.protocol.byzantine import Command, Decided, Value
 from playground.protocol.consensus import Propose
 from playground.protocol.display import Listing, Pane, as_list, tally
-from playground.protocol.roles import renamed
+from playground.protocol.roles import rename_nodes, renamed as renamed
 
 
 class General(agreement.Proposer):
@@ -79,7 +79,7 @@ def generals(bg: Mapping[Pid, Role]) -> list[General]:
     for leader in p:
         names = dict(zip(bg, (leader, *(q for q in p if q != leader)), strict=True))
         for inner, pid in names.items():
-            parts[pid][leader] = renamed(bg[inner], names)
+            parts[pid][leader] = rename_nodes(bg[inner], names)
     return [General(pid, Map(part)) for pid, part in parts.items()]
 
 

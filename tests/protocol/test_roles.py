@@ -16,10 +16,13 @@ from playground.protocol import (
     between,
     breaks,
     eventually,
+    execution,
+    roles,
     showpiece,
     upon,
 )
-from playground.protocol.roles import awake
+from playground.protocol.execution import thaw
+from playground.protocol.roles import is_client
 
 
 class Go(Input):
@@ -95,7 +98,7 @@ def test_a_pickled_node_has_no_hash_of_another_process() -> None:
 
 
 def test_sending_a_class_instead_of_a_message_is_refused() -> None:
-    counter, _ = awake(Counter("c"))
+    counter, _ = thaw(Counter("c"))
     slips: tuple[Any, ...] = (Hello, Go())  # which mypy would refuse
     for slip in slips:
         with pytest.raises(TypeError, match=r" is not an instance of Message, such as Hello\(\)$"):
@@ -108,3 +111,64 @@ def test_a_decorator_that_lacks_its_parentheses_says_so(decorator: Any) -> None:
 
     with pytest.raises(TypeError, match=r"^@\w+ needs "):
         decorator(check)
+
+
+def test_a_role_that_declares_nothing_is_a_client_by_its_name_or_that_of_a_base() -> None:
+    class Reader(Role): ...
+
+    class Stale(Reader): ...
+
+    assert [is_client(role) for role in (Reader, Stale, Counter)] == [True, True, False]
+
+
+def test_the_nearest_declaration_says_whether_a_role_is_a_client() -> None:
+    class Shopper(Role, client=True): ...
+
+    class Thief(Shopper): ...
+
+    class Proxy(Shopper, client=False): ...
+
+    class Writer(Proxy): ...
+
+    class Both(Counter, Shopper): ...
+
+    assert all(map(is_client, (Shopper, Thief, Both)))
+    assert not any(map(is_client, (Proxy, Writer, Role)))
+
+
+def test_members_named_like_the_declaration_of_a_client_are_the_roles_own() -> None:
+    class Server(Role):
+        client: bool = True
+        _client: bool = True
+
+        def is_client(self) -> bool:
+            return True
+
+    class Shopper(Server, client=True):
+        client: bool = False
+
+    assert not is_client(Server) and is_client(Shopper)
+    assert Shopper.names() == ("pid", "client", "_client") and Shopper("c").client is False
+
+
+def test_the_declaration_of_a_client_must_be_a_boolean() -> None:
+    with pytest.raises(TypeError, match=r"^Shopper has client='no'; write True or False$"):
+
+        class Shopper(Role, client="no"): ...
+
+
+def test_the_former_names_of_the_machinery_are_still_in_roles() -> None:
+    former = {
+        "acted": execution.run_handler,
+        "awake": execution.thaw,
+        "compared": execution.pair_layers,
+        "erased": execution.reset_all,
+        "forgotten": execution.reset_volatile,
+        "outspoken": execution.find_unsilenced_base,
+        "renamed": roles.rename_nodes,
+        "taker": execution.find_handling_layer,
+        "turned": execution.with_strategy,
+        "twin": execution.copy_in_handler,
+        "written": execution.apply_write,
+    }
+    assert {name: getattr(roles, name) for name in former} == former

@@ -15,8 +15,8 @@ from playground.protocol import Instant, Message, Output, stable, upon
 from playground.protocol.aliases.history import read_history
 from playground.protocol.aliases.linking import _IS_OWN
 from playground.protocol.events import Emit, Send, Write
+from playground.protocol.execution import reset_volatile, run_handler
 from playground.protocol.logs import Submit
-from playground.protocol.roles import acted, forgotten
 from playground.session.playback.save import script_lines
 from protocols.commit import two_phase_commit
 from protocols.consensus import paxos
@@ -50,7 +50,7 @@ def override(method):
 
 def handle(node, event, *arguments):
     """Return the node after the event, the messages that it sent, and its notes."""
-    node, effects = acted(node, node.handlers[event], arguments)
+    node, effects = run_handler(node, node.handlers[event], arguments)
     sent = [type(e.message).__name__ for e in effects if isinstance(e, Send)]
     outputs = [e.output for e in effects if isinstance(e, Emit)]
     return node, sent, [output.text for output in outputs if isinstance(output, Noted)]
@@ -158,7 +158,11 @@ def test_a_field_with_the_name_of_a_method_is_the_users_own(name):
     role = type("Counting", (raft.Server,), {"__annotations__": {name: int}, name: 0, "ping": ping})
     node, _, _ = handle(role("p1", frozenset({"p1"}), True), Ping, "p2")
     node, _, _ = handle(node, raft.ElectionTimeout)
-    assert (node.state, getattr(node, name), getattr(forgotten(node), name)) == ("leader", 1, 0)
+    assert (node.state, getattr(node, name), getattr(reset_volatile(node), name)) == (
+        "leader",
+        1,
+        0,
+    )
 
 
 def test_a_field_without_a_default_stays_a_constant():
@@ -167,7 +171,7 @@ def test_a_field_without_a_default_stays_a_constant():
         is_paused: bool
 
     node = Limited("p1", frozenset({"p1"}), True, count=2, is_paused=True)
-    assert (forgotten(node).count, forgotten(node).is_paused) == (2, True)
+    assert (reset_volatile(node).count, reset_volatile(node).is_paused) == (2, True)
     assert handle(node, raft.ElectionTimeout)[0].state == "leader"
 
 
@@ -182,15 +186,17 @@ class Bully(bully.Process):
 def test_a_field_and_the_inherited_one_of_its_name_are_two_variables():
     plain = bully.setup()[0]
     given = {f.name: getattr(plain, f.name) for f in fields(plain) if f.name != "unanswered"}
-    node, effects = acted(Bully(**given), "ping", ["p2"])
+    node, effects = run_handler(Bully(**given), "ping", ["p2"])
     assert effects == [Write({"unanswered": 1})]
     call = plain.handlers[bully.Elect]
-    (node, effects), (plain, expected) = (acted(n, call, (), Instant(0)) for n in (node, plain))
+    (node, effects), (plain, expected) = (
+        run_handler(n, call, (), Instant(0)) for n in (node, plain)
+    )
     assert effects == expected and node._inherited_unanswered == plain.unanswered != {}
     assert pickle.loads(pickle.dumps(node)) == node
     with track_reads() as read:
-        assert node.unanswered == forgotten(node).unanswered == 1
-    assert (Bully, "unanswered") in read and not forgotten(node)._inherited_unanswered
+        assert node.unanswered == reset_volatile(node).unanswered == 1
+    assert (Bully, "unanswered") in read and not reset_volatile(node)._inherited_unanswered
 
 
 def test_a_field_that_is_declared_again_overrides_only_if_the_class_leaves_it_alone():
@@ -211,7 +217,7 @@ def test_a_field_that_is_declared_again_overrides_only_if_the_class_leaves_it_al
                 self.reading = True
 
     assert Eager.names() == Marked.names() == paxos.Proposer.names()
-    node, _ = acted(Busy("c", "g", "s", Instant(1), 0, Instant(1)), "recover", ())
+    node, _ = run_handler(Busy("c", "g", "s", Instant(1), 0, Instant(1)), "recover", ())
     assert node.reading and not node.busy()
 
 
@@ -329,7 +335,7 @@ def test_the_first_release_s_methods_of_the_lease_protocols_still_override():
             return True
 
     assert handle(Quiet("c", "g", "s", Instant(1), 0, Instant(1)), fencing.Act)[2] == ["quiet"]
-    _, effects = acted(
+    _, effects = run_handler(
         Sure("h", "g", Instant(1), 0, Instant(1), False), "ask", (), clock=Instant(0)
     )
     assert [type(e.message) for e in effects if isinstance(e, Send)] == [lease_service.Renew]

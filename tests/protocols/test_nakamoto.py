@@ -10,7 +10,7 @@ import pytest
 from playground.catalog import courses, scenarios
 from playground.cli.run import run as main
 from playground.protocol.events import Send
-from playground.protocol.roles import acted, turned
+from playground.protocol.execution import run_handler, with_strategy
 from playground.session.state import cost
 from playground.session.verdicts import bugs, is_guaranteed
 from playground.views.message_labels import fit_content
@@ -129,14 +129,16 @@ def submit(nodes, pid, request):
     while pending:
         pid, src, event = pending.pop()
         fields = [getattr(event, name) for name in event.names()]
-        nodes[pid], effects = acted(nodes[pid], nodes[pid].handlers[type(event)], [*src, *fields])
+        nodes[pid], effects = run_handler(
+            nodes[pid], nodes[pid].handlers[type(event)], [*src, *fields]
+        )
         pending += [(e.to, (pid,), e.message) for e in effects if isinstance(e, Send)]
     return nodes
 
 
 def start_with(strategy, confirmations):
     nodes = {node.pid: node for node in setup(confirmations=confirmations)}
-    return nodes | {"c": turned(nodes["c"], strategy)}
+    return nodes | {"c": with_strategy(nodes["c"], strategy)}
 
 
 def bound_double_spend(q, confirmations, blocks):

@@ -8,7 +8,7 @@ import pytest
 from playground.catalog.catalog import load
 from playground.protocol import Map, Message, Record, Role, Signed, layer, stable
 from playground.protocol.display import OnDisk, Pane, as_log, describe, label_as, pane_of, tally
-from playground.protocol.roles import with_fields
+from playground.protocol.execution import with_fields
 from playground.session.session import Session
 from playground.text.elision import elide, fit_listing
 from playground.text.styled_text import line, width

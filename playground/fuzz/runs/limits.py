@@ -30,9 +30,10 @@ from playground.fuzz.runs.plan import Plan
 from playground.model_checker.walks.runner import Run
 from playground.protocol import Input, Pid
 from playground.protocol.detector import Accuse, Appoint, Clear
+from playground.protocol.execution import can_handle
 from playground.protocol.membership import NewView
 from playground.protocol.model import CrashGroup
-from playground.protocol.roles import stack, taker
+from playground.protocol.roles import stack
 
 
 def _is_reboot_safe(plan: Plan) -> bool:
@@ -87,7 +88,7 @@ class Limits:
         self.takers: dict[type[Input], list[Pid]] = {
             kind: pids
             for kind in (Appoint, Accuse, Clear, NewView)
-            if (pids := [p for p in self.processes if taker(start.nodes[p], kind) is not None])
+            if (pids := [p for p in self.processes if can_handle(start.nodes[p], kind)])
         }
 
     def _find_dispensable(self) -> frozenset[Pid]:

@@ -17,7 +17,8 @@ from playground.model_checker.exhaustive.call_graph import find_callees, find_na
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.protocol import Instant, Message, Role
 from playground.protocol.events import Effect, Request
-from playground.protocol.roles import acted, kinds
+from playground.protocol.execution import run_handler
+from playground.protocol.roles import kinds
 from playground.values import Map
 
 T = TypeVar("T")
@@ -118,7 +119,7 @@ class LineTracer:
         is_stacked = node.layers and (call.path or call.handler in FOR_ALL_LAYERS)
         if is_stacked or self._monitored or self._may_run_new_lines(node, call.handler):
             return self.trace(run_call, node, call, clock)
-        after, effects = acted(node, call.handler, call.args, clock, call.original)
+        after, effects = run_handler(node, call.handler, call.args, clock, call.original)
         if node.layers and Request in map(type, effects):
             return self.trace(route_effects, after, effects, clock)
         return after, effects

@@ -41,10 +41,10 @@ from playground.model_checker.traces.minimise import list_violated_assumptions
 from playground.protocol import Property
 from playground.protocol.detector import Accuse
 from playground.protocol.events import Emit
+from playground.protocol.execution import can_handle
 from playground.protocol.membership import NewView
 from playground.protocol.properties import Excuse
 from playground.protocol.replies import reply_rule
-from playground.protocol.roles import taker
 
 PROOF_STATES, PROOF_MESSAGES = 3_000, 100
 """The states that a proof may visit, and the number of messages in flight above which it gets
@@ -152,7 +152,7 @@ def _is_reached_by_retries(world: World, goal: Property, asks: Sequence[Ask]) ->
     for pid in sorted(world.down) if world.rules.model.recovery else ():
         world = step(world, Recover(pid))
     up = [pid for pid in world.rules.pids if pid not in world.down]
-    members = tuple(pid for pid in up if taker(world.nodes[pid], NewView) is not None)
+    members = tuple(pid for pid in up if can_handle(world.nodes[pid], NewView))
     views = [Ask(pid, NewView(members)) for pid in members[:1] if world.down]
     for requests in (views, *[asks] * RETRIES):
         for ask in (*oracle_reports(world), *requests):

@@ -43,8 +43,9 @@ from playground.protocol.channels import Arrived, opened
 from playground.protocol.containment import describe_exception
 from playground.protocol.crypto import unproved
 from playground.protocol.events import Indicate, Request, Send
+from playground.protocol.execution import find_handling_layer
 from playground.protocol.observations import NodeStep, Observation, Trace
-from playground.protocol.roles import stack, taker
+from playground.protocol.roles import stack
 from playground.values import Map
 from playground.values import replace as replace_record
 
@@ -304,7 +305,10 @@ class Behaviour:
                 call = call_for(node, event, path=action.timer.path)
         elif type(action) is Ask:
             event = action.input
-            if not (action.then or body.program) and (path := taker(node, type(event))) is not None:
+            if (
+                not (action.then or body.program)
+                and (path := find_handling_layer(node, type(event))) is not None
+            ):
                 call = call_for(node, event, path=path)
         elif type(action) is Tick and self._rules.model.timing == "rounds":
             call = call_for(node, event := TickEvent())

@@ -18,7 +18,7 @@ from playground.core import (
 )
 from playground.model_checker.packed.behaviour import Body
 from playground.protocol import Pid, Role
-from playground.protocol.roles import with_fields
+from playground.protocol.execution import with_fields
 from playground.values import Map, parts_of, replace
 
 Names = dict[Pid, Pid]

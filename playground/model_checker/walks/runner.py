@@ -35,8 +35,8 @@ from playground.model_checker.packed.forgeries import Forgery, prepare_forgery
 from playground.model_checker.walks.safety import Checker, Snapshot, Strategies
 from playground.model_checker.walks.transitions import Transitions
 from playground.protocol import Choice, Instant, Pid
+from playground.protocol.execution import find_handling_layer
 from playground.protocol.observations import Trace
-from playground.protocol.roles import taker
 from playground.values import replace
 
 POLL_INTERVAL = 32
@@ -217,7 +217,7 @@ class Run:
         if type(action) is Ask:
             if action.pid in self.down or self.agenda(action.pid).options:
                 return False
-            path = taker(self.body(action.pid).role, type(action.input))
+            path = find_handling_layer(self.body(action.pid).role, type(action.input))
             return path is not None and self._fits_capacity(action)
         match action:
             case Drop(e) | Duplicate(e):

@@ -41,8 +41,8 @@ from playground.protocol.events import (
     SetTimer,
     Write,
 )
+from playground.protocol.execution import reset_volatile
 from playground.protocol.observations import NodeStep, is_blind
-from playground.protocol.roles import forgotten
 
 MAX_CACHED_REACTIONS = 40_000
 """The number of cached transitions at which the tables are emptied."""
@@ -125,7 +125,7 @@ class Transitions(Behaviour):
         if body.program:
             return None
         try:
-            left = self.meter.lines.trace(forgotten, body.role)
+            left = self.meter.lines.trace(reset_volatile, body.role)
         except Exception:  # noqa: BLE001 - `initially` runs protocol code, and the core reports it
             return None
         facts, traced = self._observe([NodeStep(crash.pid, Crashed(), body.role, body.role, ())])

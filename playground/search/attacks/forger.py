@@ -12,7 +12,7 @@ from typing import Any, Union, get_args, get_origin
 from playground.core import CannotStep, Envelope, Forge, Tick
 from playground.protocol import Message, Pid, Signed
 from playground.protocol.crypto import needed
-from playground.protocol.roles import taker
+from playground.protocol.execution import can_handle, find_handling_layer
 from playground.search.attacks.rows import (
     FIRST_FIELD,
     KIND,
@@ -91,7 +91,7 @@ class Forger:
 
     def receivers_of(self, kind: type[Message]) -> list[Pid]:
         """Return the nodes that handle this kind of message, directly or in a layer."""
-        return [p for p in self.world.rules.pids if taker(self.world.nodes[p], kind) is not None]
+        return [p for p in self.world.rules.pids if can_handle(self.world.nodes[p], kind)]
 
     def start(self, name: str = "", link: Draft | None = None) -> Draft:
         """Return a draft of the kind with this name, or of any kind. Raises BadInput.
@@ -279,7 +279,9 @@ class Forger:
         if self.flight:
             return f"edit {self.flight.name}{fields}"
         src, dsts = self.endpoints(draft)
-        usual = all(taker(self.world.nodes[dst], draft.kind) == draft.layer for dst in dsts)
+        usual = all(
+            find_handling_layer(self.world.nodes[dst], draft.kind) == draft.layer for dst in dsts
+        )
         kind = ".".join([*map(text, () if usual else draft.layer), draft.kind.__name__])
         tick = "tick\n" if draft.next_round else ""
         return f"{tick}forge {kind} {link_text(src, *dsts)}{fields}"

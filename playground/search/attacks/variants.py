@@ -11,7 +11,7 @@ from playground.core import Envelope
 from playground.protocol import Pid, Signed, ranked
 from playground.protocol.attacks import NamedAttack
 from playground.protocol.display import describe
-from playground.protocol.roles import layer_at, taker, twin
+from playground.protocol.execution import copy_in_handler, find_handling_layer, layer_at
 from playground.search.attacks.forger import INVENTED_VALUES, Forger, number_in, to_tree
 from playground.search.attacks.rows import FIRST_FIELD, RECEIVERS, SENDER, Draft, Row, items_of
 from playground.text.notation import BracketedItems, Tree
@@ -33,7 +33,7 @@ def declare_variants(forger: Forger, draft: Draft) -> Iterator[Variant]:
         if isinstance(each, NamedAttack) and issubclass(draft.kind, each.kind):
             src, [dst, *_] = forger.endpoints(draft)
             try:
-                message = each.forge(forger.build(draft), twin(_receiver(forger, draft)))
+                message = each.forge(forger.build(draft), copy_in_handler(_receiver(forger, draft)))
                 forged = message and Draft.of(Envelope(src, dst, message, path=draft.layer))
             except Exception:  # noqa: BLE001 - it may meet states that its author did not foresee
                 continue
@@ -125,7 +125,7 @@ def _receiver(forger: Forger, draft: Draft) -> Any:
     """Return the receiver of a draft, or its layer that would handle the message."""
     node = forger.world.nodes[forger.endpoints(draft)[1][0]]
     with suppress(Exception):  # a protocol may raise anything for a layer that does not exist
-        return layer_at(node, draft.layer or taker(node, draft.kind) or ()) or node
+        return layer_at(node, draft.layer or find_handling_layer(node, draft.kind) or ()) or node
     return node
 
 

@@ -10,7 +10,8 @@ from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
 
 from playground.protocol import Instant, Map, Output, Pid
 from playground.protocol.events import Path, dotted
-from playground.protocol.roles import Role, layer_at, part_of, stack
+from playground.protocol.execution import layer_at, part_of
+from playground.protocol.roles import Role, stack
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.errors import BadInput, describe_unknown, nearest_name

@@ -11,7 +11,7 @@ from collections import Counter
 from playground.core import CannotStep, Corrupt
 from playground.core.step import perform
 from playground.protocol import Pid, Role
-from playground.protocol.roles import forgotten
+from playground.protocol.execution import reset_volatile
 from playground.session.history import History
 from playground.session.transitions import CrashInStep
 from playground.values import Map, replace
@@ -43,5 +43,5 @@ def count_forgeries(history: History, first: int, last: int) -> int:
             forged[step] = (sent - Counter(expected.sent)).total()
             for pid in honest:
                 node = expected.world.nodes[pid]
-                honest[pid] = forgotten(node) if pid in world.down else node
+                honest[pid] = reset_volatile(node) if pid in world.down else node
     return sum(forged.values())

@@ -6,8 +6,8 @@ import re
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 
+from playground.protocol.execution import one_of_many
 from playground.protocol.labels import SEPARATOR
-from playground.protocol.roles import one_of_many
 from playground.teaching.slides.diagram.record import Event, Message, Step
 from playground.teaching.slides.prose import abridge, measure, shorten
 from playground.text.styled_text import Line, line

@@ -1,0 +1,287 @@
+"""The machinery that runs a role's handlers: copying nodes, finding their layers, and applying
+disk writes and crashes. `roles` builds on this module, and has what a protocol's author uses.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+from itertools import islice
+from typing import TYPE_CHECKING, Any, TypeVar, cast, dataclass_transform
+
+from playground.protocol.aliases import keyword_alias, link_members
+from playground.protocol.crypto import Signed
+from playground.protocol.events import Effect, Event, Path, Write, dotted
+from playground.protocol.mutable import check_defaults
+from playground.values import UNFIXED_TYPES, Instant, Map, fixed
+
+if TYPE_CHECKING:
+    from playground.protocol.roles import Role
+
+R = TypeVar("R", bound="Role")
+
+MUTABLE_TYPES: dict[type[Any], str] = {
+    list: "a tuple",
+    dict: "a Map",
+    set: "a frozenset",
+    bytearray: "bytes",
+}
+
+
+OVERRIDABLE_NAMES = frozenset({"blank", "choose", "original", "restart_timer", "volatile_fields"})
+"""Names that a subclass may redefine, because some earlier versions of Role did not have them."""
+
+
+@dataclass_transform()
+class RoleBase:
+    """Makes each role a dataclass, with slots for what is not part of its state."""
+
+    __slots__ = ("__dict__", "_clock", "_effects", "_hash", "_original")
+
+    _clock: Instant
+    _original: Signed[Any]
+    _effects: list[Effect] | None
+    _hash: int
+
+    def __init_subclass__(cls) -> None:
+        for name in OVERRIDABLE_NAMES.intersection(cls.__annotations__).difference(vars(cls)):
+            setattr(cls, name, field())  # else the method would be its default
+        check_defaults(cls)
+        with link_members(cls):
+            dataclass(eq=True, unsafe_hash=True)(cls)
+
+
+_dict_slot: Any = vars(RoleBase)["__dict__"]
+effects_slot: Any = vars(RoleBase)["_effects"]
+_hash_slot: Any = vars(RoleBase)["_hash"]
+_clock_slot: Any = vars(RoleBase)["_clock"]
+_original_slot: Any = vars(RoleBase)["_original"]
+
+
+def make_mutable_field_error(node: Role, name: str, value: object) -> TypeError:
+    kind = type(value)
+    problem = f"a {kind.__name__} is mutable; use {MUTABLE_TYPES[kind]}"
+    return TypeError(f"{type(node).__name__}.{name}: {problem}")
+
+
+def hash_role(self: Role) -> int:
+    try:
+        return self._hash
+    except AttributeError:
+        value = hash((type(self).__name__, *self.__dict__.values()))
+        _hash_slot.__set__(self, value)
+        return value
+
+
+def thaw(node: R) -> tuple[R, list[Effect]]:
+    """Return a mutable copy of `node`, and the list that collects its effects."""
+    copy = object.__new__(type(node))
+    _dict_slot.__set__(copy, node.__dict__.copy())
+    effects: list[Effect] = []
+    effects_slot.__set__(copy, effects)
+    return copy, effects
+
+
+def copy_in_handler(node: R) -> R:
+    """Return a mutable copy of a node whose handler is running. Messages and other effects of the
+    copy are discarded.
+    """
+    copy, _ = thaw(node)
+    for slot in (_clock_slot, _original_slot):
+        with suppress(AttributeError):  # no clock, or no signed message
+            slot.__set__(copy, slot.__get__(node))
+    return copy
+
+
+def run_handler(
+    node: R,
+    handler: str,
+    args: Iterable[Any],
+    clock: Instant | None = None,
+    original: Signed[Any] | None = None,
+) -> tuple[R, list[Effect]]:
+    """Run a handler and return the new node and its effects. Exceptions propagate."""
+    copy, effects = thaw(node)
+    if clock is not None:
+        _clock_slot.__set__(copy, clock)
+    if original is not None:
+        _original_slot.__set__(copy, original)
+    given = tuple(args)
+    plain = UNFIXED_TYPES.isdisjoint(map(type, given))
+    getattr(copy, handler)(*(given if plain else map(fixed, given)))
+    effects_slot.__set__(copy, None)  # freezes the copy
+    return copy, effects
+
+
+def with_fields(node: R, values: dict[str, Any]) -> R:
+    """Return a copy of `node` with these field values."""
+    copy = object.__new__(type(node))
+    copy.__dict__.update(node.__dict__)
+    copy.__dict__.update(values)
+    effects_slot.__set__(copy, None)
+    return copy
+
+
+def below(node: Role) -> list[tuple[Path, Role]]:
+    """Return the layers directly below a role, each with its path."""
+    found: list[tuple[Path, Role]] = []
+    for name in node.layers:
+        held = getattr(node, name)
+        if name in node._makers:
+            found += [((name, key), part) for key, part in held.items()]
+        else:
+            found.append(((name,), held))
+    return found
+
+
+def stack(node: Role) -> Iterator[tuple[Path, Role]]:
+    """Yield the node and all its layers from the top down, each with its path."""
+    yield (), node
+    for place, lower in below(node) if node.layers else ():
+        for path, part in stack(lower) if lower.layers else [((), lower)]:
+            yield (*place, *path), part
+
+
+def pair_layers(before: Role, after: Role) -> Iterator[tuple[Role, Role]]:
+    """Yield (before, after) for the node and each layer. A layer created in the step is paired with
+    its initial state.
+    """
+    yield before, after
+    for path, part in islice(stack(after), 1, None) if after.layers else ():
+        yield layer_at(before, path) or part, part
+
+
+def find_handling_layer(node: Role, event: type[Event]) -> Path | None:
+    """Return the path to the highest layer that handles this event type, or None."""
+    if event in node.handlers:
+        return ()
+    return next((path for path, part in stack(node) if event in part.handlers), None)
+
+
+def can_handle(node: Role, event: type[Event]) -> bool:
+    """Return whether the node or one of its layers handles this event type."""
+    return find_handling_layer(node, event) is not None
+
+
+def place_of(node: Role, path: Path) -> tuple[Path, Path]:
+    """Split a layer path into its first hop and the rest. The first hop is a field name, followed
+    by an instance key if the field is declared with `layers()`.
+    """
+    steps = 2 if path[0] in node._makers else 1
+    return path[:steps], path[steps:]
+
+
+def layer_at(node: Role, path: Path, making: bool = True, remote: bool = False) -> Role | None:
+    """Return the layer at `path`, creating it if necessary, or None if it does not exist.
+
+    `remote` looks the layer up for a message, which may not create every kind of instance.
+    """
+    while path:
+        (name, *key), path = place_of(node, path)
+        held = getattr(node, name)
+        if key:
+            known = key[0] in held or not making or (remote and name in node._requested)
+            held = held.get(key[0]) if known else node._makers[name](node, key[0])
+            if held is None:
+                return None
+            if not isinstance(held, RoleBase):
+                raise TypeError(f"{type(node).__name__}.{name} must hold Roles, not {held!r}")
+        node = cast("Role", held)
+    return node
+
+
+def one_of_many(node: Role, path: Path) -> str:
+    """Return `path` formatted as in "slots.3" if it passes through an instance of a `layers()`
+    field, and "" otherwise.
+    """
+    rest = path
+    while rest:
+        (name, *key), rest = place_of(node, rest)
+        if key:
+            return dotted(path)
+        node = getattr(node, name)
+    return ""
+
+
+def part_of(node: Role, path: Path) -> Role:
+    """Return the layer at `path`. Raises LookupError if it does not exist."""
+    part = layer_at(node, path)
+    if part is None:
+        raise LookupError(f"{type(node).__name__} has no layer {dotted(path)}")
+    return part
+
+
+def with_layer(node: R, place: Path, layer: Role) -> R:
+    """Return a copy of `node` in which the direct sublayer at the path `place` is `layer`."""
+    name, *key = place
+    return with_fields(node, {name: getattr(node, name) | {key[0]: layer} if key else layer})
+
+
+@keyword_alias("values", "write")
+def apply_write(node: R, write: Write | Mapping[str, Any], after: Role | None = None) -> R:
+    """Return a copy of `node` with a disk write applied.
+
+    `write` is a Write, or a mapping from dotted field names to values. `after` is the node at the
+    end of the step; it supplies any layer that the step created and the write refers to.
+    """
+    if not isinstance(write, Write):
+        for name, value in write.items():
+            *path, last = name.split(".")
+            node = apply_write(node, Write({last: value}, tuple(path)))
+        return node
+    if not write.path:
+        return with_fields(node, write.values)
+    place, rest = place_of(node, write.path)
+    made = layer_at(node if after is None else after, place)
+    if made is None:  # created and discarded in the same step
+        return node
+    held = dict(below(node)).get(place) or reset_all(made)
+    return with_layer(node, place, apply_write(held, Write(write.values, rest), made))
+
+
+def reset_volatile(node: R) -> R:
+    """Return the node after a crash, with its volatile fields reset."""
+    for place, lower in below(node):
+        node = with_layer(node, place, reset_volatile(lower))
+    left = with_fields(node, {})
+    reset_fields(left, [name for name in node._first_values if name not in node.stable_fields])
+    return left
+
+
+def reset_all(node: R) -> R:
+    """Return the node after a crash that also loses stable storage."""
+    left = with_fields(node, dict.fromkeys(node._makers, Map()))
+    for place, lower in below(left):
+        left = with_layer(left, place, reset_all(lower))
+    reset_fields(left, node._first_values)
+    return left
+
+
+def with_strategy(node: Role, strategy: type[R]) -> R:
+    """Return a copy of `node` whose class is `strategy`. It keeps its fields, and variables that
+    only `strategy` declares get their initial values.
+    """
+    other = object.__new__(strategy)
+    other.__dict__.update(node.__dict__)
+    effects_slot.__set__(other, None)
+    reset_fields(other, [name for name in strategy._first_values if name not in other.__dict__])
+    return other
+
+
+def find_unsilenced_base(role: type[R]) -> type[R]:
+    """Return the base class of a role that was derived only to omit messages to some nodes.
+
+    Any other role is returned unchanged.
+    """
+    base = role.__mro__[1]
+    return base if "_ignores" in vars(role) and base is not RoleBase else role
+
+
+def reset_fields(node: Role, names: Iterable[str]) -> None:
+    """Reset variables to their initial values. The node must not be shared yet."""
+    for name in names:
+        value = node._first_values[name](node)
+        if type(value) in MUTABLE_TYPES:
+            raise make_mutable_field_error(node, name, value)
+        node.__dict__[name] = value
