@@ -20,6 +20,9 @@ from typing import IO, Any
 
 LENGTH_PREFIX = struct.Struct(">I")
 
+GRACE_SECONDS = 2.0
+"""The time that a child gets to exit before it is killed."""
+
 
 def make_command(module: str, function: str = "serve") -> list[str]:
     """Return the command that calls a function in a child. Ctrl-C is left to the parent."""
@@ -58,8 +61,9 @@ class Channel:
         self._frames.put(b"")
 
     def send(self, message: object) -> None:
-        with suppress(OSError):  # `receive` reports that the other process has ended
-            self._outgoing.write(frame_message(message))
+        frame = frame_message(message)
+        with suppress(OSError, ValueError):  # `receive` reports that the exchange has ended
+            self._outgoing.write(frame)
             self._outgoing.flush()
 
     def is_ready(self) -> bool:
@@ -77,17 +81,26 @@ class Channel:
 class Child(Channel):
     """A process that runs `serve` of a module, which begins with `connect_to_parent`."""
 
-    def __init__(self, module: str) -> None:
-        pipe = subprocess.PIPE
-        self.process = subprocess.Popen(make_command(module), stdin=pipe, stdout=pipe)
+    def __init__(self, module: str, quiet: bool = False) -> None:
+        """A `quiet` child writes nothing to the terminal, where it would tear a screen."""
+        pipe, errors = subprocess.PIPE, subprocess.DEVNULL if quiet else None
+        command = make_command(module)
+        self.process = subprocess.Popen(command, stdin=pipe, stdout=pipe, stderr=errors)
         assert self.process.stdin is not None and self.process.stdout is not None
         super().__init__(self.process.stdout, self.process.stdin, lambda: None)
 
     def kill(self) -> None:
         self.process.kill()
+        self.end()
+
+    def end(self) -> int:
+        """Close the child's input, which ends it, and return its exit status."""
         with suppress(OSError):
             self._outgoing.close()
-        self.process.wait()
+        with suppress(subprocess.TimeoutExpired):
+            self.process.wait(GRACE_SECONDS)
+        self.process.kill()
+        return self.process.wait()
 
 
 def connect_to_parent() -> Channel:

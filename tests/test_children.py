@@ -45,7 +45,7 @@ def use_cluster() -> None:
 
 
 async def search_from_screen() -> None:
-    worker, task = screen.Worker(), SearchTask(SessionSnapshot.of(session("consensus/paxos")))
+    worker, task = screen.ChildWorker(), SearchTask(SessionSnapshot.of(session("consensus/paxos")))
     assert (await worker.ask(task)).kind == "valence"
     await worker.close()
 

@@ -33,9 +33,9 @@ class Host:
         return f"saved: playground play {quote(str(path))}"
 
     def search_worker(self) -> SearchWorker:
-        from playground.tui.worker import Worker  # the menu starts faster without it
+        from playground.tui.worker import ChildWorker  # the menu starts faster without it
 
-        return Worker()
+        return ChildWorker()
 
 
 current = Host()

@@ -10,13 +10,13 @@ from typing import Any, Literal, NamedTuple
 
 from playground.catalog import catalog, program_names
 from playground.catalog.catalog import ProtocolFile
-from playground.children import Channel, connect_to_parent
+from playground.children import connect_to_parent
 from playground.core import Ask
 from playground.fuzz.report import fuzz_report
 from playground.model_checker.result import Progress
 from playground.search.failing_run import FailingRun
 from playground.search.find import compute_valence as find_valence
-from playground.search.report import SearchReport, answer, exception_report, valence
+from playground.search.report import answer, exception_report, valence
 from playground.search.request import read, run_request
 from playground.search.snapshot import SessionSnapshot as SessionSnapshot
 from playground.session.session import Session
@@ -60,9 +60,7 @@ class Searcher:
             parsed = read(session, request.line)
             if parsed.verb == "fuzz":
                 return SearchUpdate("answer", fuzz_report(session, parsed, asks, progress))
-            result: SearchReport = answer(
-                session, parsed, run_request(session, parsed, asks, progress)
-            )
+            result = answer(session, parsed, run_request(session, parsed, asks, progress))
         except FailingRun as failing:
             return SearchUpdate("answer", exception_report(failing))
         except BadInput as error:
@@ -85,16 +83,17 @@ def serve() -> None:
         os.nice(5)  # give the screen priority
     parent, searcher = connect_to_parent(), Searcher()
     while True:
-        parent.send(searcher.answer(parent.receive(), _make_progress_sender(parent)))
+        parent.send(searcher.answer(parent.receive(), make_progress_sender(parent.send)))
 
 
-def _make_progress_sender(parent: Channel) -> Callable[[Progress], None]:
+def make_progress_sender(send: Callable[[SearchUpdate], None]) -> Callable[[Progress], None]:
+    """Return a function that sends the progress of one search, at most every PROGRESS_INTERVAL."""
     due = 0.0
 
-    def send(progress: Progress) -> None:
+    def report(progress: Progress) -> None:
         nonlocal due
         if (now := time.monotonic()) >= due:
             due = now + PROGRESS_INTERVAL
-            parent.send(SearchUpdate("progress", progress))
+            send(SearchUpdate("progress", progress))
 
-    return send
+    return report

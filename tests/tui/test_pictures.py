@@ -25,7 +25,7 @@ from playground.tui.app import Playground
 from playground.tui.screens import menu
 from playground.tui.search_job import SearchTask, SearchUpdate
 from playground.tui.session.open_session import OpenSession
-from playground.tui.worker import Worker
+from playground.tui.worker import ChildWorker
 from tests.tui.driver import DUEL, Driver
 
 FOLDER = Path(__file__).with_name("__snapshots__")
@@ -140,15 +140,15 @@ _answers: dict[bytes, SearchUpdate] = {}
 @pytest.fixture(autouse=True)
 def found_out_once(valence: None, monkeypatch: pytest.MonkeyPatch) -> None:
     """Cache the valence, which is the same at every size and in every theme."""
-    ask = Worker.ask
+    ask = ChildWorker.ask
 
-    async def remembered(worker: Worker, request: SearchTask) -> SearchUpdate:
+    async def remembered(worker: ChildWorker, request: SearchTask) -> SearchUpdate:
         question = frame_message(request)
         if question not in _answers:
             _answers[question] = await ask(worker, request)
         return _answers[question]
 
-    monkeypatch.setattr(Worker, "ask", remembered)
+    monkeypatch.setattr(ChildWorker, "ask", remembered)
 
 
 @pytest.mark.parametrize(("scene", "size", "theme"), PICTURES)
