@@ -24,10 +24,7 @@ async def test_an_invalid_command_stays_open_for_correction() -> None:
 async def test_an_incomplete_command_gets_a_suggestion_for_this_protocol() -> None:
     async with playing("commit/two_phase_commit") as d:
         for said, more in (("fire c", "VoteTimeout"), ("deliver Prepare", "c>p1")):
-            assert (
-                d.play.gestures.commands.execute(said)
-                == f"{said!r} is incomplete; try '{said} {more}'"
-            )
+            assert d.play.gestures.execute(said) == f"{said!r} is incomplete; try '{said} {more}'"
 
 
 @on_screen
@@ -97,7 +94,7 @@ async def test_pasted_commands_run_in_order_and_are_undone_together() -> None:
         assert "unknown command 'nonsense'" in d.notices() and d.highlighted
         await d.press("U")
         assert d.step == there
-        d.play.gestures.commands.act("redo 3")
+        d.play.gestures.act("redo 3")
         d.play.gestures.commands.undo_command()  # still one command after a redo
         assert d.step == there
 

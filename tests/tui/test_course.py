@@ -87,11 +87,11 @@ async def test_a_challenge_says_when_it_is_solved_and_the_solution_can_be_graded
         await d.press("space")
         assert "goal Mutual Exclusion is violated" in d.text() and "solved" not in d.text()
         for line in ("deliver Request p1>p2", "deliver Reply p2>p1", "forge Reply p1>p2 time=1"):
-            d.play.gestures.commands.act(line)
-        d.play.gestures.commands.act("deliver Reply p1>p2")
+            d.play.gestures.act(line)
+        d.play.gestures.act("deliver Reply p1>p2")
         await d.pilot.pause()
         assert "Solved in 3 moves. You made par." in d.text()
-        d.play.gestures.commands.act("save mine")
+        d.play.gestures.act("save mine")
         await d.until(Path("mine.toml").exists)
     assert run(["grade", "mine.toml"]) == 0
 

@@ -59,7 +59,7 @@ async def test_vector_clocks_are_shown_on_demand() -> None:
 async def test_a_zoomed_out_row_covers_many_steps_and_enter_goes_there() -> None:
     async with playing("consensus/paxos") as d:
         for line in ("run fifo 6", "crash a1", "run fifo 30"):
-            d.play.gestures.commands.execute(line)
+            d.play.gestures.execute(line)
         await d.press("3", "left_parenthesis")
         assert "×10" in d.text() and "a1 crashes" in d.text()
         assert sign(d, 4) == "◆" and sign(d, 1) == " "  # the current row is the last
@@ -75,7 +75,7 @@ async def test_a_zoomed_out_row_covers_many_steps_and_enter_goes_there() -> None
 async def test_left_and_right_go_through_time_and_braces_from_mark_to_mark() -> None:
     async with playing("consensus/paxos") as d:
         for line in ("run fifo 6", "crash a1", "run fifo 3"):
-            d.play.gestures.commands.execute(line)
+            d.play.gestures.execute(line)
         await d.press("3", "left", "left", "right")
         assert d.step == 10
         await d.press("left_curly_bracket")
@@ -87,7 +87,7 @@ async def test_left_and_right_go_through_time_and_braces_from_mark_to_mark() -> 
 @on_screen
 async def test_a_click_on_the_bar_below_the_diagram_travels() -> None:
     async with playing("consensus/paxos") as d:
-        d.play.gestures.commands.execute("run fifo 8")
+        d.play.gestures.execute("run fifo 8")
         await d.pilot.pause()
         diagram = d.play.query_one(SpaceTime)
         await d.pilot.click(diagram, offset=(2, diagram.outer_size.height - 1))
@@ -114,7 +114,7 @@ async def test_the_frame_says_so_if_there_are_more_lanes_than_can_be_seen(tmp_pa
     many = tmp_path / "many.toml"
     many.write_text('title="many"\nprotocol="detectors/heartbeat"\n[setup]\nn=20\n')
     async with playing(str(many), (80, 24)) as d:
-        d.play.gestures.commands.execute("run fifo 3")
+        d.play.gestures.execute("run fifo 3")
         await d.press("3")
         assert "^→ more lanes" in d.text() and "p20" not in d.text()
         await d.press(*["ctrl+right"] * 3)
@@ -131,7 +131,7 @@ async def test_the_frame_says_so_if_there_are_more_lanes_than_can_be_seen(tmp_pa
 @on_screen
 async def test_the_clocks_key_explains_why_a_zoomed_diagram_has_none() -> None:
     async with playing("consensus/paxos") as d:
-        d.play.gestures.commands.execute("run fifo 20")
+        d.play.gestures.execute("run fifo 20")
         await d.press("3", "left_parenthesis", "V")
         assert "vector clocks need one step per row" in d.notices()
 
@@ -139,7 +139,7 @@ async def test_the_clocks_key_explains_why_a_zoomed_diagram_has_none() -> None:
 @on_screen
 async def test_the_bar_is_a_slider_that_goes_to_where_it_is_released() -> None:
     async with playing("consensus/paxos") as d:
-        d.play.gestures.commands.execute("run fifo 20")
+        d.play.gestures.execute("run fifo 20")
         diagram = d.play.query_one(SpaceTime)
         edge, tip = diagram.outer_size.height - 1, d.step
         await d.pilot.mouse_down("#diagram", offset=(diagram._bar, edge))

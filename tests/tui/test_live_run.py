@@ -9,7 +9,7 @@ async def test_every_way_to_step_an_idle_run_names_a_key():
         await d.press("F")
         for command in ("step", "run live 5", "run fifo 5", "seed 1 random 5", "run live 99999"):
             d.app.clear_notifications()
-            d.play.gestures.commands.act(command)
+            d.play.gestures.act(command)
             await d.until(d.notices)
             assert "`a` submits one" in d.notices(), command
 
@@ -28,6 +28,6 @@ async def test_running_a_challenge_that_has_not_begun_points_to_its_script():
 async def test_a_fault_during_a_live_run_defaults_to_the_connected_leader():
     async with playing("replication/raft") as d:
         for command in ("run live 40", "cut {p1} | {p2,p3}", "run live 80"):
-            d.play.gestures.commands.act(command)
+            d.play.gestures.act(command)
         await d.press("r", "c")
         assert f":crash {d.session.world.nodes['p3'].leader}" in d.text()

@@ -8,9 +8,9 @@ from tests.tui.driver import on_screen, playing
 @on_screen
 async def test_a_value_is_not_interpreted_as_markup() -> None:
     async with playing("consensus/paxos") as d:
-        assert d.play.gestures.commands.execute('ask p2 Propose value="[/red] [/] [b]"') is None
+        assert d.play.gestures.execute('ask p2 Propose value="[/red] [/] [b]"') is None
         for line in ("deliver Prepare p2>*", "deliver Promise *>p2"):
-            assert d.play.gestures.commands.execute(line) is None
+            assert d.play.gestures.execute(line) is None
         await d.press("ctrl+p")
         await d.type("accept")
         await d.until(lambda: '[/red] [/] [b]"' in d.text())

@@ -36,7 +36,7 @@ async def test_a_duel_is_played_undone_broken_by_a_forgery_and_saved(home: Path)
             "forge Accept p2>a1,a2 n=(91,p2) value=B",
             "deliver Accept p2>a1,a2 n=(91,p2)",
         ):
-            assert d.play.gestures.commands.execute(line) is None
+            assert d.play.gestures.execute(line) is None
         await d.pilot.pause()
         assert "Agreement is violated" in d.text()
         assert "Not a bug: the model excludes forged Accept" in d.text()
@@ -129,13 +129,13 @@ async def test_every_gesture_echoes_its_command_and_can_be_undone() -> None:
         d.play.action_next()
         start = d.session.state
         for line in GESTURES:
-            assert d.play.gestures.commands.execute(line) is None, line
+            assert d.play.gestures.execute(line) is None, line
             assert d.log()[-1].replace(" ", "") == line.replace(" ", "")
             assert d.step > start.step
             d.play.action_undo_all()
             assert d.session.state == start, line
-            d.play.gestures.commands.act(f"redo {d.session.history.branch.tip - start.step}")
-            d.play.gestures.commands.act(f"undo {d.step - start.step}")
+            d.play.gestures.act(f"redo {d.session.history.branch.tip - start.step}")
+            d.play.gestures.act(f"undo {d.step - start.step}")
             await d.pilot.pause()
 
 
@@ -258,7 +258,7 @@ async def test_an_idle_run_continues_after_the_next_request() -> None:
         await d.press("plus", "plus", "plus", "r")
         await d.until(lambda: "▶ idle" in d.text())
         step = d.step
-        d.play.gestures.commands.act("ask p1 Broadcast m=z")
+        d.play.gestures.act("ask p1 Broadcast m=z")
         await d.until(lambda: d.step == step + 3)
         assert not d.play.opened.session.state.flights
 
@@ -411,7 +411,7 @@ async def test_an_invalid_file_name_is_reported(home: Path) -> None:
             "x" * 300: "xxx.toml can't be written: File name too long",
         }
         for name, told in names.items():
-            assert (d.play.gestures.commands.execute(f"save {name}") or "").endswith(told)
+            assert (d.play.gestures.execute(f"save {name}") or "").endswith(told)
             await d.press("w")
             await d.type(name)
             await d.press("enter", "escape")

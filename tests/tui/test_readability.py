@@ -35,7 +35,7 @@ async def test_all_clients_and_servers_are_shown_and_the_title_keeps_its_room() 
 async def test_messages_that_can_not_arrive_come_last() -> None:
     async with playing("consensus/paxos") as d:
         for command, order in ("crash a1", "m2 m3 m1"), ("recover a1", "m1 m2 m3"):
-            d.play.gestures.commands.act(command)
+            d.play.gestures.act(command)
             assert d.listed == order.split()
             assert d.highlighted == "m2"
 

@@ -85,7 +85,7 @@ async def test_a_short_session_is_resumed_without_a_progress_dialog() -> None:
         assert d.session.state == one.state
         d.play.gestures.commands.undo_command()  # the whole command, even after a resume
         assert d.step == 0
-        d.play.gestures.commands.act("redo 60")
+        d.play.gestures.act("redo 60")
         await d.press("s")
     assert steps(log.path) == 61
 

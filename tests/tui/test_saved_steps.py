@@ -7,10 +7,10 @@ from tests.tui.driver import on_screen, playing
 
 
 def run(d, ticks):
-    d.play.gestures.auto.run_or_pause()
+    d.play.gestures.auto.action_run()
     for _ in range(ticks):
         d.play.gestures.auto._tick()
-    d.play.gestures.auto.run_or_pause()
+    d.play.gestures.auto.action_run()
 
 
 @on_screen

@@ -16,7 +16,7 @@ async def test_a_challenge_and_foreign_files_are_never_replaced(home):
         Path(name).write_text(text)
     async with playing("three_generals.toml") as d:
         for name in files:
-            assert d.play.gestures.commands.execute(f"save {name}").endswith("choose another name")
+            assert d.play.gestures.execute(f"save {name}").endswith("choose another name")
         await d.press("w", "enter")
         await d.press("w", "enter")
     assert {name: Path(name).read_text() for name in files} == files

@@ -93,7 +93,7 @@ async def test_a_trace_is_a_branch_from_where_the_search_began() -> None:
     async with playing() as d:
         await d.press("space")
         began = d.step
-        d.play.gestures.commands.act("way a3.accepted != - and a2.accepted != -")
+        d.play.gestures.act("way a3.accepted != - and a2.accepted != -")
         await d.play.action_command()  # typing is not interrupted
         await d.until(lambda: "S shows" in d.text())
         assert d.where == "Play"
@@ -173,7 +173,7 @@ async def test_a_search_without_a_result_reports_its_bounds() -> None:
 async def test_a_blocked_goal_is_reported() -> None:
     async with playing("commit/two_phase_commit") as d:
         for line in ("deliver Prepare *", "crash c"):
-            assert d.play.gestures.commands.execute(line) is None
+            assert d.play.gestures.execute(line) is None
         await d.command("reach decided recoveries=0 crashes=0 timers=1")
         await answered(d)
         assert "Unreachable from here within these bounds: decided." in d.text()
@@ -195,7 +195,7 @@ def test_an_invalid_search_is_refused_with_a_reason(line: str, why: str) -> None
     @on_screen
     async def refused() -> None:
         async with playing() as d:
-            assert why in (d.play.gestures.commands.execute(line) or "")
+            assert why in (d.play.gestures.execute(line) or "")
             assert d.play.gestures.searching._worker.pid is None
 
     refused()
@@ -294,8 +294,8 @@ async def test_no_valence_is_computed_during_a_long_run() -> None:
     async with playing("consensus/paxos") as d:
         await d.until(lambda: d.play.gestures.valence._known)
         began = d.step + 1
-        d.play.gestures.commands.act("crash a3")
-        d.play.gestures.commands.act("seed 7 random 1000000")
+        d.play.gestures.act("crash a3")
+        d.play.gestures.act("seed 7 random 1000000")
         await d.until(lambda: d.where == "LongRunScreen")
         await asyncio.sleep(3 * IDLE_SECONDS)
         await d.press("escape")

@@ -68,12 +68,12 @@ async def test_no_key_or_command_searches_in_an_unsolved_challenge():
     async with playing("accepted_is_not_decided", until=1, details=True) as d:
         step = d.step
         for line in (*VERBS, "search agreement", "run bivalent 3"):
-            assert d.play.gestures.commands.execute(line) == SOLVERS_OFF
+            assert d.play.gestures.execute(line) == SOLVERS_OFF
         for ask in ("S", "I"):
             d.app.clear_notifications()
             await d.press(ask)
             assert SOLVERS_OFF in d.notices() and d.where == "Play"
-        d.play.gestures.commands.execute("run bivalent 1\nrun bivalent 1")
+        d.play.gestures.execute("run bivalent 1\nrun bivalent 1")
         assert d.step == step and not d.play.gestures.searching.under_way
         assert "Agreement" in d.pane("verdicts") and "valence" not in d.text()
 
@@ -85,6 +85,6 @@ async def test_saving_warns_exactly_if_the_run_is_no_solution():
         assert "does not solve the challenge: the goal is not reached" in d.notices()
         d.app.clear_notifications()
         for line in (*SOLUTION, "save done"):
-            assert d.play.gestures.commands.execute(line) is None
+            assert d.play.gestures.execute(line) is None
         await d.press()
         assert "done.toml" in d.notices() and "does not solve" not in d.notices()

@@ -34,7 +34,7 @@ async def test_run_until_is_a_form_that_says_what_is_wrong() -> None:
 async def test_the_history_shows_branches_and_what_changed_since_a_bookmark() -> None:
     async with playing("consensus/paxos") as d:
         for line in ("bookmark asked", "run fifo 3", "undo 2", "drop m2"):
-            assert d.play.gestures.commands.execute(line) is None
+            assert d.play.gestures.execute(line) is None
         await d.press("T")
         assert "from step 2 of branch 1: drop m2" in d.text() and "asked" in d.text()
         await d.press("down", "enter")  # the first branch
@@ -55,7 +55,7 @@ async def test_the_history_shows_each_branchs_first_command_and_the_current_step
             "goto 2",
             "seed 7 random 4",
         ):
-            assert d.play.gestures.commands.execute(line) is None
+            assert d.play.gestures.execute(line) is None
         await d.press("T")
         rows = [row for row in d.text().splitlines() if "  step" in row and "branch" in row][:3]
         assert "⚑──" in rows[0] and "step 3, from step 2 of branch 1: drop m2" in rows[1]
@@ -100,7 +100,7 @@ async def test_a_long_run_ends_when_nothing_more_can_happen() -> None:
 async def test_any_two_steps_can_be_compared_across_branches() -> None:
     async with playing("consensus/paxos") as d:
         for line in ("run fifo 3", "undo 2", "drop m2", "bookmark lost"):
-            assert d.play.gestures.commands.execute(line) is None
+            assert d.play.gestures.execute(line) is None
         await d.press("D")
         assert ":changed 2 3" in d.text() and "m2 Prepare (1,p1) p1>a2" in d.text()
         await d.type("b1.4")

@@ -37,6 +37,6 @@ async def test_a_blocked_goal_is_explained_in_a_lecture_on_a_small_screen():
 @on_screen
 async def test_why_is_off_in_an_unsolved_challenge():
     async with playing("one_forged_yes") as d:
-        assert d.play.gestures.commands.execute("why mutual_exclusion") == SOLVERS_OFF
+        assert d.play.gestures.execute("why mutual_exclusion") == SOLVERS_OFF
         await d.press(WHY)
         assert SOLVERS_OFF in d.notices() and d.where == "Play"

@@ -3,26 +3,20 @@
 from __future__ import annotations
 
 from bisect import bisect_left
-from typing import TYPE_CHECKING
 
 from textual.screen import ModalScreen
-from textual.timer import Timer
 
 from playground.core import CannotStep, Fire, Tick
 from playground.protocol.demos import Demo
 from playground.session.demo import demo_of, find_addition, find_cue
 from playground.session.state import State
 from playground.session.transitions import SessionAction
-from playground.session.waiting import Remedy, why_idle
 from playground.text import commands as c
 from playground.text.english import format_count
-from playground.tui.gestures.part import Part
-from playground.tui.keys.actions import key_of
+from playground.tui.gestures.commands import Commands
+from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.textual_internals import count_unsent_writes
 from playground.values import replace
-
-if TYPE_CHECKING:
-    from playground.tui.gestures.gestures import Gestures
 
 SPEEDS = (1, 2, 5, 10, 20, 50, 100, 200)
 """The run speeds, in steps per second."""
@@ -46,19 +40,15 @@ MAX_PENDING_WRITES = 3
 """The number of pending terminal writes, about one frame, above which no frame is drawn."""
 
 
-_REMEDY_ACTIONS: dict[Remedy, str] = {"run live 100": "run", "release": "hold"}
-"""The id of the action for each suggested command, where the two names differ."""
-
-
-class AutoRun(Part):
+class AutoRun(GesturePart):
     """A run that continues until a key ends it.  It waits during dialogs and while the nodes are
     idle, so that requests and faults can be added to a running cluster."""
 
-    def __init__(self, gestures: Gestures) -> None:
-        super().__init__(gestures)
-        self._ticking: Timer | None = None
-        opened = self.play.opened
-        self._demo = Demo() if opened.playback else demo_of(opened.session)
+    def __init__(self, play: PlayView, commands: Commands) -> None:
+        super().__init__(play)
+        self._commands = commands
+        self._ticking = commands.live_run
+        self._demo = Demo() if self.opened.playback else demo_of(self.session)
         self._speed = min(bisect_left(SPEEDS, self._demo.speed), len(SPEEDS) - 1)
         self._ahead = 0.0  # steps by which nominal time is ahead of real time
         self._idle: State | None = None  # in which this run found nothing to do
@@ -67,30 +57,30 @@ class AutoRun(Part):
     @property
     def running(self) -> str:
         """The speed indicator, such as "▶ 5 steps/s", or "" while paused."""
-        if self._ticking is None:
+        if not self._ticking:
             return ""
         return f"▶ {format_count(SPEEDS[self._speed], 'step')}/s" if self.moving else "▶ idle"
 
     @property
     def moving(self) -> bool:
-        return self._ticking is not None and self.play.opened.session.state is not self._idle
+        return bool(self._ticking) and self.session.state is not self._idle
 
     @property
     def has_recurring_input(self) -> bool:
         """Whether the demo would give idle nodes an input, such as the next block to mine."""
-        return find_addition(self.play.opened.session, self._demo, None) is not None
+        return find_addition(self.session, self._demo, None) is not None
 
     def step(self) -> None:
         """Take one step of the live schedule, or report why none is possible."""
         command = self._next_command(self._next_action(), 1)
         if command is None:
-            self.explain_idle()
-        elif wrong := self._execute(command):
-            self.play.notice(wrong)
+            self._commands.explain_idle()
+        else:
+            self.report(self._execute(command))
 
     def _next_command(self, action: SessionAction | None, steps: int) -> c.Command | str | None:
         """Return what the demo adds before `action`, or else a run of at most `steps` steps."""
-        session, demo = self.play.opened.session, self._demo
+        session, demo = self.session, self._demo
         if added := find_cue(session, demo) or find_addition(session, demo, action):
             return added
         gaps = (at - session.state.step for at in demo.cues if at > session.state.step)
@@ -99,7 +89,7 @@ class AutoRun(Part):
 
     def _execute(self, command: c.Command | str, continues: bool = False) -> str | None:
         """Execute a command or a cue. A cue is announced, since nobody asked for it."""
-        wrong = self.gestures.commands.do(command, continues)
+        wrong = self._commands.do(command, continues)
         if not isinstance(command, str):
             return wrong
         if wrong:  # as in an edited copy of the protocol; the run goes on without cues
@@ -107,31 +97,15 @@ class AutoRun(Part):
         self.play.notice(f"the demo {'skips' if wrong else 'adds'} `{command}`", wrong=False)
         return None
 
-    def explain_idle(self) -> None:
-        self.play.notice(self.why_idle(), wrong=False)
-
-    def why_idle(self) -> str:
-        """Describe what the nodes are waiting for, and which key lets the run continue."""
-        if self._script_is_next:
-            return f"the nodes are waiting for the script: `{key_of('next')}` continues it"
-        session = self.play.opened.session
-        return why_idle(
-            session.state, session.properties, lambda r: key_of(_REMEDY_ACTIONS.get(r, r))
-        )
-
-    @property
-    def _script_is_next(self) -> bool:
-        return self.play.opened.has_commands and self.play.opened.left is None
-
     def _next_action(self) -> SessionAction | None:
-        session = self.play.opened.session
         try:
-            return session.schedule(c.RunCommand("live", 1)).next(session.state)
+            return self.session.schedule(c.RunCommand("live", 1)).next(self.session.state)
         except CannotStep:  # the next round fails in a handler, which taking the step reports
             return Tick()
 
-    def run_or_pause(self) -> None:
-        if self._ticking is None:
+    def action_run(self) -> None:
+        """Start the run, or pause it."""
+        if not self._ticking:
             self._reached, self._idle, self._ahead = None, None, 0
             self._start()
         else:
@@ -139,14 +113,11 @@ class AutoRun(Part):
         self.play.sync()
 
     def pause(self) -> None:
-        if self._ticking is not None:
-            self._ticking.stop()
-            self._ticking = None
+        self._ticking.stop()
 
     def change_speed(self, by: int) -> None:
         self._speed = max(0, min(len(SPEEDS) - 1, self._speed + by))
-        if self._ticking is not None:
-            self.pause()
+        if self._ticking:
             self._start()
             self.play.sync()
         else:
@@ -154,7 +125,7 @@ class AutoRun(Part):
 
     def _start(self) -> None:
         rate = min(SPEEDS[self._speed], MAX_FRAME_RATE)
-        self._ticking = self.screen.set_interval(1 / rate, self._tick)
+        self._ticking.set(self.screen.set_interval(1 / rate, self._tick))
 
     def _tick(self) -> None:
         """Run one frame, which is several steps at a high speed.
@@ -172,19 +143,19 @@ class AutoRun(Part):
         if self._ahead and (isinstance(action, Fire) or (command and action is None)):
             return
         if command is None:
-            self._idle = self.play.opened.session.state
-            if self._script_is_next:  # otherwise the script's key would only end this run
+            self._idle = self.session.state
+            if self.opened.waits_for_script:  # otherwise the script's key would only end this run
                 self.pause()
             self.play.sync(self.play.since)
             if self._idle.flights or not self.running:  # else the stage's caption says why
-                self.explain_idle()
+                self._commands.explain_idle()
             return
         if self._idle is not None:
             self._idle = None
             app.clear_notifications()  # the nodes are no longer waiting
-        before = self.play.opened.session.state
+        before = self.session.state
         wrong = self._execute(command, before is self._reached)
-        self._reached = self.play.opened.session.state
+        self._reached = self.session.state
         passed = float(self._reached.clock.now - before.clock.now) / UNITS_PER_STEP
         self._ahead = min(self._ahead + passed, LONGEST_WAIT * steps)
         if self._demo.recurring and self._next_action() is None:
@@ -193,9 +164,6 @@ class AutoRun(Part):
             self.pause()
             self.play.notice(wrong or "paused: a property is violated")
             self.play.sync()
-
-    def action_run(self) -> None:
-        self.run_or_pause()
 
     def action_faster(self) -> None:
         self.change_speed(1)

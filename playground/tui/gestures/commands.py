@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from playground.session.schedule import why_not_deliverable
@@ -13,32 +12,27 @@ from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.styled_text import line, make_visible
-from playground.tui.gestures.part import Part
-from playground.tui.keys.actions import find_action
+from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.lazy import lazy_import
+from playground.tui.timers import TimerSlot
 
 if TYPE_CHECKING:
-    from playground.search import request as search_request
     from playground.session import long_run
-    from playground.session.long_run import LongTask
     from playground.session.playback import until
     from playground.tui.dialogs import long_run_screen
-    from playground.tui.forms import suggest
-    from playground.tui.gestures.gestures import Gestures
-    from playground.tui.gestures.saving import SaveGestures
 else:
-    search_request = lazy_import("playground.search.request")
     until = lazy_import("playground.session.playback.until")
     long_run = lazy_import("playground.session.long_run")
-    suggest = lazy_import("playground.tui.forms.suggest")
     long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
 
 
-class Commands(Part):
+class Commands(GesturePart):
     """Executes commands and tracks which steps belong to each."""
 
-    def __init__(self, gestures: Gestures) -> None:
-        super().__init__(gestures)
+    def __init__(self, play: PlayView) -> None:
+        super().__init__(play)
+        self.live_run = TimerSlot()
+        """The timer of a live run. A command that needs the session for itself stops it."""
         self._problem: str | None = None
         self.done: tuple[State | None, str] = (None, "")
         """The state after the last command, and that command."""
@@ -48,24 +42,24 @@ class Commands(Part):
 
         If it `continues` the previous command, both are undone and saved as one.
         """
-        session = self.play.opened.session
+        session = self.session
         first, new = session.state.step, session.state.keys
-        began = self.play.opened.began if continues else first
+        began = self.opened.began if continues else first
         try:
             command = parse(command) if isinstance(command, str) else command
-            self.play.opened.check_allowed(command)
+            self.opened.check_allowed(command)
             if isinstance(command, c.RunCommand) and command.long:
                 self.screen.call_later(self._run_long, command)
                 return None
             session.do(command)
         except BadInput as error:
             idle = isinstance(error, NothingToDo)  # its advice names commands, not keys
-            wrong = str(NothingToDo(self.gestures.auto.why_idle()) if idle else error)
+            wrong = str(NothingToDo(self.opened.why_idle()) if idle else error)
             self.play.add_to_log(line(("✗ ", "bad"), make_visible(wrong)))
             return wrong
         self.report_journal_error()
         if isinstance(command, c.UndoCommand | c.RedoCommand | c.GoToCommand):
-            self.gestures.auto.pause()  # or a live run would continue at once
+            self.live_run.stop()  # or a live run would continue at once
             self.play.sync()
         elif session.state.step == first:
             self.play.sync(self.play.since)  # keep the last step's change marks
@@ -81,28 +75,28 @@ class Commands(Part):
 
     def _select(self, key: int) -> None:
         """Select a message that the user has just made, unless `enter` could not deliver it."""
-        state = self.play.opened.session.state
+        state = self.session.state
         if key in state.flights and why_not_deliverable(state, state.flights[key]) is None:
             self.play.selection.select(key)
             self.play.show_selection()
 
     def _run_long(self, command: c.RunCommand) -> None:
         """Execute a long run behind a progress dialog. Stopping it keeps the steps taken so far."""
-        self.gestures.auto.pause()  # nothing else may step the session meanwhile
-        parts = long_run.run_in_slices(self.play.opened.session, command)
+        self.live_run.stop()  # nothing else may step the session meanwhile
+        parts = long_run.run_in_slices(self.session, command)
         run = long_run.LongTask(str(command), command.steps, parts)
-        first = self.play.opened.session.state.step
+        first = self.session.state.step
 
         def over(wrong: str | None) -> None:
             if wrong:
                 self.play.add_to_log(line(("✗ ", "bad"), make_visible(wrong)))
                 self.play.notice(wrong)
                 return
-            taken = self.play.opened.session.state.step - first
+            taken = self.session.state.step - first
             self.report_journal_error()
             if taken:
                 self.join_steps(first)
-            self.done = self.play.opened.session.state, str(command)
+            self.done = self.session.state, str(command)
             self.play.sync(first)
             if taken < command.steps:
                 ended = "stopped" if run.stopped else "nothing more can happen"
@@ -114,27 +108,29 @@ class Commands(Part):
     def _why_ended(self, command: c.RunCommand) -> str:
         if command.policy == "bivalent":
             return "found no step that keeps two decisions possible"
-        return self.gestures.auto.why_idle()
+        return self.opened.why_idle()
+
+    def explain_idle(self) -> None:
+        self.play.notice(self.opened.why_idle(), wrong=False)
 
     def report_journal_error(self) -> None:
         """Report a journal write error, once."""
-        problem = self.play.opened.journal.problem
+        problem = self.opened.journal.problem
         if problem != self._problem:
             self._problem = problem
             self.play.notice(problem or "")
 
     def act(self, command: c.Command | str) -> None:
         """Execute a command and show any error as a notification."""
-        if wrong := self.execute(command) if isinstance(command, str) else self.do(command):
-            self.play.notice(wrong)
+        self.report(self.do(command))
 
     def act_on_all(self, lines: Sequence[str]) -> None:
         """Execute several independent commands, which `undo_command` undoes together."""
-        before = self.play.opened.session.state
+        before = self.session.state
         commands, refused = [], []
         for each in lines:
             try:
-                commands.append(self.play.opened.check_allowed(parse(each)))
+                commands.append(self.opened.check_allowed(parse(each)))
             except BadInput as error:
                 refused.append(error.sentence)
         total = sum(map(long_run.estimate_steps, commands))
@@ -142,13 +138,13 @@ class Commands(Part):
             f"{len(lines):,} commands",
             total,
             long_run.execute_all(
-                self.play.opened.session, commands, lambda _, error: refused.append(error.sentence)
+                self.session, commands, lambda _, error: refused.append(error.sentence)
             ),
         )
 
         def over(_: str | None = None) -> None:
             self.report_journal_error()
-            state = self.play.opened.session.state
+            state = self.session.state
             if state.step > before.step:
                 self.join_steps(before.step)
                 self.play.sync(before.step)
@@ -163,59 +159,17 @@ class Commands(Part):
         if long_run_screen.run_briefly(work):
             over()
         else:
-            self.gestures.auto.pause()
+            self.live_run.stop()
             waiting = long_run_screen.LongRunScreen(work)
             self.screen.call_later(self.screen.app.push_screen, waiting, over)
 
-    def execute(self, typed: str) -> str | None:
-        """Execute typed text like `do`. It may also be `save FILE`, `until CONDITION`, `changed
-        MOMENT [MOMENT]`, a search, or the name of an action.
-        """
-        if "\n" in typed:  # a form can produce several commands
-            self.act_on_all(typed.splitlines())
-            return None
-        try:
-            return self.do(parse(typed))
-        except BadInput as error:
-            return self._execute_other(typed, error)
-
-    def _execute_other(self, typed: str, error: BadInput) -> str | None:
-        """Handle text that is not a session command. `error` is its parse error."""
-        words = typed.split(maxsplit=1)
-        if words[:1] == ["until"]:
-            return self.run_until(words[1] if len(words) > 1 else "")
-        if words[:1] == ["save"] and len(words) > 1:
-            return self.saving.save(words[1])
-        if words[:1] == ["setup"] and len(words) > 1:
-            return self.gestures.restart.set_up(typed)
-        if words[:1] == ["changed"] and len(words) > 1:
-            since, *rest = words[1].split()
-            return self.gestures.times.show_changes(since, " ".join(rest))
-        if words[:1] == ["why"]:
-            return self.gestures.why.explain("".join(words[1:]).strip())
-        if words and words[0] in search_request.VERBS:
-            return self.gestures.searching.search(typed)
-        if len(words) == 1 and (action := find_action(words[0])) is not None:
-            self.screen.call_later(self.screen.run_action, action.id)
-            return None
-        more = next(suggest.completions(self.play.opened.session, typed), "")
-        if len(words) > 1 and more:  # better than an example from another protocol
-            return f"{typed!r} is incomplete; try {more!r}"
-        return error.sentence
-
     def run_until(self, condition: str) -> str | None:
         """Run until a condition holds. Return an error message as `wait_for` does."""
-        ahead = until.look_ahead(self.play.opened.session, condition)
+        ahead = until.look_ahead(self.session, condition)
         looking = long_run.LongTask(f"until {condition}", until.MAX_STEPS, ahead)
         return self.wait_for(looking, lambda: self.do(looking.result) if looking.result else None)
 
-    @cached_property
-    def saving(self) -> SaveGestures:
-        from playground.tui.gestures.saving import SaveGestures  # not needed for the first screen
-
-        return SaveGestures(self.gestures)
-
-    def wait_for(self, work: LongTask[Any], then: Callable[[], str | None]) -> str | None:
+    def wait_for(self, work: long_run.LongTask[Any], then: Callable[[], str | None]) -> str | None:
         """Run a task and then `then`, with a progress dialog if the task is slow.
 
         Return the message of an error raised before the dialog opens; show a later one as a
@@ -226,11 +180,10 @@ class Commands(Part):
                 return then()
         except BadInput as error:
             return error.brief
-        self.gestures.auto.pause()  # nothing else may step the session meanwhile
+        self.live_run.stop()  # nothing else may step the session meanwhile
 
         def over(wrong: str | None) -> None:
-            if wrong := wrong or then():
-                self.play.notice(wrong)
+            self.report(wrong or then())
 
         esc = line(("cancels", "dim"))
         waiting = long_run_screen.LongRunScreen(work, esc)
@@ -239,11 +192,9 @@ class Commands(Part):
 
     def join_steps(self, first: int) -> None:
         """Join all steps after step `first` into one command."""
-        history = self.play.opened.session.history
+        history = self.session.history
         if history.branch.join(first, history.step):
-            self.play.opened.journal.join(first)
+            self.opened.journal.join(first)
 
     def undo_command(self) -> None:
-        self.act(
-            c.UndoCommand(max(self.play.opened.session.state.step - self.play.opened.began, 1))
-        )
+        self.act(c.UndoCommand(max(self.session.state.step - self.opened.began, 1)))

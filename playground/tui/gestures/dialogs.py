@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from playground.protocol import Pid
 from playground.text.errors import BadInput
 from playground.text.styled_text import line
-from playground.tui.gestures.part import Part
+from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.keys.actions import PLAY_ACTIONS
 from playground.tui.lazy import lazy_import
 
@@ -17,10 +17,7 @@ if TYPE_CHECKING:
     from playground.core import Envelope
     from playground.session.state import InFlightMessage
     from playground.tui.dialogs import forge_sheet, form_screen, pages, pick_screen
-    from playground.tui.dialogs.form_screen import FormPreview
-    from playground.tui.dialogs.pick_screen import Item
     from playground.tui.forms.form import FormMaker
-    from playground.tui.gestures.gestures import Gestures
 else:
     forge_sheet = lazy_import("playground.tui.dialogs.forge_sheet")
     form_screen = lazy_import("playground.tui.dialogs.form_screen")
@@ -28,27 +25,27 @@ else:
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
 
 
-class Dialogs(Part):
+class Dialogs(GesturePart):
     """Opens a form, or a page from which an action may be chosen."""
 
-    def __init__(self, gestures: Gestures) -> None:
-        super().__init__(gestures)
+    def __init__(self, play: PlayView, execute: form_screen.Submit) -> None:
+        """`execute` takes the commands that forms and pages produce."""
+        super().__init__(play)
+        self._execute = execute
         self._used: dict[str, list[str]] = {}  # earlier values of fields
 
     def open_form(
         self,
         maker: FormMaker,
         values: dict[str, str] | None = None,
-        look: FormPreview | None = None,
+        look: form_screen.FormPreview | None = None,
     ) -> None:
         """Open a form, with `look` previewing its effect. A live run waits while it is open."""
-        session = self.play.opened.session
-        make, submit = partial(maker, session), self.gestures.commands.execute
-        narrator = self.play.narrator
+        make, narrator = partial(maker, self.session), self.play.narrator
         values = (values or {}) | narrator.form_values
         try:
             screen = form_screen.FormScreen(
-                make, submit, values, look, self._used, narrator.exercise
+                make, self._execute, values, look, self._used, narrator.exercise
             )
         except BadInput as error:
             self.play.notice(error.sentence)
@@ -57,10 +54,9 @@ class Dialogs(Part):
 
     def open_sheet(self, like: Envelope | None, flight: InFlightMessage | None = None) -> None:
         """Open the sheet that forges a message similar to `like`, or that edits `flight`."""
-        opened, submit = self.play.opened, self.gestures.commands.execute
         try:
             sheet = forge_sheet.ForgeSheet(
-                opened.session, submit, like, flight, opened.solvers_allowed
+                self.session, self._execute, like, flight, self.opened.solvers_allowed
             )
         except BadInput as error:
             self.play.notice(error.sentence)
@@ -69,9 +65,8 @@ class Dialogs(Part):
 
     def inspect(self, pid: Pid) -> None:
         """Open the page with a node's full state and its actions."""
-        session = self.play.opened.session
-        page = pages.node_page(session, pid, self.play.since)
-        self.open_page(f"{pid} at step {session.state.step}", page)
+        page = pages.node_page(self.session, pid, self.play.since)
+        self.open_page(f"{pid} at step {self.session.state.step}", page)
 
     def help(self) -> None:
         page = pages.help_page(PLAY_ACTIONS, self.screen.focused)
@@ -92,7 +87,7 @@ class Dialogs(Part):
         self.open_page(group, items, keys)
 
     def open_page(
-        self, title: str, items: Sequence[Item], keys: Mapping[str, str] | None = None
+        self, title: str, items: Sequence[pick_screen.Item], keys: Mapping[str, str] | None = None
     ) -> None:
         """Open a page from which an action may be chosen."""
         self.screen.app.push_screen(
@@ -102,6 +97,6 @@ class Dialogs(Part):
     def run_choice(self, value: str | None) -> None:
         """Run the chosen action, or the chosen command if it starts with a colon."""
         if value and value.startswith(":"):
-            self.gestures.commands.act(value[1:])
+            self.report(self._execute(value[1:]))
         elif value:
             self.screen.call_later(self.screen.run_action, value)

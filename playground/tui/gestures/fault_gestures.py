@@ -6,7 +6,10 @@ from typing import TYPE_CHECKING
 
 from playground.core import Ask, Fire
 from playground.protocol import Pid
-from playground.tui.gestures.part import Part
+from playground.tui.gestures.auto_run import AutoRun
+from playground.tui.gestures.commands import Commands
+from playground.tui.gestures.dialogs import Dialogs
+from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.lazy import lazy_import
 from playground.views.partitions import CUT_OFF_LABEL
 from playground.views.view import node_view
@@ -21,15 +24,19 @@ else:
     messages = lazy_import("playground.tui.forms.message_forms")
 
 
-class FaultGestures(Part):
+class FaultGestures(GesturePart):
     """The play screen's actions that inject faults or take steps, directly or through a form."""
+
+    def __init__(self, play: PlayView, commands: Commands, auto: AutoRun, dialogs: Dialogs) -> None:
+        super().__init__(play)
+        self._commands, self._auto, self._dialogs = commands, auto, dialogs
 
     @property
     def node(self) -> Pid:
         """The default node: the selected one, the one that `enter` would run, or the last to
         move.
         """
-        selection, session = self.play.selection, self.play.opened.session
+        selection, session = self.play.selection, self.session
         if selection.node is not None:
             return selection.node
         if isinstance(action := selection.action, Ask | Fire):
@@ -45,9 +52,9 @@ class FaultGestures(Part):
 
         In a live run the selected message changes too fast to use.
         """
-        if not self.gestures.auto.running or self.play.selection.node:
+        if not self._auto.running or self.play.selection.node:
             return self.node
-        state = self.play.opened.session.state
+        state = self.session.state
         up = (
             node_view(p, None, state) for p in state.world.rules.pids if p not in state.world.down
         )
@@ -58,58 +65,58 @@ class FaultGestures(Part):
     def action_ask(self) -> None:
         pid = self.play.selection.node
         values = {"pid": pid} if pid else self.play.narrator.request_values
-        self.gestures.dialogs.open_form(messages.ask_form, values)
+        self._dialogs.open_form(messages.ask_form, values)
 
     def action_fire(self) -> None:
-        self.gestures.dialogs.open_form(faults.fire_form, {"pid": self.node})
+        self._dialogs.open_form(faults.fire_form, {"pid": self.node})
 
     def action_crash(self) -> None:
         """Offer to crash a node or, if the user has selected one that is down, to recover it."""
-        world, pid = self.play.opened.session.world, self._victim
+        world, pid = self.session.world, self._victim
         if pid in world.down and self.play.selection.node is None:
             pid = next((each for each in world.rules.pids if each not in world.down), pid)
-        self.gestures.dialogs.open_form(faults.crash_form, {"pid": pid})
+        self._dialogs.open_form(faults.crash_form, {"pid": pid})
 
     def action_recover(self) -> None:
-        self.gestures.dialogs.open_form(faults.recover_form, {"pid": self.node})
+        self._dialogs.open_form(faults.recover_form, {"pid": self.node})
 
     def action_corrupt(self) -> None:
         """Open the traitor console for the selected node, the current traitors, or else the sender
         of the selected message.
         """
         pid, flight = self.play.selection.node, self.play.selection.flight
-        session, like = self.play.opened.session, flight.envelope if flight else None
+        session, like = self.session, flight.envelope if flight else None
         start = pid or (like.src if like else session.world.rules.pids[0])
         known = session.world.corrupt and pid is None
-        self.gestures.dialogs.open_form(
+        self._dialogs.open_form(
             lambda _, values: console.build_console(session, values, like),
             {} if known else {"src": start},
             lambda form, values: console.console_notes(session, form, values),
         )
 
     def action_cut(self) -> None:
-        self.gestures.dialogs.open_form(faults.partition_form, {"pid": self._victim})
+        self._dialogs.open_form(faults.partition_form, {"pid": self._victim})
 
     def action_heal(self) -> None:
-        self.gestures.dialogs.open_form(faults.heal_form)
+        self._dialogs.open_form(faults.heal_form)
 
     def action_step(self) -> None:
-        self.gestures.commands.act("step")
+        self._commands.act("step")
 
     def action_tick(self) -> None:
-        self.gestures.commands.act("tick")
+        self._commands.act("tick")
 
     def action_advance(self) -> None:
-        self.gestures.dialogs.open_form(faults.advance_form)
+        self._dialogs.open_form(faults.advance_form)
 
     def action_clock(self) -> None:
-        self.gestures.dialogs.open_form(faults.clock_form, {"pid": self.node})
+        self._dialogs.open_form(faults.clock_form, {"pid": self.node})
 
     def action_random(self) -> None:
-        self.gestures.dialogs.open_form(faults.random_form)
+        self._dialogs.open_form(faults.random_form)
 
     def action_finish(self) -> None:
-        self.gestures.commands.act("finish")
+        self._commands.act("finish")
 
     def action_until(self) -> None:
-        self.gestures.dialogs.open_form(faults.until_form)
+        self._dialogs.open_form(faults.until_form)

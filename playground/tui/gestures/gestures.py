@@ -1,49 +1,110 @@
-"""All gestures on one session, which turn keys and forms into commands."""
+"""Builds the gestures on one session, and passes typed text to the part that handles it.
+
+The parts form layers, and each receives the lower ones that it needs: `Commands` at the bottom,
+then `AutoRun` and `Dialogs`, then the actions. A form's result comes back as text, like a typed
+line.
+"""
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Coroutine
-from typing import Any
+from functools import cached_property
+from typing import TYPE_CHECKING
 
-from textual.screen import Screen
-from textual.worker import WorkType
-
+from playground.text.errors import BadInput
+from playground.text.grammar import parse
 from playground.tui.gestures.auto_run import AutoRun
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.fault_gestures import FaultGestures
 from playground.tui.gestures.message_gestures import MessageGestures
-from playground.tui.gestures.part import Part, PlayView
+from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.gestures.restart_gestures import RestartGestures
 from playground.tui.gestures.script_gestures import ScriptGestures
 from playground.tui.gestures.search_gestures import SearchGestures
 from playground.tui.gestures.time_gestures import TimeGestures
 from playground.tui.gestures.valence import Valence
 from playground.tui.gestures.why import Why
+from playground.tui.keys.actions import find_action
+from playground.tui.lazy import lazy_import
+
+if TYPE_CHECKING:
+    from playground.search import request as search_request
+    from playground.tui.forms import suggest
+    from playground.tui.gestures import saving
+else:
+    search_request = lazy_import("playground.search.request")
+    suggest = lazy_import("playground.tui.forms.suggest")
+    saving = lazy_import("playground.tui.gestures.saving")
 
 
-class Gestures:
-    def __init__(self, view: PlayView, screen: Screen[None]) -> None:
-        self.view, self.screen = view, screen
-        self.commands, self.auto, self.dialogs = Commands(self), AutoRun(self), Dialogs(self)
-        self.messages, self.times = MessageGestures(self), TimeGestures(self)
-        self.script, self.restart = ScriptGestures(self), RestartGestures(self)
-        self.searching, self.valence = SearchGestures(self), Valence(self)
-        self.why = Why(self)
-        self.actors: tuple[Part, ...] = (
-            *(self.messages, FaultGestures(self), self.times, self.searching),
+class Gestures(GesturePart):
+    def __init__(self, play: PlayView) -> None:
+        super().__init__(play)
+        self.commands = commands = Commands(play)
+        self.auto = auto = AutoRun(play, commands)
+        self.dialogs = dialogs = Dialogs(play, self.execute)
+        self.messages = MessageGestures(play, commands, dialogs)
+        self.faults = FaultGestures(play, commands, auto, dialogs)
+        self.times = TimeGestures(play, commands, dialogs)
+        self.script = ScriptGestures(play, commands, auto)
+        self.restart = RestartGestures(play, commands, auto)
+        self.searching = SearchGestures(play, commands, auto, dialogs)
+        self.valence = Valence(play, self.searching)
+        self.why = Why(play, commands, dialogs)
+        self.actors: tuple[GesturePart, ...] = (
+            *(self, self.messages, self.faults, self.times, self.searching),
             *(self.auto, self.script, self.restart, self.why),
         )
 
-    @property
-    def gone(self) -> bool:
-        """Whether the screen is being closed. Its panes are removed first."""
-        return not (self.screen.display and self.screen.is_attached)
+    @cached_property
+    def _saving(self) -> saving.SaveGestures:
+        return saving.SaveGestures(self.play, self.commands, self.auto)
 
-    def run_in_background(self, job: Callable[[], Coroutine[Any, Any, None]]) -> None:
-        work: WorkType[None] = job
-        self.screen.run_worker(work, description="search")
+    def action_save(self) -> None:
+        self._saving.open_form(self.execute)
+
+    def act(self, typed: str) -> None:
+        """Execute typed text, and show any error as a notification."""
+        self.report(self.execute(typed))
+
+    def execute(self, typed: str) -> str | None:
+        """Execute typed text and return the error message, if any.
+
+        Besides a command, it may be `save FILE`, `until CONDITION`, `changed MOMENT [MOMENT]`,
+        `setup NAME=VALUE ...`, `why`, a search, or the name of an action.
+        """
+        if "\n" in typed:  # a form can produce several commands
+            self.commands.act_on_all(typed.splitlines())
+            return None
+        try:
+            return self.commands.do(parse(typed))
+        except BadInput as error:
+            return self._execute_other(typed, error)
+
+    def _execute_other(self, typed: str, error: BadInput) -> str | None:
+        """Handle text that is not a session command. `error` is its parse error."""
+        match typed.split(maxsplit=1):
+            case ["until", *condition]:
+                return self.commands.run_until("".join(condition))
+            case ["save", name]:
+                return self._saving.save(name)
+            case ["setup", _]:
+                return self.restart.set_up(typed)
+            case ["changed", moments]:
+                since, *rest = moments.split()
+                return self.times.show_changes(since, " ".join(rest))
+            case ["why", *names]:
+                return self.why.explain("".join(names).strip())
+            case [verb, *_] if verb in search_request.VERBS:
+                return self.searching.search(typed)
+            case [word] if action := find_action(word):
+                self.screen.call_later(self.screen.run_action, action.id)
+                return None
+            case [_, _] if more := next(suggest.completions(self.session, typed), ""):
+                # This is better than an example from another protocol.
+                return f"{typed!r} is incomplete; try {more!r}"
+        return error.sentence
 
     async def close(self) -> None:
         await asyncio.gather(self.searching.close(), self.valence.close())

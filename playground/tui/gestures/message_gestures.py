@@ -6,7 +6,9 @@ from typing import TYPE_CHECKING
 
 from playground.session.events import StepRecord, spell
 from playground.session.state import InFlightMessage
-from playground.tui.gestures.part import Part
+from playground.tui.gestures.commands import Commands
+from playground.tui.gestures.dialogs import Dialogs
+from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.keys.offers import explain_obstacle, explain_refusal
 from playground.tui.lazy import lazy_import
 from playground.views.diagram import StepLog
@@ -18,7 +20,11 @@ else:
     messages = lazy_import("playground.tui.forms.message_forms")
 
 
-class MessageGestures(Part):
+class MessageGestures(GesturePart):
+    def __init__(self, play: PlayView, commands: Commands, dialogs: Dialogs) -> None:
+        super().__init__(play)
+        self._commands, self._dialogs = commands, dialogs
+
     def _selected_flight(self) -> InFlightMessage | None:
         """Return the current message, which must be visible when a key acts on it."""
         self.play.show_selection()
@@ -31,21 +37,21 @@ class MessageGestures(Part):
         selection = self.play.selection
         if selection.marks:
             marked, selection.marks = selection.marked(), set()
-            self.gestures.commands.act_on_all([f"{verb} {flight.name}" for flight in marked])
+            self._commands.act_on_all([f"{verb} {flight.name}" for flight in marked])
         elif flight := self._selected_flight():
-            self.gestures.commands.act(f"{verb} {flight.name}")
+            self._commands.act(f"{verb} {flight.name}")
 
     def action_deliver(self) -> None:
         """Deliver the selected message or, if none can arrive, take the step that is due."""
         selection = self.play.selection
         state, action, flight = selection.state, selection.action, selection.flight
         if action is None and flight is None and not selection.is_filtered:
-            self.gestures.auto.explain_idle()
+            self._commands.explain_idle()
         elif why := explain_refusal(selection):
             self.play.show_selection()
             self.play.notice(why)
         elif action is not None:
-            self.gestures.commands.act(spell(state, action))
+            self._commands.act(spell(state, action))
         else:
             flights = (state.flights[key] for key in sorted(selection.marks))
             if stuck := [each for each in flights if each.held or is_blocked(state, each)]:
@@ -82,22 +88,22 @@ class MessageGestures(Part):
         """Deliver the selected message, fire the selected timer, or inspect the selected node."""
         selection = self.play.selection
         if selection.node is not None and selection.timer is None:
-            self.gestures.dialogs.inspect(selection.node)
+            self._dialogs.inspect(selection.node)
         else:
             self.action_deliver()
 
     def action_edit(self) -> None:
         if flight := self._selected_flight():
-            self.gestures.dialogs.open_sheet(flight.envelope, flight)
+            self._dialogs.open_sheet(flight.envelope, flight)
 
     def action_forge(self) -> None:
         flight, event = self.play.selection.flight, self._selected_step()
         like = event.envelope if event else flight.envelope if flight else None
-        self.gestures.dialogs.open_sheet(like)
+        self._dialogs.open_sheet(like)
 
     def action_replay(self) -> None:
         event = self._selected_step()
-        self.gestures.dialogs.open_form(
+        self._dialogs.open_form(
             messages.replay_form, {"id": event.id} if event and event.id else {}
         )
 
@@ -105,5 +111,5 @@ class MessageGestures(Part):
         """Return the selected step, if the diagram has focus and the step has a message."""
         if not (step := self.play.selected_step):
             return None
-        event = StepLog(self.play.opened.session)[step].event
+        event = StepLog(self.session)[step].event
         return event if event.envelope else None

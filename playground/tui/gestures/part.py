@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Protocol
+from collections.abc import Callable, Coroutine
+from typing import Any, Protocol
+
+from textual.screen import Screen
+from textual.worker import WorkType
 
 from playground.text.styled_text import Line
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.views.selection import Selection
-
-if TYPE_CHECKING:
-    from playground.tui.gestures.gestures import Gestures
 
 
 class PlayView(Protocol):
@@ -21,6 +22,14 @@ class PlayView(Protocol):
     selection: Selection
     since: int
     """The step since which changes are marked."""
+
+    @property
+    def screen(self) -> Screen[Any]:
+        """The provider of Textual's own services: timers, dialogs and messages."""
+
+    @property
+    def gone(self) -> bool:
+        """Whether the screen is being closed. Its panes are removed first."""
 
     @property
     def selected_step(self) -> int | None:
@@ -48,11 +57,18 @@ class PlayView(Protocol):
         """Show a temporary notification."""
 
 
-class Part:
+class GesturePart:
     """A group of actions. Each `action_<id>` method implements one action."""
 
-    def __init__(self, gestures: Gestures) -> None:
-        self.gestures = gestures
-        self.play = gestures.view
-        self.screen = gestures.screen
-        """For Textual's own services: timers, dialogs and messages."""
+    def __init__(self, play: PlayView) -> None:
+        self.play, self.screen = play, play.screen
+        self.opened, self.session = play.opened, play.opened.session
+
+    def report(self, wrong: str | None) -> None:
+        """Show an error message, if there is one."""
+        if wrong:
+            self.play.notice(wrong)
+
+    def run_in_background(self, job: Callable[[], Coroutine[Any, Any, None]]) -> None:
+        work: WorkType[None] = job
+        self.screen.run_worker(work, description="search")

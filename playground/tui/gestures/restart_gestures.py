@@ -11,7 +11,9 @@ from textual.message import Message
 from playground.catalog.modules import list_sources
 from playground.text.errors import BadInput
 from playground.tui import host
-from playground.tui.gestures.part import Part
+from playground.tui.gestures.auto_run import AutoRun
+from playground.tui.gestures.commands import Commands
+from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import OpenSession
@@ -49,7 +51,7 @@ class Restarted(Message):
         self.details = details
 
 
-class RestartGestures(Part):
+class RestartGestures(GesturePart):
     """The actions that restart with another set-up or reload edited files.
 
     The old session's journal is kept unless the new journal contains all its commands.
@@ -58,9 +60,13 @@ class RestartGestures(Part):
     has_edits = False
     """Whether the files of the run have changed since they were loaded."""
 
+    def __init__(self, play: PlayView, commands: Commands, auto: AutoRun) -> None:
+        super().__init__(play)
+        self._commands, self._auto = commands, auto
+
     def watch_files(self, announce: Callable[[], None]) -> None:
         """Call `announce` once the protocol or the scenario has been edited."""
-        opened = self.play.opened
+        opened = self.opened
         files = list_sources(opened.session.protocol.module)
         files += [Path(opened.playback.file.path)] if opened.playback else []
         loaded = [*map(_read_stamp, files)]
@@ -75,13 +81,13 @@ class RestartGestures(Part):
 
     def action_again(self) -> None:
         """Go back to step 0. In free play, submit the workload again, with the late request."""
-        opened = self.play.opened
+        opened = self.opened
         lines = [] if opened.playback else simulate.repeat_workload(opened.session)
-        self.gestures.commands.act("goto 0")
-        self.gestures.commands.act_on_all(lines)
+        self._commands.act("goto 0")
+        self._commands.act_on_all(lines)
 
     def action_setup(self) -> None:
-        opened = self.play.opened
+        opened = self.opened
         self._pause()
         remark = "Starts a new run, without the script." if opened.playback else "Starts a new run."
         if self._at_risk:
@@ -98,7 +104,7 @@ class RestartGestures(Part):
 
     @property
     def _at_risk(self) -> bool:
-        return self.play.opened.played and not self.play.opened.journal.writing
+        return self.opened.played and not self.opened.journal.writing
 
     def set_up(self, command: str) -> str | None:
         """Execute `setup NAME=VALUE ...` and return the error message, if any."""
@@ -108,7 +114,7 @@ class RestartGestures(Part):
         return self._start(command)
 
     def _start(self, command: str) -> str | None:
-        old = self.play.opened
+        old = self.opened
         try:
             opened = OpenSession.set_up(old.session.protocol, command)
         except BadInput as error:
@@ -121,14 +127,12 @@ class RestartGestures(Part):
         return None
 
     def action_reload(self) -> None:
-        old = self.play.opened
+        old = self.opened
         self._pause()
         moves = old.unreplayed or reload.moves_of(old.session, old.playback)
         self.play.sync(self.play.since)  # reading the moves travels through the history
         task = reload.reload(old.session, old.playback, moves)
-        if error := self.gestures.commands.wait_for(
-            task, lambda: self._finish_reload(task.result, moves)
-        ):
+        if error := self._commands.wait_for(task, lambda: self._finish_reload(task.result, moves)):
             advice = (
                 f"The run and its code are unchanged. Fix the file, then press {key_of('reload')}."
             )
@@ -138,7 +142,7 @@ class RestartGestures(Part):
         if replay is None:
             self.play.notice("stopped; nothing was reloaded", wrong=False)
             return
-        old = self.play.opened
+        old = self.opened
         if old.unreplayed or not replay.problems:
             old.journal.discard()
         details = []
@@ -158,5 +162,5 @@ class RestartGestures(Part):
         self.screen.post_message(Restarted(old.make_successor(replay, moves), notice, details))
 
     def _pause(self) -> None:
-        if self.gestures.auto.running:
-            self.gestures.auto.run_or_pause()
+        if self._auto.running:
+            self._auto.action_run()

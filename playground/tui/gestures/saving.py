@@ -6,7 +6,6 @@ import os
 import re
 from itertools import chain, count
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from playground.catalog import scenario
 from playground.session.playback.save import file_of
@@ -15,27 +14,26 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, make_visible
 from playground.text.writing import has_content
 from playground.tui import host
-from playground.tui.dialogs.form_screen import FormScreen
+from playground.tui.dialogs.form_screen import FormScreen, Submit
 from playground.tui.dialogs.pick_screen import Item, PickScreen
 from playground.tui.forms.form import Form, text_field
-from playground.tui.gestures.part import Part
-
-if TYPE_CHECKING:
-    from playground.tui.gestures.gestures import Gestures
+from playground.tui.gestures.auto_run import AutoRun
+from playground.tui.gestures.commands import Commands
+from playground.tui.gestures.part import GesturePart, PlayView
 
 MAX_STEM_LENGTH = 60
 """The maximum length of a proposed file name; file systems allow 255 bytes."""
 
 
-class SaveGestures(Part):
-    def __init__(self, gestures: Gestures) -> None:
-        super().__init__(gestures)
+class SaveGestures(GesturePart):
+    def __init__(self, play: PlayView, commands: Commands, auto: AutoRun) -> None:
+        super().__init__(play)
+        self._commands, self._auto = commands, auto
         self._saved: dict[Path, str] = {}  # what this session wrote to each file
 
-    def open_form(self) -> None:
+    def open_form(self, submit: Submit) -> None:
         field = text_field("path", "file", self._unused_name(), "a .toml file", _require_name)
         form = Form("save as a scenario", (field,), lambda v: f"save {v.get('path', '')}")
-        submit = self.gestures.commands.execute
         self.screen.app.push_screen(FormScreen(lambda _: form, submit, {}, self._overwrite_warning))
 
     def save(self, name: str) -> str | None:
@@ -46,12 +44,12 @@ class SaveGestures(Part):
                 return self._write(path)
         except BadInput as error:
             return error.sentence
-        self.gestures.auto.pause()
+        self._auto.pause()
         self.screen.call_later(self._confirm, path)  # after the form has closed
         return None
 
     def _unused_name(self) -> str:
-        opened = self.play.opened
+        opened = self.opened
         stem = re.sub(r"\W+", "_", opened.title.lower())[:MAX_STEM_LENGTH].strip("_") or "scenario"
         if opened.playback and opened.playback.file.solves:
             stem += "_solution"
@@ -85,8 +83,7 @@ class SaveGestures(Part):
 
     def _confirm(self, path: Path) -> None:
         def answered(choice: str | None) -> None:
-            if error := self._write(path) if choice == "replace" else "nothing was saved":
-                self.play.notice(error)
+            self.report(self._write(path) if choice == "replace" else "nothing was saved")
 
         items = [
             Item(line(("n ", "key"), "keep the existing file"), "keep"),
@@ -96,7 +93,7 @@ class SaveGestures(Part):
         self.screen.app.push_screen(dialog, answered)
 
     def _write(self, path: Path) -> str | None:
-        task = self.play.opened.begin_save(str(path))
+        task = self.opened.begin_save(str(path))
 
         def done() -> None:
             if task.result is None:
@@ -107,10 +104,10 @@ class SaveGestures(Part):
             self.play.notice(host.current.announce_save(path), wrong=False)
             self._warn_if_unsolved(path)
 
-        return self.gestures.commands.wait_for(task, done)
+        return self._commands.wait_for(task, done)
 
     def _warn_if_unsolved(self, path: Path) -> None:
-        attempt = self.play.opened.attempt
+        attempt = self.opened.attempt
         if attempt and (why := attempt.find_fault(scenario.load(path).scenario)):
             self.play.notice(f"saved {path.name}, but it does not solve the challenge: {why}")
 

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from functools import cached_property, partial
+from functools import partial
 from typing import TYPE_CHECKING
 
 from playground.text.commands import GoToCommand
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
-from playground.tui.gestures.part import Part
+from playground.tui.gestures.auto_run import AutoRun
+from playground.tui.gestures.commands import Commands
+from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.lazy import lazy_import
 from playground.tui.session.divergence import divergence_line
 from playground.tui.session.waves import WavePlayer
@@ -21,13 +23,12 @@ else:
     long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
 
 
-class ScriptGestures(Part):
-    _first = 0
-    """The session step after which the script's last step began."""
-
-    @cached_property
-    def waves(self) -> WavePlayer:
-        return WavePlayer(self.screen, self.play.narrator, lambda: self.play.sync(self._first))
+class ScriptGestures(GesturePart):
+    def __init__(self, play: PlayView, commands: Commands, auto: AutoRun) -> None:
+        super().__init__(play)
+        self._commands, self._auto = commands, auto
+        self._first = 0  # the session step after which the script's last step began
+        self.waves = WavePlayer(self.screen, play.narrator, lambda: play.sync(self._first))
 
     def action_next(self) -> None:
         """Finish the step that is being shown, reveal the answer, or else take the next step."""
@@ -40,14 +41,14 @@ class ScriptGestures(Part):
 
     def _continue(self, by_hand: bool) -> None:
         """Move on in the script. During a live run, pause instead, as media players do."""
-        if self.gestures.auto.running:
-            self.gestures.auto.run_or_pause()
+        if self._auto.running:
+            self._auto.action_run()
             return
         if self.play.narrator.found_more:  # follow the trace that a search found
-            self.gestures.commands.act("redo")
+            self._commands.act("redo")
             return
-        if self.play.opened.playback is None or not self.play.opened.playback.total:
-            self.gestures.auto.step()
+        if self.opened.playback is None or not self.opened.playback.total:
+            self._auto.step()
             return
         if self.play.narrator.exercise:
             self.play.show_selection()
@@ -56,30 +57,30 @@ class ScriptGestures(Part):
         if self.play.narrator.tell_more():
             self.play.sync(self.play.since)
             return
-        if not self.play.opened.scripted:
-            if self.play.opened.place is not None and not self.play.narrator.passed:
+        if not self.opened.scripted:
+            if self.opened.place is not None and not self.play.narrator.passed:
                 self.screen.app.call_later(self.screen.app.run_action, "following")
                 return
             if self.play.narrator.passed and self.play.narrator.withheld:  # free play has begun
-                self.gestures.auto.step()
+                self._auto.step()
             else:
                 self.play.show_story()  # it announces the end of the script
             return
-        first = self.play.opened.session.state.step
+        first = self.session.state.step
         try:
-            begun = self.play.opened.begin()
+            begun = self.opened.begin()
             over = partial(self._finish_step, first, begun, by_hand)
             if long_run_screen.run_briefly(begun):
                 over("")
             else:
-                self.gestures.auto.pause()
+                self._auto.pause()
                 self.screen.app.push_screen(long_run_screen.LongRunScreen(begun), over)
         except BadInput as error:
             self._report_failed_step(first, error.brief)
 
     def action_return(self) -> None:
         """Return to the last state that the script alone produced."""
-        script = self.play.opened.playback
+        script = self.opened.playback
         if script is None or not script.total:
             self.play.notice("there is no script")
         elif script.left is None and not script.passed:
@@ -87,14 +88,14 @@ class ScriptGestures(Part):
         else:
             step = script.before if script.left is None else script.left
             self.screen.app.clear_notifications()
-            self.gestures.commands.act(GoToCommand(str(step)))
+            self._commands.act(GoToCommand(str(step)))
             self.play.sync(script.began)
 
     def _report_failed_step(self, first: int, wrong: str) -> None:
-        left = self.play.opened.left is not None
+        left = self.opened.left is not None
         self.play.notice(f"{plain_text(divergence_line())}\n{wrong}" if left else wrong)
-        if self.play.opened.session.state.step > first:  # the commands before the failed one
-            self.gestures.commands.join_steps(first)
+        if self.session.state.step > first:  # the commands before the failed one
+            self._commands.join_steps(first)
             self.play.sync(first)
 
     def _finish_step(
@@ -103,24 +104,24 @@ class ScriptGestures(Part):
         """Handle a step of the script that has finished or was stopped."""
         begun.end()
         try:
-            played = None if wrong or begun.stopped else self.play.opened.finish(begun)
+            played = None if wrong or begun.stopped else self.opened.finish(begun)
         except BadInput as error:
             wrong, played = error.brief, None
         if played is None:
-            steps = f"{self.play.opened.session.state.step - first:,} steps"
+            steps = f"{self.session.state.step - first:,} steps"
             stopped = f"stopped after {steps}; this step of the script is incomplete"
             self._report_failed_step(first, wrong or stopped)
             return
         failed = self.play.narrator.record(played)
-        failed += [e for e in self.play.opened.end() if not e.ok]
-        first = self.play.opened.step_start(first)
-        if self.play.opened.session.state.step > first:
-            self.gestures.commands.join_steps(first)
+        failed += [e for e in self.opened.end() if not e.ok]
+        first = self.opened.step_start(first)
+        if self.session.state.step > first:
+            self._commands.join_steps(first)
             self._first = first
-            self.waves.begin([(self.play.opened.session, first)], by_hand, played.step.summary)
+            self.waves.begin([(self.session, first)], by_hand, played.step.summary)
         else:
             self.play.sync(self.play.since)
-        if self.play.opened.left is not None:  # the expectations are about another run
+        if self.opened.left is not None:  # the expectations are about another run
             return
         for e in failed:
             self.play.notice(f"expected {e.subject} = {e.expected}, but got {e.got}")

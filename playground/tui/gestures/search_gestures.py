@@ -11,7 +11,10 @@ from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, make_visible
 from playground.tui import host
-from playground.tui.gestures.part import Part
+from playground.tui.gestures.auto_run import AutoRun
+from playground.tui.gestures.commands import Commands
+from playground.tui.gestures.dialogs import Dialogs
+from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import SOLVERS_OFF
@@ -30,7 +33,6 @@ if TYPE_CHECKING:
     from playground.tui.dialogs import pick_screen
     from playground.tui.dialogs.pick_screen import Item
     from playground.tui.forms import search_form
-    from playground.tui.gestures.gestures import Gestures
     from playground.tui.search_job import SearchTask
 else:
     search_request = lazy_import("playground.search.request")
@@ -52,23 +54,24 @@ class BackgroundSearch:
     answer: SearchReport | None = None
 
 
-class SearchGestures(Part):
+class SearchGestures(GesturePart):
     """Runs searches in a separate process, so that they never delay a key press."""
 
-    def __init__(self, gestures: Gestures) -> None:
-        super().__init__(gestures)
+    def __init__(self, play: PlayView, commands: Commands, auto: AutoRun, dialogs: Dialogs) -> None:
+        super().__init__(play)
+        self._commands, self._auto, self._dialogs = commands, auto, dialogs
         self._worker = host.current.search_worker()
         self._search: BackgroundSearch | None = None  # running
         self._offer: BackgroundSearch | None = None  # finished but not yet shown
 
     def search(self, typed: str) -> str | None:
         """Start a search and return the error message, if any."""
-        session = self.play.opened.session
-        if not self.play.opened.solvers_allowed:
+        session = self.session
+        if not self.opened.solvers_allowed:
             return SOLVERS_OFF
         if self._search is not None:
             return "a search is already running; esc stops it"
-        self.gestures.auto.pause()  # the result is a branch from this state
+        self._auto.pause()  # the result is a branch from this state
         try:
             aim = search_request.read(session, typed)
             moment = self.take_snapshot()
@@ -78,7 +81,7 @@ class SearchGestures(Part):
         self._search = BackgroundSearch(aim, session.history.branch, session.state.step)
         self.play.add_to_log(line(("⌕ ", "now"), (make_visible(str(aim)), "code")))
         pursuing = partial(self._run_search, self._search, search_job.SearchTask(moment, str(aim)))
-        self.gestures.run_in_background(pursuing)
+        self.run_in_background(pursuing)
         self.play.show_status()
         return None
 
@@ -88,26 +91,26 @@ class SearchGestures(Part):
             self.stop_search()
         elif self._offer is not None:
             self._show_offer(self._offer)
-        elif not self.play.opened.solvers_allowed:
+        elif not self.opened.solvers_allowed:
             self.play.notice(SOLVERS_OFF)
         else:
-            preview = partial(search_form.search_preview, self.play.opened.session)
-            self.gestures.dialogs.open_form(search_form.search_form, look=preview)
+            preview = partial(search_form.search_preview, self.session)
+            self._dialogs.open_form(search_form.search_form, look=preview)
 
     def action_show(self) -> None:
         """Search for one of the protocol's showpieces."""
-        protocol = self.play.opened.session.protocol
+        protocol = self.session.protocol
         pieces = list(protocol.showpieces.values())
-        if not self.play.opened.solvers_allowed:
+        if not self.opened.solvers_allowed:
             self.play.notice(SOLVERS_OFF)
         elif not pieces:
             self.play.notice(f"{protocol.name} has no showpieces; S opens the search form")
         elif len(pieces) == 1:
-            self.gestures.commands.act(f"show {pieces[0].name}")
+            self.report(self.search(f"show {pieces[0].name}"))
         else:
             entries = [(_showpiece_line(p), f":show {p.name}") for p in pieces]
             items = [pick_screen.Item(cells, command, 21) for cells, command in entries]
-            self.gestures.dialogs.open_page("showpieces", items)
+            self._dialogs.open_page("showpieces", items)
 
     @property
     def under_way(self) -> bool:
@@ -148,22 +151,22 @@ class SearchGestures(Part):
 
     def take_snapshot(self) -> search_job.SessionSnapshot:
         """Snapshot the current state, with the script's remaining requests. Raises BadInput."""
-        playback = self.play.opened.playback
+        playback = self.opened.playback
         return search_job.SessionSnapshot.of(
-            self.play.opened.session, search_inputs.remaining_inputs(playback) if playback else ()
+            self.session, search_inputs.remaining_inputs(playback) if playback else ()
         )
 
     async def _run_search(self, search: BackgroundSearch, request: SearchTask) -> None:
         try:
             update = await self._worker.ask(request, partial(self._show_progress, search))
         except WorkerLost as error:
-            if self._search is search and not self.gestures.gone:
+            if self._search is search and not self.play.gone:
                 self._search = None
                 self._log(error.sentence)
                 self.play.notice(error.sentence)
                 self.play.show_status()
             return
-        if self._search is not search or self.gestures.gone:
+        if self._search is not search or self.play.gone:
             return
         self._search = None
         if update.kind == "wrong":
@@ -180,7 +183,7 @@ class SearchGestures(Part):
         self.play.show_status()
 
     def _show_progress(self, search: BackgroundSearch, progress: Progress) -> None:
-        if self._search is search and not self.gestures.gone:
+        if self._search is search and not self.play.gone:
             search.progress = progress
             self.play.show_status()
 
@@ -189,7 +192,7 @@ class SearchGestures(Part):
 
     def _is_idle_at(self, search: BackgroundSearch) -> bool:
         """Return whether the session is still where the search began and the user is not typing."""
-        history = self.play.opened.session.history
+        history = self.session.history
         here = (history.branch, history.step) == (search.branch, search.step)
         return here and self.play.is_attended
 
@@ -204,7 +207,7 @@ class SearchGestures(Part):
         """Add the found trace as a branch, and go to its step number `where`."""
         if not where or search.answer is None:
             return
-        session = self.play.opened.session
+        session = self.session
         try:
             trail = search_report.walk(session, search.answer, search.branch, search.step)
         except BadInput as error:
@@ -212,7 +215,7 @@ class SearchGestures(Part):
             self.play.notice(error.sentence)
             return
         self.play.narrator.trail = trail
-        self.gestures.commands.join_steps(trail.first)
+        self._commands.join_steps(trail.first)
         if back := trail.last - trail.first - int(where):
             session.do(c.UndoCommand(back))
         self.play.sync()

@@ -6,7 +6,9 @@ from typing import TYPE_CHECKING
 
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line
-from playground.tui.gestures.part import Part
+from playground.tui.gestures.commands import Commands
+from playground.tui.gestures.dialogs import Dialogs
+from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.lazy import lazy_import
 
 if TYPE_CHECKING:
@@ -24,41 +26,45 @@ MAX_PREVIEW_LINES = 8
 """The number of lines that fit below a form's fields."""
 
 
-class TimeGestures(Part):
+class TimeGestures(GesturePart):
     """Undo, bookmarks and branches."""
 
+    def __init__(self, play: PlayView, commands: Commands, dialogs: Dialogs) -> None:
+        super().__init__(play)
+        self._commands, self._dialogs = commands, dialogs
+
     def action_undo(self) -> None:
-        self.gestures.commands.act("undo")
+        self._commands.act("undo")
 
     def action_undo_all(self) -> None:
-        self.gestures.commands.undo_command()
+        self._commands.undo_command()
 
     def action_redo(self) -> None:
-        self.gestures.commands.act("redo")
+        self._commands.act("redo")
 
     def action_goto(self) -> None:
-        self.gestures.dialogs.open_form(faults.goto_form)
+        self._dialogs.open_form(faults.goto_form)
 
     def action_bookmark(self) -> None:
-        self.gestures.dialogs.open_form(faults.bookmark_form)
+        self._dialogs.open_form(faults.bookmark_form)
 
     def action_history(self) -> None:
-        page = pages.history_page(self.play.opened.session)
-        self.gestures.dialogs.open_page("history", page)
+        page = pages.history_page(self.session)
+        self._dialogs.open_page("history", page)
 
     def action_changed(self) -> None:
         """Open the form that compares two steps. By default it compares the diagram's selected
         step, or the state before the last command, with the current state.
         """
-        selected, step = self.play.selected_step, self.play.opened.session.state.step
-        since = self.play.opened.began if selected in (None, step) else selected
-        self.gestures.dialogs.open_form(
+        selected, step = self.play.selected_step, self.session.state.step
+        since = self.opened.began if selected in (None, step) else selected
+        self._dialogs.open_form(
             faults.changes_form, {"since": str(since)}, self._preview_differences
         )
 
     def _preview_differences(self, form: Form, values: dict[str, str]) -> list[Line]:
         since, until = values["since"].strip(), values["until"].strip()
-        found = moments.compare_steps(self.play.opened.session, since, until)
+        found = moments.compare_steps(self.session, since, until)
         if len(found) > MAX_PREVIEW_LINES:
             more = f"… and {len(found) - MAX_PREVIEW_LINES + 1} more lines; enter shows all"
             return [*found[: MAX_PREVIEW_LINES - 1], line((more, "dim"))]
@@ -66,7 +72,7 @@ class TimeGestures(Part):
 
     def show_changes(self, since: str, until: str) -> str | None:
         try:
-            page = pages.changes_page(self.play.opened.session, since, until)
+            page = pages.changes_page(self.session, since, until)
         except BadInput as error:
             return error.sentence
         title = f"from {since} to {until}" if until else f"since {since}"

@@ -5,20 +5,19 @@ from __future__ import annotations
 import asyncio
 from typing import TYPE_CHECKING
 
-from textual.timer import Timer
-
 from playground.protocol.observations import decisions
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.tui import host
-from playground.tui.gestures.part import Part
+from playground.tui.gestures.part import GesturePart, PlayView
+from playground.tui.gestures.search_gestures import SearchGestures
 from playground.tui.lazy import lazy_import
+from playground.tui.timers import TimerSlot
 from playground.values import text
 
 if TYPE_CHECKING:
     from playground.tui import search_job
     from playground.tui.dialogs import long_run_screen
-    from playground.tui.gestures.gestures import Gestures
 else:
     search_job = lazy_import("playground.tui.search_job")
     long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
@@ -41,30 +40,29 @@ def describe_decided(session: Session) -> str:
     return f"decided {','.join(sorted(values))}" if values and over else ""
 
 
-class Valence(Part):
+class Valence(GesturePart):
     """Computes the valence in a separate process, so that it never delays a key press."""
 
-    def __init__(self, gestures: Gestures) -> None:
-        super().__init__(gestures)
+    def __init__(self, play: PlayView, searching: SearchGestures) -> None:
+        super().__init__(play)
+        self._searching = searching
         self._worker = host.current.search_worker()
         self._known: dict[tuple[int, int], str] = {}
         self.words = ""
         """The valence as it is shown, such as "bivalent A|B"; "" where it does not apply."""
         self._computing = False
-        self._resting: Timer | None = None
+        self._resting = TimerSlot()
 
     def schedule(self) -> None:
         """Show the valence if it is cached; otherwise schedule it for the next idle period."""
-        if self._resting is not None:
-            self._resting.stop()
-            self._resting = None
+        self._resting.stop()
         if not self._decides:
             self._show("")
             return
-        words = describe_decided(self.play.opened.session) or self._known.get(self._here)
+        words = describe_decided(self.session) or self._known.get(self._here)
         self._show(words or "valence …")
         if words is None and not self._computing:
-            self._resting = self.screen.set_timer(IDLE_SECONDS, self._schedule_computation)
+            self._resting.set(self.screen.set_timer(IDLE_SECONDS, self._schedule_computation))
 
     def _show(self, words: str) -> None:
         if words != self.words:
@@ -79,15 +77,15 @@ class Valence(Part):
         """Whether valence applies: an untimed agreement protocol with decisions and no violation
         yet. In an unsolved challenge it would tell the good moves from the bad.
         """
-        session = self.play.opened.session
+        session = self.session
         rules = session.world.rules
         together = any(p.name == "agreement" for p in session.properties)
         seen = rules.model.timing != "timed" and bool(decisions(rules.observed))
-        return together and seen and not session.state.broken and self.play.opened.solvers_allowed
+        return together and seen and not session.state.broken and self.opened.solvers_allowed
 
     @property
     def _here(self) -> tuple[int, int]:
-        history = self.play.opened.session.history
+        history = self.session.history
         return history.branch.owner(history.step).number, history.step
 
     def _schedule_computation(self) -> None:
@@ -95,16 +93,16 @@ class Valence(Part):
         if self._computing:  # a timer that was stopped may already have queued this call
             return
         if any(isinstance(s, long_run_screen.LongRunScreen) for s in self.screen.app.screen_stack):
-            self._resting = self.screen.set_timer(IDLE_SECONDS, self._schedule_computation)
+            self._resting.set(self.screen.set_timer(IDLE_SECONDS, self._schedule_computation))
             return
         self._computing = True
-        self.gestures.run_in_background(self._compute)
+        self.run_in_background(self._compute)
 
     async def _compute(self) -> None:
         """Compute the current state's valence, and restart if the state has changed meanwhile."""
         here = self._here
         try:
-            request = search_job.SearchTask(self.gestures.searching.take_snapshot())
+            request = search_job.SearchTask(self._searching.take_snapshot())
             update = await asyncio.wait_for(self._worker.ask(request), MAX_SECONDS)
             words = update.what if update.kind == "valence" else "valence ?"
         except (TimeoutError, BadInput):
@@ -112,7 +110,7 @@ class Valence(Part):
             words = "valence ?"
         self._known[here] = words
         self._computing = False
-        if self.gestures.gone:
+        if self.play.gone:
             return
         if here == self._here:
             self._show(words)

@@ -10,7 +10,9 @@ from playground.session.history import History
 from playground.session.verdicts import FAILURES
 from playground.text.property_names import short_titles
 from playground.text.styled_text import Cell, line, make_visible
-from playground.tui.gestures.part import Part
+from playground.tui.gestures.commands import Commands
+from playground.tui.gestures.dialogs import Dialogs
+from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import SOLVERS_OFF
 from playground.views.view import PropertyRow
@@ -19,7 +21,6 @@ if TYPE_CHECKING:
     from playground import why
     from playground.session import long_run
     from playground.tui.dialogs import pick_screen
-    from playground.tui.gestures.gestures import Gestures
 else:
     why = lazy_import("playground.why")
     long_run = lazy_import("playground.session.long_run")
@@ -40,42 +41,42 @@ class _Answer(NamedTuple):
         return step <= branch.tip and branch.owner(step) is self.owner
 
 
-class Why(Part):
+class Why(GesturePart):
     """The answer is kept, so that it can be opened again from any of the steps that it cites."""
 
-    def __init__(self, gestures: Gestures) -> None:
-        super().__init__(gestures)
+    def __init__(self, play: PlayView, commands: Commands, dialogs: Dialogs) -> None:
+        super().__init__(play)
+        self._commands, self._dialogs = commands, dialogs
         self._answer: _Answer | None = None
 
     @property
     def _current(self) -> _Answer | None:
         """The last answer, while it is about the current branch."""
         answer = self._answer
-        return answer if answer and answer.applies_to(self.play.opened.session.history) else None
+        return answer if answer and answer.applies_to(self.session.history) else None
 
     def has_answer(self, rows: Iterable[PropertyRow]) -> bool:
         failed = self._current is not None or any(r.word in FAILURES and r.is_news for r in rows)
-        return failed and self.play.opened.solvers_allowed
+        return failed and self.opened.solvers_allowed
 
     def find_mark(self, step: int) -> Cell | None:
         """Return a step's part in the last answer."""
         return answer.marks.get(step) if (answer := self._current) else None
 
     def action_why(self) -> None:
-        if wrong := self.explain():
-            self.play.notice(wrong)
+        self.report(self.explain())
 
     def explain(self, name: str = "") -> str | None:
         """Explain the failure of this property or of the first, and return any error message."""
-        if not self.play.opened.solvers_allowed:
+        if not self.opened.solvers_allowed:
             return SOLVERS_OFF
-        session, answer = self.play.opened.session, self._current
+        session, answer = self.session, self._current
         if answer and not name and session.state.step <= answer.found.step:
             self._open(answer.found)
             return None
         slices = why.explain_in_slices(session, name or None)
         work = long_run.LongTask("why", why.MAX_REPLAYED_STEPS, slices)
-        return self.gestures.commands.wait_for(
+        return self._commands.wait_for(
             work, lambda: None if work.stopped else self._show(work.result, name)
         )
 
@@ -83,7 +84,7 @@ class Why(Part):
         if found is None:
             self.play.notice(why.describe_no_failure(name), wrong=False)
             return
-        owner = self.play.opened.session.history.branch.owner(found.step)
+        owner = self.session.history.branch.owner(found.step)
         self._answer = _Answer(found, owner, _mark_steps(found))
         self.play.sync(self.play.since)
         self._open(found)
@@ -93,14 +94,14 @@ class Why(Part):
             pick_screen.Item(row.text, "" if row.step is None else f":goto {row.step}", row.indent)
             for row in found.rows()
         ]
-        titles = short_titles(self.play.opened.session.properties)
-        here = self.play.opened.session.state.step >= found.step
+        titles = short_titles(self.session.properties)
+        here = self.session.state.step >= found.step
         for other in found.others if here else ():  # they may not have failed at an earlier step
             text = line((f"Also failed: {make_visible(titles[other])}", "dim"))
             items.append(pick_screen.Item(text, f":why {other}"))
         first = f":goto {found.decisive[0]}" if found.decisive else ""
         page = pick_screen.PickScreen("why", items, WIDEST_COLUMNS, enter="go there", at=first)
-        self.screen.call_later(self.screen.app.push_screen, page, self.gestures.dialogs.run_choice)
+        self.screen.call_later(self.screen.app.push_screen, page, self._dialogs.run_choice)
 
 
 def _mark_steps(found: why.Explanation) -> dict[int, Cell]:

@@ -31,7 +31,7 @@ class Lecture(LectureView):
         super().__init__(play.opened, play.narrator, play.since, play.selection)
         self.play, self._gestures = play, play.gestures
         self.stage_panes.diagram.find_mark = play.gestures.why.find_mark
-        self.stage_panes.stage.describe_idle = play.gestures.auto.why_idle
+        self.stage_panes.stage.describe_idle = play.opened.why_idle
         play.selection.select(None)
         play.view_actions.clear_filter()
         self.narrator.lectured = True
@@ -149,7 +149,7 @@ class Lecture(LectureView):
     def action_auto(self) -> None:
         """Advance at reading speed; without narration, run the protocol."""
         if self.unnarrated or self.running:
-            self._gestures.auto.run_or_pause()
+            self._gestures.auto.action_run()
         else:
             super().action_auto()
 
@@ -167,7 +167,7 @@ class Lecture(LectureView):
     def execute(self, typed: str) -> str | None:
         action = None if typed.strip() in COMMAND_WORDS else find_action(typed.strip())
         if action is None:
-            return self._gestures.commands.execute(typed)
+            return self._gestures.execute(typed)
         if action.id not in {each.id for each in (*self.BORROWED, *LECTURE_ACTIONS)}:
             return (
                 f"{typed!r} needs the play screen; "

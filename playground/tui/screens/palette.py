@@ -57,7 +57,7 @@ class CommandProvider(Provider):
             for command, about in suggest.possible_commands(screen.opened.session):
                 yield (
                     make_visible(command),
-                    partial(screen.gestures.commands.act, command),
+                    partial(screen.gestures.act, command),
                     make_visible(about),
                 )
 

@@ -65,7 +65,7 @@ class Play(QuizScreen):
         self.stage_panes = StagePanes(opened.session, opened.hues)
         self.selection = self.stage_panes.selection
         self.panes = PlayLayout(self, self.stage_panes, details=not self.narrator.exercise)
-        self.gestures = Gestures(self, self)
+        self.gestures = Gestures(self)
         self.view_actions = ViewActions(self)
         self.verdicts = IdleVerdicts(self, opened, self.show_verdicts)
         self._log = CommandLog(opened, self.panes.log, self.stage_panes.diagram.step_log)
@@ -76,7 +76,7 @@ class Play(QuizScreen):
         self._typing: AwaitMount | None = None
         self._reserve_rows = lru_cache(1)(lambda *size: reserve_story_rows(self.narrator, *size))
         self.stage_panes.diagram.find_mark = self.gestures.why.find_mark
-        self.stage_panes.stage.describe_idle = self.gestures.auto.why_idle
+        self.stage_panes.stage.describe_idle = opened.why_idle
 
     def __getattr__(self, name: str) -> Any:
         """Look up an `action_` method in the screen's parts."""
@@ -132,6 +132,10 @@ class Play(QuizScreen):
         (self.lecture or self).stage_panes.stage.end_motion()
 
     # ---- what the gestures ask of the screen (see PlayView)
+
+    @property
+    def gone(self) -> bool:
+        return not (self.display and self.is_attached)
 
     @property
     def selected_step(self) -> int | None:
@@ -206,7 +210,7 @@ class Play(QuizScreen):
         self.show_selection()
 
     def show_status(self) -> None:
-        if not self.panes.size or self.gestures.gone:
+        if not self.panes.size or self.gone:
             return
         session, details = self.opened.session, self.panes.details
         rows, notes = self._verdicts_shown = self.verdicts.list_rows(), self.verdicts.list_notes()
@@ -287,7 +291,7 @@ class Play(QuizScreen):
 
     def _show_focus(self) -> None:
         """Show what depends on the focused pane: the code trace, and the meaning of `enter`."""
-        if self.gestures.gone:
+        if self.gone:
             return
         if "effect" in self.panes.plan and self.selection.state is self.opened.session.state:
             self._trace.show(self.panes.plan)
@@ -395,7 +399,7 @@ class Play(QuizScreen):
         command = self.query_one(entry.CommandLine)
         if not event.value.strip():
             command.close()
-        elif wrong := self.gestures.commands.execute(event.value):
+        elif wrong := self.gestures.execute(event.value):
             self.notice(wrong)
         else:
             command.finish_command(event.value)

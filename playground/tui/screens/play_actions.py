@@ -1,4 +1,4 @@
-"""The play screen's actions that change the view or the focus, or save or leave the session."""
+"""The play screen's actions that change the view or the focus, or leave the session."""
 
 from __future__ import annotations
 
@@ -57,9 +57,6 @@ class ViewActions:
         self.play.app.copy_to_clipboard(text)
         lines = text.count("\n") + 1
         self.play.notice(f"copied: {text if lines == 1 else f'{lines} lines'}", wrong=False)
-
-    def action_save(self) -> None:
-        self.play.gestures.commands.saving.open_form()
 
     def action_menu(self) -> None:
         self.play.app.call_later(self.play.app.run_action, "menu")

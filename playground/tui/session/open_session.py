@@ -15,6 +15,7 @@ from playground.session.long_run import LongTask
 from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import ExecutedCommands, Playback, PlayedStep
 from playground.session.session import Session
+from playground.session.waiting import Remedy, why_idle
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.tui import host
@@ -40,6 +41,9 @@ CONTINUED_SUFFIX = ", continued"
 
 SOLVERS_OFF = "searches, why and ready-made attacks are off until you have solved this challenge"
 """The reason to give where `solvers_allowed` is False."""
+
+_REMEDY_ACTIONS: dict[Remedy, str] = {"run live 100": "run", "release": "hold"}
+"""The id of the action for each suggested command, where the two names differ."""
 
 
 class OpenSession:
@@ -213,6 +217,17 @@ class OpenSession:
         if script is not None and script.scenario.challenge is not None:
             return any(step.do for step in script.scenario.step[script.done :])
         return self.scripted
+
+    @property
+    def waits_for_script(self) -> bool:
+        return self.has_commands and self.left is None
+
+    def why_idle(self) -> str:
+        """Describe what the nodes are waiting for, and which key lets the run continue."""
+        if self.waits_for_script:
+            return f"the nodes are waiting for the script: `{key_of('next')}` continues it"
+        state, properties = self.session.state, self.session.properties
+        return why_idle(state, properties, lambda r: key_of(_REMEDY_ACTIONS.get(r, r)))
 
     @cached_property
     def is_about_detectors(self) -> bool:
