@@ -35,13 +35,20 @@ from playground.values import Record, text
 class Breach(Record):
     """A violated assumption with a description, such as "drop on a reliable link".
 
+    noun    the description as a noun phrase, which fits into "the model excludes ..."
     excess  if the description is a running total, such as "3 crashes > 1", by how much it exceeds
             the bound; otherwise 0
     """
 
     assumption: Assumption
     what: str
+    noun: str
     excess: int = 0
+
+    @property
+    def is_bound(self) -> bool:
+        """Whether it is an exceeded bound on the number of faulty nodes."""
+        return bool(self.excess) and self.assumption != "synchrony"
 
 
 def merge_breaches(breaches: Iterable[Breach]) -> list[Breach]:
@@ -59,6 +66,11 @@ def describe_breaches(breaches: Iterable[Breach]) -> list[str]:
     return list(dict.fromkeys(breach.what for breach in merge_breaches(breaches)))
 
 
+def name_breaches(breaches: Iterable[Breach]) -> tuple[str, ...]:
+    """Return the noun phrases that correspond to `describe_breaches`."""
+    return tuple(dict.fromkeys(breach.noun for breach in merge_breaches(breaches)))
+
+
 def find_breaches(
     before: World, action: Action, after: Step, rebooted: frozenset[Pid] = frozenset()
 ) -> list[Breach]:
@@ -68,48 +80,57 @@ def find_breaches(
     """
     model = before.rules.model
     if before.rules.memory and (how := _describe_memory_fault(before, action)):
-        return [Breach("stable memory", how)]
+        return [Breach("stable memory", *how)]
     found: list[Breach] = []
     if (lost := _describe_loss(before, action, after)) and "lossy" not in model.links:
-        found.append(Breach("reliable links", lost))
+        found.append(Breach("reliable links", lost, f"a {lost}"))
     match action:
         case Duplicate(envelope) | Replay(envelope) if "duplicating" not in model.links:
             if envelope.src not in before.corrupt:
-                what = type(action).__name__.lower()
-                found.append(Breach("no duplication", f"{what} on a link that does not duplicate"))
+                what = f"{type(action).__name__.lower()} on a link that does not duplicate"
+                found.append(Breach("no duplication", what, f"a {what}"))
         case Deliver(envelope) if not before.network.is_next(envelope):
-            found.append(Breach("fifo", "reordering on a FIFO link"))
+            what = "reordering on a FIFO link"
+            found.append(Breach("fifo", what, what))
         case Forge(Envelope(src, _, message)) | Edit(Envelope(src), message):
             if src not in before.corrupt and model.auth in ("none", "channel"):
                 done = "forged" if isinstance(action, Forge) else "edited"
-                found.append(Breach("auth", f"{done} {type(message).__name__}"))
+                what = f"{done} {type(message).__name__}"
+                found.append(Breach("auth", what, f"{what} messages"))
         case Ask(_, Accuse(who)) if model.fail_stop and who not in before.down:
-            found.append(Breach("operator", f"false suspicion of {who}"))
+            what = f"false suspicion of {who}"
+            found.append(Breach("operator", what, f"a {what}"))
         case Ask(pid, asked):
             up = [node for node in before.rules.pids if node not in before.down]
             if (left := asked.leaves_while(up)) is not None:
-                found.append(Breach(left, f"{type(asked).__name__} at {pid}"))
+                what = f"{type(asked).__name__} at {pid}"
+                found.append(Breach(left, what, f"the input {what}"))
         case Tick():
             if late := sum(_is_late(before, e) for e in before.network):
                 what = f"{_format_count(late, 'message')} late for the round"
-                found.append(Breach("synchrony", what, late))
+                noun = f"{_format_count(late, 'late message')} in a round"
+                found.append(Breach("synchrony", what, noun, late))
         case Elapse() | Fire() | SetClock():
             found += _timing_breaches(before, action, after.world)
         case Recover(pid, amnesia):
             if amnesia:
-                found.append(Breach("stable memory", f"amnesia of {pid}"))
+                found.append(Breach("stable memory", f"amnesia of {pid}", f"amnesia of {pid}"))
             if not model.recovery:
-                found.append(Breach("crash-stop", f"recovery of {pid} in a crash-stop model"))
+                what = f"recovery of {pid} in a crash-stop model"
+                found.append(Breach("crash-stop", what, f"a {what}"))
     return found + _check_fault_bounds(before, after.world, rebooted)
 
 
-def _describe_memory_fault(before: World, action: Action) -> str | None:
-    """Describe a fault that the action applies to shared memory or an access, if any."""
+def _describe_memory_fault(before: World, action: Action) -> tuple[str, str] | None:
+    """Return the description and the noun of a fault on shared memory or an access, if any."""
     match action:
         case Crash(pid) | Corrupt(pid) if pid in before.rules.memory:
-            return f"{pid} is shared memory, which never fails"
+            noun = f"a failure of the shared memory {pid}"
+            return f"{pid} is shared memory, which never fails", noun
         case Drop(e) | Duplicate(e) | Replay(e) | Forge(e) | Edit(e) if before.rules.accesses(e):
-            return f"{type(action).__name__.lower()} of an access to memory"
+            verb = type(action).__name__.lower()
+            noun = {Forge: "a forgery", Edit: "an edit"}.get(type(action), f"a {verb}")
+            return f"{verb} of an access to memory", f"{noun} of an access to memory"
     return None
 
 
@@ -133,8 +154,8 @@ def find_excess_faults(world: World, rebooted: frozenset[Pid] = frozenset()) -> 
     for group in world.rules.groups:
         if group.never_fails and (failed := len(group.members & (world.down | traitors))):
             if group.members & traitors:
-                what = f"{_format_count(failed, 'failure')} of {group.name} > 0"
-                return Breach("byzantine bound", what, failed)
+                what = f"{_format_count(failed, 'failure')} of {group.name}"
+                return _report_bound("byzantine bound", what, 0, failed)
             return _report_crashes(failed, group)
     down, group = count_crashes(world, (world.down | rebooted) - traitors)
     if world.rules.model.byzantine:
@@ -145,15 +166,19 @@ def find_excess_faults(world: World, rebooted: frozenset[Pid] = frozenset()) -> 
         return None
     if not byzantine and not bound:
         return _report_crashes(down, group)
-    faults = [_format_count(byzantine, "traitor")] * bool(byzantine) + [
-        _format_count(silent, "crash")
-    ] * bool(silent)
-    return Breach("byzantine bound", f"{' and '.join(faults)} > {bound}", excess)
+    counts = (byzantine, "traitor"), (silent, "crash")
+    faults = " and ".join(_format_count(number, what) for number, what in counts if number)
+    return _report_bound("byzantine bound", faults, bound, excess)
+
+
+def _report_bound(assumption: Assumption, faults: str, bound: int, excess: int) -> Breach:
+    noun = f"{faults} (it allows {bound or 'none'} here)"
+    return Breach(assumption, f"{faults} > {bound}", noun, excess)
 
 
 def _report_crashes(down: int, group: FixedGroup) -> Breach:
     crashes = _format_count(down, "crash") + (group.name and f" of {group.name}")
-    return Breach("crash bound", f"{crashes} > {group.crashes}", down - group.crashes)
+    return _report_bound("crash bound", crashes, group.crashes, down - group.crashes)
 
 
 def count_crashes(world: World, down: frozenset[Pid]) -> tuple[int, FixedGroup]:
@@ -199,18 +224,22 @@ def _timing_breaches(before: World, action: Action, after: World) -> list[Breach
     """Return the violations of the model's bounds on message delay and clock drift."""
     match action:
         case Elapse():
-            late = _describe_late(before, after) if before.rules.model.delay is not None else []
-            return [Breach("synchrony", what) for what in late] + _check_clocks(before, after)
+            late = _find_late(before, after) if before.rules.model.delay is not None else []
+            return late + _check_clocks(before, after)
         case SetClock() if before.rules.model.clock_error is not None:
             return _check_clocks(before, after)
         case Fire(pid, timer) if before.time and not before.time.is_due(pid, timer):
-            return [Breach("drift", f"{type(timer.bare).__name__} of {pid} fired early")]
+            name = type(timer.bare).__name__
+            noun = f"an early {name} timer at {pid}"
+            return [Breach("drift", f"{name} of {pid} fired early", noun)]
         case SetClock(pid, rate):
             found = []
             if rate is not None and abs(rate - 1) > before.rules.model.drift:
-                found.append(Breach("drift", f"clock of {pid} at rate {text(rate)}"))
+                noun = f"a rate of {text(rate)} for {pid}'s clock"
+                found.append(Breach("drift", f"clock of {pid} at rate {text(rate)}", noun))
             if jump := after.local_time(pid) - before.local_time(pid):
-                found.append(Breach("drift", f"clock of {pid} set by {text(jump)}"))
+                noun = f"a jump of {text(jump)} in {pid}'s clock"
+                found.append(Breach("drift", f"clock of {pid} set by {text(jump)}", noun))
             return found
     return []
 
@@ -220,15 +249,18 @@ def _check_clocks(before: World, after: World) -> list[Breach]:
     bound, old, new = before.rules.model.clock_error, before.time, after.time
     if bound is None or old is None or new is None:
         return []
+    off = f"more than {text(bound)}"
     return [
-        Breach("drift", f"clock of {pid} more than {text(bound)} from real time")
+        Breach(
+            "drift", f"clock of {pid} {off} from real time", f"an error of {off} in {pid}'s clock"
+        )
         for pid in new.clocks
         if abs(new.local(pid) - new.now) > max(bound, abs(old.local(pid) - old.now))
     ]
 
 
-def _describe_late(before: World, after: World) -> list[str]:
-    """Describe the messages and timers that became late as time passed. With bounded delays, a
+def _find_late(before: World, after: World) -> list[Breach]:
+    """Report the messages and timers that became late as time passed. With bounded delays, a
     due timer must fire immediately.
     """
     delay, now, then = before.rules.model.delay, before.time, after.time
@@ -236,11 +268,14 @@ def _describe_late(before: World, after: World) -> list[str]:
     due_by = [e.at + delay for e in before.network if e.at is not None and _is_late(before, e)]
     late = []
     if any(now.now <= by < then.now for by in due_by):
-        late.append(f"a message takes more than {text(delay)}")
+        long = f"more than {text(delay)}"
+        late.append(Breach("synchrony", f"a message takes {long}", f"a message delay of {long}"))
     for pid, timer in sorted(now.due, key=repr):
         due = now.when((pid, timer))
         if due is not None and now.now <= due < then.now:
-            late.append(f"{type(timer.bare).__name__} of {pid} is late")
+            name = type(timer.bare).__name__
+            noun = f"a late {name} timer at {pid}"
+            late.append(Breach("synchrony", f"{name} of {pid} is late", noun))
     return late
 
 

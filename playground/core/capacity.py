@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 
-from playground.core.errors import NotEnabled
+from playground.core.errors import NotEnabled, Obstacle
 from playground.core.network import Envelope
 from playground.core.world import World
 
 
 class LinkFull(NotEnabled):
-    """A step would send on a full link."""
+    """A step would send on a full link. Its argument is the Obstacle."""
 
 
 def require_capacity(world: World, sent: Iterable[Envelope]) -> None:
@@ -20,8 +20,10 @@ def require_capacity(world: World, sent: Iterable[Envelope]) -> None:
         raise LinkFull(overfull)
 
 
-def describe_overflow(there: Iterable[Envelope], sent: Iterable[Envelope], capacity: int) -> str:
-    """Describe the first envelope that does not fit, or return "". The capacity applies to each
+def describe_overflow(
+    there: Iterable[Envelope], sent: Iterable[Envelope], capacity: int
+) -> Obstacle | None:
+    """Describe the first envelope that does not fit, or return None. The capacity applies to each
     message type separately.
     """
     sent = list(sent)
@@ -29,9 +31,10 @@ def describe_overflow(there: Iterable[Envelope], sent: Iterable[Envelope], capac
     for envelope in sent:
         held[_queue_of(envelope)] += 1
         if held[_queue_of(envelope)] > capacity:
-            kind = type(envelope.message).__name__
-            return f"{envelope.src} cannot send {kind}: {envelope.src}>{envelope.dst} is full"
-    return ""
+            kind, link = type(envelope.message).__name__, f"{envelope.src}>{envelope.dst}"
+            summary = f"{envelope.src} cannot send {kind}: {link} is full"
+            return Obstacle("full", summary, f"{link} full")
+    return None
 
 
 def _queue_of(envelope: Envelope) -> tuple[str, str, type]:

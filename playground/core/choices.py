@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from playground.core.errors import NotEnabled
+from playground.core.errors import NotEnabled, Obstacle
 from playground.core.world import World
 from playground.protocol import Choice, Pid, Timer
 from playground.protocol.events import Path
@@ -31,19 +31,19 @@ def layer_options(path: Path, pid: Pid, timers: Iterable[Option]) -> list[Option
     return [(p, t) for p, t in own if t.path == path]
 
 
-def describe_pending_choice(world: World, pid: Pid) -> str | None:
+def describe_pending_choice(world: World, pid: Pid) -> Obstacle | None:
     """Describe the pending choice that blocks this node, or return None."""
     if pid not in world.choosing:
         return None
     what = " or ".join(str(option) for p, option in pending_options(world) if p == pid)
-    return f"{pid} has to choose first: {what}"
+    return Obstacle("choosing", f"{pid} has to choose first", "choosing", what)
 
 
 def require_decided(world: World, *pids: Pid) -> None:
     """Raise NotEnabled if any of these nodes has a pending choice."""
     for pid in pids if world.choosing else ():
         if why := describe_pending_choice(world, pid):
-            raise NotEnabled(why)
+            raise NotEnabled(str(why))
 
 
 def resolve_choice(world: World, pid: Pid, option: Timer) -> World:

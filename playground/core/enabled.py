@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from playground.core.actions import Action, Ask, Deliver, Elapse, Fire, Tick
 from playground.core.capacity import LinkFull
-from playground.core.errors import CannotStep
+from playground.core.errors import CannotStep, Obstacle
 from playground.core.faults import time_of, why_blocked
 from playground.core.network import Envelope
 from playground.core.step import perform
@@ -53,7 +53,7 @@ def time_until_due(world: World) -> Instant | None:
     return min((when - time.now for when in due if when >= time.now), default=None)
 
 
-def why_undeliverable(world: World, envelope: Envelope) -> str | None:
+def why_undeliverable(world: World, envelope: Envelope) -> Obstacle | None:
     """Return why `envelope` cannot be delivered now, or None if it can."""
     if why := why_blocked(world, envelope):
         return why
@@ -76,14 +76,15 @@ def next_inputs(world: World) -> list[Ask]:
     return [ask for ask in asks if why_link_full(world, ask) is None]
 
 
-def why_link_full(world: World, action: Action) -> str | None:
+def why_link_full(world: World, action: Action) -> Obstacle | None:
     """Return why a full link blocks this action, or None."""
     if world.rules.model.capacity is None:
         return None
     try:
         perform(world, action)
     except LinkFull as full:
-        return str(full)
+        obstacle: Obstacle = full.args[0]
+        return obstacle
     except CannotStep:
         return None
     return None

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Literal
+
 from playground.protocol import Event, Pid, Role
 from playground.protocol.containment import describe_exception
 from playground.values import Record
@@ -13,6 +15,18 @@ class CannotStep(Exception):
 
 class NotEnabled(CannotStep):
     """The action does not apply to this world."""
+
+
+class Obstacle(Record):
+    """Why a message cannot be delivered now. `brief` is `summary` for a narrow pane."""
+
+    kind: Literal["held", "choosing", "down", "cut", "full", "order"]
+    summary: str
+    brief: str
+    detail: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.summary}: {self.detail}" if self.detail else self.summary
 
 
 class HandlerFailed(CannotStep):

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from playground.core.choices import describe_pending_choice
 from playground.core.client_programs import abandon_input
 from playground.core.clocks import Time
-from playground.core.errors import HandlerFailed, NotEnabled
+from playground.core.errors import HandlerFailed, NotEnabled, Obstacle
 from playground.core.network import Envelope
 from playground.core.world import World
 from playground.protocol import Pid, Role, Timer
@@ -79,17 +79,17 @@ def require_up(world: World, pid: Pid) -> None:
         raise NotEnabled(f"{pid} is down")
 
 
-def why_blocked(world: World, envelope: Envelope) -> str | None:
+def why_blocked(world: World, envelope: Envelope) -> Obstacle | None:
     """Return why `envelope` cannot be delivered now, ignoring link capacity, or None."""
     if world.choosing and (why := describe_pending_choice(world, envelope.dst)):
         return why
     return why_unreachable(world, envelope)
 
 
-def why_unreachable(world: World, envelope: Envelope) -> str | None:
+def why_unreachable(world: World, envelope: Envelope) -> Obstacle | None:
     """Return the crash or partition that blocks `envelope`, or None."""
     if envelope.dst in world.down:
-        return f"{envelope.dst} is down"
+        return Obstacle("down", f"{envelope.dst} is down", f"{envelope.dst} down")
     if world.cuts and (envelope.src, envelope.dst) in world.cuts:
-        return f"the link {envelope.src}>{envelope.dst} is cut"
+        return Obstacle("cut", f"the link {envelope.src}>{envelope.dst} is cut", "cut")
     return None

@@ -11,7 +11,6 @@ from typing import Literal
 
 from playground.catalog.program_names import is_program
 from playground.core import Action, CannotStep, FaultAction, step
-from playground.core.assumptions import describe_breaches
 from playground.fuzz.liveness import Line, run_live
 from playground.fuzz.runs.convergence import Stall
 from playground.fuzz.runs.fuzzer import Fuzzer, StallKind
@@ -280,8 +279,7 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
     if live is None:
         return None
     goal, world = stall.goal, session.world
-    breaches = (o.breach for o in session.state.outside)
-    left = tuple(describe_breaches(b for b in breaches if b.assumption in goal.needs))
+    left = [o.breach for o in session.state.outside if o.breach.assumption in goal.needs]
     dead_end, ending, sequel = is_dead_end(world, goal), live.lines, list[Line]()
     if dead_end and is_dead_end(stopped.world, goal) and stopped.verdicts()[goal.name] in FAILURES:
         session, ending, sequel = stopped, [], ending
@@ -294,7 +292,7 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
         "dead_end" if dead_end else "no_progress",
         goal,
         why,
-        Blame(is_guaranteed(world.rules.model, goal) and not left, left),
+        Blame.of(is_guaranteed(world.rules.model, goal), left),
         steps.start - 1,
         minimal,
         session,

@@ -58,6 +58,12 @@ class Clash(str):
         return False
 
 
+class Unchecked(Clash):
+    """The verdict of a check that raised in a tampered run."""
+
+    __slots__ = ()
+
+
 Verdict = bool | Clash
 """The result of a property's check: True, False, or a Clash that explains the violation."""
 
@@ -136,7 +142,7 @@ class Property:
         try:
             return bounded(lambda: self._evaluate(systems))
         except Exception as error:  # noqa: BLE001 - a forged value may break any check
-            return Clash(f"cannot be checked after tampering: {in_plain_words(error)}")
+            return Unchecked(f"cannot be checked after tampering: {in_plain_words(error)}")
 
     def _evaluate(self, systems: Sequence[System]) -> Verdict:
         if self.each is None:

@@ -275,7 +275,7 @@ def _replay_outcome(
         tuple(trace_lines(session, steps)),
         tuple(narrate_steps(session, steps)),
         outside,
-        blamed[0] if blamed else Blame(False, outside),
+        blamed[0] if blamed else Blame.of(False, [o.breach for o in state.outside]),
     )
     session.history.go(here)
     return found

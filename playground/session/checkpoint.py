@@ -12,7 +12,7 @@ from collections import Counter
 from playground.core import Envelope
 from playground.core.network import Bag, Fifo, Network
 from playground.core.persistent import PersistentMap
-from playground.session.state import InFlightMessage, State
+from playground.session.state import InFlightMessage, Made, State
 from playground.values import Record, replace
 
 _ROW_LENGTH = 6
@@ -25,20 +25,20 @@ class Checkpoint(Record):
     rest       the State without its messages in flight
     numbers    key, number, primes, step, depth and writes of each message, oldest first
     envelopes  the envelope of each message
-    marks      origin and held, by key, for the messages that have either
+    marks      the remaining fields, by key, of the messages that are held or that no node sent
     """
 
     rest: State
     numbers: array[int]
     envelopes: tuple[Envelope, ...]
-    marks: dict[int, tuple[str, bool]]
+    marks: dict[int, tuple[Made, str, bool, int | None]]
 
     def state(self) -> State:
         rows = zip(*[iter(self.numbers)] * _ROW_LENGTH, strict=True)
         flights = {}
         for row, envelope in zip(rows, self.envelopes, strict=True):
             key, number, primes, step, depth, writes = row
-            marks = self.marks.get(key, ("", False))
+            marks = self.marks.get(key, ())
             flights[key] = InFlightMessage(
                 key, number, primes, envelope, step, depth, writes, *marks
             )
@@ -59,8 +59,8 @@ def pack(state: State) -> Checkpoint:
     numbers, marks = array("q"), {}
     for f in flights:
         numbers.extend((f.key, f.number, f.primes, f.step, f.depth, f.writes))
-        if f.origin or f.held:
-            marks[f.key] = f.origin, f.held
+        if f.made or f.held:
+            marks[f.key] = f.made, f.source, f.held, f.place
     world = replace(state.world, network=type(state.world.network)())
     rest = replace(state, world=world, flights=PersistentMap())
     return Checkpoint(rest, numbers, tuple(f.envelope for f in flights), marks)

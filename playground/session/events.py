@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, TypeVar
+from typing import Any, Literal, TypeVar
 
 from playground.core import (
     Ask,
@@ -48,6 +48,8 @@ from playground.text.notation import groups_text, link_text, name_text, to_snake
 from playground.values import Record, naturally, text
 
 Noted = TypeVar("Noted", Outside, BrokenProperty)
+
+Mishap = Literal["rejected", "discarded", "ignored", "lost", "crashed"]
 
 MAX_LISTED = 5
 """The longest run of consecutive sent messages that is listed in full."""
@@ -95,7 +97,8 @@ class StepRecord(Record):
     outside  the assumptions that the step violated
     broken   the properties that the step violated: (name, why)
     captions their names on the screen
-    note     other information, such as why a message was ignored
+    mishap   why its message was not handled, or that it lost messages or crashed a node midway
+    detail   the particulars of the mishap, or other information
     """
 
     n: int
@@ -113,7 +116,12 @@ class StepRecord(Record):
     outside: tuple[str, ...] = ()
     broken: tuple[tuple[str, str], ...] = ()
     captions: tuple[str, ...] = ()
-    note: str = ""
+    mishap: Mishap | None = None
+    detail: str = ""
+
+    @property
+    def note(self) -> str:
+        return f"{self.mishap}: {self.detail}" if self.rejected or self.discarded else self.detail
 
     @property
     def envelope(self) -> Envelope | None:
@@ -129,17 +137,17 @@ class StepRecord(Record):
     @property
     def rejected(self) -> bool:
         """Whether the receiver rejected the message because it failed authentication."""
-        return self.note.startswith("rejected")
+        return self.mishap == "rejected"
 
     @property
     def discarded(self) -> bool:
         """Whether a handler failed in a tampered run, so that its event had no effect."""
-        return self.note.startswith("discarded")
+        return self.mishap == "discarded"
 
     @property
     def unheard(self) -> bool:
         """Whether a message arrived but was not handled."""
-        return self.rejected or self.discarded or self.note == "ignored"
+        return self.mishap in ("rejected", "discarded", "ignored")
 
     @property
     def sends(self) -> str:
@@ -173,6 +181,7 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
         for e in h.effects
         if isinstance(e, Emit) and not isinstance(action, CrashInStep)  # already reported
     ]
+    mishap, detail = _find_mishap(before, action, result)
     return StepRecord(
         n=after.step,
         command=spell(before, action),
@@ -183,9 +192,8 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
         outside=tuple(o.breach.what for o in _last_entries(after.outside, after.step)),
         broken=tuple((b.property, b.why) for b in _last_entries(after.broken, after.step)),
         captions=tuple(b.caption for b in _last_entries(after.broken, after.step)),
-        note=_describe_interruption(before, after)
-        if isinstance(action, CrashInStep)
-        else _step_note(before, result),
+        mishap=mishap,
+        detail=detail,
         **_action_fields(before, action, result),
     )
 
@@ -344,35 +352,43 @@ def _describe_interruption(before: State, after: State) -> str:
     return f"step {before.step} was cut short{detail}"
 
 
-def _step_note(before: State, result: Transition) -> str:
+def _find_mishap(
+    before: State, action: SessionAction, result: Transition
+) -> tuple[Mishap | None, str]:
+    """Return the `mishap` and the `detail` of a step's record."""
     step = result.step
+    if isinstance(action, CrashInStep):
+        return None, _describe_interruption(before, result.state)
     if step.rejected:
         auth = before.world.rules.model.auth
         src, dst = step.rejected.src, step.rejected.dst
         author = unproved(step.rejected.message, auth, dst)
         if step.rejected.genuine and author is not None:
-            return f"rejected: bad tag ({auth}: {dst} can't verify that {author} sent its content)"
-        return f"rejected: bad tag ({auth}: the forger has no key of {src})"
+            return (
+                "rejected",
+                f"bad tag ({auth}: {dst} can't verify that {author} sent its content)",
+            )
+        return "rejected", f"bad tag ({auth}: the forger has no key of {src})"
     if step.discarded:
-        return f"discarded: {'; '.join(map(str, step.discarded))}"
+        return "discarded", "; ".join(map(str, step.discarded))
     if step.lost:
         down = isinstance(result.action, Tick | Elapse)
         how = "their receivers are down" if down else "across the partition"
-        return f"{len(step.lost)} lost: {how}"
+        return "lost", f"{len(step.lost)} lost: {how}"
     if isinstance(result.action, Deliver) and not step.node_steps:
-        return "ignored"
+        return "ignored", "ignored"
     went_down = naturally(result.state.world.down - before.world.down)
     if went_down and not isinstance(result.action, Crash):
-        return f"{', '.join(went_down)} crashed in the middle of this step"
-    if step.node_steps and hasattr(step.node_steps[0].after, "__note__"):
-        last: Any = step.node_steps[-1].after  # explains a step that changes only hidden variables
-        return str(last.__note__(step.node_steps[0].before))
-    return _time_note(result)
+        return "crashed", f"{', '.join(went_down)} crashed in the middle of this step"
+    return None, _describe_hidden_effect(result)
 
 
-def _time_note(result: Transition) -> str:
-    """Describe the time after it has advanced, or the reading of a clock that was set."""
-    time = result.state.world.time
+def _describe_hidden_effect(result: Transition) -> str:
+    """Describe a change of hidden variables, of the time or of a clock."""
+    node_steps, time = result.step.node_steps, result.state.world.time
+    if node_steps and hasattr(node_steps[0].after, "__note__"):
+        last: Any = node_steps[-1].after
+        return str(last.__note__(node_steps[0].before))
     if time is not None and isinstance(result.action, Elapse):
         return f"the time is now {text(time.now)}"
     if time is not None and isinstance(result.action, SetClock):

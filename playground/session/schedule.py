@@ -10,24 +10,26 @@ from playground.core.assumptions import may_be_unsent
 from playground.core.choices import pending_options
 from playground.core.crash_bounds import Crashes, binding_groups, budget_of, crash_budgets, has_room
 from playground.core.enabled import next_inputs, time_until_due, why_link_full
+from playground.core.errors import Obstacle
 from playground.protocol import Instant, Pid, Timer
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import MessageAction, SessionAction
 from playground.values import Record
 
-FIFO_REASON = "older messages are ahead of it"
+HELD = Obstacle("held", "it is held", "it is held")
 
 
-def why_not_deliverable(state: State, flight: InFlightMessage) -> str | None:
+def why_not_deliverable(state: State, flight: InFlightMessage) -> Obstacle | None:
     """Return why a message can't be delivered now, or None if it can."""
     if flight.held:
-        return "it is held"
+        return HELD
     world, envelope = state.world, flight.envelope
     bars = world.down or world.cuts or world.choosing or world.rules.model.capacity
     if bars and (why := why_undeliverable(world, envelope)):
         return why
     if not world.network.is_next(envelope):
-        return f"{FIFO_REASON} on {envelope.src}>{envelope.dst}"
+        link = f"{envelope.src}>{envelope.dst}"
+        return Obstacle("order", f"older messages are ahead of it on {link}", "not first")
     return None
 
 

@@ -23,7 +23,7 @@ from playground.core import (
     Tick,
     World,
 )
-from playground.core.assumptions import describe_breaches
+from playground.core.assumptions import describe_breaches, merge_breaches
 from playground.core.monitor import Monitor
 from playground.core.perfect_detector import oracle_corrections
 from playground.core.step import start_nodes
@@ -35,7 +35,6 @@ from playground.session.history import History, pause_gc
 from playground.session.live import LiveSchedule, SteadyStateDetector
 from playground.session.resolve import Resolver
 from playground.session.schedule import (
-    FIFO_REASON,
     FairSchedule,
     RandomSchedule,
     Schedule,
@@ -207,6 +206,11 @@ class Session:
         """Return the assumptions that the run has violated so far or by `state`, in order."""
         return describe_breaches(o.breach for o in (state or self.state).outside)
 
+    def spell_outside(self, state: State) -> list[str]:
+        """Return `outside`, with bounds such as "2 crashes > 1" put into words."""
+        breaches = merge_breaches(o.breach for o in state.outside)
+        return list(dict.fromkeys(b.noun if b.is_bound else b.what for b in breaches))
+
     def last(self) -> StepRecord | None:
         """Return the record of the last step, or None at the start."""
         result = self.history.again()
@@ -312,7 +316,7 @@ class Session:
         """
         if verb == "deliver":
             why = why_not_deliverable(self.state, flight)
-            return None if why is not None and not wild and why.startswith(FIFO_REASON) else why
+            return None if why is None or (why.kind == "order" and not wild) else str(why)
         if verb in ("hold", "release") and flight.held == (verb == "hold"):
             return "it is held" if flight.held else "it is not held"
         return None

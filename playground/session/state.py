@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from itertools import chain
-from typing import Any
+from typing import Any, Literal
 
 from playground.core import Envelope, World
 from playground.core.assumptions import Breach
@@ -17,6 +17,8 @@ from playground.protocol import Decision, Output, Pid, Timer
 from playground.session.nominal import NominalClock, Reports
 from playground.session.requests import Requests
 from playground.values import Record
+
+Made = Literal["", "copy", "replay", "forged", "edited"]
 
 
 class InFlightMessage(Record):
@@ -28,7 +30,8 @@ class InFlightMessage(Record):
     step    the step that sent it
     depth   message delays on its longest causal chain, including its own
     writes  disk writes on its longest causal chain
-    origin  "" if a node sent it; "copy of m3", "forged", "edited from m3", "replay of m3"
+    made    how it came about; "" if a node sent it
+    source  the id of the message from which it was made, if any
     place   on a FIFO link, the key of the message whose place an edited one has taken
     """
 
@@ -39,9 +42,16 @@ class InFlightMessage(Record):
     step: int
     depth: int
     writes: int
-    origin: str = ""
+    made: Made = ""
+    source: str = ""
     held: bool = False
     place: int | None = None
+
+    @property
+    def origin(self) -> str:
+        """How it came about: "copy of m3", "forged", "edited from m3", "replay of m3" or ""."""
+        link = "from" if self.made == "edited" else "of"
+        return f"{self.made} {link} {self.source}" if self.source else self.made
 
     @property
     def order(self) -> int:

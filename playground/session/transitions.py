@@ -48,6 +48,7 @@ from playground.session.state import (
     BrokenProperty,
     Depth,
     InFlightMessage,
+    Made,
     OutputRecord,
     Outside,
     State,
@@ -134,7 +135,7 @@ def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -
     place = {pid: n for n, pid in enumerate(naturally(world.rules.pids))}
     for envelope in sorted(world.network, key=lambda e: (place[e.src], place[e.dst])):
         access = world.rules.accesses(envelope)
-        state = _put_in_flight(state, envelope, Depth(int(not access), 0), "")
+        state = _put_in_flight(state, envelope, Depth(int(not access), 0))
         if access:
             continue
         kind = type(envelope.message).__name__
@@ -228,13 +229,13 @@ def _record_step(
         case Deliver() | Drop():
             pass
         case Duplicate() if flight is not None:
-            after = _put_duplicate(after, flight, f"copy of {flight.name}")
+            after = _put_duplicate(after, flight)
         case Edit() if flight is not None:
             place = flight.order if state.world.rules.model.fifo else None
-            after = _put_in_flight(after, step.sent[0], base, f"edited from {flight.name}", place)
+            after = _put_in_flight(after, step.sent[0], base, "edited", flight.name, place)
         case Replay() | Forge() if isinstance(requested, ReplayMessage):
             after = _put_in_flight(
-                after, step.sent[0], Depth(1, 0), f"replay of m{requested.number}"
+                after, step.sent[0], Depth(1, 0), "replay", f"m{requested.number}"
             )
         case Forge():
             after = _put_in_flight(after, step.sent[0], Depth(1, 0), "forged")
@@ -329,19 +330,25 @@ ZERO_DEPTH = Depth()
 
 
 def _put_in_flight(
-    state: State, envelope: Envelope, depth: Depth, origin: str, place: int | None = None
+    state: State,
+    envelope: Envelope,
+    depth: Depth,
+    made: Made = "",
+    source: str = "",
+    place: int | None = None,
 ) -> State:
     """Put a message in flight under a new id."""
     number = state.numbers + 1
     flight = InFlightMessage(
-        state.keys, number, 0, envelope, state.step, depth.delays, depth.writes, origin, place=place
+        state.keys, number, 0, envelope, state.step, depth.delays, depth.writes
     )
+    flight = replace(flight, made=made, source=source, place=place)
     return replace(
         state, flights=state.flights.set(state.keys, flight), keys=state.keys + 1, numbers=number
     )
 
 
-def _put_duplicate(state: State, flight: InFlightMessage, origin: str) -> State:
+def _put_duplicate(state: State, flight: InFlightMessage) -> State:
     """Put a duplicate of a message in flight, under an id such as m12'."""
     primes = 1 + max(
         (f.primes for f in state.flights.values() if f.number == flight.number), default=0
@@ -351,7 +358,8 @@ def _put_duplicate(state: State, flight: InFlightMessage, origin: str) -> State:
         key=state.keys,
         primes=primes,
         step=state.step,
-        origin=origin,
+        made="copy",
+        source=flight.name,
         held=False,
         place=None,
     )

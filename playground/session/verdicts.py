@@ -15,13 +15,12 @@ violated none of them.  Otherwise the theory predicts it.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Literal, NamedTuple, TypeVar
 
 from playground import protocol
 from playground.core import Ask, CannotStep, Elapse, Fire, Tick, World
-from playground.core.assumptions import describe_breaches
+from playground.core.assumptions import Breach, describe_breaches, name_breaches
 from playground.core.client_programs import required_inputs
 from playground.core.monitor import Monitor
 from playground.core.perfect_detector import crash_reports
@@ -73,23 +72,6 @@ ASSUMPTION_PHRASES = {
     "crash-stop": "a guarantee that crashed nodes stay down",
 }
 """The assumptions whose names do not fit into "this model lacks ..."."""
-
-BREACH_NOUNS = (
-    (r"a message takes (more than .*)", r"a message delay of \1"),
-    (r"(\d+) (messages?) late for the round", r"\1 late \2 in a round"),
-    (r"(\S+) of (.+) is late", r"a late \1 timer at \2"),
-    (r"(\S+) of (.+) fired early", r"an early \1 timer at \2"),
-    (r"clock of (.+) at rate (.*)", r"a rate of \2 for \1's clock"),
-    (r"clock of (.+) set by (.*)", r"a jump of \2 in \1's clock"),
-    (r"clock of (.+) (more than .*) from real time", r"an error of \2 in \1's clock"),
-    (r"(.+) is shared memory, which never fails", r"a failure of the shared memory \1"),
-    (r"(forged|edited) \S+", r"\g<0> messages"),
-    (r"edit of .*", r"an \g<0>"),
-    (r"forge (of .*)", r"a forgery \1"),
-    (r"(drop|duplicate|replay|loss|false suspicion|recovery) o[nf] .*", r"a \g<0>"),
-    (r"(\S+) at (\S+)", r"the input \1 at \2"),
-)
-"""The noun phrase for each form of breach. Scenarios expect the original words in `outside`."""
 
 T = TypeVar("T")
 
@@ -198,7 +180,8 @@ class Blame(NamedTuple):
     left     the run's earlier actions that violated its assumptions
     missing  assumptions that it needs but the model does not make
     lost     the property is a goal that was reached and then became false again
-    despite  for a bug, the violated assumptions of the model that the property does not need
+    despite  for a bug, noun phrases for the breaches of assumptions that it does not need
+    nouns    noun phrases for `left`
     """
 
     bug: bool
@@ -206,6 +189,13 @@ class Blame(NamedTuple):
     missing: tuple[Assumption, ...] = ()
     lost: bool = False
     despite: tuple[str, ...] = ()
+    nouns: tuple[str, ...] = ()
+
+    @classmethod
+    def of(cls, guaranteed: bool, breaches: Sequence[Breach]) -> Blame:
+        """Blame these breaches, or else the protocol if the model guarantees the property."""
+        left = tuple(describe_breaches(breaches))
+        return cls(guaranteed and not left, left, nouns=name_breaches(breaches))
 
     def clause(self) -> str:
         """Say whether the violation is a bug, and why. Every report uses these words."""
@@ -214,32 +204,16 @@ class Blame(NamedTuple):
         if self.bug:
             return "BUG: the property's assumptions held"
         if self.left:
-            return f"not a bug: the model excludes {join_words(map(name_breach, self.left))}"
+            return f"not a bug: the model excludes {join_words(self.nouns)}"
         if self.missing:
             lacking = join_words(ASSUMPTION_PHRASES.get(each, each) for each in self.missing)
             return f"not a bug: this model lacks {lacking}"
         return "not a bug: this model does not promise it"
 
     def sentence(self) -> str:
-        despite = self.despite and join_words(map(name_breach, self.despite))
+        despite = self.despite and join_words(self.despite)
         beyond = f" It is promised even beyond the model, with {despite}." if despite else ""
         return f"{capitalise(self.clause())}.{beyond}"
-
-
-def describe_breach(breach: str) -> str:
-    """Put a broken bound such as "2 traitors > 1" into words."""
-    faults, _, bound = breach.rpartition(" > ")
-    if not (faults[:1].isdigit() and bound.isdigit()):
-        return breach
-    return f"{faults} (it allows {'none' if bound == '0' else bound} here)"
-
-
-def name_breach(breach: str) -> str:
-    """Return a breach as a noun phrase, which fits into "the model excludes ..."."""
-    for form, noun in BREACH_NOUNS:
-        if match := re.fullmatch(form, breach):
-            return match.expand(noun)
-    return describe_breach(breach)
 
 
 def is_guaranteed(model: Model, p: Property) -> bool:
@@ -259,12 +233,13 @@ def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
     needed = p.needs | {a for a in CARRIED.values() if model.makes(a)}
     if state.world.rules.groups or not model.declares_crashes:
         needed |= {"crash bound"}
-    steps = [o for o in state.outside if o.step <= broken.step and o.breach.assumption in needed]
-    left = tuple(describe_breaches(o.breach for o in steps))
-    missing = tuple(a for a in sorted(p.needs) if not model.makes(a))
-    bug = is_guaranteed(model, p) and not left
-    others = describe_breaches(o.breach for o in state.outside if bug and o.step <= broken.step)
-    return Blame(bug, left, missing, p.kind == "eventually", tuple(others))
+    breaches = [o.breach for o in state.outside if o.step <= broken.step]
+    found = Blame.of(is_guaranteed(model, p), [b for b in breaches if b.assumption in needed])
+    return found._replace(
+        missing=tuple(a for a in sorted(p.needs) if not model.makes(a)),
+        lost=p.kind == "eventually",
+        despite=name_breaches(breaches) if found.bug else (),
+    )
 
 
 def bugs(state: State, properties: tuple[Property, ...]) -> list[BrokenProperty]:

@@ -52,7 +52,7 @@ def try_delivery(session: Session, state: State, key: int) -> TriedStep:
         )
     if instead := session.protocol.no_preview(state.world, flight.envelope):
         return TriedStep(pid, state, state, obstacle=f"{pid} runs a program: {instead[-1]}.")
-    why = why_not_deliverable(state, flight) or ""
+    why = str(why_not_deliverable(state, flight) or "")
     return _try_action(session, state, pid, MessageAction("deliver", key), why)
 
 

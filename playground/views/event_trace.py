@@ -226,7 +226,7 @@ def is_harmful(step: StepRecord) -> bool:
 
 def _is_mishap(step: StepRecord) -> bool:
     """Check whether a step's note reports a crash, a loss or a message that is not handled."""
-    return step.rejected or step.discarded or " lost: " in step.note or " crashed " in step.note
+    return step.mishap not in (None, "ignored")
 
 
 def _choose_mark(step: StepRecord) -> str:

@@ -8,7 +8,7 @@ from playground.core.network import Link
 from playground.protocol import Pid
 from playground.session.schedule import is_unobstructed, why_not_deliverable
 from playground.session.state import InFlightMessage, State
-from playground.views.view import queue_row, shorten_reason, spell_event
+from playground.views.view import queue_row, spell_event
 
 
 class MessageFilter:
@@ -84,6 +84,6 @@ def _blocking_reason(state: State, flight: InFlightMessage, known: dict[Link | i
     key = flight.key if fifo else (envelope.src, envelope.dst)
     text = known.get(key)
     if text is None:
-        why = why_not_deliverable(state, flight) or ""
-        text = known[key] = f" {why} {shorten_reason(why)} ".lower()
+        why = why_not_deliverable(state, flight)
+        text = known[key] = f" {why} {why.brief} ".lower() if why else ""
     return text

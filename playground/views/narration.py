@@ -73,7 +73,7 @@ _INJECTING_ACTIONS = (Forge, EditInFlight, ReplayMessage)
 
 def _describe_notes(step: StepRecord) -> Iterable[str]:
     if step.note:
-        yield "It is ignored." if step.note == "ignored" else f"{capitalise(step.note)}."
+        yield "It is ignored." if step.mishap == "ignored" else f"{capitalise(step.note)}."
     elif step.action == "deliver" and not (step.changes or step.sent or step.told):
         yield "Nothing changes."
 

@@ -86,7 +86,7 @@ def preview(session: Session, flight: InFlightMessage) -> Preview:
     try:
         result, calls = trace_handlers(partial(advance, state, action, session.monitor))
     except NotEnabled:
-        since = crash_step(session.history, envelope.dst) if why == f"{envelope.dst} is down" else 0
+        since = crash_step(session.history, envelope.dst) if why and why.kind == "down" else 0
         alarms.append(f"cannot be delivered: {why}" + (f" since step {since}" if since else ""))
     except CannotStep as error:
         alarms.append(str(error))

@@ -18,7 +18,7 @@ from playground.protocol.replies import reply_rule
 from playground.protocol.roles import kinds
 from playground.session.events import StepRecord
 from playground.session.history import History
-from playground.session.schedule import FIFO_REASON, why_not_deliverable
+from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.verdicts import Blame, Status, blame
@@ -236,6 +236,7 @@ class QueueRow(Record):
     flags  "for slots.3" (its layer, if there are many), "held", "copy of m3", "forged", "edited
            from m3", "replay of m3", "bad tag"
     why    why it cannot be delivered now, or ""
+    brief  the same for a narrow pane
     """
 
     key: int
@@ -248,6 +249,7 @@ class QueueRow(Record):
     flags: tuple[str, ...]
     why: str
     refusal: bool = False
+    brief: str = ""
 
 
 def queue_row(state: State, flight: InFlightMessage) -> QueueRow:
@@ -257,9 +259,7 @@ def queue_row(state: State, flight: InFlightMessage) -> QueueRow:
     flags += [flag for flag in ("held" * flight.held, flight.origin) if flag]
     if has_bad_tag(state.world, envelope):
         flags.append("bad tag")
-    why = why_not_deliverable(state, flight) or ""
-    if envelope.dst in state.world.choosing:
-        why = why.partition(": ")[0]  # its pane lists the options
+    why = None if flight.held else why_not_deliverable(state, flight)
     message = envelope.message
     return QueueRow(
         flight.key,
@@ -270,8 +270,9 @@ def queue_row(state: State, flight: InFlightMessage) -> QueueRow:
         event_text(message),
         flight.step,
         tuple(flags),
-        "" if flight.held else why,
+        why.summary if why else "",  # a node's pane lists the options of its choice
         is_refusal(message),
+        why.brief if why else "",
     )
 
 
@@ -279,17 +280,6 @@ def has_bad_tag(world: World, envelope: Envelope) -> bool:
     """Check whether the receiver will fail to authenticate a message or its signed content."""
     auth = world.rules.model.auth
     return not envelope.genuine or unproved(envelope.message, auth, envelope.dst) is not None
-
-
-def shorten_reason(why: str) -> str:
-    """Shorten the reason why a message cannot be delivered. The preview shows it in full."""
-    if why.startswith(FIFO_REASON):
-        return "not first"
-    if why.endswith(" is full"):
-        return why.rpartition(": ")[2].replace(" is full", " full")
-    if why.endswith(" has to choose first"):
-        return "choosing"
-    return "cut" if why.endswith(" is cut") else why.replace(" is down", " down")
 
 
 def describe_origin(flight: InFlightMessage) -> str:

@@ -18,7 +18,7 @@ from playground.why.replay import Outcome
 from playground.why.replies import Replies
 from playground.why.run import Move, Run
 from playground.why.waits import Wait
-from playground.why.wording import Row, describe_causes, describe_verdict
+from playground.why.wording import USUAL_STYLE, Row, Style, describe_causes, describe_verdict
 
 
 @dataclass
@@ -82,9 +82,9 @@ class Explanation:
         steps.update([self.step] if self.verdict == "violated" else [])
         return tuple(sorted(steps - {0}))
 
-    def rows(self, verdict: bool = True) -> list[Row]:
+    def rows(self, verdict: bool = True, style: Style = USUAL_STYLE) -> list[Row]:
         """Return the explanation as styled text, without its first lines if `verdict` is false."""
-        return [*(describe_verdict(self) if verdict else ()), *describe_causes(self)]
+        return [*(describe_verdict(self, style) if verdict else ()), *describe_causes(self, style)]
 
     @property
     def lines(self) -> list[str]:

@@ -13,10 +13,11 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Literal, NamedTuple
 
 from playground.core import Envelope, World
-from playground.protocol import Pid, Property
+from playground.protocol import Pid, Property, Verdict
 from playground.protocol.events import Path, Write, dotted
 from playground.protocol.execution import apply_write, layer_at, part_of
 from playground.protocol.observations import InFlight, Observation
+from playground.protocol.properties import Unchecked
 from playground.protocol.roles import stack
 from playground.session.long_run import Slices
 from playground.values import replace
@@ -99,26 +100,26 @@ class _Probe:
         self.paired = violated.kind != "always"  # a goal is violated by holding and then not
         last = run.last.world
         self.worlds = [run.moves[-1].before.world, last] if self.paired else [last]
-        self._message = self._evaluate(self.worlds)
+        verdict = self._check(self.worlds)
+        self._message = self._explain(verdict)
         # After tampering, a check that raises counts as violated, which would hide a useless undo.
-        plain = [replace(world, tampered=False) for world in self.worlds]
-        if not str(self._message).startswith("cannot be checked"):
-            self.worlds = plain
+        if not isinstance(verdict, Unchecked):
+            self.worlds = [replace(world, tampered=False) for world in self.worlds]
 
-    def _evaluate(self, worlds: Sequence[World]) -> str | None:
-        """Return the message of the violation, or None if the property holds."""
+    def _check(self, worlds: Sequence[World]) -> Verdict:
         p = self._property
         if p.kind == "eventually":
-            verdict = p(worlds[-1]) if p(worlds[0]) else True
-        else:
-            verdict = p(*worlds)
-        return None if verdict else p.why(verdict)
+            return p(worlds[-1]) if p(worlds[0]) else True
+        return p(*worlds)
+
+    def _explain(self, verdict: Verdict) -> str | None:
+        return None if verdict else self._property.why(verdict)
 
     def matters(self, undo: Undo, last_only: bool = False) -> bool | None:
         """Check whether undoing something changes the verdict. Return None if that is unknown."""
         try:
             earlier = self.worlds[:-1] if last_only else map(undo, self.worlds[:-1])
-            return self._evaluate([*earlier, undo(self.worlds[-1])]) != self._message
+            return self._explain(self._check([*earlier, undo(self.worlds[-1])])) != self._message
         except Exception:  # noqa: BLE001 - a check may rely on what every reachable state has
             return None
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from playground.core import (
@@ -26,14 +26,13 @@ from playground.protocol.detector import Accuse, Oracle
 from playground.protocol.events import Crashed, Emit, Send
 from playground.session.events import spell
 from playground.session.transitions import Transition
-from playground.session.verdicts import name_breach
 from playground.text.delta import format_delta
 from playground.text.elision import elide
 from playground.text.signatures import format_compact
 from playground.text.styled_text import clip, width
 from playground.values import naturally, text
 from playground.views.view import event_text
-from playground.why.facts import Fact, list_changes
+from playground.why.facts import Fact, Variable, list_changes
 from playground.why.faults import Fault
 from playground.why.run import Move
 
@@ -90,19 +89,21 @@ def _shorten(whole: str) -> str:
     return f"{clip(whole, VALUE_COLUMNS - 1).removesuffix('…')}…"
 
 
-def describe_facts(facts: Sequence[Fact]) -> str:
-    """Describe facts about one node, naming it once where that reads well."""
-    first, *rest = map(describe_fact, facts)
-    subject = f"{facts[0].pid} "
-    if first.startswith(subject) and all(each.startswith(subject) for each in rest):
-        return join_with([first, *(each.removeprefix(subject) for each in rest)])
-    return ", ".join([first, *rest])
+def describe_facts(facts: Sequence[Fact], values: Mapping[Fact, str]) -> str:
+    """Describe facts about one node, naming it once where that reads well. `values` replaces the
+    usual form of their values.
+    """
+    if all(predicates := [*map(_describe_predicate, facts)]):
+        return f"{facts[0].pid} {join_with(predicates)}"
+    return ", ".join(describe_fact(fact, values.get(fact, "")) for fact in facts)
 
 
-def describe_fact(fact: Fact) -> str:
+def describe_fact(fact: Fact, shown: str = "") -> str:
     pid, name, value = fact.pid, fact.name, fact.value
-    if fact.kind == "down" or isinstance(value, Crashed):
-        return f"{pid} crashes"
+    if shown:
+        return f"{pid}.{name} = {shown}"
+    if predicate := _describe_predicate(fact):
+        return f"{pid} {predicate}"
     if fact.kind == "clock":
         return f"{pid}'s clock shows {format_value(value)}"
     if isinstance(value, Envelope):
@@ -110,11 +111,19 @@ def describe_fact(fact: Fact) -> str:
     long = fact.kind == "field" and width(format_compact(value)) > VALUE_COLUMNS
     if long and (delta := format_delta(fact.was, value)):
         return f"{pid}.{name} {_shorten(delta)}"
-    if name:
-        return f"{pid}.{f'({name})' if ',' in name else name} = {format_value(value)}"
+    return f"{pid}.{f'({name})' if ',' in name else name} = {format_value(value)}"
+
+
+def _describe_predicate(fact: Fact) -> str:
+    """Say what the node does, as in "crashes". Return "" if the fact is about a state."""
+    value = fact.value
+    if fact.kind == "down" or isinstance(value, Crashed):
+        return "crashes"
+    if fact.kind == "clock" or fact.name or isinstance(value, Envelope):
+        return ""
     if type(value) is tuple and len(value) == 2 and isinstance(value[1], Event):
-        return f"{pid} {_describe_event(value[1])} in instance {format_value(value[0])}"
-    return f"{pid} {_describe_event(value)}"
+        return f"{_describe_event(value[1])} in instance {format_value(value[0])}"
+    return _describe_event(value)
 
 
 def _describe_event(event: Any) -> str:
@@ -222,7 +231,7 @@ def describe_faults(faults: Sequence[Fault]) -> str:
     command = spell(move.before, move.action)
     _, _, arguments = command.partition(" ")
     pid, _, strategy = arguments.partition(" ")
-    breaches = join_with([name_breach(breach.what) for breach in move.breaches])
+    breaches = join_with([breach.noun for breach in move.breaches])
     return {
         "corrupt": f"{pid} turns traitor" + f" ({strategy})" * bool(strategy),
         "partition": f"the network is cut: {arguments}",
@@ -237,12 +246,14 @@ def _describe_wrong_input(move: Move) -> str:
     return f"{describe_move(move)}, which the model excludes"
 
 
-def compare_results(wrong: Transition, right: Transition, facts: Sequence[Fact]) -> Iterator[str]:
+def compare_results(
+    wrong: Transition, right: Transition, facts: Sequence[Fact], contrasts: Mapping[Variable, str]
+) -> Iterator[str]:
     """Yield what a step does with the bug that it does not do with the correct code. Variables
     that are among the clashing facts come first, since only the first differences are shown.
     """
     changes = {
-        (variable.pid, variable.dotted): contrast_values(value, correct)
+        (variable.pid, variable.dotted): contrasts.get(variable) or contrast_values(value, correct)
         for variable, correct, value in list_changes(right.state.world, wrong.state.world)
     }
     for fact in facts:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from math import comb
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -16,11 +16,11 @@ from playground.text.elision import elide
 from playground.text.english import add_full_stop, format_count
 from playground.text.property_names import full_title
 from playground.text.styled_text import Cell, Line, line, make_visible
-from playground.values import naturally
+from playground.values import Map, naturally
 from playground.views.view import node_view
 from playground.why import phrases
 from playground.why.cycles import Preemption
-from playground.why.facts import Fact, list_changes
+from playground.why.facts import Fact, Variable, list_changes
 from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
 from playground.why.lost_state import LostState
@@ -56,6 +56,24 @@ class Row(NamedTuple):
     also: tuple[int, ...] = ()
 
 
+class Style(NamedTuple):
+    """Wording that replaces the usual one, for readers other than the protocol's author.
+
+    title      the name of the property
+    no_faults  the clause for a run without faults
+    values     the value that a fact sets
+    contrasts  how a variable differs with the bug, as in "is A instead of B"
+    """
+
+    title: str = ""
+    no_faults: str = "This run has no faults"
+    values: Mapping[Fact, str] = Map()
+    contrasts: Mapping[Variable, str] = Map()
+
+
+USUAL_STYLE = Style()
+
+
 def describe_no_failure(name: str | None) -> str:
     """Say that there is nothing to explain, about this property or about any."""
     if name:
@@ -63,9 +81,10 @@ def describe_no_failure(name: str | None) -> str:
     return "Nothing to explain: no property is violated, and no goal is blocked."
 
 
-def describe_verdict(found: Explanation) -> Iterator[Row]:
+def describe_verdict(found: Explanation, style: Style) -> Iterator[Row]:
     verb = "was" if found.ended else "is"
-    phrase = f"{full_title(found.failed.name, found.failed.label)} {verb} {VERDICTS[found.verdict]}"
+    title = style.title or full_title(found.failed.name, found.failed.label)
+    phrase = f"{title} {verb} {VERDICTS[found.verdict]}"
     if found.verdict == "violated" or found.ended:
         phrase += f" at step {found.step}" if found.step else " from the start"
     # A check that only returns False is described by its docstring, which says the opposite.
@@ -77,13 +96,13 @@ def describe_verdict(found: Explanation) -> Iterator[Row]:
         yield _make_row((found.blame.sentence(), "dim"))
 
 
-def describe_causes(found: Explanation) -> Iterator[Row]:
+def describe_causes(found: Explanation, style: Style) -> Iterator[Row]:
     moves = {move.step: move for move in found.run.moves}
-    yield from _describe_facts(found.facts, found.replies, moves)
+    yield from _describe_facts(found.facts, found.replies, moves, style)
     if found.cycle and not found.waits:
         yield from _describe_cycle(found.cycle, found.preemptions)
     if found.escapes is None:
-        yield from _describe_replays(found, moves)
+        yield from _describe_replays(found, moves, style)
     else:
         steps = format_count(found.escapes, "step")
         yield _heading(f"The schedule is the cause: a fair one reaches the goal in {steps}.")
@@ -94,11 +113,11 @@ def describe_causes(found: Explanation) -> Iterator[Row]:
         yield _cite(found.ended.step, phrases.describe_move(found.ended))
 
 
-def _describe_replays(found: Explanation, moves: dict[int, Move]) -> Iterator[Row]:
+def _describe_replays(found: Explanation, moves: dict[int, Move], style: Style) -> Iterator[Row]:
     if found.stalled:
         yield from _describe_stall(found, found.stalled)
     if found.bug:
-        yield from _describe_bug(found, found.bug, moves)
+        yield from _describe_bug(found, found.bug, moves, style)
     for heading, texts in (
         ("The services may answer from an earlier state, and did:", found.stale),
         ("What may have caused it:", found.suspects),
@@ -106,7 +125,7 @@ def _describe_replays(found: Explanation, moves: dict[int, Move]) -> Iterator[Ro
         if texts:
             yield _heading(heading)
             yield from _limit([_cite(n, (text, "warn")) for n, text in texts.items()], MAX_FAULTS)
-    yield from _describe_faults(found)
+    yield from _describe_faults(found, style)
     if found.lost:
         outcome = "The goal is reached" if found.stalled else "This schedule does not violate it"
         what = "the state on any one of these lines" if found.lost[1:] else "this state"
@@ -138,7 +157,7 @@ def _limit(rows: list[Row], most: int) -> list[Row]:
 
 
 def _describe_facts(
-    facts: list[Fact], replies: list[Replies], moves: dict[int, Move]
+    facts: list[Fact], replies: list[Replies], moves: dict[int, Move], style: Style
 ) -> Iterator[Row]:
     groups: dict[tuple[int, str], list[Fact]] = {}
     for fact in facts:
@@ -149,7 +168,7 @@ def _describe_facts(
         cause = f" ({phrases.describe_cause(moves[step], pid)})" if step and not own else ""
         for each in (each for each in replies if each.step == step):
             cause = f" ({phrases.describe_replies(each.messages, pid, each.finished)})"
-        rows.append(_cite(step, phrases.describe_facts(same), (cause, "dim")))
+        rows.append(_cite(step, phrases.describe_facts(same, style.values), (cause, "dim")))
     if rows:
         yield _heading("The facts that clash:" if len(facts) > 1 else "The fact behind it:")
         yield from _limit(rows, MAX_FACTS)
@@ -175,12 +194,12 @@ def _describe_cycle(cycle: list[Move], preemptions: list[Preemption]) -> Iterato
         yield _cite(None, f"the nodes keep sending {kinds}")
 
 
-def _describe_faults(found: Explanation) -> Iterator[Row]:
+def _describe_faults(found: Explanation, style: Style) -> Iterator[Row]:
     needed, total = found.needed, len(found.faults)
     if not total and not found.decisive and not found.stale:
         traitors = name_nodes(found.run.first.world.rules.traitors)
         besides = f" besides the Byzantine {traitors}" if traitors else ""
-        yield _heading(f"This run has no faults{besides}.")
+        yield _heading(f"{style.no_faults}{besides}.")
     elif total and needed == []:
         still = "a fair continuation misses the goal" if found.stalled else "it is violated"
         faults = "its one fault" if total == 1 else f"its {total} faults"
@@ -205,7 +224,9 @@ def _group_faults(faults: list[Fault]) -> Iterator[Row]:
         yield row._replace(also=tuple(rest))
 
 
-def _describe_bug(found: Explanation, bug: Decisive, moves: dict[int, Move]) -> Iterator[Row]:
+def _describe_bug(
+    found: Explanation, bug: Decisive, moves: dict[int, Move], style: Style
+) -> Iterator[Row]:
     if bug.error:
         yield _heading(f"The correct code cannot follow this schedule: {add_full_stop(bug.error)}")
         return
@@ -220,7 +241,10 @@ def _describe_bug(found: Explanation, bug: Decisive, moves: dict[int, Move]) -> 
         yield _heading(f"The decisive step, where the correct code {remedy}:")
         what = phrases.describe_move(moves[first]) if first else "the nodes start"
         yield _cite(first, what, (_describe_other_steps(bug, found.step), "dim"))
-    if differences := bug.results and [*phrases.compare_results(*bug.results, found.facts)]:
+    compared = (
+        phrases.compare_results(*bug.results, found.facts, style.contrasts) if bug.results else ()
+    )
+    if differences := [*compared]:
         more = "; …" if len(differences) > MAX_DIFFERENCES else ""
         yield _cite(None, "with the bug, ", "; ".join(differences[:MAX_DIFFERENCES]), more)
     if bug.rule:

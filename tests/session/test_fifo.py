@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog.catalog import load, names
+from playground.session.checkpoint import pack
 from playground.session.session import Session
 from playground.session.transitions import EditInFlight
 from tests.helpers import played, with_workload
@@ -31,6 +32,12 @@ def test_an_edit_that_changes_nothing_leaves_every_link_as_it_was(name: str) -> 
             edits += 1
         run.say("run fifo 1")
     assert edits
+
+
+def test_a_checkpoint_keeps_the_place_of_an_edited_message() -> None:
+    run = paid(1, 2)
+    run.say("edit m1 amount=9")
+    assert pack(run.state).state().in_flight() == run.state.in_flight()
 
 
 @pytest.mark.parametrize("delivery", ["run fifo 9", "run live 9", "run random 9", "deliver *"])

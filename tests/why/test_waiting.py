@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import pytest
 
-from playground.session.verdicts import name_breach
 from playground.why import explain
 from tests.helpers import played
 from tests.why.test_explain import lesson, text
@@ -119,24 +118,25 @@ def test_each_operation_of_a_stale_read_names_its_replicas(name, links):
 
 
 @pytest.mark.parametrize(
-    ("breach", "noun"),
+    ("protocol", "lines", "noun"),
     [
-        ("a message takes more than 1", "a message delay of more than 1"),
-        ("2 messages late for the round", "2 late messages in a round"),
-        ("Beat of p1 is late", "a late Beat timer at p1"),
-        ("Beat of p1 fired early", "an early Beat timer at p1"),
-        ("clock of h1 at rate 0.5", "a rate of 0.5 for h1's clock"),
-        ("clock of h1 set by -3", "a jump of -3 in h1's clock"),
-        ("clock of s1 more than 4 from real time", "an error of more than 4 in s1's clock"),
-        ("R is shared memory, which never fails", "a failure of the shared memory R"),
-        ("forge of an access to memory", "a forgery of an access to memory"),
-        ("edited Order", "edited Order messages"),
-        ("TakeOver at p2", "the input TakeOver at p2"),
-        ("2 crashes > 1", "2 crashes (it allows 1 here)"),
+        ("bully", "ask p1 Elect; advance 1.5", "a message delay of more than 1"),
+        ("lease_service", "clock h1 rate=0.5", "a rate of 0.5 for h1's clock"),
+        ("lease_service", "clock h1 offset=3", "a jump of 3 in h1's clock"),
+        ("register_channel", "crash R", "a failure of the shared memory R"),
+        (
+            "register_channel",
+            "ask p1 Transmit to=p2 body=a; drop *",
+            "a drop of an access to memory",
+        ),
+        ("paxos", "forge Decide p1>a1 value=X", "forged Decide messages"),
+        ("two_phase_commit", "ask p1 Heuristic outcome=abort", "the input Heuristic at p1"),
+        ("paxos", "crash a1; crash a2", "2 crashes (it allows 1 here)"),
+        ("paxos", "corrupt a1", "1 traitor (it allows none here)"),
     ],
 )
-def test_what_the_model_excludes_is_a_noun_phrase(breach, noun):
-    assert name_breach(breach) == noun
+def test_what_the_model_excludes_is_a_noun_phrase(protocol, lines, noun):
+    assert played(protocol, *lines.split("; ")).state.outside[0].breach.noun == noun
 
 
 def test_an_ended_failure_suggests_no_property_that_has_nothing_to_explain():

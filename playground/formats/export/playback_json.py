@@ -50,7 +50,7 @@ def event_json(e: StepRecord) -> dict[str, Any]:
         "src": e.src,
         "dst": e.dst or e.pid,
         "fields": json_fields(e.what) if e.what else {},
-        **({"discarded": e.note.removeprefix("discarded: ")} if e.discarded else {}),
+        **({"discarded": e.detail} if e.discarded else {}),
     }
 
 

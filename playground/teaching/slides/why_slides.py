@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
@@ -18,13 +17,12 @@ from playground.teaching.slides.prose import Row, measure_height, wrap_paragraph
 from playground.teaching.slides.slide import TEXT_WIDTH, Slide
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.verdicts import quote_caption
-from playground.text.property_names import caption, full_title
+from playground.text.property_names import caption
 from playground.text.styled_text import line, plain_text
 from playground.views.node_rows import VariableRow
 from playground.views.view import node_view
 from playground.why import Explanation, wording
 from playground.why.facts import list_changes
-from playground.why.phrases import contrast_values, describe_fact
 
 SIZE, TEXT_HEIGHT, CROWDED_TEXT_HEIGHT, LAST_ROW = 26, 345, 280, 36
 """The text leaves a diagram of many nodes more room."""
@@ -35,7 +33,7 @@ STEP_INDENT, CODE_INDENT = 130, 250
 def draw_why(title: str, run: Snapshot, found: Explanation) -> Iterator[Slide]:
     """Yield the facts and the faults first, and the decisive step last."""
     sections: list[list[wording.Row]] = []
-    for row in _reword(found, run):
+    for row in found.rows(style=_choose_style(found, run)):
         sections += [[]] if row.indent < wording.MARGIN else []
         sections[-1].append(row)
     sections.sort(key=lambda rows: any(row.indent > wording.MARGIN for row in rows))
@@ -53,30 +51,24 @@ def draw_why(title: str, run: Snapshot, found: Explanation) -> Iterator[Slide]:
         yield from draw_panels(title, [Panel(_shoot(run, found, rows), place, [], text)])
 
 
-def _reword(found: Explanation, run: Snapshot) -> Iterator[wording.Row]:
-    """Yield the rows with the property's name, and with collections, as the other slides have them.
+def _choose_style(found: Explanation, run: Snapshot) -> wording.Style:
+    """Name the property, and show collections, as the other slides do.
 
     `why` prints identifiers and exact values, which suit the author of a protocol.
     """
-    failed = found.failed
-    title = quote_caption(caption(failed.name, failed.label))
-    better = {"This run has no faults": "Up to there, the run has no faults"}
-    better |= {f"{full_title(failed.name, failed.label)} is ": f"{title} is "}
+    values, contrasts = {}, {}
     for fact in found.facts:
         states = map(run.session.history.at, (max(fact.step - 1, 0), fact.step))
         if row := _find_row(fact.pid, fact.name, *states):
-            better[describe_fact(fact)] = f"{fact.pid}.{fact.name} = {spell_none(row.now)}"
+            values[fact] = spell_none(row.now)
     if found.bug and found.bug.results:
         wrong, right = (result.state for result in found.bug.results)
-        for (pid, _, field), correct, value in list_changes(right.world, wrong.world):
-            if row := _find_row(pid, field, right, wrong):
-                raw, now, was = contrast_values(value, correct), row.now, row.was or ""
-                change = f"is {spell_none(now)} instead of {spell_none(was)}"
-                better[f"{pid}.{field} {raw}"] = f"{pid}.{field} {change}"
-    pattern = re.compile("|".join(map(re.escape, sorted(better, reverse=True))))
-    for each in found.rows():
-        cells = ((pattern.sub(lambda m: better[m[0]], text), tag) for text, tag in each.text)
-        yield each._replace(text=tuple(cells))
+        for variable, _, _ in list_changes(right.world, wrong.world):
+            if not variable.path and (row := _find_row(variable.pid, variable.name, right, wrong)):
+                now, was = spell_none(row.now), spell_none(row.was or "")
+                contrasts[variable] = f"is {now} instead of {was}"
+    title = quote_caption(caption(found.failed.name, found.failed.label))
+    return wording.Style(title, "Up to there, the run has no faults", values, contrasts)
 
 
 def _find_row(pid: Pid, name: str, before: State, after: State) -> VariableRow | None:

@@ -94,7 +94,7 @@ class LectureView(Presenter):
     def show_verdicts(self) -> None:
         rows, outside = (
             self.verdicts.list_rows(),
-            self.opened.session.outside(self.stage_panes.selection.state),
+            self.opened.session.spell_outside(self.stage_panes.selection.state),
         )
         self.query_one(PropertyBar).set_content(
             rows, outside, True, notes=self.verdicts.list_notes()

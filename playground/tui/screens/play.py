@@ -214,7 +214,7 @@ class Play(QuizScreen):
             return
         session, details = self.opened.session, self.panes.details
         rows, notes = self._verdicts_shown = self.verdicts.list_rows(), self.verdicts.list_notes()
-        outside = session.outside(self.selection.state)
+        outside = session.spell_outside(self.selection.state)
         classifies = self._witness.needed and (details or self.opened.is_about_detectors)
         possible = self._witness.classes() if classifies else None
         # The valence might give away the answer to an open question.

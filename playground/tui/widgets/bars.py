@@ -27,16 +27,12 @@ from playground.text.styled_text import (
 )
 from playground.text.terms import term_of
 from playground.tui.keys.actions import UserAction, available_actions, key_of
-from playground.tui.lazy import lazy_import
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import Prose
 
 if TYPE_CHECKING:
-    from playground.session import verdicts
     from playground.views.view import PropertyRow
-else:
-    verdicts = lazy_import("playground.session.verdicts")
 
 MIN_SIZE = (60, 16)
 
@@ -290,7 +286,7 @@ class PropertyBar(Bar):
         trouble += [(f" {make_visible(text)} ", tag) for text, tag in self._notes]
         explained = self.violated and not self.violated[0].blame.bug  # it names what was broken
         if self._outside and not explained:
-            broken = make_visible(", ".join(map(verdicts.describe_breach, self._outside)))
+            broken = make_visible(", ".join(self._outside))
             trouble += [(f" ! outside the model: {broken}", "warn")]
         if trouble or self._badges:
             badges = self._badges if line_width((*trouble, *self._badges)) < columns else ()

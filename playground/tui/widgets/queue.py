@@ -18,7 +18,7 @@ from playground.text.styled_text import (
 )
 from playground.tui.widgets.lines import CursorLines
 from playground.views.selection import Selection
-from playground.views.view import QueueRow, event_text, queue_row, shorten_reason, spell_envelope
+from playground.views.view import QueueRow, event_text, queue_row, spell_envelope
 
 HEADINGS = ("id", "src > dst", "message", "age")
 
@@ -94,7 +94,7 @@ def queue_line(
     count = (f" ×{alike}" if alike > 1 else "", "now")
     right = line(*_draw_flags(row, row.why), count)
     if line_width(head + right) + width(alias + row.what) > columns:
-        right = line(*_draw_flags(row, shorten_reason(row.why), brief=True), count)
+        right = line(*_draw_flags(row, row.brief, brief=True), count)
     room = columns - line_width(head + right)
     if width(alias + row.what) > room:
         alias = ""  # the fields matter more than the message's name in the paper

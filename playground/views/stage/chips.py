@@ -81,7 +81,7 @@ class ChipMaker:
         senders, room = node_list(sources), columns // 3
         one_each = len(sources) == len(flights)
         named = sender and (not sources[1:] or (one_each and len(senders) <= room))
-        origin = ORIGIN_SIGNS.get(flight.origin.partition(" ")[0], "")
+        origin = ORIGIN_SIGNS.get(flight.made, "")
         signs = line(
             ("*" if flight.key in scene.selection.marks else "", "now"),
             (origin, "bad" if origin == "☠" else "warn"),
@@ -95,7 +95,7 @@ class ChipMaker:
 
 def merge_equal(flights: Iterable[InFlightMessage]) -> list[list[InFlightMessage]]:
     """Group the messages whose chips would differ only in the sender."""
-    groups = group_by(lambda f: (split_label(f.envelope.message), f.origin[:4], f.held), flights)
+    groups = group_by(lambda f: (split_label(f.envelope.message), f.made, f.held), flights)
     return [*groups.values()]
 
 

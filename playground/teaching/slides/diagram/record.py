@@ -171,9 +171,9 @@ class _Recorder:
             self._event(change.pid)
         for pid in after.world.rules.pids if record.action == "advance" else ():
             self._event(pid)  # a lease ends without any change to its holder
-        ignored = record.note == "ignored"  # which is said once for each node
+        ignored = record.mishap == "ignored"  # which is said once for each node
         if record.unheard and record.pid and not (ignored and record.pid in self._deaf):
-            self._event(record.pid).status = record.note.partition(":")[0]
+            self._event(record.pid).status = record.mishap or ""
             self._deaf |= {record.pid} if ignored else set()
         if record.action == "recover" and record.pid:
             self._last_up.pop(record.pid, None)
@@ -193,7 +193,7 @@ class _Recorder:
             self._end(self._flying.pop(key), "lost")
         for flight in record.sent:
             source = own.source if own and flight.origin else None
-            origin = flight.origin.partition(" ")[0]
+            origin = flight.made
             self._flying[flight.key] = self._send(flight.envelope, source, origin)
         for envelope in lost:  # as they were sent
             self._end(self._send(envelope), "lost")
