@@ -15,10 +15,13 @@ import typer
 from typer._click.shell_completion import CompletionItem
 from typer.core import TyperCommand, TyperGroup
 
+from playground import __version__
 from playground.catalog.entries import KINDS
 from playground.cli import names
 from playground.cli.interrupts import report_exception, report_interrupt
-from playground.cli.out import print_error, print_json
+from playground.cli.opening import open_follower, open_screen
+from playground.cli.out import print_error, print_json, reserve_stdout
+from playground.cli.resolving import is_recognised, join_name, resolve_arguments
 from playground.cli.table import (
     COMMAND_GROUPS,
     COMMANDS,
@@ -49,8 +52,6 @@ class PlaygroundCommand(TyperCommand):
 
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
         if self.name in TAKE_NAMES and not ctx.resilient_parsing and len(args) > 1:
-            from playground.cli.resolving import join_name
-
             kinds = COMMANDS[self.name].accepts or KINDS
             args = join_name(args, kinds, several=self._first_argument.nargs != 1)
         for warning in () if ctx.resilient_parsing else describe_repeats(self, ctx, args):
@@ -65,20 +66,23 @@ class PlaygroundCommand(TyperCommand):
         return rest
 
     def invoke(self, ctx: Any) -> Any:
+        if not ctx.params.get("as_json"):
+            return self._resolve_and_invoke(ctx)
         try:
-            if self.name and COMMANDS[self.name].accepts:
-                from playground.cli.resolving import resolve_arguments
-
-                resolve_arguments(self.name, self._first_argument.name, ctx.params)
-            return super().invoke(ctx)
+            with reserve_stdout():
+                return self._resolve_and_invoke(ctx)
         except KeyboardInterrupt as interrupt:
-            if ctx.params.get("as_json"):
-                print_json(report_interrupt(interrupt))
+            print_json(report_interrupt(interrupt))
             raise
         except BadInput as bad:
-            if ctx.params.get("as_json") and _is_from_protocol(bad):
+            if _is_from_protocol(bad):
                 print_json(report_exception(bad))
             raise
+
+    def _resolve_and_invoke(self, ctx: Any) -> Any:
+        if self.name and COMMANDS[self.name].accepts:
+            resolve_arguments(self.name, self._first_argument.name, ctx.params)
+        return super().invoke(ctx)
 
     @property
     def _first_argument(self) -> Any:
@@ -115,11 +119,12 @@ def _write_section(formatter: Any, heading: str, rows: Sequence[tuple[str, str]]
 
 
 def _is_from_protocol(error: BaseException | None) -> bool:
-    """Check whether an error stems from an exception in a handler or a property."""
-    from playground.core.errors import HandlerFailed, PropertyFailed
+    """Check whether an error stems from an exception in a protocol's code during a run."""
+    from playground.core.errors import GroupsFailed, HandlerFailed, MeasureFailed, PropertyFailed
     from playground.model_checker.errors import PropertyRaised
 
-    while error and not isinstance(error, HandlerFailed | PropertyFailed | PropertyRaised):
+    kinds = HandlerFailed, PropertyFailed, PropertyRaised, MeasureFailed, GroupsFailed
+    while error and not isinstance(error, kinds):
         error = error.__cause__ or error.__context__
     return error is not None
 
@@ -146,8 +151,6 @@ class CommandGroup(TyperGroup):
             raise BadInput(f"unknown command 'help'; try {of}")
         if args[0] == "version":
             raise BadInput("unknown command 'version'; try playground --version")
-        from playground.cli.resolving import is_recognised
-
         near = nearest_name(args[0], [name for name, c in self.commands.items() if not c.hidden])
         if (
             near
@@ -182,8 +185,6 @@ class CommandGroup(TyperGroup):
 
 def print_version(wanted: bool) -> None:
     if wanted:
-        from playground import __version__
-
         print(f"playground {__version__}")
         raise typer.Exit
 
@@ -215,8 +216,6 @@ def playground(
     ctx.obj = resume
     if ctx.invoked_subcommand:
         return 0
-    from playground.cli.opening import open_follower, open_screen
-
     if notes or follow:
         return open_follower("notes" if notes else "audience")
     return open_screen(None, resume)

@@ -149,9 +149,7 @@ def command(
     saved = not result.violation or shared.try_saving(result.save, save)
     shared.warn_if_unsaved(save, force, bool(result.violation or not is_save_given))
     if as_json:
-        with redirect_stdout(sys.stderr):
-            report = result.report()
-        print_json(report)
+        print_json(result.report())
     else:
         _print_result(result, save if saved else None, verbose)
         shared.print_mask(session, target)

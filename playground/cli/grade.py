@@ -14,7 +14,7 @@ import typer
 from playground.cli import names
 from playground.cli.interrupts import PartialResult
 from playground.cli.listing import JSON
-from playground.cli.out import print_error, print_json, print_table
+from playground.cli.out import print_error, print_json, print_table, result_stream
 from playground.text.english import format_count
 from playground.text.errors import BadInput
 
@@ -102,7 +102,7 @@ def command(
 def _is_output(path: Path) -> bool:
     """Check whether stdout is redirected to this file, which may be in the graded folder."""
     with suppress(OSError, ValueError):
-        return os.path.samestat(path.lstat(), os.fstat(sys.stdout.fileno()))
+        return os.path.samestat(path.lstat(), os.fstat(result_stream().fileno()))
     return False
 
 

@@ -11,7 +11,8 @@ import os
 import shutil
 import sys
 import textwrap
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, redirect_stdout
 from typing import Any, TextIO
 
 from playground.text.english import format_count, join_words
@@ -106,11 +107,31 @@ def describe_cost(cost: Mapping[str, Any]) -> str:
     return f"Cost: {join_words(parts)}."
 
 
+_reserved_stdout: list[TextIO] = []
+
+
+@contextmanager
+def reserve_stdout() -> Iterator[None]:
+    """Keep stdout for `print_json`. Anything else, such as a handler's print(), goes to stderr."""
+    _reserved_stdout.append(sys.stdout)
+    try:
+        with redirect_stdout(sys.stderr):
+            yield
+    finally:
+        _reserved_stdout.pop()
+
+
+def result_stream() -> TextIO:
+    """Return stdout, even while it is reserved."""
+    return _reserved_stdout[0] if _reserved_stdout else sys.stdout
+
+
 def print_json(value: Any) -> None:
     """Print one JSON object, with control and non-ASCII characters escaped."""
     import json
 
-    print(json.dumps(value, indent=2 if is_terminal() else None))
+    stream = result_stream()
+    print(json.dumps(value, indent=2 if is_terminal(stream) else None), file=stream)
 
 
 def print_error(sentence: str, status: int) -> int:

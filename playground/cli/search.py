@@ -77,8 +77,7 @@ def command(
     shared.warn_if_unsaved(save, force, found.result.violation is not None)
     again = _spell_command(ctx, found)
     if as_json:
-        with redirect_stdout(sys.stderr):
-            report = found.report()
+        report = found.report()
         if again:
             report["auto"]["command"] = again
         if given["fast"]:  # scripts that pass it may read this key

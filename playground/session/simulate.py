@@ -11,6 +11,7 @@ from playground.catalog.catalog import ProtocolFile
 from playground.catalog.masks import Mask
 from playground.core import CannotStep
 from playground.core.assumptions import describe_breaches
+from playground.core.errors import MeasureFailed
 from playground.core.monitor import evaluate_measure
 from playground.protocol import Decision, Map
 from playground.protocol.measures import Number
@@ -190,6 +191,10 @@ def run(plan: Plan, seed: int = 0) -> Outcome:
             session.settle()
         else:
             session.do(c.FinishCommand())
+        declared = session.protocol.measures.items()
+        measured = {name: evaluate_measure(m, session.world) for name, m in declared}
+    except MeasureFailed as error:
+        raise BadInput(f"in the run with seed {seed}: {error}") from error
     except (BadInput, CannotStep) as error:
         raise BadInput(
             f"in the run with seed {seed}, at step {session.state.step + 1}: {error}"
@@ -200,11 +205,7 @@ def run(plan: Plan, seed: int = 0) -> Outcome:
         session.verdicts(),
         cost(session.state),
         [_violation(session, seed, b) for b in broken],
-        _time(session)
-        | {
-            name: evaluate_measure(m, session.world)
-            for name, m in session.protocol.measures.items()
-        },
+        _time(session) | measured,
         tuple(list_unanswered(session.state)),
     )
 
