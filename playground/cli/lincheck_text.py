@@ -25,9 +25,8 @@ def print_result(
     _print_header(name, recording)
     meaning = GUARANTEES[guarantee].meaning
     if result.holds is None:
-        late = result.clash.startswith("no answer")
-        more = f"there was {result.clash}; allow more with --time S" if late else result.clash
-        print_text(f"Unknown: {more}.", "warn")
+        late = f"there was {result.clash}; allow more with --time S"
+        print_text(f"Unknown: {late if result.exhausted else result.clash}.", "warn")
     elif result.holds:
         print_text(f"{meaning[:1].upper()}{meaning[1:]} ({seconds:.2f} seconds).", "good")
     else:

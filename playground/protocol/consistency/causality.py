@@ -61,9 +61,10 @@ def causal(
         if result and len(order.sources) == len(reads):
             return result
         if tried > most:
-            return CheckResult(None, f"no answer after {most} attempts to match reads to writes")
+            clash = f"no answer after {most} attempts to match reads to writes"
+            return CheckResult(None, clash, exhausted=True)
         if deadline is not None and monotonic() > deadline:
-            return CheckResult(None, f"no answer within {seconds:g} seconds")
+            return CheckResult(None, f"no answer within {seconds:g} seconds", exhausted=True)
         if result:
             read = reads[len(order.sources)]
             ways += [

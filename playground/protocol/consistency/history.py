@@ -10,7 +10,7 @@ Source  Herlihy and Wing, Linearizability (1990), section 2; the outcomes are na
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import field, dataclass, replace
 from typing import Any, Final, Literal, NamedTuple
 
 from playground.protocol.consistency.errors import BadHistory
@@ -90,11 +90,13 @@ class CheckResult:
 
     clash       one sentence that explains a false or unknown verdict
     operations  the operations that the sentence mentions
+    exhausted   whether the verdict is unknown because the check has reached one of its limits
     """
 
     holds: bool | None
     clash: str = ""
     operations: tuple[Operation, ...] = ()
+    exhausted: bool = field(default=False, kw_only=True)
 
     def __bool__(self) -> bool:
         return self.holds is True

@@ -97,7 +97,8 @@ def linearizable(
         refutation = _build_refutation(replace(worst, shortest=False), tried, monotonic())
         raise InterruptedRefutation(refutation) from None
     if late:
-        return LinearizabilityResult(None, f"no answer within {seconds:g} seconds", tried=tried)
+        clash = f"no answer within {seconds:g} seconds"
+        return LinearizabilityResult(None, clash, tried=tried, exhausted=True)
     return LinearizabilityResult(True, order=tuple(order), tried=tried)
 
 

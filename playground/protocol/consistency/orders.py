@@ -84,7 +84,7 @@ def fifo(
                 clash = f"no order of all writes explains {seen}"
                 return CheckResult(False, clash, own)
         except (OutOfTime, GaveUp):
-            return CheckResult(None, f"no answer {budget.over}")
+            return CheckResult(None, f"no answer {budget.over}", exhausted=True)
     return CheckResult(True)
 
 
@@ -94,7 +94,7 @@ def _check(what: str, chains: Sequence[Chain], obj: Sequential[Any], budget: Bud
         if find_order(chains, store, budget) is not None:
             return CheckResult(True)
     except (OutOfTime, GaveUp):
-        return CheckResult(None, f"no answer {budget.over}")
+        return CheckResult(None, f"no answer {budget.over}", exhausted=True)
     culprit = _find_culprit(chains, store, budget)
     clash = f"no {what} all results"
     if culprit:
