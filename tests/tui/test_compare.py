@@ -97,6 +97,14 @@ async def test_each_side_of_a_partition_shows_availability_and_consistency(
 
 
 @on_screen
+async def test_long_verdicts_do_not_push_a_side_off_a_narrow_screen() -> None:
+    async with starting(beside(), (80, 24)) as d:
+        await go_on(d, 3)
+        heading, abd, *_ = verdicts(d)
+        assert "side 1 side 2" in heading and "✗ unavailable" in abd, d.text()
+
+
+@on_screen
 async def test_other_protocols_show_failed_properties_and_outputs() -> None:
     async with starting(Playground(lanes=open_comparison("pbft_vs_paxos", 3))) as d:
         _, paxos, pbft = verdicts(d)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 
 from playground.session.outlook import foresee
@@ -23,8 +23,11 @@ Column = list[Line]
 
 GAP = 2
 
-NAME_COLUMNS = 30
-"""The width to which names are shortened before early phases are left out."""
+NAME_COLUMNS, VERDICT_COLUMNS = 30, 22
+"""The widths to which names and verdicts are shortened before early phases are left out."""
+
+MIN_VERDICT_COLUMNS = 14
+"""The width to which verdicts are shortened to keep two phases: both sides of a partition."""
 
 MIN_OUTPUT_COLUMNS = 16
 
@@ -63,10 +66,13 @@ def draw_lane_table(lanes: SideBySide, chosen: int, columns: int) -> list[Line]:
         line(("properties", "dim")),
         *(_join(v[: 1 if phases else None], "  ") for v in brief),
     ]
-    room = columns + GAP - _measure(verdicts)
-    while phases[1:] and sum(map(_measure, phases)) + min(_measure(names), NAME_COLUMNS) > room:
+    room = columns + GAP - min(_measure(names), NAME_COLUMNS)
+    while phases[1:]:
+        needed = min(_measure(verdicts), VERDICT_COLUMNS if phases[2:] else MIN_VERDICT_COLUMNS)
+        if sum(map(_measure, phases)) + needed <= room:
+            break
         del phases[0]
-    room -= sum(map(_measure, phases))
+    room = columns + GAP - _measure(verdicts) - sum(map(_measure, phases))
     names = [elide_line(name, max(room, NAME_COLUMNS) - GAP) for name in names]
     table = [names, *phases, verdicts]
     room = columns + GAP - sum(map(_measure, table[:-1]))
@@ -92,12 +98,16 @@ def name_lane(index: int, name: str, mark: str) -> Line:
 
 def list_verdicts(lane: LaneSummary, session: Session, named: bool) -> Iterator[Cell]:
     """Yield a lane's verdicts, worst first. With `named`, they name the failed properties."""
+
+    def name_all(titles: Iterable[str]) -> str:
+        return f"{', '.join(titles)}: " if named else ""
+
     if lane.broken:
-        yield f"✗ {(', '.join(map(lane.short_title, lane.broken)) + ': ') * named}violated", "bad"
+        yield f"✗ {name_all(map(lane.short_title, lane.broken))}violated", "bad"
     for word in ("blocked", "livelock"):
         if goals := [lane.short_title(goal) for goal, verdict in lane.goals if verdict == word]:
             text, tag = _qualify_goals(session, session.state)[word]
-            yield f"{VERDICT_SYMBOLS[word]} {(', '.join(goals) + ': ') * named}{text}", tag
+            yield f"{VERDICT_SYMBOLS[word]} {name_all(goals)}{text}", tag
     if session.outside():
         yield "! outside the model" if named else "! assumption", "warn"
     words = {word for _, word in lane.goals}
