@@ -1,3 +1,3 @@
 """A terminal playground for distributed protocols: take every message in your hands."""
 
-__version__ = "0.2.0"
+__version__ = "0.3.0"

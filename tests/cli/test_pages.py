@@ -20,7 +20,7 @@ from playground.session.session import Session
 from tests.cli.conftest import Cli, environment
 from tests.helpers import ROOT, blocks
 
-PAGES = ["README.md", "CONTRIBUTING.md"]
+PAGES = ["README.md", "CONTRIBUTING.md", "CHANGELOG.md"]
 PAGES += sorted(f"docs/{page.name}" for page in (ROOT / "docs").glob("*.md"))
 SAMPLES = [page for page in PAGES if any(b.language == "console" for b in blocks(page))]
 
@@ -102,9 +102,10 @@ def anchors(page: Path) -> set[str]:
     return {re.sub(r"[^\w -]", "", h).lower().replace(" ", "-") for h in headings}
 
 
-def test_the_readme_leads_to_every_page() -> None:
-    readme = (ROOT / "README.md").read_text(encoding="utf-8")
-    assert [page for page in PAGES[1:] if f"]({page})" not in readme] == []
+def test_the_index_lists_every_page_once() -> None:
+    index = (ROOT / "docs/README.md").read_text(encoding="utf-8")
+    pages = {page.name for page in (ROOT / "docs").glob("*.md")} - {"README.md"}
+    assert sorted(re.findall(r"\]\((\w+\.md)\)", index)) == sorted(pages)
 
 
 def test_make_has_every_target_that_a_page_names() -> None:
