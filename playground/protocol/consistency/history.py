@@ -10,7 +10,7 @@ Source  Herlihy and Wing, Linearizability (1990), section 2; the outcomes are na
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Sequence
-from dataclasses import field, dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any, Final, Literal, NamedTuple
 
 from playground.protocol.consistency.errors import BadHistory
