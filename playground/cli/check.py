@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from typing import Annotated, Any, NamedTuple
 
-import typer
-
 from playground.catalog import comparisons, course, courses, scenario, scenarios
 from playground.catalog.resolver import AmbiguousName, describe_candidates, find_exact_kind
 from playground.cli import names
 from playground.cli.compare import open_comparison
 from playground.cli.interrupts import PartialResult
-from playground.cli.listing import JSON
+from playground.cli.options import JSON, argument
 from playground.cli.out import print_error, print_json, print_text
 from playground.cli.play import open_playback
 from playground.cli.resolving import resolve_name
@@ -21,10 +19,7 @@ from playground.text.errors import BadInput
 from playground.text.grammar import parse
 
 Files = Annotated[
-    list[str],
-    typer.Argument(
-        metavar="FILE...", help="Names or files (.toml).", autocompletion=names.complete_scenario
-    ),
+    list[str], argument("FILE...", "Names or files (.toml).", names.complete_scenario)
 ]
 
 

@@ -5,15 +5,13 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Annotated, Any
 
-import typer
-
 from playground.catalog import protocol_index
 from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.interrupts import PartialResult
-from playground.cli.listing import JSON
+from playground.cli.options import JSON, UntilOption, Verbose, argument, option
 from playground.cli.out import print_json, print_warning
-from playground.cli.play import UntilOption, Verbose, check_speed
+from playground.cli.play import check_speed
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
@@ -21,23 +19,21 @@ if TYPE_CHECKING:
 
 Lanes = Annotated[
     list[str] | None,
-    typer.Argument(
-        metavar="[COMPARISON] [A B...]",
-        help="A comparison, optionally with the columns to show. With --script: the protocols.",
-        autocompletion=names.complete_lane,
+    argument(
+        "[COMPARISON] [A B...]",
+        "A comparison, optionally with the columns to show. With --script: the protocols.",
+        names.complete_lane,
     ),
 ]
 Script = Annotated[
     str,
-    typer.Option(
-        "--script",
-        metavar="FILE",
-        help="Play this script instead: a scenario, or a text file with lines of the notation.",
+    option(
+        "--script FILE",
+        "Play this script instead: a scenario, or a text file with lines of the notation.",
     ),
 ]
 Speed = Annotated[
-    float | None,
-    typer.Option(min=0.01, metavar="X", help="Playback speed in steps of the script per second."),
+    float | None, option("--speed X", "Playback speed in steps of the script per second.", min=0.01)
 ]
 
 

@@ -9,18 +9,13 @@ import typer
 from playground.catalog import courses
 from playground.cli import names, opening
 from playground.cli.course_text import print_course
+from playground.cli.options import Verbose, argument
 from playground.cli.out import print_table
-from playground.cli.play import Verbose
 
 
 def command(
     name: Annotated[
-        str,
-        typer.Argument(
-            metavar="[COURSE]",
-            help="A name or a file (.toml).",
-            autocompletion=names.complete_course,
-        ),
+        str, argument("[COURSE]", "A name or a file (.toml).", names.complete_course)
     ] = "",
     text: Annotated[
         bool, typer.Option("--text", help="Print as plain text, even on a terminal.")

@@ -2,20 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Annotated
-
-import typer
-
-from playground.cli import names
-from playground.cli.listing import JSON
+from playground.cli.options import JSON, Protocol
 from playground.cli.out import escape_controls, is_terminal, print_json, terminal_width
-
-Protocol = Annotated[
-    str,
-    typer.Argument(
-        metavar="PROTOCOL", help="A name or a file (.py).", autocompletion=names.complete_protocol
-    ),
-]
 
 
 def command(protocol: Protocol, as_json: JSON = False) -> None:

@@ -16,8 +16,9 @@ from playground.catalog import comparisons, courses
 from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.compare import open_comparison
+from playground.cli.options import UntilOption, argument, complete_among, option
 from playground.cli.out import is_terminal, print_error, print_text
-from playground.cli.play import UntilOption, open_playback, scenario_json
+from playground.cli.play import open_playback, scenario_json
 from playground.formats.export.recognition import is_export
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.writing import refuse_overwrite, write_text
@@ -203,33 +204,22 @@ def export_slides(wanted: ExportSubject, force: bool) -> int:
     return int(bool(deck.unmet))
 
 
-def complete_format(incomplete: str) -> list[str]:
-    return [f for f in FORMAT_NAMES if f.startswith(incomplete)]
-
-
 def command(
     scenario: Annotated[
         str,
-        typer.Argument(
-            metavar="SCENARIO",
-            help="A name or a file (.toml); slides, svg, text and json also accept a comparison, "
+        argument(
+            "SCENARIO",
+            "A name or a file (.toml); slides, svg, text and json also accept a comparison, "
             "and slides a course.",
-            autocompletion=names.complete_scenario,
+            names.complete_scenario,
         ),
     ],
     to: Annotated[
         str,
-        typer.Option(
-            metavar="FORMAT",
-            help=f"One of {', '.join(FORMAT_NAMES)}.",
-            autocompletion=complete_format,
-        ),
+        option("--to FORMAT", f"One of {', '.join(FORMAT_NAMES)}.", complete_among(FORMAT_NAMES)),
     ],
     output: Annotated[
-        Path | None,
-        typer.Option(
-            "-o", "--output", metavar="PATH", help="Write to this file; for slides, this folder."
-        ),
+        Path | None, option("-o --output PATH", "Write to this file; for slides, this folder.")
     ] = None,
     until: UntilOption = None,
     force: Annotated[

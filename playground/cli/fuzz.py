@@ -9,18 +9,14 @@ from math import inf
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
-import typer
-
 from playground.catalog.settings import parse_settings
 from playground.cli import maelstrom_options as maelstrom
 from playground.cli import node
 from playground.cli import search_options as flags
 from playground.cli import search_shared as shared
-from playground.cli.listing import JSON
 from playground.cli.names import complete_any_name
-from playground.cli.open_tui import SetOptions
+from playground.cli.options import JSON, SetOptions, Verbose, argument, option
 from playground.cli.out import print_json, print_text
-from playground.cli.play import Verbose
 from playground.text.english import join_words
 from playground.text.errors import BadInput
 
@@ -37,42 +33,37 @@ STATUS = {"bounded": 0, "violation": 1, "failed": 1, "inconclusive": 3}
 
 Target = Annotated[
     str,
-    typer.Argument(
-        metavar="SCENARIO|PROTOCOL",
-        help="A name or a file (.toml, .py); with --workload, a program.",
-        autocompletion=complete_any_name,
-        show_default=False,
+    argument(
+        "SCENARIO|PROTOCOL",
+        "A name or a file (.toml, .py); with --workload, a program.",
+        complete_any_name,
     ),
 ]
 Seconds = Annotated[
     float | None,
-    typer.Option(
-        "--time",
-        min=0,
-        metavar="S",
-        help=f"Stop after S seconds: {DEFAULT_SECONDS:g} by default, "
+    option(
+        "--time S",
+        f"Stop after S seconds: {DEFAULT_SECONDS:g} by default, "
         f"or {SECONDS_BEFORE_TIMED_RUN:g} if a timed run follows.",
+        min=0,
     ),
 ]
 Asks = Annotated[
     list[str] | None,
-    typer.Option(
-        "--ask",
-        metavar="'NODE INPUT'",
-        help="Use exactly these inputs, once each, instead of the varied workload. Repeatable.",
+    option(
+        "--ask 'NODE INPUT'",
+        "Use exactly these inputs, once each, instead of the varied workload. Repeatable.",
     ),
 ]
-Steps = Annotated[int | None, typer.Option(min=1, metavar="N", help="Stop after about N steps.")]
-Seed = Annotated[
-    int, typer.Option(min=0, metavar="N", help="Random seed. The same seed gives the same runs.")
-]
+Steps = Annotated[int | None, option("--steps N", "Stop after about N steps.", min=1)]
+Seed = Annotated[int, option("--seed N", "Random seed. The same seed gives the same runs.", min=0)]
 Jobs = Annotated[
     int | None,
-    typer.Option(
+    option(
+        "--jobs N",
+        f"Number of processes. By default one per core, up to {DEFAULT_JOBS}.",
         min=1,
         max=256,
-        metavar="N",
-        help=f"Number of processes. By default one per core, up to {DEFAULT_JOBS}.",
     ),
 ]
 

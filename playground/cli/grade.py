@@ -13,7 +13,7 @@ import typer
 
 from playground.cli import names
 from playground.cli.interrupts import PartialResult
-from playground.cli.listing import JSON
+from playground.cli.options import JSON, argument, option
 from playground.cli.out import print_error, print_json, print_table, result_stream
 from playground.text.english import format_count
 from playground.text.errors import BadInput
@@ -23,27 +23,25 @@ if TYPE_CHECKING:
 
 Files = Annotated[
     list[str] | None,
-    typer.Argument(
-        metavar="FILE...",
-        help="Saved solutions: files, folders or patterns. For a challenge file, verify its par.",
-        autocompletion=names.complete_file,
+    argument(
+        "FILE...",
+        "Saved solutions: files, folders or patterns. For a challenge file, verify its par.",
+        names.complete_file,
     ),
 ]
 Challenges = Annotated[
     list[str] | None,
-    typer.Option(
-        metavar="NAME",
-        help="Grade against this challenge, which may load Python. Without files, verify its par. "
+    option(
+        "--challenge NAME",
+        "Grade against this challenge, which may load Python. Without files, verify its par. "
         "Repeatable.",
-        autocompletion=names.complete_challenge,
+        names.complete_challenge,
     ),
 ]
 CSV = Annotated[bool, typer.Option("--csv", help="Print a gradebook as CSV.")]
-Seconds = Annotated[float, typer.Option(min=0.1, metavar="S", help="CPU seconds per file.")]
-Steps = Annotated[int, typer.Option(min=1, metavar="N", help="Maximum steps per solution.")]
-Memory = Annotated[
-    int, typer.Option(min=100, max=10**9, metavar="MB", help="Memory limit per file.")
-]
+Seconds = Annotated[float, option("--time S", "CPU seconds per file.", min=0.1)]
+Steps = Annotated[int, option("--steps N", "Maximum steps per solution.", min=1)]
+Memory = Annotated[int, option("--memory MB", "Memory limit per file.", min=100, max=10**9)]
 
 
 def command(

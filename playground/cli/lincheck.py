@@ -8,7 +8,7 @@ from typing import Annotated
 import typer
 
 from playground.cli.interrupts import PartialResult
-from playground.cli.listing import JSON
+from playground.cli.options import JSON, argument, complete_among, option
 from playground.cli.out import print_json
 from playground.text.errors import BadInput
 
@@ -46,45 +46,35 @@ def complete_file(incomplete: str) -> list[str]:
     return []
 
 
-def complete_model(incomplete: str) -> list[str]:
-    return [name for name in MODELS if name.startswith(incomplete)]
-
-
-def complete_guarantee(incomplete: str) -> list[str]:
-    return [name for name in GUARANTEES if name.startswith(incomplete)]
-
-
 File = Annotated[
     Path,
-    typer.Argument(
-        metavar="FILE",
-        help="A Jepsen, Knossos or Porcupine history: EDN, JSON or a log. Use - for stdin.",
-        autocompletion=complete_file,
+    argument(
+        "FILE",
+        "A Jepsen, Knossos or Porcupine history: EDN, JSON or a log. Use - for stdin.",
+        complete_file,
     ),
 ]
 Model = Annotated[
     str | None,
-    typer.Option(
-        metavar="MODEL",
-        help=f"The data type under test: {', '.join(MODELS)}, or a Python file that defines one. "
+    option(
+        "--model MODEL",
+        f"The data type under test: {', '.join(MODELS)}, or a Python file that defines one. "
         "By default it is inferred from the operations.",
-        autocompletion=complete_model,
+        complete_among(MODELS),
     ),
 ]
 InitOption = Annotated[
     str | None,
-    typer.Option(
-        metavar="V",
-        help="The initial state, such as 0 or nil; '{:x 0 :y 0}' gives one for each key.",
+    option(
+        "--init V", "The initial state, such as 0 or nil; '{:x 0 :y 0}' gives one for each key."
     ),
 ]
 GuaranteeOption = Annotated[
     str,
-    typer.Option(
-        "--guarantee",
-        metavar="G",
-        help=f"The guarantee to check: {', '.join(GUARANTEES)}.",
-        autocompletion=complete_guarantee,
+    option(
+        "--guarantee G",
+        f"The guarantee to check: {', '.join(GUARANTEES)}.",
+        complete_among(GUARANTEES),
     ),
 ]
 Porcupine = Annotated[
@@ -103,7 +93,7 @@ StrictOption = Annotated[
         "the object can't hold nil, as in Knossos.",
     ),
 ]
-Time = Annotated[float, typer.Option(min=0.001, metavar="S", help="Time limit in seconds.")]
+Time = Annotated[float, option("--time S", "Time limit in seconds.", min=0.001)]
 
 
 def command(

@@ -9,14 +9,13 @@ import typer
 
 from playground.catalog import entries
 from playground.catalog.entries import Entry
+from playground.cli.options import JSON, argument
 from playground.cli.out import print_json, print_text
 from playground.text.english import format_count
 from playground.text.errors import BadInput
 
-JSON = Annotated[bool, typer.Option("--json", help="Print one JSON object.")]
 Filter = Annotated[
-    list[str] | None,
-    typer.Argument(metavar="[FILTER]...", help="A name, a family or a topic, as in the menu."),
+    list[str] | None, argument("[FILTER]...", "A name, a family or a topic, as in the menu.")
 ]
 All = Annotated[bool, typer.Option("--all", help="Show every lesson under its protocol.")]
 

@@ -5,24 +5,16 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Annotated
 
-import typer
-
+from playground.cli.options import argument, complete_among
 from playground.cli.out import print_table
 from playground.text.errors import BadInput, describe_unknown
 
 PLACES = ("config", "themes", "data", "log")
 
 
-def complete_place(incomplete: str) -> list[str]:
-    return [place for place in PLACES if place.startswith(incomplete)]
-
-
 def command(
     what: Annotated[
-        str | None,
-        typer.Argument(
-            metavar="[WHAT]", help=f"One of {', '.join(PLACES)}.", autocompletion=complete_place
-        ),
+        str | None, argument("[WHAT]", f"One of {', '.join(PLACES)}.", complete_among(PLACES))
     ] = None,
 ) -> None:
     """Print the path of the config file, or of the folder for themes, journals (data) or crash

@@ -5,10 +5,9 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 from math import isfinite
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import TYPE_CHECKING, Annotated
 
-import typer
-
+from playground.cli.options import option
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
@@ -20,41 +19,39 @@ DEFAULT_WORKLOAD, DEFAULT_NODES = "lin-kv", 5
 MAX_REQUESTS, MAX_SECONDS = 200_000, 3_600
 
 
-def _make_option(metavar: str, text: str, **limits: Any) -> Any:
-    return typer.Option(metavar=metavar, help=text, **limits)
-
-
 Bin = Annotated[
     str,
-    typer.Option(
-        "--bin",
-        metavar="PROGRAM",
-        help="Test this program with Maelstrom's defaults: a timed run, 5 nodes, and no "
-        "partitions.",
+    option(
+        "--bin PROGRAM",
+        "Test this program with Maelstrom's defaults: a timed run, 5 nodes, and no partitions.",
     ),
 ]
 TimeLimit = Annotated[
-    float | None, _make_option("S", "Send requests for S seconds in a timed run.")
+    float | None, option("--time-limit S", "Send requests for S seconds in a timed run.")
 ]
 Rate = Annotated[
-    float | None, _make_option("N", "Requests per second in a timed run; 5 by default.", min=0)
+    float | None, option("--rate N", "Requests per second in a timed run; 5 by default.", min=0)
 ]
 Concurrency = Annotated[
-    str, _make_option("N", "Clients in a timed run; 2n is two for each node. 1n by default.")
+    str,
+    option("--concurrency N", "Clients in a timed run; 2n is two for each node. 1n by default."),
 ]
 Latency = Annotated[
-    float | None, _make_option("MS", "Message delay between nodes in a timed run.", min=0)
+    float | None, option("--latency MS", "Message delay between nodes in a timed run.", min=0)
 ]
 Availability = Annotated[
     str,
-    _make_option("SHARE", "Share of a timed run's requests that must succeed: total, or 0 to 1."),
+    option(
+        "--availability SHARE",
+        "Share of a timed run's requests that must succeed: total, or 0 to 1.",
+    ),
 ]
 Topology = Annotated[
-    str, _make_option("NAME", "For broadcast: grid, line, total, or tree2 to tree4.")
+    str, option("--topology NAME", "For broadcast: grid, line, total, or tree2 to tree4.")
 ]
-Nemesis = Annotated[str, _make_option("partition", "Partition the nodes at times.")]
+Nemesis = Annotated[str, option("--nemesis partition", "Partition the nodes at times.")]
 ConsistencyModels = Annotated[
-    str, _make_option("MODELS", "For txn-rw-register, such as read-committed.")
+    str, option("--consistency-models MODELS", "For txn-rw-register, such as read-committed.")
 ]
 
 

@@ -13,9 +13,8 @@ from importlib.machinery import PathFinder
 from pathlib import Path
 from typing import Annotated
 
-import typer
-
 from playground.cli import names
+from playground.cli.options import argument, complete_among, option
 from playground.cli.out import print_text
 from playground.cli.resolving import resolve_name
 from playground.text.errors import BadInput, describe_unknown
@@ -27,28 +26,13 @@ SCAFFOLD = Path(__file__).parent / "scaffold"
 PROGRAMS = Path(__file__).parents[1] / "maelstrom" / "examples"
 
 
-def complete_kind(incomplete: str) -> list[str]:
-    return [kind for kind in KINDS if kind.startswith(incomplete)]
-
-
 def command(
     kind: Annotated[
-        str,
-        typer.Argument(
-            metavar="KIND", help="protocol, scenario or programs.", autocompletion=complete_kind
-        ),
+        str, argument("KIND", "protocol, scenario or programs.", complete_among(KINDS))
     ],
-    name: Annotated[
-        str, typer.Argument(metavar="NAME", help="Name of the files, with or without a folder.")
-    ],
+    name: Annotated[str, argument("NAME", "Name of the files, with or without a folder.")],
     of: Annotated[
-        str,
-        typer.Option(
-            "--of",
-            metavar="PROTOCOL",
-            help="The protocol for a new scenario.",
-            autocompletion=names.complete_protocol,
-        ),
+        str, option("--of PROTOCOL", "The protocol for a new scenario.", names.complete_protocol)
     ] = DEFAULT_PROTOCOL,
 ) -> None:
     """Create a protocol with its tests, a scenario, or a folder of example Maelstrom programs."""

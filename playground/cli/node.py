@@ -7,13 +7,11 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Annotated
 
-import typer
-
 from playground import consent
 from playground.catalog.program_names import program_name
 from playground.catalog.settings import parse_settings
 from playground.cli import opening
-from playground.cli.open_tui import SetOptions
+from playground.cli.options import SetOptions, argument, complete_among, option
 from playground.text.errors import BadInput
 
 WORKLOADS = (
@@ -31,30 +29,18 @@ WORKLOADS = (
 DEFAULT_NODES = 3
 
 
-def complete_workload(incomplete: str) -> list[str]:
-    return [name for name in WORKLOADS if name.startswith(incomplete)]
-
-
 Workload = Annotated[
     str,
-    typer.Option(
-        "--workload",
-        "-w",
-        metavar="NAME",
-        help=f"The Maelstrom workload that a program implements: {', '.join(WORKLOADS)}.",
-        autocompletion=complete_workload,
+    option(
+        "--workload -w NAME",
+        f"The Maelstrom workload that a program implements: {', '.join(WORKLOADS)}.",
+        complete_among(WORKLOADS),
     ),
 ]
 NodeCount = Annotated[
-    int | None,
-    typer.Option(
-        "--nodes", "--node-count", metavar="N", help="Nodes that run the program; 3 by default."
-    ),
+    int | None, option("--nodes --node-count N", "Nodes that run the program; 3 by default.")
 ]
-Arguments = Annotated[
-    list[str] | None,
-    typer.Argument(metavar="[-- ARG...]", help="Arguments for the program.", show_default=False),
-]
+Arguments = Annotated[list[str] | None, argument("[-- ARG...]", "Arguments for the program.")]
 
 
 def resolve_program(
@@ -90,9 +76,9 @@ def _narrow_folder(program: str, workload: str) -> str:
 def command(
     program: Annotated[
         str,
-        typer.Argument(
-            metavar="PROGRAM",
-            help="A .py, .js, .ts, .rb, .go or .rs file, a Go or Cargo folder, or an executable.",
+        argument(
+            "PROGRAM",
+            "A .py, .js, .ts, .rb, .go or .rs file, a Go or Cargo folder, or an executable.",
         ),
     ],
     arguments: Arguments = None,

@@ -6,15 +6,12 @@ import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
-import typer
-
 from playground.catalog import comparisons, courses, protocol_index, scenarios
 from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.interrupts import PartialResult, report_interrupt
-from playground.cli.listing import JSON
+from playground.cli.options import JSON, Seed, UntilOption, Verbose, argument, option
 from playground.cli.out import MAX_ERROR_LENGTH, print_error, print_json, print_warning
-from playground.cli.until import until_option
 from playground.text.errors import BadInput, shorten
 
 if TYPE_CHECKING:
@@ -23,25 +20,10 @@ if TYPE_CHECKING:
 
 
 Scenarios = Annotated[
-    list[str],
-    typer.Argument(
-        metavar="SCENARIO...",
-        help="Names or files (.toml).",
-        autocompletion=names.complete_scenario,
-    ),
+    list[str], argument("SCENARIO...", "Names or files (.toml).", names.complete_scenario)
 ]
 Speed = Annotated[
-    float | None,
-    typer.Option(min=0.01, metavar="X", help="Playback speed in events per second."),
-]
-UntilOption = Annotated[Any, until_option("Stop after step N of the script, or a part such as 5a.")]
-Seed = Annotated[
-    int | None,
-    typer.Option(min=0, metavar="N", help="Use this seed for the random parts of the script."),
-]
-Verbose = Annotated[
-    bool,
-    typer.Option("--verbose", help="Print full sentences without symbols, as for a screen reader."),
+    float | None, option("--speed X", "Playback speed in events per second.", min=0.01)
 ]
 
 

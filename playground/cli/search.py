@@ -14,11 +14,8 @@ import typer
 
 from playground.cli import search_options as flags
 from playground.cli import search_shared as shared
-from playground.cli.listing import JSON
-from playground.cli.open_tui import SetOptions
+from playground.cli.options import JSON, Asks, SetOptions, Target, Verbose
 from playground.cli.out import print_json, print_text
-from playground.cli.play import Verbose
-from playground.cli.simulate import Asks
 from playground.search.option_table import OPTIONS
 from playground.text.errors import BadInput
 from playground.text.shell import quote
@@ -31,7 +28,7 @@ if TYPE_CHECKING:
 @flags.with_search_options
 def command(
     ctx: typer.Context,
-    target: flags.Target,
+    target: Target,
     set_: SetOptions = None,
     ask: Asks = None,
     until: flags.Until = 0,
@@ -119,7 +116,7 @@ def _spell_command(ctx: typer.Context, found: SearchOutcome) -> str:
             for each in value if isinstance(value, list | tuple) else [value]:
                 text = f"{each:g}" if isinstance(each, float) else str(each)
                 words += [flag.opts[0]] if each is True else [flag.opts[0], text]
-    words += [word for option in reported.spell("--{} {}") for word in option.split(" ", 1)]
+    words += [word for name, text in reported.list_options() for word in (f"--{name}", text)]
     if found.options.only_owed and (broken := found.result.violation):
         words += ["--property", broken.property.name]
     for ask in found.options.asks if fewer else ():

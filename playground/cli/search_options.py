@@ -9,17 +9,16 @@ from typing import Annotated, Any, TypeVar
 
 import typer
 
-from playground.cli import names
-from playground.cli.until import until_option
+from playground.cli.options import option, until_option
 from playground.search.option_table import OPTIONS, Option
 
 C = TypeVar("C", bound=Callable[..., Any])
 
 
-def make_flag(option: Option) -> Any:
-    spellings = [f"--{name}" for name in (option.name, option.alias) if name]
-    minimum = None if isinstance(option.default, str | bool) else option.minimum
-    return typer.Option(*spellings, min=minimum, metavar=option.metavar or None, help=option.help)
+def make_flag(row: Option) -> Any:
+    spellings = [f"--{name}" for name in (row.name, row.alias) if name]
+    minimum = None if isinstance(row.default, str | bool) else row.minimum
+    return typer.Option(*spellings, min=minimum, metavar=row.metavar or None, help=row.help)
 
 
 def with_search_options(command: C) -> C:
@@ -27,39 +26,22 @@ def with_search_options(command: C) -> C:
     declared = signature(command, eval_str=True)
     own = [p for p in declared.parameters.values() if p.kind != p.VAR_KEYWORD]
     flags = []
-    for option in OPTIONS.values():
-        kind: Any = int | None if option.default is None else type(option.default)
-        annotation = Annotated[kind, make_flag(option)]
-        flags.append(
-            Parameter(
-                option.name, Parameter.KEYWORD_ONLY, default=option.default, annotation=annotation
-            )
-        )
+    for name, row in OPTIONS.items():
+        kind: Any = int | None if row.default is None else type(row.default)
+        hint = Annotated[kind, make_flag(row)]
+        flags.append(Parameter(name, Parameter.KEYWORD_ONLY, default=row.default, annotation=hint))
     # Typer reads both the signature and the annotations.
     command.__signature__ = declared.replace(parameters=[*own, *flags])  # type: ignore[attr-defined]
     command.__annotations__ = {p.name: p.annotation for p in (*own, *flags)}
     return command
 
 
-Target = Annotated[
-    str,
-    typer.Argument(
-        metavar="SCENARIO|PROTOCOL",
-        help="A name or a file (.toml, .py).",
-        autocompletion=names.complete_any_name,
-    ),
-]
 Until = Annotated[Any, until_option("Play the scenario up to step N, and search from there.")]
 Properties = Annotated[
-    list[str] | None,
-    typer.Option("--property", metavar="P", help="Check only this property. Repeatable."),
+    list[str] | None, option("--property P", "Check only this property. Repeatable.")
 ]
 Auth = Annotated[
-    str,
-    typer.Option(
-        metavar="none|channel|mac|sig",
-        help="Override the protocol's message authentication.",
-    ),
+    str, option("--auth none|channel|mac|sig", "Override the protocol's message authentication.")
 ]
 Cluster = Annotated[str, make_flag(OPTIONS["cluster"])]
 Force = Annotated[
@@ -67,8 +49,5 @@ Force = Annotated[
 ]
 Save = Annotated[
     Path | None,
-    typer.Option(
-        metavar="FILE",
-        help="Save the counterexample as a scenario (.toml) or a pytest test (.py).",
-    ),
+    option("--save FILE", "Save the counterexample as a scenario (.toml) or a pytest test (.py)."),
 ]

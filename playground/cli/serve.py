@@ -9,6 +9,7 @@ from typing import Annotated
 import typer
 
 from playground.cli import names
+from playground.cli.options import argument, option
 from playground.cli.out import escape_controls, print_text
 from playground.text.errors import BadInput
 
@@ -19,36 +20,29 @@ MAX_SESSIONS, MAX_FOLLOWERS = 20, 500
 def command(
     name: Annotated[
         str,
-        typer.Argument(
-            metavar="[NAME]",
-            help="What to open, as with playground NAME; without it, the menu.",
-            autocompletion=names.complete_any_name,
+        argument(
+            "[NAME]",
+            "What to open, as with playground NAME; without it, the menu.",
+            names.complete_any_name,
         ),
     ] = "",
     follow: Annotated[
         bool, typer.Option("--follow", help="Show the lecture on this machine, read-only.")
     ] = False,
-    port: Annotated[
-        int, typer.Option(min=1, max=65535, metavar="N", help="The port to listen on.")
-    ] = 8000,
+    port: Annotated[int, option("--port N", "The port to listen on.", min=1, max=65535)] = 8000,
     host: Annotated[
-        str,
-        typer.Option(
-            metavar="ADDRESS", help="An address of this machine; others can reach it then."
-        ),
+        str, option("--host ADDRESS", "An address of this machine; others can reach it then.")
     ] = "localhost",
     public_url: Annotated[
-        str, typer.Option(metavar="URL", help="The page's address behind a proxy or an alias.")
+        str, option("--public-url URL", "The page's address behind a proxy or an alias.")
     ] = "",
     viewers: Annotated[
         int | None,
-        typer.Option(
+        option(
+            "--viewers N",
+            f"Refuse more than N tabs: by default {MAX_SESSIONS}, "
+            f"or {MAX_FOLLOWERS} with --follow.",
             min=1,
-            metavar="N",
-            help=(
-                f"Refuse more than N tabs: by default {MAX_SESSIONS}, "
-                f"or {MAX_FOLLOWERS} with --follow."
-            ),
         ),
     ] = None,
 ) -> None:

@@ -10,10 +10,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from playground.catalog.settings import parse_settings
-from playground.cli.explain import Protocol
 from playground.cli.interrupts import PartialResult
-from playground.cli.listing import JSON
-from playground.cli.open_tui import SetOptions
+from playground.cli.options import JSON, Asks, Protocol, SetOptions, complete_among, option
 from playground.cli.out import is_terminal, print_json, print_warning
 from playground.text.english import format_count
 from playground.text.errors import BadInput, describe_unknown
@@ -27,55 +25,37 @@ if TYPE_CHECKING:
 SCHEDULES: tuple[Policy, ...] = ("fifo", "live", "random", "rounds")
 
 
-def complete_schedule(incomplete: str) -> list[str]:
-    return [s for s in SCHEDULES if s.startswith(incomplete)]
-
-
-Asks = Annotated[
-    list[str] | None,
-    typer.Option(
-        "--ask",
-        metavar="'P INPUT'",
-        help="Replace the default workload with inputs such as 'p1 Propose value=A'. Repeatable.",
-    ),
-]
 Schedule = Annotated[
     str,
-    typer.Option(
-        metavar="NAME",
-        help="The schedule: fifo (oldest first), live (like a real cluster), random, or rounds.",
-        autocompletion=complete_schedule,
+    option(
+        "--schedule NAME",
+        "The schedule: fifo (oldest first), live (like a real cluster), random, or rounds.",
+        complete_among(SCHEDULES),
     ),
 ]
 Seed = Annotated[
-    int,
-    typer.Option(
-        min=0, metavar="N", help="Seed of the first run; the next run uses N+1, and so on."
-    ),
+    int, option("--seed N", "Seed of the first run; the next run uses N+1, and so on.", min=0)
 ]
-Runs = Annotated[int, typer.Option(min=1, metavar="N", help="Number of runs.")]
-Loss = Annotated[
-    float, typer.Option(min=0, max=1, metavar="P", help="Probability that a message is lost.")
-]
+Runs = Annotated[int, option("--runs N", "Number of runs.", min=1)]
+Loss = Annotated[float, option("--loss P", "Probability that a message is lost.", min=0, max=1)]
 Duplicate = Annotated[
-    float, typer.Option(min=0, max=1, metavar="P", help="Probability that a message is duplicated.")
+    float, option("--duplicate P", "Probability that a message is duplicated.", min=0, max=1)
 ]
 Crash = Annotated[
-    str,
-    typer.Option(metavar="N|ROLE=N,..", help="Maximum crashes per run, in total or per role."),
+    str, option("--crash N|ROLE=N,..", "Maximum crashes per run, in total or per role.")
 ]
 VaryOption = Annotated[
     str,
-    typer.Option(
-        metavar="K[=V,V..]",
-        help="Compare set-ups: n=3,5,7, or a name alone, such as bug, for all its values.",
+    option(
+        "--vary K[=V,V..]",
+        "Compare set-ups: n=3,5,7, or a name alone, such as bug, for all its values.",
     ),
 ]
 Histogram = Annotated[
     list[str] | None,
-    typer.Option(
-        metavar="NAME",
-        help="Draw the distribution of a measure or cost, such as rounds or messages. Repeatable.",
+    option(
+        "--histogram NAME",
+        "Draw the distribution of a measure or cost, such as rounds or messages. Repeatable.",
     ),
 ]
 Verbose = Annotated[

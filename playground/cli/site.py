@@ -5,21 +5,20 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Annotated
 
-import typer
-
 from playground.cli import names
+from playground.cli.options import argument
 from playground.cli.out import print_text
 from playground.text.shell import quote
 
 
 def command(
-    folder: Annotated[str, typer.Argument(metavar="DIR", help="Where to write the site.")],
+    folder: Annotated[str, argument("DIR", "Where to write the site.")],
     files: Annotated[
         list[str] | None,
-        typer.Argument(
-            metavar="[FILE]...",
-            help="Your scenarios, courses, challenges and protocols, to publish as well.",
-            autocompletion=names.complete_file,
+        argument(
+            "[FILE]...",
+            "Your scenarios, courses, challenges and protocols, to publish as well.",
+            names.complete_file,
         ),
     ] = None,
 ) -> None:

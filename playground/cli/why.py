@@ -4,28 +4,20 @@ from __future__ import annotations
 
 from typing import Annotated
 
-import typer
-
 from playground.cli import names
-from playground.cli.listing import JSON
+from playground.cli.options import JSON, Seed, UntilOption, argument, option
 from playground.cli.out import print_json, print_text
-from playground.cli.play import Seed, UntilOption, open_playback
+from playground.cli.play import open_playback
 from playground.text.english import join_words
 
 
 def command(
     scenario: Annotated[
-        str,
-        typer.Argument(
-            metavar="SCENARIO",
-            help="A name or a file (.toml).",
-            autocompletion=names.complete_scenario,
-        ),
+        str, argument("SCENARIO", "A name or a file (.toml).", names.complete_scenario)
     ],
     until: UntilOption = None,
     prop: Annotated[
-        str | None,
-        typer.Option("--property", metavar="NAME", help="Explain this one, not the first to fail."),
+        str | None, option("--property NAME", "Explain this one, not the first to fail.")
     ] = None,
     seed: Seed = None,
     as_json: JSON = False,

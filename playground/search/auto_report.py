@@ -21,10 +21,10 @@ class Attempt(NamedTuple):
     states: int
     depth: int
 
-    def spell(self, spelling: str) -> list[str]:
-        """Format the options in a spelling such as "--{} {}", except those left at a default 0."""
+    def list_options(self) -> list[tuple[str, str]]:
+        """Return each option with its value as it is typed, except those left at a default 0."""
         return [
-            spelling.format(name, _format_value(value))
+            (name, _format_value(value))
             for name, value in self.bounds.items()
             if value != 0 or OPTIONS[name].default not in (0, "0")
         ]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import starmap
 from typing import Literal, NamedTuple
 
 from playground.core import Crash, Drop, Duplicate, World, crash_bounds
@@ -131,9 +132,10 @@ def _describe_series(found: SearchOutcome, spelling: str) -> Iterator[Sentence]:
         return
 
     def describe(attempt: Attempt) -> str:
-        bounds = " ".join(attempt.spell(spelling)) or "the initial bounds"
-        some = attempt.inputs < series.inputs
-        return bounds + f", with {attempt.inputs} of the {series.inputs} inputs" * some
+        bounds = " ".join(starmap(spelling.format, attempt.list_options())) or "the initial bounds"
+        if attempt.inputs < series.inputs:
+            return f"{bounds}, with {attempt.inputs} of the {series.inputs} inputs"
+        return bounds
 
     searches = f"{series.searches} search{'es' * (series.searches != 1)} in {series.seconds:.1f} s"
     if found.result.violation:
