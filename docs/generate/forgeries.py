@@ -30,7 +30,7 @@ HEAD = f"""\
 # What a forger can break
 
 The table lists the smallest forgeries that searches found to violate a safety property. Each column
-is a kind of authentication, as `--auth` sets it in [searches](search.md#traitors):
+is a kind of authentication, as `--auth` sets it in [searches](checks.md#traitors):
 
 | Column | Authentication | Attacker |
 |---|---|---|
