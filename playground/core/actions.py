@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from fractions import Fraction
+from typing import final
 
 from playground.core.network import Envelope, Link
 from playground.protocol import Input, Message, Pid, Role, Timer
 from playground.values import Instant, Record
 
 
+@final  # lets mypy follow `type(action) is Deliver`, which hot code uses
 class Deliver(Record):
     envelope: Envelope
 
@@ -48,11 +50,13 @@ class Edit(Record):
     position: int = 0
 
 
+@final
 class Fire(Record):
     pid: Pid
     timer: Timer
 
 
+@final
 class Ask(Record):
     """Give a node an input. Each input in `then` follows once the previous one is answered."""
 

@@ -10,6 +10,10 @@ class SearchError(Exception):
     """The request or the protocol is invalid. The message explains why in one sentence."""
 
 
+def unsupported_action(action: Action) -> SearchError:
+    return SearchError(f"a search can't take the action {action}; use inputs and forgeries")
+
+
 class Raised(SearchError):
     """A handler of the protocol raised an exception.
 

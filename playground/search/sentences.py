@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import starmap
 from typing import Literal, NamedTuple
 
-from playground.core import Crash, Drop, Duplicate, World, crash_bounds
+from playground.core import Crash, FaultAction, Forge, SetClock, World, crash_bounds
 from playground.model_checker.exhaustive.coverage import Line
 from playground.model_checker.result import (
     LOST_GOAL_VERDICT,
@@ -231,7 +231,8 @@ def _describe_unpromised(broken: Violation) -> Sentence:
     name = full_title(broken.property.name, broken.property.label)
     steps = format_count(len(broken.trace), "step")
     if broken.property.kind == "eventually":
-        faults = [format_action(a) for a in broken.trace if isinstance(a, Crash | Drop | Duplicate)]
+        brief = (a for a in broken.trace if not isinstance(a, Forge | SetClock))
+        faults = [format_action(a) for a in brief if isinstance(a, FaultAction)]
         run = f"{steps} with {join_words(faults)}" if faults else steps
         why = "its assumptions exclude that run, or a recovery or a new request unblocks it"
         return Sentence(f"{name} is blocked after {run}. Not a bug: {why}.")

@@ -8,19 +8,27 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Set
+from typing import assert_never
 
 from playground.core import (
     Action,
     Ask,
+    Corrupt,
     Crash,
+    Cut,
     Deliver,
     Drop,
     Duplicate,
+    Edit,
     Elapse,
     Envelope,
     Fire,
     Forge,
+    Heal,
     Recover,
+    Replay,
+    SetClock,
+    Tick,
 )
 from playground.core.assumptions import tolerated_traitors
 from playground.core.client_programs import is_answered
@@ -131,7 +139,13 @@ class Limits:
             case Elapse(by) if self.model.delay is not None:
                 due = run.until_due()
                 return due is None or by <= due
-        return True
+            case Deliver() | Fire() | Tick() | Elapse():
+                return True
+            case Corrupt() | SetClock():  # these are drawn within the model's bounds
+                return True
+            case Replay() | Edit() | Cut() | Heal():
+                return False
+        assert_never(action)
 
     def may_lose(self, run: Run, e: Envelope) -> bool:
         unsent = self.model.timing == "rounds" and e.src in run.down

@@ -10,7 +10,7 @@ from playground.core import network as core
 from playground.core.clocks import Time
 from playground.core.crash_bounds import binding_groups, crash_budgets
 from playground.core.world import in_flight_indices
-from playground.model_checker.errors import SearchError
+from playground.model_checker.errors import unsupported_action
 from playground.model_checker.faults import Faults
 from playground.model_checker.packed.behaviour import Behaviour, Body
 from playground.model_checker.packed.fields import Facts, FactTable, Field
@@ -226,7 +226,7 @@ class Layout:
             return self.pids.index(action.envelope.dst)
         if isinstance(action, Ask | Crash | Recover | SetClock):
             return self.pids.index(action.pid)
-        raise SearchError(f"a search can't take the action {action}; use inputs and forgeries")
+        raise unsupported_action(action)
 
 
 def _finite_budgets(faults: Faults) -> dict[str, int]:

@@ -13,12 +13,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from itertools import combinations, pairwise, permutations
 
-from playground.core import (
-    Action,
-    Crash,
-    Forge,
-    World,
-)
+from playground.core import Action, Crash, Forge, World
 from playground.core.crash_bounds import role_members as nodes_of
 from playground.model_checker.errors import AsymmetricNodes, CoreMismatch, SearchError
 from playground.model_checker.packed.history import HistoryNetwork

@@ -2,20 +2,29 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, assert_never
 
 from playground.core import (
     Action,
+    Ask,
+    Corrupt,
     Crash,
+    Cut,
     Deliver,
     Drop,
     Duplicate,
+    Edit,
+    Elapse,
     Envelope,
     Fire,
     Forge,
+    Heal,
     Recover,
+    Replay,
     SetClock,
+    Tick,
 )
+from playground.model_checker.errors import unsupported_action
 from playground.model_checker.packed.behaviour import Body
 from playground.protocol import Pid, Role
 from playground.protocol.execution import with_fields
@@ -62,14 +71,16 @@ def rename_value(value: Any, names: Names) -> Any:
 
 def rename_action(action: Action, names: Names) -> Action:
     match action:
-        case Deliver(e) | Drop(e) | Duplicate(e) | Forge(e):
+        case Deliver(e) | Drop(e) | Duplicate(e) | Replay(e) | Forge(e):
             return type(action)(rename_envelope(e, names))
         case Fire(pid, timer):
             return Fire(names.get(pid, pid), rename_value(timer, names))
-        case SetClock(pid):
+        case Crash(pid) | Recover(pid) | Corrupt(pid) | SetClock(pid):
             return replace(action, pid=names.get(pid, pid))
-        case Crash(pid, after):
-            return Crash(names.get(pid, pid), after)
-        case Recover(pid, amnesia):
-            return Recover(names.get(pid, pid), amnesia)
-    return action
+        case Ask():  # the inputs are given, so one that names a member must break the symmetry
+            return action
+        case Tick() | Elapse():
+            return action
+        case Edit() | Cut() | Heal():
+            raise unsupported_action(action)
+    assert_never(action)

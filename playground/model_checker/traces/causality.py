@@ -4,20 +4,27 @@ from __future__ import annotations
 
 from collections import defaultdict, deque
 from collections.abc import Sequence
+from typing import assert_never
 
 from playground.core import (
     Action,
     Ask,
+    Corrupt,
     Crash,
+    Cut,
     Deliver,
     Drop,
     Duplicate,
+    Edit,
+    Elapse,
     Envelope,
     Fire,
     Forge,
+    Heal,
     Recover,
     Replay,
     SetClock,
+    Tick,
     World,
     perform,
 )
@@ -35,37 +42,27 @@ def find_causes(start: World, actions: Sequence[Action]) -> list[set[int]]:
     barrier: int | None = None
     world = start
     for n, action in enumerate(actions):
-        nodes = _affected_nodes(action, world)
+        nodes, consumed = _affected_nodes(action, world), _consumed_envelope(action)
         if nodes is None:
             needs.append(set(range(n)))
             barrier = n
         else:
             needs.append({last[pid] for pid in nodes if pid in last})
             needs[n] |= set() if barrier is None else {barrier}
-            if (sender := sender_of(action, senders)) is not None:
-                needs[n].add(sender)
+            if consumed is not None and senders[consumed]:
+                needs[n].add(senders[consumed].popleft())
         for pid in world.rules.pids if nodes is None else nodes:
             last[pid] = n
         before, world = world, perform(world, action).world
         for envelope in set(world.network):
             grown = world.network.count(envelope) - before.network.count(envelope)
-            senders[envelope].extend([n] * (grown + count_consumed(action, envelope)))
+            senders[envelope].extend([n] * (grown + 1 if envelope == consumed else grown))
     return needs
 
 
-def sender_of(action: Action, senders: dict[Envelope, deque[int]]) -> int | None:
-    """Return the index of the action that sent the message this one consumes. A duplication
-    consumes one message and sends two, so it precedes the delivery of both.
-    """
-    match action:
-        case Deliver(e) | Drop(e) | Duplicate(e):
-            return senders[e].popleft() if senders[e] else None
-    return None
-
-
-def count_consumed(action: Action, envelope: Envelope) -> int:
-    """Return how many copies of the envelope the action consumes."""
-    return int(isinstance(action, Deliver | Drop | Duplicate) and action.envelope == envelope)
+def _consumed_envelope(action: Action) -> Envelope | None:
+    """A duplication consumes one message and sends two, so it precedes the delivery of both."""
+    return action.envelope if isinstance(action, Deliver | Drop | Duplicate) else None
 
 
 def reorder(start: World, actions: Sequence[Action]) -> tuple[Action, ...]:
@@ -103,4 +100,6 @@ def _affected_nodes(action: Action, world: World) -> tuple[Pid, ...] | None:
             return e.src, e.dst
         case Duplicate() | Replay() | Forge():
             return ()
-    return None
+        case Edit() | Cut() | Heal() | Corrupt() | Tick() | Elapse():
+            return None
+    assert_never(action)

@@ -8,28 +8,32 @@ choose from depends on what is cached, so a seed gives the same run in every pro
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Sequence
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, assert_never
 
 from playground.core import (
     Action,
     Ask,
     Corrupt,
     Crash,
+    Cut,
     Deliver,
     Drop,
     Duplicate,
+    Edit,
     Elapse,
     Envelope,
     Fire,
     Forge,
+    Heal,
     Recover,
     Replay,
+    SetClock,
     Tick,
 )
 from playground.core.adversary import is_byzantine
 from playground.core.capacity import describe_overflow
 from playground.core.world import in_flight_indices
-from playground.model_checker.errors import Raised
+from playground.model_checker.errors import Raised, unsupported_action
 from playground.model_checker.packed.behaviour import Behaviour, Body, Reaction
 from playground.model_checker.packed.forgeries import Forgery, prepare_forgery
 from playground.model_checker.walks.safety import Checker, Snapshot, Strategies
@@ -232,7 +236,11 @@ class Run:
                 return False
             case Tick() | Elapse():
                 return not any(self.agenda(pid).options for pid in self.pids)
-        return True
+            case Replay() | Corrupt() | SetClock():
+                return True
+            case Edit() | Cut() | Heal():
+                raise unsupported_action(action)
+        assert_never(action)
 
     def _fits_capacity(self, action: Action) -> bool:
         if self.model.capacity is None:
@@ -335,7 +343,12 @@ class Run:
                 self.tampered |= is_byzantine(self.body(pid).role, strategy)
                 self.corrupt |= {pid}
                 self.strategies += ((pid, strategy),) if strategy else ()
-        return self._react(node_of(action), action)
+                return self._react(pid, action)
+            case Crash(pid) | Recover(pid) | SetClock(pid):
+                return self._react(pid, action)
+            case Edit() | Cut() | Heal():
+                raise unsupported_action(action)
+        assert_never(action)
 
     def _elapse(self, by: Instant) -> None:
         assert self.now is not None
