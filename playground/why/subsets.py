@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from playground.model_checker.traces.chunks import Chunks
 from playground.session.long_run import Slices
 
 SINGLE_TRIES = 12
@@ -18,21 +19,15 @@ def shrink(count: int, suffices: Test) -> Slices[list[int]]:
     The whole range must suffice. Halves are removed first, so that few needed items among many take
     few tries.
     """
-    kept, size = list(range(count)), count
+    chunks = Chunks(range(count)[::-1], count, SINGLE_TRIES)  # reversed, so early items go first
     refuted: set[tuple[int, ...]] = set()
-    while kept:
-        before, start = len(kept), 0
-        while start < len(kept):
-            rest = kept[:start] + kept[start + size :]
-            if tuple(rest) not in refuted and (yield from suffices(rest)):
-                kept = rest
-            else:
-                refuted.add(tuple(rest))
-                start += size
-        if size == 1 and len(kept) == before:
-            break
-        size = max(min(size, len(kept)) // 2, 1) if len(kept) > SINGLE_TRIES else 1
-    return kept
+    for removed in chunks:
+        rest = sorted(set(chunks.items) - removed)
+        if tuple(rest) not in refuted and (yield from suffices(rest)):
+            chunks.keep(rest[::-1])
+        else:
+            refuted.add(tuple(rest))
+    return sorted(chunks.items)
 
 
 def find_remedies(count: int, suffices: Test) -> Slices[tuple[list[int], bool]]:

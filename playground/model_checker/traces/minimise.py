@@ -23,6 +23,7 @@ from playground.core import (
 from playground.core.assumptions import find_breaches
 from playground.model_checker.errors import Stopped
 from playground.model_checker.traces import simplify
+from playground.model_checker.traces.chunks import Chunks
 from playground.model_checker.traces.replay import Actions, Attempt, Ended, Tolerance, replay
 from playground.model_checker.traces.simplify import cost_of
 from playground.protocol import Choice, Pid, Property
@@ -115,20 +116,12 @@ def delta_debug(
     depend on them.
     """
     places = removable(run)
-    size = max(len(places) // 2, 1)
-    while True:
-        end, shrunk = len(places), False
-        while end > 0:
-            begin = max(end - size, 0)
-            removed = set(places[begin:end])
-            shorter = failing(tuple(a for i, a in enumerate(run) if i not in removed))
-            if shorter is not None:
-                yield (run := shorter)
-                places, shrunk = removable(run), True
-            end = min(begin, len(places))
-        if size == 1 and not shrunk:
-            return
-        size = max(min(size, len(places)) // 2, 1)
+    chunks = Chunks(places, len(places) // 2)
+    for removed in chunks:
+        shorter = failing(tuple(a for i, a in enumerate(run) if i not in removed))
+        if shorter is not None:
+            yield (run := shorter)
+            chunks.keep(removable(run))
 
 
 def shrink_trace(start: World, actions: Sequence[Action], broken: Property) -> Iterator[Actions]:

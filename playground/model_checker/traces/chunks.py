@@ -1,0 +1,33 @@
+"""The order in which delta debugging tries to remove items, for traces and for `why`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+
+class Chunks:
+    """Yields ever smaller chunks of `items`, the last first, until no single item can be removed.
+
+    The first chunks have `size` items. After a pass that leaves at most `few`, they go one by one.
+    """
+
+    def __init__(self, items: Sequence[int], size: int, few: int = 0) -> None:
+        self.items, self._size, self._few = items, max(size, 1), few
+        self._has_shrunk = False
+
+    def keep(self, items: Sequence[int]) -> None:
+        """Continue with these items, because the last chunk could be removed."""
+        self.items, self._has_shrunk = items, True
+
+    def __iter__(self) -> Iterator[set[int]]:
+        size = self._size
+        while True:
+            end, self._has_shrunk = len(self.items), False
+            while end > 0:
+                begin = max(end - size, 0)
+                yield set(self.items[begin:end])
+                end = min(begin, len(self.items))
+            if size == 1 and not self._has_shrunk:
+                return
+            left = len(self.items)
+            size = max(min(size, left) // 2, 1) if left > self._few else 1
