@@ -111,7 +111,8 @@ def fuzz(
         raise BadInput("steps and seconds must be positive")
     session = Session(protocol, setup)
     session.mask.warn()
-    scope = Scope(search_inputs.parse_inputs(session, asks), not asks, tuple(properties), seed)
+    inputs = search_inputs.parse_inputs(session, asks)
+    scope = Scope(asks=inputs, vary=not asks, properties=tuple(properties), seed=seed)
     budget = campaign.Budget(seconds or inf, steps or (inf if seconds else 20_000))
     result = campaign.fuzz(session, scope, budget)
     if result.stopped == "interrupt":  # an interrupted test must not pass

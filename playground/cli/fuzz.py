@@ -133,7 +133,7 @@ def command(
                 target, set_ or [], ask or [], until, "", Bounds(seconds=time)
             )
             budget = Budget(max(0.0, time - spent), steps or inf, jobs, cluster)
-            scope = Scope(asked, not ask, tuple(property_ or ()), seed)
+            scope = Scope(asks=asked, vary=not ask, properties=tuple(property_ or ()), seed=seed)
             result = fuzz(session, scope, budget, progress, load)
     except FailingRun as failing:
         return shared.print_exception(failing, save, verbose, as_json)

@@ -27,7 +27,7 @@ from playground.session.session import Session
 from playground.session.verdicts import is_guaranteed
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, kw_only=True)
 class Scope:
     """What to fuzz.
 

@@ -48,8 +48,8 @@ def fuzz_report(
     """Fuzz a session and describe the result. `asks` are the script's remaining inputs."""
     limits = default_limits(session, request) | request.given
     unused = not asks and not session.state.asks
-    scope = Scope(None if unused else asks, True, tuple(request.what.split()), limits["seed"] or 0)
-    seconds = limits["time"]
+    names, seconds = tuple(request.what.split()), limits["time"]
+    scope = Scope(asks=None if unused else asks, properties=names, seed=limits["seed"] or 0)
 
     def relay(now: FuzzProgress) -> None:
         progress(Progress(now.effort.steps, now.effort.steps, 0, 0, now.seconds))
