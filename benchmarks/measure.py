@@ -17,9 +17,9 @@ from typing import Any
 
 from playground.catalog.catalog import load
 from playground.core import Fire
-from playground.session.history import pause_gc
 from playground.session.session import Session
 from playground.session.simulate import workload
+from playground.values import pause_gc
 
 ROOT = Path(__file__).parent.parent
 

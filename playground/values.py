@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import gc
 import json
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import fields
 from enum import Enum, Flag
 from fractions import Fraction
@@ -300,3 +302,17 @@ def _natural(word: str) -> list[tuple[int, int, str]]:
     """Return a sort key that puts a2 before a10, and (c,) before (c, a2)."""
     parts = re.split(r"(\d+)", word.rstrip(",)"))
     return [(1, int(p), "") if p.isdecimal() else (0, 0, p) for p in parts]
+
+
+@contextmanager
+def pause_gc() -> Iterator[None]:
+    """Pause the garbage collector. It takes most of a run's time and finds nothing, because
+    immutable values form no cycles.
+    """
+    was_on = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if was_on:
+            gc.enable()

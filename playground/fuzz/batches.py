@@ -17,7 +17,6 @@ from playground.fuzz.planning import Scope, make_plan
 from playground.fuzz.runs.fuzzer import FIRST_BATCH, LATER_BATCHES, Fuzzer
 from playground.model_checker.cluster.runner import REPORT_SECONDS, Tell
 from playground.model_checker.errors import SearchError, Stopped
-from playground.model_checker.exhaustive.breadth_first import pause_gc
 from playground.model_checker.exhaustive.coverage import LineTracer
 from playground.model_checker.walks.campaign import Batch, Poll, Report, run_within
 from playground.model_checker.walks.tally import Failure, Tally
@@ -26,6 +25,7 @@ from playground.search.counterexample import copy_session
 from playground.search.snapshot import SessionSnapshot
 from playground.session.session import Session
 from playground.text.errors import BadInput
+from playground.values import pause_gc
 
 
 def fuzzer_for(session: Session, scope: Scope) -> Fuzzer:

@@ -15,7 +15,6 @@ from playground.fuzz.planning import Scope, list_fault_kinds
 from playground.fuzz.result import FuzzResult, OutsideFailure
 from playground.fuzz.workers import open_workers
 from playground.model_checker.alarm import Alarm
-from playground.model_checker.exhaustive.breadth_first import pause_gc
 from playground.model_checker.walks.campaign import Budget, Campaign, Status
 from playground.model_checker.walks.tally import Effort
 from playground.search.counterexample import copy_session
@@ -24,6 +23,7 @@ from playground.search.find import convert_errors
 from playground.search.outcome import is_large
 from playground.session.session import Session
 from playground.text.errors import BadInput
+from playground.values import pause_gc
 
 if TYPE_CHECKING:
     from playground.maelstrom.timed.schedule import Load

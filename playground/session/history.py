@@ -6,11 +6,9 @@ Recent states are cached, and others are replayed from the preceding checkpoint.
 
 from __future__ import annotations
 
-import gc
 from array import array
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping, Sized
-from contextlib import contextmanager
 from typing import NamedTuple, TypeVar
 
 from playground.core import Crash, NotEnabled
@@ -28,6 +26,7 @@ from playground.session.transitions import (
     Transition,
     advance,
 )
+from playground.values import pause_gc
 
 MAX_CACHED_STATES = 4096
 """The maximum number of cached states."""
@@ -387,17 +386,3 @@ class History:
 def _entries_until(step: int, kept: Mapping[int, T]) -> dict[int, T]:
     """Return the entries for the steps up to `step`."""
     return {s: what for s, what in kept.items() if s <= step}
-
-
-@contextmanager
-def pause_gc() -> Iterator[None]:
-    """Pause the garbage collector. It takes most of a run's time and finds nothing, because
-    immutable values form no cycles.
-    """
-    was_on = gc.isenabled()
-    gc.disable()
-    try:
-        yield
-    finally:
-        if was_on:
-            gc.enable()

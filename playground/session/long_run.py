@@ -8,12 +8,12 @@ from time import perf_counter
 from typing import Generic, TypeVar
 
 from playground.core import CannotStep
-from playground.session.history import RESTORED_STATES, pause_gc
+from playground.session.history import RESTORED_STATES
 from playground.session.schedule import FairSchedule, RandomSchedule, Schedule
 from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput
-from playground.values import replace
+from playground.values import pause_gc, replace
 
 T = TypeVar("T")
 

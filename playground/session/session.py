@@ -31,7 +31,7 @@ from playground.protocol import Map, Model, Property
 from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
 from playground.session.events import StepRecord, step_record
-from playground.session.history import History, pause_gc
+from playground.session.history import History
 from playground.session.live import LiveSchedule, SteadyStateDetector
 from playground.session.resolve import Resolver
 from playground.session.schedule import (
@@ -63,7 +63,7 @@ from playground.session.waiting import NothingToDo, why_idle
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.values import replace
+from playground.values import pause_gc, replace
 
 _MOMENT = re.compile(r"(?:b(\d{1,6})\.)?(\d{1,9})|b(\d{1,6})")
 """A position in the history: a step ("7"), a step of a branch ("b2.7") or a branch's end ("b2")."""

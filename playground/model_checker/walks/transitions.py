@@ -13,14 +13,7 @@ from functools import cache
 from operator import attrgetter, is_
 from typing import Any
 
-from playground.core import (
-    Action,
-    CannotStep,
-    Crash,
-    Envelope,
-    Fire,
-    World,
-)
+from playground.core import Action, CannotStep, Crash, Envelope, Fire, World
 from playground.core.errors import nondeterminism_message
 from playground.core.handling import run_handlers
 from playground.core.network import sort_envelopes
@@ -32,15 +25,7 @@ from playground.model_checker.packed.identity import Collisions
 from playground.model_checker.packed.networks import Traces
 from playground.model_checker.walks.reach import Meter
 from playground.protocol import Instant
-from playground.protocol.events import (
-    CancelTimer,
-    Choose,
-    Crashed,
-    Emit,
-    Send,
-    SetTimer,
-    Write,
-)
+from playground.protocol.events import CancelTimer, Choose, Crashed, Emit, Send, SetTimer, Write
 from playground.protocol.execution import reset_volatile
 from playground.protocol.observations import NodeStep, is_blind
 

@@ -9,7 +9,6 @@ from random import Random
 
 from playground.core import Action, World
 from playground.model_checker.errors import SearchError, Stopped
-from playground.model_checker.exhaustive.breadth_first import pause_gc
 from playground.model_checker.faults import Faults
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.result import Bound, Bounds, Minimality, Progress, Result, Violation
@@ -22,6 +21,7 @@ from playground.model_checker.walks.tally import Effort, Failure, Tally
 from playground.model_checker.walks.uniform import UniformStrategy
 from playground.protocol import Property
 from playground.protocol.observations import InFlight
+from playground.values import pause_gc
 
 DEFAULT_DEPTH = 200
 """The default maximum length of a walk."""
