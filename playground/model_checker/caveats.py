@@ -40,7 +40,7 @@ def unchecked_assumptions(result: Result, symmetry: str) -> tuple[str, ...]:
     found = []
     if result.shifted:
         found.append("ranked numbers are only compared with each other")
-    if symmetry not in ("", AUTO_SYMMETRY) and result.symmetry.endswith("interchangeable"):
+    if symmetry not in ("", AUTO_SYMMETRY) and result.is_symmetric:
         found.append(result.symmetry)
     if result.behaviour is not None and result.behaviour.collisions.merged:
         found.append(f"{min(result.behaviour.collisions.merged)} mean the same in an event")

@@ -20,6 +20,7 @@ from playground.model_checker.result import (
     Bounds,
     Progress,
     Result,
+    Unchecked,
     Violation,
     mark_interrupted,
     merge_results,
@@ -153,10 +154,10 @@ class Driver:
         faults = replace(faults, timers=None) if only_goals else faults
         gaps = describe_untried(world, faults, self.copies, result, liveness)
         if liveness:
-            gaps += ("only a short search for livelocks" if named else "livelocks not checked",)
-        gaps += () if properties else ("properties not checked",)
-        gaps += ("liveness not checked",) if goals and not liveness else ()
-        gaps += () if safety or not named else ("safety not checked",)
+            gaps += ("only a short search for livelocks" if named else Unchecked.LIVELOCKS,)
+        gaps += () if properties else (Unchecked.PROPERTIES,)
+        gaps += (Unchecked.LIVENESS,) if goals and not liveness else ()
+        gaps += () if safety or not named else (Unchecked.SAFETY,)
         assumed = unchecked_assumptions(result, self.symmetry)
         return Finding(replace(result, untried=(*result.untried, *gaps), assumed=assumed))
 

@@ -69,7 +69,8 @@ def run(
                 names, interchanged = _choose_symmetry(space, symmetry, unlike)
             search = Search(space, properties, bounds, progress, clock, names)
             search.prover = prover if prove and not exact and bounds.depth is None else None
-            return replace(prover.complete_result(search.run()), symmetry=interchanged)
+            result = prover.complete_result(search.run())
+            return replace(result, symmetry=interchanged, is_symmetric=names is not None)
         except Overflow as overflow:
             widths = widths.widen(str(overflow))
         except AsymmetricProperty as name:

@@ -4,22 +4,28 @@ from __future__ import annotations
 
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from typing import Literal, NamedTuple
+from enum import StrEnum
+from typing import Literal, NamedTuple, assert_never
 
 from playground.core import (
     Action,
     Ask,
+    Corrupt,
     Crash,
+    Cut,
     Deliver,
     Drop,
     Duplicate,
+    Edit,
     Elapse,
     Fire,
     Forge,
+    Heal,
     NotEnabled,
     Recover,
     Replay,
     SetClock,
+    Tick,
     World,
     perform,
 )
@@ -39,7 +45,7 @@ MAX_COVERAGE_SEARCHES = 4
 
 LOST_GOAL_VERDICT = Clash("it was reached and then became false again")
 
-Outcome = Literal["complete", "bounded", "violation"]
+Ending = Literal["complete", "bounded", "violation"]
 Bound = Literal[
     "states", "depth", "seconds", "memory", "walks", "interrupt", "proof", "dead ends", "cluster"
 ]
@@ -51,6 +57,15 @@ HEADINGS: dict[Minimality, str] = {
     "circle": "Cyclic {} (its last steps repeat)",
     "long": "Unshortened {} (it may not be the shortest)",
 }
+
+
+class Unchecked(StrEnum):
+    """The entries of `Result.untried` that are checks which were left out, and not bounds."""
+
+    PROPERTIES = "properties not checked"
+    SAFETY = "safety not checked"
+    LIVENESS = "liveness not checked"
+    LIVELOCKS = "livelocks not checked"
 
 
 @dataclass(frozen=True)
@@ -175,9 +190,10 @@ class Result:
     assumed        the unchecked assumptions under which states were merged
     not_promised   violations of properties that the model does not promise; the search continued
     cluster_problems  the workers that were lost or refused, and why the cluster failed
+    is_symmetric   `symmetry` names interchangeable nodes
     """
 
-    outcome: Outcome
+    outcome: Ending
     start: World
     states: int
     transitions: int
@@ -202,6 +218,7 @@ class Result:
     assumed: tuple[str, ...] = ()
     not_promised: tuple[Violation, ...] = ()
     cluster_problems: tuple[str, ...] = ()
+    is_symmetric: bool = False
 
     @property
     def complete(self) -> bool:
@@ -226,8 +243,8 @@ class Result:
         """Return the sentences that qualify a verdict without a violation."""
         found = [f"This assumes that {assumption}." for assumption in self.assumed]
         if self.untried:
-            bounds = ", ".join(gap for gap in self.untried if not gap.endswith("not checked"))
-            skipped = [gap for gap in self.untried if gap.endswith("not checked")]
+            bounds = ", ".join(gap for gap in self.untried if not isinstance(gap, Unchecked))
+            skipped = [gap for gap in self.untried if isinstance(gap, Unchecked)]
             found.append(f"The model allows more than was tried: {'; '.join([bounds, *skipped])}.")
         return found
 
@@ -282,6 +299,7 @@ def merge_results(before: Result | None, result: Result) -> Result:
         no_proof=before.no_proof if before.stopped else result.no_proof,
         shifted=before.shifted + result.shifted,
         symmetry=before.symmetry or result.symmetry,
+        is_symmetric=before.is_symmetric if before.symmetry else result.is_symmetric,
         not_promised=before.not_promised + result.not_promised,
         cycle=before.cycle or result.cycle,
         workers=max(before.workers, result.workers),
@@ -306,4 +324,6 @@ def format_action(action: Action) -> str:
             return f"recover {pid} amnesia" if amnesia else f"recover {pid}"
         case Deliver(e) | Drop(e) | Duplicate(e) | Forge(e) | Replay(e):
             return f"{verb} {e!r}"
-    return verb
+        case Edit() | Cut() | Heal() | Corrupt() | Tick():
+            return verb
+    assert_never(action)

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import gc
 import sys
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Callable
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from playground.core import NotEnabled
@@ -15,7 +14,7 @@ from playground.model_checker.errors import AsymmetricProperty, CoreMismatch, Ra
 from playground.model_checker.packed.networks import Move, Overflow, ParentMap
 from playground.model_checker.packed.space import LARGE_CLUSTER, MAX_CACHED_STEPS, Space
 from playground.model_checker.properties.checks import Checks, PackedViolation, find_vacuous
-from playground.model_checker.result import Bound, Bounds, Outcome, Progress, Result, Violation
+from playground.model_checker.result import Bound, Bounds, Ending, Progress, Result, Violation
 from playground.model_checker.symmetry.canonical import Symmetry
 from playground.model_checker.traces.trace import (
     actions_of,
@@ -24,6 +23,7 @@ from playground.model_checker.traces.trace import (
     trace_back,
 )
 from playground.protocol import Property
+from playground.values import pause_gc
 
 if TYPE_CHECKING:
     from playground.model_checker.proof.prover import Prover
@@ -85,7 +85,7 @@ class Search:
                 self.explore()
             except (KeyboardInterrupt, Stopped):
                 self.stopped = "interrupt"
-        outcome: Outcome = "bounded" if self.stopped else "complete"
+        outcome: Ending = "bounded" if self.stopped else "complete"
         violation = None
         if self.broken is not None:
             with pause_alarms():
@@ -283,15 +283,3 @@ class Search:
             return Violation.of(start, broken.property, actions, "shortest")
         except (CoreMismatch, NotEnabled) as error:
             raise AsymmetricProperty(broken.property.name) from error
-
-
-@contextmanager
-def pause_gc() -> Iterator[None]:
-    """Disable the cyclic garbage collector, which only costs time when worlds are integers."""
-    was_on = gc.isenabled()
-    gc.disable()
-    try:
-        yield
-    finally:
-        if was_on:
-            gc.enable()
