@@ -13,8 +13,11 @@ from playground.catalog.scenario import parse
 from playground.core.client_programs import start_client
 from playground.protocol import Map
 from playground.session.playback.playback import Playback
+from playground.session.playback.until import look_ahead
 from playground.session.schedule import Odds
 from playground.session.session import Session
+from playground.session.verdicts import run_to_end
+from playground.text.commands import RunCommand
 
 ROOT = Path(__file__).parent.parent
 
@@ -29,6 +32,10 @@ def played(protocol: str, *lines: str, setup: Mapping[str, Any] = Map()) -> Sess
     for line in lines:
         result.say(line)
     return result
+
+
+def find_run_until(session: Session, wanted: str) -> RunCommand:
+    return run_to_end(look_ahead(session, wanted))
 
 
 def with_workload(protocol: ProtocolFile) -> Session:

@@ -8,6 +8,7 @@ from playground.formats.jepsen.loading import Recording
 from playground.protocol.consistency.guarantees import GUARANTEES
 from playground.protocol.consistency.history import CheckResult
 from playground.protocol.consistency.linear import LinearizabilityResult
+from playground.text.english import format_count
 from playground.views.intervals import draw_operations, select_operations
 
 MAX_DRAWN_OPERATIONS = 24
@@ -44,14 +45,14 @@ def _print_header(name: str, recording: Recording) -> None:
     processes = len({op.process for op in recording.operations})
     guessed = ", inferred from its operations" if recording.guessed else ""
     print_text(
-        f"{name}: {_format_count(len(recording.operations), 'operation')} of "
-        f"{_format_count(processes, 'process', 'processes')}; "
+        f"{name}: {format_count(len(recording.operations), 'operation')} of "
+        f"{format_count(processes, 'process', 'processes')}; "
         f"the model is {recording.model}{guessed}."
     )
     if lines := recording.skipped:
         first = f"line {lines[0]}" if len(lines) == 1 else f"the first is line {lines[0]}"
         print_text(
-            f"Skipped {_format_count(len(lines), 'line')} without an operation: {first}.", "warn"
+            f"Skipped {format_count(len(lines), 'line')} without an operation: {first}.", "warn"
         )
     if recording.order != "lines":
         print_text(f"The lines are not in time order, so :{recording.order} is used.")
@@ -67,7 +68,7 @@ def _draw(recording: Recording, result: CheckResult) -> None:
     for row in draw_operations(near, recording.lines.__getitem__, operations[-1]):
         print(escape_controls(row))
     if hidden := len(operations) - len(near):
-        print_text(f"Not drawn: {_format_count(hidden, 'earlier or concurrent operation')}.")
+        print_text(f"Not drawn: {format_count(hidden, 'earlier or concurrent operation')}.")
 
 
 def _describe_prefix(recording: Recording, result: LinearizabilityResult) -> None:
@@ -82,7 +83,3 @@ def _describe_prefix(recording: Recording, result: LinearizabilityResult) -> Non
         else ". There was no time to look for a shorter prefix; allow more with --time S."
     )
     print_text(f"So no order explains the {first}{about}, up to line {line}{known}")
-
-
-def _format_count(number: int, one: str, several: str = "") -> str:
-    return f"{number} {one if number == 1 else several or one + 's'}"

@@ -20,7 +20,7 @@ from playground.text.numbers import parse_by_role
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from playground.session.simulate import Outcome, Policy, Summary
+    from playground.session.simulate import Policy, RunResult, Summary
 
 SCHEDULES: tuple[Policy, ...] = ("fifo", "live", "random", "rounds")
 
@@ -96,7 +96,7 @@ def command(
     odds = Odds(loss, duplicate, parse_by_role("--crash", crash))
     plan = Plan(load(protocol), parse_settings(set_ or []), tuple(ask or ()), policy, odds)
     plans = variations(plan, vary)
-    outcomes: dict[str, list[Outcome]] = {name: [] for name in plans}
+    outcomes: dict[str, list[RunResult]] = {name: [] for name in plans}
     total, drawn = runs * len(plans), histogram or ()
     with suppress(KeyboardInterrupt), _show_progress(total) as advance:
         # The set-ups take turns, so that an interrupted comparison has results for each.

@@ -29,7 +29,7 @@ from playground.core.world import FixedGroup, World
 from playground.protocol import Pid
 from playground.protocol.detector import Accuse
 from playground.protocol.model import Assumption
-from playground.values import Record, text
+from playground.values import Record, format_count, text
 
 
 class Breach(Record):
@@ -107,8 +107,8 @@ def find_breaches(
                 found.append(Breach(left, what, f"the input {what}"))
         case Tick():
             if late := sum(_is_late(before, e) for e in before.network):
-                what = f"{_format_count(late, 'message')} late for the round"
-                noun = f"{_format_count(late, 'late message')} in a round"
+                what = f"{format_count(late, 'message')} late for the round"
+                noun = f"{format_count(late, 'late message')} in a round"
                 found.append(Breach("synchrony", what, noun, late))
         case Elapse() | Fire() | SetClock():
             found += _timing_breaches(before, action, after.world)
@@ -154,7 +154,7 @@ def find_excess_faults(world: World, rebooted: frozenset[Pid] = frozenset()) -> 
     for group in world.rules.groups:
         if group.never_fails and (failed := len(group.members & (world.down | traitors))):
             if group.members & traitors:
-                what = f"{_format_count(failed, 'failure')} of {group.name}"
+                what = f"{format_count(failed, 'failure')} of {group.name}"
                 return _report_bound("byzantine bound", what, 0, failed)
             return _report_crashes(failed, group)
     down, group = count_crashes(world, (world.down | rebooted) - traitors)
@@ -166,8 +166,8 @@ def find_excess_faults(world: World, rebooted: frozenset[Pid] = frozenset()) -> 
         return None
     if not byzantine and not bound:
         return _report_crashes(down, group)
-    counts = (byzantine, "traitor"), (silent, "crash")
-    faults = " and ".join(_format_count(number, what) for number, what in counts if number)
+    counts = (byzantine, "traitor", "traitors"), (silent, "crash", "crashes")
+    faults = " and ".join(format_count(number, one, many) for number, one, many in counts if number)
     return _report_bound("byzantine bound", faults, bound, excess)
 
 
@@ -177,7 +177,7 @@ def _report_bound(assumption: Assumption, faults: str, bound: int, excess: int) 
 
 
 def _report_crashes(down: int, group: FixedGroup) -> Breach:
-    crashes = _format_count(down, "crash") + (group.name and f" of {group.name}")
+    crashes = format_count(down, "crash", "crashes") + (group.name and f" of {group.name}")
     return _report_bound("crash bound", crashes, group.crashes, down - group.crashes)
 
 
@@ -195,11 +195,6 @@ def tolerated_traitors(world: World) -> int:
     if not model.resilience:
         return model.byzantine
     return min(model.byzantine, (len(counted_nodes(world)) - 1) // model.resilience)
-
-
-def _format_count(number: int, what: str) -> str:
-    plural = "es" if what.endswith("sh") else "s"
-    return f"1 {what}" if number == 1 else f"{number} {what}{plural}"
 
 
 def _is_late(world: World, envelope: Envelope) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import lru_cache, reduce
 
 from playground.core.errors import NotEnabled
@@ -126,3 +126,23 @@ class Fifo(Record):
 
 
 Network = Bag | Fifo
+
+
+def find_reachable(start: Pid, pids: Iterable[Pid], cuts: Collection[Link]) -> set[Pid]:
+    """Return `start`, and those of `pids` to which a path without a cut link leads from it."""
+    reached, rest = [start], set(pids) - {start}
+    for src in reached:  # the list grows during the loop
+        near = {dst for dst in rest if (src, dst) not in cuts}
+        rest -= near
+        reached += near
+    return set(reached)
+
+
+def find_sides(pids: Sequence[Pid], cuts: Collection[Link]) -> tuple[tuple[Pid, ...], ...]:
+    """Return the connected components of these nodes, counting only links that work both ways."""
+    broken, sides = {*cuts, *((dst, src) for src, dst in cuts)}, []
+    while pids:
+        reached = find_reachable(pids[0], pids, broken)
+        sides.append(tuple(pid for pid in pids if pid in reached))
+        pids = [pid for pid in pids if pid not in reached]
+    return tuple(sides)

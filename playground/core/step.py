@@ -82,7 +82,7 @@ from playground.protocol.execution import apply_write, find_handling_layer, part
 from playground.protocol.memory import Memory
 from playground.protocol.model import Auth
 from playground.protocol.observations import NodeStep, Observation
-from playground.values import Map, Record, replace
+from playground.values import Map, Record, add_article, replace
 
 
 class Step(Record):
@@ -281,9 +281,8 @@ def _input_path(node: Role, asked: Input) -> Path:
     path = find_handling_layer(node, type(asked))
     if path is not None:
         return path
-    raise NotEnabled(
-        f"{node.pid} is {_with_article(node)}, which does not accept {type(asked).__name__}"
-    )
+    role = add_article(type(node).__name__.lower())
+    raise NotEnabled(f"{node.pid} is {role}, which does not accept {type(asked).__name__}")
 
 
 def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> Step:
@@ -437,8 +436,3 @@ def _put_in_flight(world: World, envelope: Envelope) -> Step:
     require_known(world, envelope.src)
     require_known(world, envelope.dst)
     return Step(replace(world, network=world.network.put(envelope)), sent=(envelope,))
-
-
-def _with_article(role: Role) -> str:
-    name = type(role).__name__.lower()
-    return f"an {name}" if name[0] in "aeiou" else f"a {name}"

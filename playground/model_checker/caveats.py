@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 
 from playground.core import Ask, World
 from playground.core.assumptions import tolerated_traitors
@@ -13,7 +14,9 @@ from playground.model_checker.faults import ALL_CRASH_POINTS, Faults
 from playground.model_checker.result import Result
 from playground.model_checker.symmetry.detection import AUTO_SYMMETRY
 from playground.protocol.detector import Accuse, Oracle
-from playground.values import text
+from playground.values import format_count, text
+
+_format_count = partial(format_count, zero="no")
 
 
 def describe_untried(
@@ -125,7 +128,3 @@ def _describe_time_bounds(start: World, faults: Faults) -> Iterator[str]:
 
 def _format_forgeries(number: int) -> str:
     return _format_count(number, "forgery", "forgeries")
-
-
-def _format_count(number: int, one: str, many: str = "") -> str:
-    return f"1 {one}" if number == 1 else f"{number or 'no'} {many or one + 's'}"

@@ -112,7 +112,7 @@ def _no_op_command(session: Session) -> str:
     Without it, a mid-step crash would interrupt that step instead of the node's next one.
     """
     cuts = session.world.cuts
-    return spell(session.state, Cut(cuts)) if cuts else "heal"
+    return spell(session.state, Cut(frozenset({min(cuts)}))) if cuts else "heal"
 
 
 def spell_action(session: Session, action: Action) -> str:

@@ -24,7 +24,7 @@ from playground.core import (
     SetClock,
     Tick,
 )
-from playground.core.network import Link
+from playground.core.network import Link, find_sides
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Message, Pid
 from playground.protocol.crypto import unproved
@@ -267,18 +267,8 @@ def spell_partition(links: frozenset[Link]) -> str:
     return groups_text(*partition_sides(links))
 
 
-def partition_sides(links: frozenset[Link]) -> list[list[Pid]]:
-    """Group nodes into the sides of a partition."""
-    pids = naturally({pid for link in links for pid in link})
-    groups: list[list[Pid]] = []
-    for pid in pids:
-        for group in groups:
-            if (pid, group[0]) not in links:
-                group.append(pid)
-                break
-        else:
-            groups.append([pid])
-    return groups
+def partition_sides(links: frozenset[Link]) -> tuple[tuple[Pid, ...], ...]:
+    return find_sides(naturally({pid for link in links for pid in link}), links)
 
 
 def spell_event(asked: ProtocolEvent) -> str:

@@ -11,6 +11,7 @@ from collections.abc import Collection, Iterable
 from functools import lru_cache
 
 from playground.core import Ask, Step, World
+from playground.core.network import find_reachable
 from playground.core.persistent import PersistentMap
 from playground.protocol import Decision, Input, Output, Pid
 from playground.protocol.replies import (
@@ -145,13 +146,8 @@ def record_heal(requests: Requests, world: World) -> Requests:
 
 def _find_unreachable(world: World, pid: Pid) -> frozenset[Pid]:
     """Return the nodes to which every path from `pid` has a cut link."""
-    rest, border = set(world.rules.pids if world.cuts else ()) - {pid}, [pid]
-    while border:
-        src = border.pop()
-        near = {dst for dst in rest if (src, dst) not in world.cuts}
-        rest -= near
-        border += near
-    return frozenset(rest)
+    pids = world.rules.pids if world.cuts else ()
+    return frozenset(pids) - find_reachable(pid, pids, world.cuts)
 
 
 def record_crash(requests: Requests, crashed: Collection[Pid]) -> Requests:

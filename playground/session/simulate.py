@@ -79,7 +79,7 @@ class BrokenInRun(NamedTuple):
     trace: list[str]
 
 
-class Outcome(NamedTuple):
+class RunResult(NamedTuple):
     """The result of one run. `measures` holds all values of each measure."""
 
     seed: int
@@ -95,12 +95,12 @@ class Summary:
     """The results of all runs of a simulation."""
 
     seed: int
-    outcomes: list[Outcome]
+    outcomes: list[RunResult]
     labels: Mapping[str, str] = Map()  # by property name
     mask: Mask = Mask()
 
     @classmethod
-    def of(cls, plan: Plan, seed: int, outcomes: list[Outcome]) -> Summary:
+    def of(cls, plan: Plan, seed: int, outcomes: list[RunResult]) -> Summary:
         labels = Map({p.name: p.label for p in plan.protocol.properties})
         return cls(seed, outcomes, labels, plan.protocol.find_mask(plan.setup))
 
@@ -178,7 +178,7 @@ def simulate(plan: Plan, runs: int = 1, seed: int = 0) -> Summary:
     return Summary.of(plan, seed, [run(plan, seed + i) for i in range(runs)])
 
 
-def run(plan: Plan, seed: int = 0) -> Outcome:
+def run(plan: Plan, seed: int = 0) -> RunResult:
     """Submit the inputs, run the schedule with random faults, and finish fairly."""
     session = Session(plan.protocol, plan.setup)
     session.seed = seed
@@ -200,7 +200,7 @@ def run(plan: Plan, seed: int = 0) -> Outcome:
             f"in the run with seed {seed}, at step {session.state.step + 1}: {error}"
         ) from error
     broken = session.state.broken
-    return Outcome(
+    return RunResult(
         seed,
         session.verdicts(),
         cost(session.state),

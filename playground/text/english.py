@@ -4,16 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from playground.values import add_article as add_article  # defined where the core can use them
+from playground.values import format_count as format_count
 
-def join_words(words: Iterable[str]) -> str:
+
+def join_words(words: Iterable[str], conjunction: str = "and") -> str:
     """Join words as in "a, b and c"."""
-    *most, last = words
-    return f"{', '.join(most)} and {last}" if most else last
-
-
-def format_count(number: int, what: str) -> str:
-    """Format a number with its noun, as in "1 message" or "2 messages"."""
-    return f"{number} {what}{'' if number == 1 else 's'}"
+    *most, last = [*words] or [""]
+    return f"{', '.join(most)} {conjunction} {last}" if most else last
 
 
 def add_full_stop(title: str) -> str:

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from playground.core import World
 from playground.core.assumptions import counted_nodes
-from playground.core.network import Link
+from playground.core.network import Link, find_sides
 from playground.protocol import Pid
 from playground.protocol.roles import is_client
 from playground.values import Map, Record
@@ -69,7 +69,7 @@ def _compute_partition(
 
     mutual = {(src, dst) for src, dst in cuts if (dst, src) in cuts}
     ends = {src for src, _ in mutual}
-    sides = tuple(_components([pid for pid in pids if pid in ends], mutual))
+    sides = find_sides([pid for pid in pids if pid in ends], mutual)
     bridges = tuple(pid for pid in pids if pid not in ends)
     # A client that reaches every side leaves the servers split; a server that does joins them.
     if len(sides) < 2 or size(bridges):
@@ -83,18 +83,6 @@ def _compute_partition(
         if tie or size(side) < most:
             labels |= dict.fromkeys(side, f"side {number}" if size(side) == most else CUT_OFF_LABEL)
     return Partition(sides, bridges, tuple(_format_links(pids, rest)), Map(labels))
-
-
-def _components(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[tuple[Pid, ...]]:
-    while pids:
-        reached, frontier = {pids[0]}, [pids[0]]
-        while frontier:
-            here = frontier.pop()
-            near = [pid for pid in pids if pid not in reached and (here, pid) not in cuts]
-            reached.update(near)
-            frontier += near
-        yield tuple(pid for pid in pids if pid in reached)
-        pids = [pid for pid in pids if pid not in reached]
 
 
 def _format_links(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[str]:

@@ -14,7 +14,7 @@ from playground.why.facts import Fact
 from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
 from playground.why.lost_state import LostState
-from playground.why.replay import Outcome
+from playground.why.replay import Rerun
 from playground.why.replies import Replies
 from playground.why.run import Move, Run
 from playground.why.waits import Wait
@@ -57,7 +57,7 @@ class Explanation:
     lost: list[LostState] = field(default_factory=list)
     waits: list[Wait] = field(default_factory=list)
     stuck: list[Pid] = field(default_factory=list)
-    stalled: Outcome | None = None
+    stalled: Rerun | None = None
     escapes: int | None = None
     cycle: list[Move] = field(default_factory=list)
     preemptions: list[Preemption] = field(default_factory=list)

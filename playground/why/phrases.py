@@ -28,6 +28,7 @@ from playground.session.events import spell
 from playground.session.transitions import Transition
 from playground.text.delta import format_delta
 from playground.text.elision import elide
+from playground.text.english import join_words
 from playground.text.signatures import format_compact
 from playground.text.styled_text import clip, width
 from playground.values import naturally, text
@@ -56,24 +57,20 @@ EVENT_VERBS = (
 )
 
 
-def join_with(words: Sequence[str], conjunction: str = "and") -> str:
-    return f" {conjunction} ".join(filter(None, (", ".join(words[:-1]), *words[-1:])))
-
-
 def name_steps(steps: Iterable[int], conjunction: str = "and") -> str:
     numbers = [str(step) for step in sorted(set(steps))]
     if len(numbers) > MAX_NAMES + 2:
         amount = len(numbers) if conjunction == "and" else f"one of {len(numbers)}"
         return f"{amount} steps from {numbers[0]} to {numbers[-1]}"
     noun = "steps" if len(numbers) > 1 and conjunction == "and" else "step"
-    return f"{noun} {join_with(numbers, conjunction)}"
+    return f"{noun} {join_words(numbers, conjunction)}"
 
 
 def name_nodes(pids: Iterable[str]) -> str:
     names = naturally(set(pids))
     if len(names) > MAX_NAMES + 1:
         names[MAX_NAMES:] = [f"{len(names) - MAX_NAMES} more"]
-    return join_with(names)
+    return join_words(names)
 
 
 def format_value(value: Any) -> str:
@@ -94,7 +91,7 @@ def describe_facts(facts: Sequence[Fact], values: Mapping[Fact, str]) -> str:
     usual form of their values.
     """
     if all(predicates := [*map(_describe_predicate, facts)]):
-        return f"{facts[0].pid} {join_with(predicates)}"
+        return f"{facts[0].pid} {join_words(predicates)}"
     return ", ".join(describe_fact(fact, values.get(fact, "")) for fact in facts)
 
 
@@ -171,13 +168,13 @@ def describe_move(move: Move) -> str:
         case SetClock(pid, rate, offset):
             changes = [f"runs at rate {text(rate)}"] if rate is not None else []
             changes += [f"jumps by {text(offset)}"] if offset else []
-            return f"{pid}'s clock {join_with(changes) or 'is set to real time'}"
+            return f"{pid}'s clock {join_words(changes) or 'is set to real time'}"
     return spell(move.before, move.action)
 
 
 def describe_attempt(move: Move) -> str:
     kinds = sorted({type(envelope.message).__name__ for envelope in move.result.step.sent})
-    sends = f" and sends {join_with(kinds)}" if isinstance(move.action, Fire | Ask) else ""
+    sends = f" and sends {join_words(kinds)}" if isinstance(move.action, Fire | Ask) else ""
     return describe_move(move) + (sends if kinds else "")
 
 
@@ -192,7 +189,7 @@ def describe_answers(moves: Sequence[Move]) -> str:
     if not answers:
         return f"; then {name_nodes(pids)} leave{s} {what} unanswered"
     kinds = sorted({type(answer).__name__ for answer in answers})
-    answer = join_with(kinds, "or") if len(answers) > 1 else format_value(answers.pop())
+    answer = join_words(kinds, "or") if len(answers) > 1 else format_value(answers.pop())
     return f"; then {name_nodes(pids)} answer{s} {what} with {answer}"
 
 
@@ -231,7 +228,7 @@ def describe_faults(faults: Sequence[Fault]) -> str:
     command = spell(move.before, move.action)
     _, _, arguments = command.partition(" ")
     pid, _, strategy = arguments.partition(" ")
-    breaches = join_with([breach.noun for breach in move.breaches])
+    breaches = join_words([breach.noun for breach in move.breaches])
     return {
         "corrupt": f"{pid} turns traitor" + f" ({strategy})" * bool(strategy),
         "partition": f"the network is cut: {arguments}",

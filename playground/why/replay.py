@@ -102,7 +102,7 @@ class Taken(NamedTuple):
         return self.result.action.envelope if isinstance(self.result.action, Deliver) else None
 
 
-class Outcome(NamedTuple):
+class Rerun(NamedTuple):
     """Whether a replay fails, with its steps from the first change on.
 
     outside  the assumptions that it violates before the continuation
@@ -133,7 +133,7 @@ class Replayer:
             if move.message and move.result.action and not isinstance(move.result.action, Deliver)
         }
 
-    def replay(self, change: Change) -> Slices[Outcome]:
+    def replay(self, change: Change) -> Slices[Rerun]:
         """Replay the run with a change. Raises OutOfSteps."""
         replay = _Replay(self, change)
         for index in range(replay.begin, len(self.run.moves)):
@@ -145,7 +145,7 @@ class Replayer:
         if self.blocked:
             outcome = yield from self._continue_fairly(last, replay.steps)
         else:
-            outcome = Outcome(bool(last.broken), replay.steps, last, last.outside)
+            outcome = Rerun(bool(last.broken), replay.steps, last, last.outside)
         return outcome._replace(error=replay.error)
 
     def is_remedy(self, change: Change) -> Slices[bool]:
@@ -160,7 +160,7 @@ class Replayer:
             raise OutOfSteps
         return self.spent
 
-    def _continue_fairly(self, state: State, steps: list[Taken]) -> Slices[Outcome]:
+    def _continue_fairly(self, state: State, steps: list[Taken]) -> Slices[Rerun]:
         more: dict[int, Taken] = {}  # by step, because a second schedule may replace the first
 
         def record(before: State, action: SessionAction, result: Transition) -> None:
@@ -175,9 +175,7 @@ class Replayer:
                 break
             yield self.spend()
         steps += [taken for step, taken in more.items() if step < last.step]
-        return Outcome(
-            self.property.name not in last.goals, steps, last, state.outside, period != 0
-        )
+        return Rerun(self.property.name not in last.goals, steps, last, state.outside, period != 0)
 
 
 class _Replay:

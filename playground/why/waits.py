@@ -18,7 +18,7 @@ from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.values import naturally, replace
 from playground.why.faults import Fault, undo_for, undo_others
-from playground.why.replay import Outcome, Replayer, Taken, combine
+from playground.why.replay import Replayer, Rerun, Taken, combine
 from playground.why.run import Route, route_of
 from playground.why.subsets import shrink
 
@@ -40,7 +40,7 @@ class Wait(NamedTuple):
 
 
 def find_waits(
-    replayer: Replayer, stalled: Outcome, faults: list[Fault], needed: list[Fault]
+    replayer: Replayer, stalled: Rerun, faults: list[Fault], needed: list[Fault]
 ) -> Slices[list[Wait]]:
     """Return what each node waits for. The latest fault that affects it decides the kind."""
     moves = (Taken(i, m.before, m.action, m.result) for i, m in enumerate(replayer.run.moves))
@@ -95,7 +95,7 @@ def _choose_awaited(
     missing: list[tuple[Route, Taken]],
     owed: set[tuple[Pid, type]],
     last: State,
-    repaired: Outcome,
+    repaired: Rerun,
     fault: Fault,
 ) -> Iterator[Route]:
     """Yield the first missing message that each node acts on, if that node waits.
@@ -166,7 +166,7 @@ def find_enough(
     return wait._replace(enough=tuple(enough))
 
 
-def _list_replies(outcome: Outcome) -> Iterator[Route]:
+def _list_replies(outcome: Rerun) -> Iterator[Route]:
     """Yield the routes of the messages that answer the sender of a delivered one."""
     for taken in outcome.steps:
         if request := taken.delivered:

@@ -13,7 +13,7 @@ from playground.protocol.labels import SEPARATOR
 from playground.session.state import State
 from playground.session.verdicts import FAIR_STEPS
 from playground.text.elision import elide
-from playground.text.english import add_full_stop, format_count
+from playground.text.english import add_full_stop, format_count, join_words
 from playground.text.property_names import full_title
 from playground.text.styled_text import Cell, Line, line, make_visible
 from playground.values import Map, naturally
@@ -24,8 +24,8 @@ from playground.why.facts import Fact, Variable, list_changes
 from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
 from playground.why.lost_state import LostState
-from playground.why.phrases import format_value, join_with, name_nodes, name_steps
-from playground.why.replay import Outcome, Taken
+from playground.why.phrases import format_value, name_nodes, name_steps
+from playground.why.replay import Rerun, Taken
 from playground.why.replies import Replies
 from playground.why.rules import Rule
 from playground.why.run import Move
@@ -177,14 +177,14 @@ def _describe_facts(
 def _describe_cycle(cycle: list[Move], preemptions: list[Preemption]) -> Iterator[Row]:
     before, after = cycle[0].before.world, cycle[-1].after.world
     grown = sorted({variable.name for variable, _, _ in list_changes(before, after)})
-    apart = f", apart from higher numbers in {join_with(grown)}" if grown else ""
+    apart = f", apart from higher numbers in {join_words(grown)}" if grown else ""
     span = f"Steps {cycle[0].step} to {cycle[-1].step}"
     yield _heading(f"{span} form a cycle: they end in the state in which they began{apart}.")
     for each in preemptions:
         how = phrases.describe_attempt(each.move) + phrases.describe_answers(each.turned)
         yield _cite(each.move.step, (f"{each.pid} preempts {each.victim}", "warn"), f": {how}")
     if preemptions:
-        gain = join_with(sorted({each.gain for each in preemptions}), "or")
+        gain = join_words(sorted({each.gain for each in preemptions}), "or")
         proof = f"Without that step and later attempts, the preempted node {gain}."
         yield _cite(None, (proof, "dim"))
         return
@@ -277,10 +277,10 @@ def _describe_rule(rule: Rule) -> Iterator[Row]:
 
 def _describe_loss(lost: LostState) -> Row:
     fields = [f"{lost.pid}.{name} = {format_value(value)}" for name, value in lost.fields]
-    return _cite(lost.step, join_with(fields, "and" if lost.together else "or"))
+    return _cite(lost.step, join_words(fields, "and" if lost.together else "or"))
 
 
-def _describe_stall(found: Explanation, stalled: Outcome) -> Iterator[Row]:
+def _describe_stall(found: Explanation, stalled: Rerun) -> Iterator[Row]:
     last, waiting = stalled.last, defaultdict[str, set[str]](set)
     for wait in found.waits:
         waiting[wait.kind + _describe_senders(wait)].update(wait.pids)
@@ -310,12 +310,12 @@ def _describe_senders(wait: Wait) -> str:
     senders, sizes = naturally({pid for each in enough for pid in each}), {*map(len, enough)}
     if len(enough) > 1 and [comb(len(senders), size) for size in sizes] == [len(enough)]:
         if sizes == {1}:
-            return f" from {join_with(senders, 'or')}"
-        return f" from any {min(sizes)} of {join_with(senders)}"
-    return ", or".join(f" from {join_with(each)}" for each in enough)
+            return f" from {join_words(senders, 'or')}"
+        return f" from any {min(sizes)} of {join_words(senders)}"
+    return ", or".join(f" from {join_words(each)}" for each in enough)
 
 
-def _describe_standstill(stalled: Outcome) -> str:
+def _describe_standstill(stalled: Rerun) -> str:
     """Say what the nodes still do in the fair continuation."""
     steps = stalled.steps
     changes = (
@@ -329,7 +329,7 @@ def _describe_standstill(stalled: Outcome) -> str:
 
 
 def _name_sent(steps: Sequence[Move | Taken]) -> str:
-    return join_with(sorted({type(e.message).__name__ for s in steps for e in s.result.step.sent}))
+    return join_words(sorted({type(e.message).__name__ for s in steps for e in s.result.step.sent}))
 
 
 def _describe_node(state: State, pid: str) -> Row:

@@ -8,13 +8,14 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.session.long_run import LongTask, run_in_slices
-from playground.session.playback.until import find_run_until, look_ahead
+from playground.session.playback.until import look_ahead
 from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.views.diagram import StepLog
 from playground.views.overview import Overview
+from tests.helpers import find_run_until
 
 
 def running(session: Session, command: c.RunCommand) -> LongTask[None]:

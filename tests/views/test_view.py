@@ -7,7 +7,6 @@ from playground.catalog.catalog import load
 from playground.search import request as search_request
 from playground.search.request import VERBS
 from playground.session.playback.playback import Playback
-from playground.session.playback.until import find_run_until
 from playground.session.session import Session
 from playground.session.verdicts import quick_verdicts
 from playground.text.errors import BadInput
@@ -24,7 +23,7 @@ from playground.views.view import (
     queue_row,
     summarize_step,
 )
-from tests.helpers import played
+from tests.helpers import find_run_until, played
 
 
 def paxos(*lines: str) -> Session:

@@ -14,6 +14,7 @@ from playground.protocol.display import describe
 from playground.protocol.execution import copy_in_handler, find_handling_layer, layer_at
 from playground.search.attacks.forger import INVENTED_VALUES, Forger, number_in, to_tree
 from playground.search.attacks.rows import FIRST_FIELD, RECEIVERS, SENDER, Draft, Row, items_of
+from playground.text.english import add_article
 from playground.text.notation import BracketedItems, Tree
 
 T = TypeVar("T")
@@ -111,7 +112,7 @@ def _alternatives(forger: Forger, row: Row) -> list[Tree]:
 
 def _add_item(forger: Forger, draft: Draft, row: Row) -> Iterator[Variant]:
     """Yield the message with one more item in a list, holding an invented value if it can."""
-    grown, title = forger.grow(draft, row), f"Add {with_indefinite_article(row.name)}"
+    grown, title = forger.grow(draft, row), f"Add {add_article(row.name)}"
     invented, depth = to_tree(INVENTED_VALUES[0]), len(row.place)
     parts = [part for part in forger.rows.of_fields(grown) if part.place[:depth] == row.place]
     for part in (p for p in parts if p.tree and not items_of(p.tree) and p.name != "key"):
@@ -138,10 +139,6 @@ def _peers(forger: Forger, pid: Pid) -> list[Pid]:
 def _with_article(name: str) -> str:
     is_noun = len(name) > 2 and not re.search(r"(\d|ed|seen)$", name)
     return f"the {name}" if is_noun else name
-
-
-def with_indefinite_article(noun: str) -> str:
-    return f"{'an' if noun[:1] in 'aeiou' else 'a'} {noun}"
 
 
 def interleave(sources: Sequence[Iterator[T]]) -> Iterator[T]:

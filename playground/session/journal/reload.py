@@ -33,7 +33,7 @@ from playground.text.grammar import parse
 from playground.values import replace, text
 
 
-class Move(NamedTuple):
+class PastMove(NamedTuple):
     """A unit of replay: one user command, or the commands of one script step or of the workload.
 
     The latter are `scripted`: they are read again from the edited files.
@@ -48,18 +48,18 @@ class Move(NamedTuple):
         return self.entries[-1].end if self.entries else self.start
 
 
-class Outcome(NamedTuple):
+class MappedPosition(NamedTuple):
     """The new position of a step of the old run, or where and why the replay stopped."""
 
     position: Position
     problem: str = ""
 
 
-def moves_of(session: Session, playback: Playback | None) -> list[Move]:
+def moves_of(session: Session, playback: Playback | None) -> list[PastMove]:
     """Group the commands of a session into moves."""
     entries, line = session.transcript, session.history.branch
     positions = [Position(line.owner(0), 0), *(entry.end for entry in entries)]
-    moves: list[Move] = []
+    moves: list[PastMove] = []
     done = 0
     for end, lines in _scripted_moves(session, playback):
         commands, count = [parse(each) for each in lines], len(lines)
@@ -72,10 +72,10 @@ def moves_of(session: Session, playback: Playback | None) -> list[Move]:
         if not starts:
             break
         first = next((i for i in starts if positions[i + count][0] is line.owner(end)), starts[0])
-        moves += [Move(positions[i], [entries[i]]) for i in range(done, first)]
+        moves += [PastMove(positions[i], [entries[i]]) for i in range(done, first)]
         done = first + count
-        moves.append(Move(positions[first], entries[first:done], scripted=True))
-    return moves + [Move(positions[i], [entries[i]]) for i in range(done, len(entries))]
+        moves.append(PastMove(positions[first], entries[first:done], scripted=True))
+    return moves + [PastMove(positions[i], [entries[i]]) for i in range(done, len(entries))]
 
 
 def _scripted_moves(session: Session, playback: Playback | None) -> list[tuple[int, list[str]]]:
@@ -90,23 +90,27 @@ def _scripted_moves(session: Session, playback: Playback | None) -> list[tuple[i
     return steps
 
 
-def reload(session: Session, playback: Playback | None, moves: Sequence[Move]) -> LongTask[Replay]:
+def reload(
+    session: Session, playback: Playback | None, moves: Sequence[PastMove]
+) -> LongTask[ReloadedSession]:
     """Replay moves on the files as they are now.  If the task is stopped, or raises BadInput
     because they can't be loaded, the old session remains usable."""
     total = sum(estimate_steps(entry.command) for move in moves for entry in move.entries)
     return LongTask("reload", total, _reload(session, playback, moves))
 
 
-def _reload(old: Session, script: Playback | None, moves: Sequence[Move]) -> Slices[Replay]:
+def _reload(
+    old: Session, script: Playback | None, moves: Sequence[PastMove]
+) -> Slices[ReloadedSession]:
     overrides = _overrides(old)
     with reload_edited(old.protocol.module):
         if script is not None:
             playback = Playback(scenario.load(script.file.path))
-            replay = Replay(playback.session, playback)
+            replay = ReloadedSession(playback.session, playback)
         else:
             protocol = catalog.load(old.protocol.name)
             model = overrides.over(protocol, protocol.setup(old.setup))
-            replay = Replay(Session(protocol, old.setup, model), None)
+            replay = ReloadedSession(Session(protocol, old.setup, model), None)
         replay.session.protocol.whole()  # report errors in the files of bugs and traitors now
         yield from replay.run(moves)
     return replay
@@ -119,7 +123,7 @@ def _overrides(session: Session) -> Assumptions:
     return Assumptions(**{name: value for name, value in used.items() if value != default[name]})
 
 
-class Replay:
+class ReloadedSession:
     """A new session that repeats the moves of an old one.
 
     lines     its journal
@@ -136,9 +140,9 @@ class Replay:
         self.stopped = ""
         self.unmet: list[Expectation] = []
         # By old branch, the moves that extended it, each with its new first step and outcome.
-        self._made: dict[Branch, list[tuple[Move, int, Outcome]]] = defaultdict(list)
+        self._made: dict[Branch, list[tuple[PastMove, int, MappedPosition]]] = defaultdict(list)
 
-    def run(self, moves: Iterable[Move]) -> Slices[None]:
+    def run(self, moves: Iterable[PastMove]) -> Slices[None]:
         self.session.listeners.append(self.lines.append)
         command_ends = cache(lambda branch: {0, *branch.ends_until(branch.tip)})
         done = began = 0
@@ -164,18 +168,18 @@ class Replay:
             yield done
         self.session.listeners.remove(self.lines.append)
 
-    def _record(self, move: Move, first: int) -> None:
-        outcome = Outcome(Position.of(self.session.history), self.stopped)
+    def _record(self, move: PastMove, first: int) -> None:
+        outcome = MappedPosition(Position.of(self.session.history), self.stopped)
         for branch in {entry.end.branch for entry in move.entries}:
             last = max((e for e in move.entries if e.end.branch is branch), key=lambda e: e.end[1])
             made = self._made[branch]
             if not made or made[-1][0].end.step < last.end.step:
-                made.append((Move(move.start, [last]), first, outcome))
+                made.append((PastMove(move.start, [last]), first, outcome))
 
-    def _map_position(self, old: Position) -> Outcome | None:
+    def _map_position(self, old: Position) -> MappedPosition | None:
         """Map a position in the old run to the new run. Return None if it is not replayed yet."""
         if not old.step:
-            return Outcome(Position(self.session.history.branches[0], 0))
+            return MappedPosition(Position(self.session.history.branches[0], 0))
         made = self._made[old.branch]
         index = bisect_left(made, old.step, key=lambda each: each[0].end.step)
         if index == len(made):
@@ -183,15 +187,15 @@ class Replay:
         move, first, outcome = made[index]
         branch, last = outcome.position
         step = max(first + old.step - move.start.step, 0)
-        return outcome if old == move.end or step > last else Outcome(Position(branch, step))
+        return outcome if old == move.end or step > last else MappedPosition(Position(branch, step))
 
-    def _go_to(self, outcome: Outcome) -> None:
+    def _go_to(self, outcome: MappedPosition) -> None:
         (branch, step), self.stopped = outcome
         # Staying on the present branch keeps its later steps available to redo.
         here = self.session.history.branch.owner(step) is branch.owner(step)
         self.session.do(c.GoToCommand(str(step) if here else f"b{branch.number}.{step}"))
 
-    def _execute(self, move: Move, done: int) -> Slices[None]:
+    def _execute(self, move: PastMove, done: int) -> Slices[None]:
         if move.scripted and self.playback is not None:
             yield from self._run_script_step(self.playback, done)
             return
@@ -239,7 +243,7 @@ class Replay:
             before = result.state
 
 
-def _is_navigation(move: Move) -> bool:
+def _is_navigation(move: PastMove) -> bool:
     """Check whether a move that added no step is an undo, redo or goto.
 
     The alternative is a command that stays in place, such as a bookmark.

@@ -10,36 +10,30 @@ from collections.abc import Generator
 
 from playground.core import CannotStep
 from playground.session.playback.conditions import read
-from playground.session.schedule import FairSchedule, Schedule
+from playground.session.schedule import FairSchedule
 from playground.session.session import Session
 from playground.session.transitions import advance
-from playground.session.verdicts import FairRun, run_to_end
+from playground.session.verdicts import FairRun
 from playground.text import commands as c
 from playground.text.errors import BadInput
 
 MAX_STEPS = 5_000
-"""The maximum number of steps to look ahead."""
-
-
-def find_run_until(session: Session, wanted: str) -> c.RunCommand:
-    """Return the fair run after which the condition first holds. Raises BadInput if the condition
-    is invalid or never holds.
-    """
-    return run_to_end(look_ahead(session, wanted))
 
 
 def look_ahead(session: Session, wanted: str) -> Generator[int, None, c.RunCommand]:
-    """Compute `find_run_until` incrementally, yielding the number of steps tried."""
+    """Return the fair run after which the condition first holds, yielding the number of steps
+    tried. Raises BadInput if the condition is invalid or never holds.
+    """
     condition = read(session, wanted)
     if condition.holds(session.state):
         raise BadInput(f"this is already true: {condition.words}")
-    state, run = session.state, _make_schedule(wanted)
+    # A FairRun stops when the run repeats itself, but a counter in a field may still reach a value.
+    state, run = session.state, FairSchedule() if "." in wanted else FairRun()
     for steps in range(1, MAX_STEPS + 1):
         action = run.next(state)
         if action is None:
-            over = (
-                "the run only repeats itself" if getattr(run, "period", 0) else "nothing can happen"
-            )
+            repeats = isinstance(run, FairRun) and run.period
+            over = "the run only repeats itself" if repeats else "nothing can happen"
             raise BadInput(f"{wanted} never holds: after {steps - 1} steps {over}")
         try:
             state = advance(state, action, session.monitor).state
@@ -49,12 +43,3 @@ def look_ahead(session: Session, wanted: str) -> Generator[int, None, c.RunComma
             return c.RunCommand("fifo", steps)
         yield steps
     raise BadInput(f"{wanted} does not hold within {MAX_STEPS:,} steps of the fair schedule")
-
-
-def _make_schedule(wanted: str) -> Schedule:
-    """Return the fair schedule with which to look ahead for a condition.
-
-    It stops when the run repeats itself, unless the condition is on a field: a counter may still
-    reach the value.
-    """
-    return FairSchedule() if "." in wanted else FairRun()

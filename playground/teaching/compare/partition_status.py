@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from playground.core import Cut, Heal, World
+from playground.core.network import find_sides
 from playground.protocol import Crashed, Event, Input, Pid, registers, services
 from playground.protocol.consistency import registers as kinds
 from playground.protocol.consistency.causality import convergent
@@ -195,20 +196,7 @@ def _format_answer(last: Event) -> str:
 
 
 def partition_sides(world: World) -> tuple[tuple[Pid, ...], ...]:
-    """Return the connected components of the network, counting only links that work both ways."""
-    rest = list(world.rules.pids)
-    parts = []
-    while rest:
-        part = {rest[0]}
-        border = [rest[0]]
-        while border:
-            here = border.pop()
-            near = {p for p in rest if p not in part and _are_linked(world, here, p)}
-            part |= near
-            border += near
-        parts.append(tuple(p for p in rest if p in part))
-        rest = [p for p in rest if p not in part]
-    return tuple(parts)
+    return find_sides(world.rules.pids, world.cuts)
 
 
 def is_consistent(history: History, readers: Collection[Pid]) -> bool | None:
@@ -235,10 +223,6 @@ def _find_stale_readers(history: History) -> set[Hashable]:
             stale[read.process] = kinds.atomic(tried).holds is False
             kept = kept if stale[read.process] else tried
     return {client for client, wrong in stale.items() if wrong}
-
-
-def _are_linked(world: World, a: Pid, b: Pid) -> bool:
-    return (a, b) not in world.cuts and (b, a) not in world.cuts
 
 
 def _side_totals(

@@ -138,7 +138,9 @@ class RestartGestures(GesturePart):
             )
             self.screen.app.push_screen(pick_screen.text_page("not reloaded", [error, advice]))
 
-    def _finish_reload(self, replay: reload.Replay | None, moves: Sequence[reload.Move]) -> None:
+    def _finish_reload(
+        self, replay: reload.ReloadedSession | None, moves: Sequence[reload.PastMove]
+    ) -> None:
         if replay is None:
             self.play.notice("stopped; nothing was reloaded", wrong=False)
             return

@@ -25,7 +25,7 @@ from playground.views.hues import Hues
 
 if TYPE_CHECKING:
     from playground.catalog import course
-    from playground.session.journal.reload import Move, Replay
+    from playground.session.journal.reload import PastMove, ReloadedSession
     from playground.teaching.grading import attempt as attempts
     from playground.tui.forms import setup_form
 else:
@@ -60,7 +60,7 @@ class OpenSession:
         self._title = title
         self._is_example = False
         self._preloaded = 0  # commands that were executed for the user on opening
-        self._unreplayed: tuple[Sequence[Move], list[int]] = (), []  # with the branches' tips
+        self._unreplayed: tuple[Sequence[PastMove], list[int]] = (), []  # with the branches' tips
         self.place: course.CoursePlace | None = None
         """The session's position in a course, if it was opened from one."""
         script = playback.scenario.step if playback else ()
@@ -104,7 +104,7 @@ class OpenSession:
         create_nodes(protocol, setup)
         return cls.free_play(protocol, setup)
 
-    def make_successor(self, replay: Replay, moves: Sequence[Move]) -> OpenSession:
+    def make_successor(self, replay: ReloadedSession, moves: Sequence[PastMove]) -> OpenSession:
         """Return this session's successor, after `moves` were replayed on edited files."""
         session, playback = replay.session, replay.playback
         log = self.journal
@@ -117,7 +117,7 @@ class OpenSession:
         return opened
 
     @property
-    def unreplayed(self) -> Sequence[Move]:
+    def unreplayed(self) -> Sequence[PastMove]:
         """The commands that the last reload failed to replay, until the user takes a step."""
         moves, tips = self._unreplayed
         return moves if tips == self.session.history.mark().tips else ()

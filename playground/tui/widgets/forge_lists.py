@@ -10,7 +10,7 @@ from textual.message import Message
 from playground.search.attacks.forger import Forger
 from playground.search.attacks.ready import Attack, describe_attack
 from playground.search.attacks.rows import FIRST_FIELD, KIND, Draft, Row, items_of
-from playground.search.attacks.variants import with_indefinite_article
+from playground.text.english import add_article
 from playground.text.errors import BadInput
 from playground.text.notation import BracketedItems
 from playground.text.styled_text import Line, clip, clip_line, justify, line, pad, plain_text, width
@@ -140,7 +140,7 @@ class PartList(CursorLines):
         row, here = self.parts[index], self.is_highlighted(index)
         start = f"{'▸' if here else ' '} {'  ' * row.depth}"
         if row.tree is None:
-            return line((f"{start}+ add {with_indefinite_article(row.name)}", "key"))
+            return line((f"{start}+ add {add_article(row.name)}", "key"))
         label, room = pad(start + row.name, self._label_columns), self.columns - self._label_columns
         if here and self.typed is not None:
             typed = (f"  {self.typed[-max(room - 5, 1) :]}▏", "bad" if self.problem else "now")

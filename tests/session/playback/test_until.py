@@ -8,12 +8,11 @@ from playground.catalog.catalog import load
 from playground.search.find import find_path
 from playground.session.playback.conditions import read
 from playground.session.playback.expectations import compare
-from playground.session.playback.until import find_run_until
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
 from playground.views.moments import branch_lines, compare_states, compare_steps, state_at
-from tests.helpers import played
+from tests.helpers import find_run_until, played
 
 
 def paxos(*lines: str) -> Session:
