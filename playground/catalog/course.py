@@ -211,7 +211,7 @@ def load_script(path: Path) -> Scenario | Comparison:
 
 def _find_script(name: str, folder: Path) -> Path:
     beside = folder / name
-    if name.lower().endswith(".toml") and beside.is_file():
+    if scenarios.is_path(name) and beside.is_file():
         return beside
     return comparisons.find(name) if comparisons.exists(name) else scenarios.find(name)
 

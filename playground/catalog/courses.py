@@ -6,10 +6,11 @@ import re
 from functools import cache
 from pathlib import Path
 
-from playground.catalog import plugins, scenarios
+from playground.catalog import scenarios
 from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput, describe_unknown
 
+KIND = scenarios.ScriptKind(scenarios.COURSES, scenarios.PART_PATTERN)
 FOLDER = scenarios.ROOT / scenarios.COURSES
 NAME_PREFIX = f"{scenarios.COURSES}/"
 DECK_PATTERN = re.compile(r"^[ \t]*deck\s*=", re.MULTILINE)
@@ -20,14 +21,9 @@ SEMESTER = f"{NAME_PREFIX}semester"
 
 
 def files() -> dict[str, Path]:
-    """Return the files of the bundled courses and those of other packages, by name."""
-    others = {
-        n: p
-        for n, p in plugins.find_scripts().items()
-        if scenarios.has_pattern(scenarios.PART_PATTERN, p)
-    }
-    ours = {path.stem: path for path in sorted(FOLDER.glob("*.toml"))}
-    return {name: ours[name] for name in (*_read_order(), *ours)} | others
+    """Return the file of each course by name, starting with the semester and those it names."""
+    found = KIND.files()
+    return {name: found[name] for name in (*_read_order(), *found)}
 
 
 def is_index(path: Path) -> bool:
@@ -44,26 +40,17 @@ def _read_order() -> list[str]:
 
 
 def titles() -> dict[str, str]:
-    """Return the title of each course by its full name, without parsing its TOML."""
-    return {
-        name if "/" in name else f"{NAME_PREFIX}{name}": scenarios.read_title(path)
-        for name, path in files().items()
-    }
+    """Return the title of each course by its full name."""
+    return scenarios.titles({KIND.qualify(name): path for name, path in files().items()})
 
 
 def exists(name: str) -> bool:
     """Check whether `name` is a course's full name or path. A short name may be a protocol's."""
-    if name.lower().endswith(".toml"):
-        return scenarios.has_pattern(scenarios.PART_PATTERN, Path(name))
-    return "/" in name and name.removeprefix(NAME_PREFIX) in files()
+    return ("/" in name or scenarios.is_path(name)) and KIND.exists(name)
 
 
 def find(name: str) -> Path:
     """Return the file of a course, given by full name, short name or path. Raises BadInput."""
-    if path := files().get(name.removeprefix(NAME_PREFIX)):
+    if path := KIND.find(name):
         return path
-    if name.lower().endswith(".toml"):
-        if not Path(name).is_file():
-            raise BadInput(f"there is no file {name}")
-        return Path(name)
     raise BadInput(describe_unknown("course", name, files()))

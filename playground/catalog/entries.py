@@ -218,7 +218,7 @@ def _describe_comparison(name: str, path: Path) -> Entry:
 
 
 def _describe_course(name: str, path: Path) -> Entry:
-    full = name if "/" in name else f"{courses.NAME_PREFIX}{name}"
+    full = courses.KIND.qualify(name)
     entry, top = _describe_script("course", full, path, full.split("/")[0])
     if deck := _read_value(top, "deck"):
         return entry._replace(more=INDEX_LABEL, about=f"{entry.about} {deck}")

@@ -1,10 +1,14 @@
-"""Finds scenario files: installed ones by name, others by path."""
+"""Finds scenario files: installed ones by name, others by path.
+
+Comparisons and courses are found by `ScriptKind`. Their modules add their own rules for names.
+"""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from pathlib import Path
+from typing import NamedTuple
 
 from playground.catalog import plugins
 from playground.text.encodings import try_read_text
@@ -17,6 +21,37 @@ PART_PATTERN = re.compile(r"^[ \t]*\[\[\s*part\s*\]\]", re.MULTILINE)
 
 COMPARISONS, COURSES, CHALLENGES = "compare", "courses", "challenges"
 """The folders of comparisons, courses and challenges."""
+
+
+class ScriptKind(NamedTuple):
+    """Comparisons or courses: the folder of the bundled ones, and the header that marks others."""
+
+    folder: str
+    header: re.Pattern[str]
+
+    def files(self) -> dict[str, Path]:
+        """Return the bundled files by short name, then those of other packages by full name."""
+        ours = {path.stem: path for path in sorted((ROOT / self.folder).glob("*.toml"))}
+        others = plugins.find_scripts().items()
+        return ours | {name: path for name, path in others if has_pattern(self.header, path)}
+
+    def qualify(self, name: str) -> str:
+        """Return the full name for a key of `files`."""
+        return name if "/" in name else f"{self.folder}/{name}"
+
+    def exists(self, name: str) -> bool:
+        """Check whether `name` is an installed name, or the path of a file of this kind."""
+        return has_pattern(self.header, Path(name)) if is_path(name) else bool(self.find(name))
+
+    def find(self, name: str) -> Path | None:
+        """Return the file of an installed name or a path. Raises BadInput for a missing path."""
+        if is_path(name):
+            return find(name)
+        return self.files().get(name.removeprefix(f"{self.folder}/"))
+
+
+def is_path(name: str) -> bool:
+    return name.lower().endswith(".toml")
 
 
 def names() -> list[str]:
@@ -66,27 +101,22 @@ def has_pattern(table: re.Pattern[str], path: Path) -> bool:
     return bool(table.search(try_read_text(path)))
 
 
-def titles() -> dict[str, str]:
-    """Return the title of each installed scenario, without parsing its TOML."""
-    return {name: read_title(path) for name, path in files().items()}
+def titles(listed: Mapping[str, Path] | None = None) -> dict[str, str]:
+    """Return the title of each of these files, by default the scenarios, without parsing TOML."""
+    return {n: read_title(path) for n, path in (files() if listed is None else listed).items()}
 
 
 def exists(name: str) -> bool:
     """Check whether `name` is an installed scenario or a .toml path."""
-    return (
-        name.lower().endswith(".toml")
-        or bool(_find_full_names(name))
-        or _find_in_plugins(name) is not None
-    )
+    return is_path(name) or bool(_find_full_names(name) or _find_in_plugins(name))
 
 
 def find(name: str) -> Path:
     """Return the file of a scenario, given as family/lesson, lesson or a path. Raises BadInput."""
-    if name.lower().endswith(".toml"):
-        path = Path(name)
-        if not path.is_file():
+    if is_path(name):
+        if not Path(name).is_file():
             raise BadInput(f"there is no file {name}")
-        return path
+        return Path(name)
     found = _find_full_names(name)
     if not found and (brought := _find_in_plugins(name)):
         return brought

@@ -49,9 +49,6 @@ def _read_slides(path: Path) -> Iterator[Slide]:
 @cache
 def _name_lessons() -> dict[str, str]:
     """Return the full name of each installed lesson by its short name, full name and path."""
-    compared = {
-        name if "/" in name else f"{scenarios.COMPARISONS}/{name}": path
-        for name, path in comparisons.files().items()
-    }
+    compared = {comparisons.KIND.qualify(name): path for name, path in comparisons.files().items()}
     files = scenarios.files() | scenarios.challenges() | compared
     return {key: name for name, path in files.items() for key in (name, path.stem, str(path))}
