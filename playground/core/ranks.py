@@ -14,15 +14,15 @@ equivalent.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from functools import cache, lru_cache
+from functools import lru_cache
 from itertools import pairwise
-from types import UnionType
-from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, get_args, get_origin
 
 from playground.core.faults import why_unreachable
 from playground.core.world import World
 from playground.protocol import Instant, Pid, Role, Timer, ranked
 from playground.protocol.events import deadline, moment
+from playground.protocol.typed_values import list_parts, select_member
 from playground.values import Map, names_of
 
 TIME_ORIGIN = Instant(0)
@@ -116,55 +116,21 @@ def _time_until_due(world: World, pid: Pid, timer: Timer) -> Instant | None:
     return max(time.due[pid, timer] - time.local(pid), Instant(0)) if time else None
 
 
-def _field_types(kind: type[Any]) -> tuple[tuple[str, Any], ...]:
-    """Return the (name, type) pairs of a record's or role's fields; () for other types."""
-    known: Any = kind  # mypy takes the hash of a value for that of its class
-    return _record_field_types(known)
-
-
-@cache
-def _record_field_types(record: Any) -> tuple[tuple[str, Any], ...]:
-    names = record.names() if issubclass(record, Role) else names_of(record)
-    hints = get_type_hints(record, include_extras=True) if names else {}
-    return tuple((name, hints[name]) for name in names or ())
-
-
 def _find_numbers(value: Any, kind: Any) -> Iterator[int]:
-    kind = _union_member(value, kind)
+    kind = select_member(value, kind)
     if _has_mark(ranked, kind):
         if isinstance(value, int):
             yield value
         return
-    for part, part_kind in _typed_parts(value, kind):
+    for _, part, part_kind in list_parts(value, kind, keys=True):
         yield from _find_numbers(part, part_kind)
 
 
-def _typed_parts(value: Any, kind: Any) -> Iterator[tuple[Any, Any]]:
-    """Yield the components of a value, each with its declared type."""
-    if get_origin(kind) is Annotated:
-        kind = get_args(kind)[0]
-    args = get_args(kind)
-    match value:
-        case tuple() if len(args) == 2 and args[1] is Ellipsis:
-            yield from ((part, args[0]) for part in value)
-        case tuple() if args:
-            yield from zip(value, args, strict=False)
-        case frozenset() if args:
-            yield from ((part, args[0]) for part in value)
-        case Map() if args:
-            for key, held in value.items():
-                yield from ((key, args[0]), (held, args[1]))
-        case tuple() | frozenset() | Map():
-            return
-        case _:
-            yield from ((getattr(value, f), k) for f, k in _field_types(type(value)))
-
-
 def _rename_value(value: Any, kind: Any, rename: Rename) -> Any:
-    kind = _union_member(value, kind)
+    kind = select_member(value, kind)
     if _has_mark(ranked, kind) if isinstance(value, int) else _is_time(kind):
         return rename(value, kind)
-    parts = tuple(_rename_value(p, k, rename) for p, k in _typed_parts(value, kind))
+    parts = tuple(_rename_value(p, k, rename) for _, p, k in list_parts(value, kind, keys=True))
     match value:
         case frozenset():
             return frozenset(parts) if parts else value
@@ -181,19 +147,3 @@ def _has_mark(mark: str, kind: Any) -> bool:
 
 def _is_time(kind: Any) -> bool:
     return _has_mark(moment, kind) or _has_mark(deadline, kind)
-
-
-def _union_member(value: Any, kind: Any) -> Any:
-    """Return the member of a union type that the value belongs to."""
-    if get_origin(kind) not in (Union, UnionType):
-        return kind
-    return next((arm for arm in get_args(kind) if _has_type(value, arm)), Any)
-
-
-def _has_type(value: Any, kind: Any) -> bool:
-    origin, args = get_origin(kind), get_args(kind)
-    if origin is Annotated:
-        return _has_type(value, args[0])
-    if origin is Literal:
-        return value in args
-    return kind is Any or isinstance(value, origin or kind)

@@ -14,18 +14,19 @@ from fractions import Fraction
 from functools import lru_cache, partial
 from itertools import islice
 from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, NamedTuple, Union, get_args, get_origin
+from typing import Annotated, Any, Literal, NamedTuple, Never, Union, get_args, get_origin
 
 from playground.core import Envelope
 from playground.protocol import Map, Message, Model, Pid, Role, Signed
 from playground.protocol.execution import one_of_many
 from playground.protocol.roles import stack
+from playground.protocol.typed_values import fields_of, list_parts, replace_part, strip_type
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text.commands import AskCommand, Command, FinishCommand, RunCommand
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
-from playground.text.notation import fields_of, has_fields, types_in
+from playground.text.notation import has_fields, types_in
 from playground.values import naturally, replace
 
 MAX_VALUES = 4
@@ -233,73 +234,22 @@ class Candidates:
 
 
 def value_parts(kind: Any, value: Any) -> list[ValuePart]:
-    """Return the direct parts of a value of this type."""
-    origin, args = get_origin(kind), get_args(kind)
-    if origin is Annotated:
-        return value_parts(args[0], value)
-    if origin in (Union, UnionType):
-        return next((value_parts(arm, value) for arm in args if has_type(value, arm)), [])
-    match value:
-        case tuple() if args:
-            kinds = args if Ellipsis not in args else (args[0],) * len(value)
-            return [
-                ValuePart(k, value[i], partial(_replace_in_tuple, value, i))
-                for i, k in enumerate(kinds)
-            ]
-        case frozenset() if args:
-            return [
-                ValuePart(args[0], member, partial(_replace_in_set, value, member))
-                for member in naturally(value)
-            ]
-        case Map() if args:
-            return [
-                ValuePart(args[1], v, partial(_replace_in_map, value, k)) for k, v in value.items()
-            ]
-    if origin is Signed and args:
-        return [ValuePart(args[0], value.body, partial(_replace_in_record, value, "body"))]
-    if not has_fields(type(value)):
+    """Return the parts of a value that a forger may change: not the keys of a map, nor the signer
+    of a `Signed[...]`.
+    """
+    kind = strip_type(value, kind)
+    if kind is Never or isinstance(value, Role):
         return []
-    fields = _field_types(type(value)).items()
-    return [
-        ValuePart(k, getattr(value, name), partial(_replace_in_record, value, name))
-        for name, k in fields
-    ]
+    if get_origin(kind) is Signed:
+        parts = {"body": (get_args(kind)[0], value.body)}
+    elif has_fields(type(value)):
+        parts = {name: (k, getattr(value, name)) for name, k in _field_types(type(value)).items()}
+    else:
+        parts = {place: (k, part) for place, part, k in list_parts(value, kind)}
+    places = naturally(parts) if isinstance(value, frozenset) else parts
+    return [ValuePart(*parts[place], partial(replace_part, value, place)) for place in places]
 
 
 def _field_types(record: type[Any]) -> dict[str, Any]:
-    """Return the types of a record's fields."""
     kinds = fields_of(record).items()
     return {name: UntypedField(record, name) if kind is Any else kind for name, kind in kinds}
-
-
-def _replace_in_tuple(value: tuple[Any, ...], i: int, new: Any) -> tuple[Any, ...]:
-    return (*value[:i], new, *value[i + 1 :])
-
-
-def _replace_in_set(value: frozenset[Any], old: Any, new: Any) -> frozenset[Any]:
-    return value - {old} | {new}
-
-
-def _replace_in_map(value: Map[Any, Any], key: Any, new: Any) -> Map[Any, Any]:
-    return value | {key: new}
-
-
-def _replace_in_record(value: Any, name: str, new: Any) -> Any:
-    fields = {other: getattr(value, other) for other in fields_of(type(value))}
-    return type(value)(**{**fields, name: new})
-
-
-def has_type(value: Any, kind: Any) -> bool:
-    """Check shallowly whether a value has this type."""
-    origin, args = get_origin(kind), get_args(kind)
-    if origin is Annotated:
-        return has_type(value, args[0])
-    if origin is Literal:
-        return value in args
-    if origin in (Union, UnionType):
-        return any(has_type(value, arm) for arm in args)
-    if kind in (None, NoneType):
-        return value is None
-    if origin is tuple and Ellipsis not in args and isinstance(value, tuple):
-        return len(value) == len(args)
-    return kind is Any or isinstance(value, origin or kind)

@@ -15,14 +15,15 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from enum import Enum, Flag
 from fractions import Fraction
-from functools import lru_cache, reduce
+from functools import reduce
 from operator import or_
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, NewType, TypeVar, Union, get_args, get_origin
 from typing import get_type_hints as _get_type_hints
 
-from playground.protocol import Event, Layers, Map, Role, Signed, Tagged
+from playground.protocol import Event, Layers, Map, Signed, Tagged
 from playground.protocol import Record as AnyRecord
+from playground.protocol.typed_values import fields_of as fields_of
 from playground.text.errors import BadInput, describe_unknown, nearest_name
 from playground.text.numbers import MAX_LENGTH
 from playground.text.quotes import ANY_QUOTED_PATTERN, OPENING_MARKS, straighten_quotes
@@ -438,20 +439,6 @@ def types_in(*kinds: Any) -> Iterator[Any]:
         yield kind
         inner = [*get_args(kind), *(fields_of(kind).values() if has_fields(kind) else ())]
         known += [part for part in inner if part not in known]
-
-
-def fields_of(kind: type[Any]) -> Mapping[str, Any]:
-    """Return the fields of an event, record or role, with their types."""
-    known: Any = kind  # mypy confuses a Role's __hash__ with that of its class
-    return _fields_of(known)
-
-
-@lru_cache(maxsize=1024)
-def _fields_of(kind: Any) -> Mapping[str, Any]:
-    hints = _get_type_hints(kind, include_extras=True)
-    names = kind.names() if issubclass(kind, Role) else names_of(kind)
-    free = {name: Any if isinstance(hint, TypeVar) else hint for name, hint in hints.items()}
-    return {name: free[name] for name in names or ()}
 
 
 def to_snake_case(name: str) -> str:

@@ -8,9 +8,9 @@ from typing import Any, get_args, get_origin
 
 from playground.core import Envelope
 from playground.protocol import Message, Pid, Role, Signed
+from playground.protocol.typed_values import has_type
 from playground.search.attacks.equivocation import name_messages
 from playground.search.attacks.forger import Forger
-from playground.search.forging import has_type
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.text.notation import types_in
