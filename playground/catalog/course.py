@@ -106,7 +106,8 @@ class CourseFile:
         found = self.course.week[week - 1]
         minutes = format_count(sum(place.part.minutes for place in self.list_week(week)), "minute")
         needs = [*map(str, found.needs)]
-        after = f", after week{'s' * (len(needs) > 1)} {join_words(needs)}" if needs else ""
+        weeks = "weeks" if len(needs) > 1 else "week"
+        after = f", after {weeks} {join_words(needs)}" if needs else ""
         return f"{found.about} About {minutes}{after}.".strip()
 
     def script(self, number: int) -> Path | None:

@@ -22,8 +22,8 @@ def is_program(name: str) -> bool:
 
 
 def program_name(workload: str, path: str | Path, arguments: Sequence[str] = ()) -> str:
-    words = " ".join(map(_quote, arguments))
-    return f"{PREFIX}{workload}:{path}{_SEPARATOR * bool(arguments)}{words}"
+    name = f"{PREFIX}{workload}:{path}"
+    return name + _SEPARATOR + " ".join(map(_quote, arguments)) if arguments else name
 
 
 def _quote(argument: str) -> str:

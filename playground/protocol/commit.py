@@ -186,7 +186,9 @@ def site_table(
     for pid in waits.keys() - down:
         awaited = sorted({*waits[pid]} - {pid})
         cells[pid, "waits for"] = Cell(" ".join(awaited), "bad" if down & {*awaited} else "")
-    columns = ["vote", *["on disk"] * bool(disks), "outcome", "locks", *["waits for"] * bool(waits)]
+    columns = ["vote", "on disk", "outcome", "locks"] if disks else ["vote", "outcome", "locks"]
+    if waits:
+        columns.append("waits for")
     extras = ["vote", "locks", "on disk", "waits for"]
     return of_nodes(system, grid("", pids, columns, cells, extras=extras))
 

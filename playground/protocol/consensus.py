@@ -119,7 +119,7 @@ def ballot_table(
         values.setdefault(ballot, []).append(str(value))
     cells = {**answers} | {(ballot, "quorum"): tally for ballot, tally in quorums.items()}
     for ballot, some in values.items():
-        one = some[0] + " ✓" * (quorums.get(ballot) == CHOSEN)
+        one = f"{some[0]} ✓" if quorums.get(ballot) == CHOSEN else some[0]
         cells[ballot, "value"] = one if len(some) == 1 else Cell(f"{'+'.join(some)} ✗", "bad")
     for pid, (ballot, _) in cast:
         cells[ballot, pid] = Cell("accepted", "good")

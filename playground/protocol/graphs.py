@@ -66,9 +66,7 @@ def mesh(pids: Sequence[Pid], wraps: bool = False) -> Graph:
 def tree(pids: Sequence[Pid]) -> Graph:
     """Return a binary tree with the nodes in level order."""
     n = len(pids)
-    near = [
-        [(i - 1) // 2] * (i > 0) + [k for k in (2 * i + 1, 2 * i + 2) if k < n] for i in range(n)
-    ]
+    near = [[k for k in ((i - 1) // 2, 2 * i + 1, 2 * i + 2) if 0 <= k < n] for i in range(n)]
     return Map((p, tuple(pids[k] for k in places)) for p, places in zip(pids, near, strict=True))
 
 

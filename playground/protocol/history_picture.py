@@ -77,10 +77,8 @@ def _describe_order(order: Sequence[Operation]) -> str:
     same = [op for op in order if op.key == key]
     if not any(a.concurrent(b) for a, b in pairwise(same[-RECENT:])):
         return ""
-    parts = ["…"] * (len(same) > RECENT) + [
-        f"{op.process} {_format_briefly(op)}" for op in same[-RECENT:]
-    ]
-    return f"possible order: {', '.join(parts)}"
+    listed = ", ".join(f"{op.process} {_format_briefly(op)}" for op in same[-RECENT:])
+    return f"possible order: …, {listed}" if len(same) > RECENT else f"possible order: {listed}"
 
 
 def _format_with_process(op: Operation) -> str:

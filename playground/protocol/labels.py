@@ -68,7 +68,7 @@ class Listing(Record):
         if self.total and not count:
             return _format_entry_count(self.total)
         kept = self.items[len(self.items) - count :] if self.keep_end else self.items[:count]
-        omitted = [f"+{self.total - count}"] * (count < self.total)
+        omitted = [f"+{self.total - count}"] if count < self.total else []
         inner = self.separator.join([*omitted, *kept] if self.keep_end else [*kept, *omitted])
         return f"{self.brackets[:1]}{inner}{self.brackets[1:]}" or "-"
 

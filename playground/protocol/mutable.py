@@ -69,5 +69,5 @@ def _format_literal(value: object) -> str:
     if isinstance(value, Set):
         return f"frozenset({{{', '.join(sorted(map(repr, value)))}}})" if value else "frozenset()"
     if isinstance(value, Sequence) and not isinstance(value, str):
-        return f"({', '.join(map(_format_literal, value))}{',' * (len(value) == 1)})"
+        return f"({', '.join(map(_format_literal, value))}{',' if len(value) == 1 else ''})"
     return repr(value)

@@ -379,7 +379,7 @@ def calendars(system: System) -> Table:
     for server in system.all(Server):
         open_ = {booking.who for booking in server.tentative}
         for hour, who in server.calendar.items():
-            cells[hour, server.pid] = who + "?" * (who in open_)
+            cells[hour, server.pid] = who + "?" if who in open_ else who
     hours = sorted({hour for hour, _ in cells})
     return grid("hour", hours, [server.pid for server in system.all(Server)], cells)
 

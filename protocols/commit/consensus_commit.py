@@ -154,6 +154,7 @@ def sites(system: System) -> Table:
     """Each site's vote and locks. A site that has voted but does not know the outcome waits for
     consensus, so it does not depend on any single site.
     """
-    disks = {s.pid: "its vote" if s.vote else "" for s in system.all(Site)}
-    waits = {s.pid: ["consensus"] * (s.vote == "yes" and not s.decided) for s in system.all(Site)}
+    every = system.all(Site)
+    disks = {s.pid: "its vote" if s.vote else "" for s in every}
+    waits = {s.pid: ["consensus"] if s.vote == "yes" and not s.decided else [] for s in every}
     return commit.site_table(system, disks, waits)

@@ -177,5 +177,5 @@ def sites(system: System) -> Table:
     zones = system.all(Zone)
     records = {name: value for z in zones for name, value in z.known.items()}
     disks = {z.pid: records.get(z.pid, "") for z in zones}
-    waits = {z.pid: ["majority"] * (z.voted and OUTCOME not in z.known) for z in zones}
+    waits = {z.pid: ["majority"] if z.voted and OUTCOME not in z.known else [] for z in zones}
     return commit.site_table(system, disks, waits)

@@ -162,9 +162,9 @@ class Server(Role):
             self.send(Forward(missing, entry), to=successor)
 
     def __pane__(self) -> Pane:
-        ends = ["head"] * (not self.predecessor) + ["tail"] * (not self.successor)
+        ends = ["" if self.predecessor else "head", "" if self.successor else "tail"]
         return Pane(
-            " and ".join(ends) or "middle",
+            " and ".join(filter(None, ends)) or "middle",
             history=as_log(self.history),
             sent=as_log(self.history[self.acked :]),
             next=self.successor or "",

@@ -343,7 +343,7 @@ class Server(Role):
 
         def entry(slot: Slot) -> str:
             gap = slot > 1 and slot - 1 not in self.log
-            return f"#{slot}:" * gap + logs.command_label(self.log[slot])
+            return (f"#{slot}:" if gap else "") + logs.command_label(self.log[slot])
 
         return Pane(
             status,

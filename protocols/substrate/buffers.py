@@ -210,7 +210,8 @@ def buffers(system: System) -> Network:
     """Each sender's packets in the switch, oldest first, and the receivers that are busy."""
     [switch] = system.all(Switch)
     stuck = {packet.sender for packet in switch.heads() if packet.to not in switch.busy}
-    arrows = [Arrow(SWITCH, r.pid, "busy" * (r.pid in switch.busy)) for r in system.all(Receiver)]
+    receivers = [receiver.pid for receiver in system.all(Receiver)]
+    arrows = [Arrow(SWITCH, pid, "busy" if pid in switch.busy else "") for pid in receivers]
     for pid in switch.senders:
         held = ", ".join(f"{p.body} to {p.to}" for p in switch.queue if p.sender == pid)
         wronged = pid in stuck or switch.overtaken.get(pid, 0) >= len(switch.senders)

@@ -22,7 +22,7 @@ class Synchronized(Decision):
 
 
 def format_offset(offset: Instant) -> str:
-    return "+" * (offset > 0) + on_the_clock(offset)
+    return ("+" if offset > 0 else "") + on_the_clock(offset)
 
 
 label_as(Synchronized, lambda s: f"offset {format_offset(s.offset)} ± {on_the_clock(s.bound)}")

@@ -16,8 +16,6 @@ from typing import Any, Final, Literal, NamedTuple
 from playground.protocol.consistency.errors import BadHistory
 from playground.values import text
 
-Outcome = Literal["ok", "fail", "info"]
-
 
 class Unknown:
     """The type of an unknown result, which matches any result."""
@@ -58,7 +56,7 @@ class Operation:
     f: str
     value: Hashable = None
     result: Any = UNKNOWN
-    outcome: Outcome = "ok"
+    outcome: Literal["ok", "fail", "info"] = "ok"
     invoked: int = 0
     responded: int | None = None
     key: Hashable = None
@@ -204,6 +202,14 @@ def by_process(history: History) -> dict[Hashable, tuple[Operation, ...]]:
 
 # ---- formatting
 
+_PAST_TENSES = {
+    "write": "wrote",
+    "put": "wrote",
+    "append": "appended",
+    "add": "added",
+    "enqueue": "enqueued",
+}
+
 
 def format_process(process: Hashable) -> str:
     """Format a process as "process 3", or return a node's name unchanged."""
@@ -223,32 +229,22 @@ def format_operation(op: Operation) -> str:
 
 def _describe(op: Operation) -> str:
     key = "" if op.key is None else format_value(op.key)
-    of, to, source = (f" {word} {key}" * bool(key) for word in ("of", "to", "from"))
+    of, to, source = (f" {word} {key}" if key else "" for word in ("of", "to", "from"))
     known = op.result is not UNKNOWN
     match op.f, op.value:
         case (("read" | "get"), _):
-            return (
-                f"read {format_value(op.result)}{source}"
-                if known
-                else f"tried to read {key}".rstrip()
-            )
-        case (("write" | "put"), value):
-            return f"{_format_verb(op, 'wrote', 'write')} {format_value(value)}{to}"
-        case "append", value:
-            return f"{_format_verb(op, 'appended', 'append')} {format_value(value)}{to}"
+            if known:
+                return f"read {format_value(op.result)}{source}"
+            return f"tried to read {key}".rstrip()
+        case f, value if f in _PAST_TENSES:
+            verb = _format_verb(op, _PAST_TENSES[f], "write" if f == "put" else f)
+            return f"{verb} {format_value(value)}{to}"
         case "cas", (old, new):
-            if op.result is False:
-                return f"could not change {format_value(old)}{of} to {format_value(new)}"
-            return (
-                f"{_format_verb(op, 'changed', 'change')} {format_value(old)}{of} to "
-                f"{format_value(new)}"
-            )
+            verb = _format_verb(op, "changed", "change")
+            change = f"{format_value(old)}{of} to {format_value(new)}"
+            return f"could not change {change}" if op.result is False else f"{verb} {change}"
         case (("acquire" | "release"), _):
             return f"{_format_verb(op, op.f + 'd', op.f)} the lock"
-        case "add", value:
-            return f"{_format_verb(op, 'added', 'add')} {format_value(value)}{to}"
-        case "enqueue", value:
-            return f"{_format_verb(op, 'enqueued', 'enqueue')} {format_value(value)}{to}"
         case "dequeue", value:
             got = op.result if value is None else value
             if op.outcome == "ok" and got is None:
@@ -276,11 +272,11 @@ def _describe_transaction(op: Operation) -> str:
             parts.append(f"read {format_value(key)}")
         else:
             parts.append(f"read {format_value(result)} from {format_value(key)}")
-    return f"{'tried to ' * (op.outcome != 'ok')}{_join_words(parts)}"
+    return _join_words(parts) if op.outcome == "ok" else f"tried to {_join_words(parts)}"
 
 
-def _format_verb(op: Operation, order: str, verb: str) -> str:
-    return order if op.outcome == "ok" else f"tried to {verb}"
+def _format_verb(op: Operation, past: str, infinitive: str) -> str:
+    return past if op.outcome == "ok" else f"tried to {infinitive}"
 
 
 def format_operations(operations: Iterable[Operation]) -> str:

@@ -255,4 +255,5 @@ def _describe_states(clash: Operation, obj: Sequential[Any], found: Ordering) ->
     if found.unshown:
         choice.append("a value that was never read")
     *most, last = choice
-    return f"{it} could only {obj.verb} {', '.join(most)}{' or ' * bool(most)}{last}"
+    values = f"{', '.join(most)} or {last}" if most else last
+    return f"{it} could only {obj.verb} {values}"

@@ -31,6 +31,7 @@ from playground.protocol.consistency.history import (
     format_value,
 )
 from playground.protocol.consistency.linear import LinearizabilityResult, linearizable
+from playground.protocol.consistency.lookahead import NO_POSITION
 from playground.protocol.consistency.objects import Register
 
 
@@ -85,7 +86,6 @@ def _is_regular(writes: _WriteIndex, read: Operation, initial: Hashable) -> bool
     return writes.may_return(read, settled)
 
 
-NO_POSITION = -1
 MAX_POSITION = 1 << 62
 
 
@@ -137,7 +137,7 @@ def _build_refutation(
     before = [w for w in writes.all if w.before(read) and (w.responded or 0) >= settled]
     overlapping = [] if safe else [w for w in writes.all if w.concurrent(read)]
     allowed = [*before, *overlapping]
-    values = [write.value for write in allowed] + [initial] * (not before)
+    values = [write.value for write in allowed] + ([] if before else [initial])
     expected = " or ".join(dict.fromkeys(map(format_value, values)))
     why = f": {format_operations(allowed)}" if allowed else ""
     return CheckResult(
