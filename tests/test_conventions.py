@@ -88,6 +88,28 @@ def test_a_protocol_imports_only_the_vocabulary_and_its_own_family(
     assert forbidden == []
 
 
+def test_a_protocol_leads_its_readers_to_the_files_that_hold_its_roles(
+    protocol_files: dict[Path, ast.Module],
+) -> None:
+    """Its page names them. If it imports one whole, so do its first lines."""
+    missing, checked = [], set()
+    for file, tree in protocol_files.items():
+        if file.stem.startswith("_") or sibling(file.stem) != file.stem:
+            continue
+        bases = {ast.unparse(b) for c in tree.body if isinstance(c, ast.ClassDef) for b in c.bases}
+        section = re.search(r"^Code +.*(\n +.*)*", ast.get_docstring(tree) or "", re.MULTILINE)
+        opening = "".join(file.read_text(encoding="utf-8").splitlines()[:2])
+        for node in (node for node in tree.body if isinstance(node, ast.ImportFrom)):
+            name, taken = f"{str(node.module).rpartition('.')[2]}.py", {a.name for a in node.names}
+            if name.startswith("_"):
+                whole = "*" in taken and "@upon" in file.with_name(name).read_text(encoding="utf-8")
+                places = [section[0] if section else ""] if whole or taken & bases else []
+                places += [opening] if whole else []
+                missing += [(where(file), name) for place in places if name not in place]
+                checked |= {file.stem} if places else set()
+    assert missing == [] and checked >= {"raft", "two_phase_commit", "pbft", "ntp"}
+
+
 # ---- what fits on a page
 
 

@@ -16,6 +16,7 @@ Roles    p1, p2, .. are identical; the first process of the view is the sequence
          takes more messages, but large payloads do not all pass through the sequencer.
 Cost     n messages and 2 delays; n-1 messages and 1 delay if the sequencer itself is the sender.
          With `direct` 2(n-1) messages; with `uniform` 3n-2 messages and 4 delays.
+Code     The log and the view change are in the base class `Member`, in `_total_order.py`.
 Source   Kaashoek and Tanenbaum, "Group Communication in the Amoeba Distributed Operating System"
          (1991): their method PB and, for `direct`, BB.
 Aliases  fixed sequencer, sequencer-based total order, Amoeba

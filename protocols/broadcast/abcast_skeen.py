@@ -13,6 +13,7 @@ Why      Each process proposes a timestamp above all that it has seen, and the h
          message gets a higher one.
 Roles    p1, p2, .. are identical. Ties are broken by process name.
 Cost     3(n-1) messages and 3 delays.
+Code     The log and the view change are in the base class `Member`, in `_total_order.py`.
 Source   Birman and Joseph, "Reliable Communication in the Presence of Failures" (1987), who credit
          the protocol to Dale Skeen.
 Aliases  ISIS ABCAST, ISIS total order, agreed timestamps

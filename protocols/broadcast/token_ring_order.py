@@ -18,6 +18,7 @@ Roles    p1, p2, .. form a ring. The holder sends its pending messages, and pass
 Cost     n-1 messages per broadcast, and n per rotation of the token, even when the ring is idle. A
          message waits up to n-1 delays for the token, and with `uniform` up to two more rotations.
          With `on_request` 2n-1 messages and 3 delays; for the holder n-1 and 1.
+Code     The log and the view change are in the base class `Member`, in `_total_order.py`.
 Source   Amir et al., "The Totem Single-Ring Ordering and Membership Protocol" (1995), without its
          recovery from message loss.
 Aliases  Totem, moving sequencer, token-based total order

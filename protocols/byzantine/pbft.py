@@ -1,3 +1,5 @@
+# Read `_pbft_basic.py` first: it holds the algorithm, whose messages are in `_pbft_messages.py`.
+# This file adds the set-up and the properties.
 """PBFT: practical Byzantine fault tolerance (BFT) for state machine replication.
 
 One replica, the primary, assigns sequence numbers to requests. The backups check that it does not

@@ -1,3 +1,5 @@
+# Read `_two_phase_commit_basic.py` first: it holds the algorithm.
+# This file adds the options, the set-up and the properties.
 """Two-phase commit (2PC): blocking atomic commit with a single coordinator.
 
 Promise  Atomic commit in which every participant has a veto. "Log locally, commit globally".

@@ -1,3 +1,5 @@
+# Read `_raft_basic.py` first: it holds the algorithm. `_raft_extensions.py` builds on it.
+# This file combines the two, and adds the set-up and the properties.
 """Raft: leader-based log replication.
 
 Promise  All servers commit the same commands in the same slots, in slot order.  A committed entry

@@ -15,6 +15,7 @@ Roles    s is the time server. On `Sync`, a client c1, c2, .. makes attempts unt
 Limits   A known minimum delay would reduce the bound by that much; here it is 0. The number of
          attempts is unlimited, and a new reading may make the estimate jump, even backwards.
 Cost     2 messages and 2 delays for each attempt.
+Code     The client's logical clock is in its base class `ClockReader`, in `_clock_reading.py`.
 Source   Cristian, "Probabilistic Clock Synchronization" (1989), known here from its abstract
          and from summaries. The terms for drift follow from the model above, and may differ.
 Aliases  clock synchronization, clock sync, probabilistic clock synchronization

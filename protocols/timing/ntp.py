@@ -17,6 +17,7 @@ Limits   This is the on-wire protocol and the choice of a sample. It omits dispe
          adds to the bound for drift and clock precision, the selection among several servers, and
          the discipline of the hardware clock.
 Cost     2 messages and 2 delays for each sample.
+Code     The client's logical clock is in its base class `ClockReader`, in `_clock_reading.py`.
 Source   RFC 5905, "Network Time Protocol Version 4" (2010), sections 8 and 10.
 Aliases  Network Time Protocol, NTPv4, RFC 5905
 """

@@ -13,6 +13,7 @@ Roles    db stores x, y and z, which start at 50. Each of the clients t1, t2, ..
          transaction at a time: `Read` and `Write` inputs, then `Commit`. After an abort, its inputs
          fail up to the next `Commit`, and the user may then retry.
 Cost     2 messages and 2 delays for each operation, and 1 disk write for each commit.
+Code     `Client` and the base class `BaseDatabase` are in `_database.py`.
 Source   Berenson et al., "A Critique of ANSI SQL Isolation Levels" (1995), section 4.2.
 Aliases  SI, MVCC, multiversion concurrency control, first committer wins
 """
