@@ -27,8 +27,8 @@ PROBLEMS = (
     "transports",
 )  # fmt: skip
 TOOLS = (
-    "display", "pictures", "diaries", "replies", "model", "graphs", "nodes", "roles", "aliases",
-    "results", "demos",
+    "display", "pictures", "diaries", "replies", "model", "graphs", "nodes", "aliases", "results",
+    "demos",
 )  # fmt: skip
 
 GROUPS = {
@@ -36,7 +36,25 @@ GROUPS = {
     "Problems": [f"{ROOT}.{name}" for name in PROBLEMS],
     "Tools": [f"{ROOT}.{name}" for name in TOOLS],
     "Tests": ["playground.testing"],
+    "Internals": [f"{ROOT}.roles"],
 }
+
+ESSENTIALS = {
+    "Roles and their state": ("Role", "upon", "stable", "Pid", "Map", "Record"),
+    "Events": ("Message", "Timer", "Input", "Decision"),
+    "Set-up, model and workload": ("Nodes", "pids", "Model", "Ask"),
+    "Properties": ("always", "eventually", "System", "outputs", "Verdict", "Clash"),
+}
+"""The names that the page opens with. A test compares them with what the included protocols use."""
+
+ACCESSORS = {
+    f"{ROOT}.display": ("pane_of", "declared_pane"),
+    f"{ROOT}.replies": (
+        "ReplyRule", "reply_rule", "payload_field", "expects_reply", "declared_reply",
+        "is_answered_remotely", "is_one_at_a_time",
+    ),
+}  # fmt: skip
+"""The names with which the playground reads a tool's declarations. They are listed as internals."""
 
 HEAD = """\
 # Vocabulary
@@ -44,6 +62,18 @@ HEAD = """\
 The names that protocols and their tests can import, each with the first paragraph of its docstring.
 `help()` shows the rest, and [A protocol of your own](protocol_of_your_own.md) shows them in use.
 `make docs` writes this page, and a test compares it with the program.
+"""
+
+ESSENTIALS_HEAD = """\
+## The twenty names to start with
+
+Most protocols need these, all from `playground.protocol`. Most also declare how they look, with
+`Pane` and `label_as` from [`display`](#playgroundprotocoldisplay).
+"""
+
+INTERNALS_HEAD = """\
+The playground runs and shows roles with these names. A protocol seldom needs any but `stack` and
+`rename_nodes`, and those only if it has layers.
 """
 
 KINDS = {"always": "invariant", "between": "step property", "eventually": "goal"}
@@ -62,9 +92,13 @@ class Definition(NamedTuple):
 def vocabulary() -> str:
     """Return the page."""
     contents = [f"- {group}: {', '.join(map(_link, modules))}" for group, modules in GROUPS.items()]
-    parts = [HEAD, "\n".join(contents) + "\n"]
+    parts = [HEAD, ESSENTIALS_HEAD, *map(_essentials, ESSENTIALS)]
+    parts += ["## All modules\n", "\n".join(contents) + "\n"]
     for group, modules in GROUPS.items():
-        parts += [f"## {group}\n", *map(_section, modules)]
+        parts.append(f"## {group}\n")
+        if group == "Internals":
+            parts += [INTERNALS_HEAD, *map(_accessors, ACCESSORS)]
+        parts += map(_section, modules)
     return "\n".join(parts)
 
 
@@ -98,9 +132,25 @@ def _link(module: str) -> str:
     return f"[`{module.removeprefix(ROOT + '.')}`](#{module.replace('.', '')})"
 
 
+def _essentials(topic: str) -> str:
+    items = (_item(f"`{name}`", _find(ROOT, name).doc) for name in ESSENTIALS[topic])
+    return f"### {topic}\n\n" + "\n".join(items) + "\n"
+
+
+def _accessors(module: str) -> str:
+    entries = (line for name in ACCESSORS[module] for line in _entry(module, name))
+    return f"### Accessors in {module}\n\n" + "\n".join(entries) + "\n"
+
+
+def _is_former_name(module: str, name: str) -> bool:
+    return _find(module, name).doc.startswith("The former name of")
+
+
 def _section(module: str) -> str:
     imported = import_module(module)
-    entries = (line for name in names(module) for line in _entry(module, name))
+    listed = [name for name in names(module) if name not in ACCESSORS.get(module, ())]
+    listed.sort(key=lambda name: _is_former_name(module, name))
+    entries = (line for name in listed for line in _entry(module, name))
     return f"### {module}\n\n{_summary(imported.__doc__)}\n\n" + "\n".join(entries) + "\n"
 
 
@@ -143,7 +193,7 @@ def _class(node: ast.ClassDef, value: Any) -> str:
         shown = f"{node.name}({', '.join(fields)})" if fields else node.name
     base = value.__mro__[1]
     shows_base = base.__module__.startswith(ROOT) and issubclass(base, Event | Role)
-    return f"`{shown}`" + f" ({base.__name__})" * shows_base
+    return f"`{shown}` ({base.__name__})" if shows_base else f"`{shown}`"
 
 
 def _signature(function: ast.FunctionDef) -> str:
@@ -152,7 +202,8 @@ def _signature(function: ast.FunctionDef) -> str:
     if any(decorator.endswith("property") for decorator in decorators):
         return f"{function.name}: {result}"
     parameters = re.sub(r"^(self|cls)(, |$)", "", ast.unparse(function.args))
-    return f"{function.name}({parameters})" + f" -> {result}" * (result != "None")
+    call = f"{function.name}({parameters})"
+    return call if result == "None" else f"{call} -> {result}"
 
 
 def _value(node: ast.stmt, value: object) -> str:
