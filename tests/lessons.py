@@ -4,7 +4,7 @@
     python -m tests.lessons NAME...      also the events and the chain of each part of these
     python -m tests.lessons --record     print the steps' fingerprints for `released_steps.txt`
 
-The rules are in docs/scenarios.md. A part is one press of `space`. Its chain is its longest path of
+The rules are in docs/teaching.md. A part is one press of `space`. Its chain is its longest path of
 dependent events. In a comparison, the worst lane counts.
 """
 

@@ -77,7 +77,7 @@ def test_no_lesson_has_a_code_in_its_prose():
 
 def test_the_manual_has_a_code_only_where_it_explains_ids():
     pages = {p.name for p in DOCS.glob("*.md") if CODE_PATTERN.search(p.read_text("utf-8"))}
-    assert pages == {"protocol_of_your_own.md"}
+    assert pages == {"protocol_reference.md"}
 
 
 @pytest.mark.parametrize("typed", ["Leader Completeness", "leader-completeness", "rf.s3"])

@@ -5,6 +5,8 @@ from __future__ import annotations
 import ast
 import pkgutil
 import re
+from collections import Counter
+from functools import cache
 from inspect import ismodule
 from pathlib import Path
 
@@ -36,17 +38,48 @@ def test_the_vocabulary_page_is_up_to_date() -> None:
     assert kept == vocabulary.vocabulary().splitlines(), "run make docs"
 
 
+@cache
+def read_imports() -> list[set[tuple[str, str]]]:
+    """Return what each included protocol imports from the playground, as (module, name).
+
+    A protocol's known bugs and traitors count as part of it.
+    """
+    imports: dict[str, set[tuple[str, str]]] = {}
+    for file in (ROOT / "protocols").rglob("*.py"):
+        imports.setdefault(re.sub(r"_(wrong|traitor)\.py$", ".py", str(file)), set()).update(
+            (str(node.module), alias.name)
+            for node in ast.parse(file.read_text(encoding="utf-8")).body
+            if isinstance(node, ast.ImportFrom) and str(node.module).startswith("playground.")
+            for alias in node.names
+        )
+    return [names for names in imports.values() if names]
+
+
+def test_the_vocabulary_page_opens_with_the_twenty_names_that_protocols_use_most() -> None:
+    essentials = [name for names in vocabulary.ESSENTIALS.values() for name in names]
+    assert len(essentials) == len(set(essentials)) == 20
+    uses = Counter(
+        name for names in read_imports() for module, name in names if module == vocabulary.ROOT
+    )
+    common = {name for name, count in uses.items() if count > len(read_imports()) / 2}
+    # A known bug is declared beside a protocol, not in it.
+    assert common - set(essentials) == {"breaks"}
+    # Most protocols get their inputs, decisions and goals from a problem module instead.
+    assert [name for name in essentials if uses[name] < len(read_imports()) / 10] == []
+
+
+def test_included_protocols_use_only_the_internals_that_the_vocabulary_page_says() -> None:
+    internals = {(m, name) for m in vocabulary.GROUPS["Internals"] for name in vocabulary.names(m)}
+    internals |= {(m, name) for m, names in vocabulary.ACCESSORS.items() for name in names}
+    used = {name for _, name in internals & set().union(*read_imports())}
+    assert used - {"renamed"} == {"stack", "rename_nodes"}
+
+
 def test_the_vocabulary_page_lists_every_name_that_an_included_protocol_imports() -> None:
     modules = [module for group in vocabulary.GROUPS.values() for module in group]
     listed = {(module, name) for module in modules for name in vocabulary.names(module)}
     listed |= {("playground.protocol", m.name) for m in pkgutil.iter_modules(protocol.__path__)}
-    imported = {
-        (node.module, alias.name)
-        for file in (ROOT / "protocols").rglob("*.py")
-        for node in ast.parse(file.read_text(encoding="utf-8")).body
-        if isinstance(node, ast.ImportFrom) and str(node.module).startswith("playground.")
-        for alias in node.names
-    }
+    imported = set().union(*read_imports())
     basics = vocabulary.names("playground.protocol")
     assert {(module, name) for module, name in imported - listed if name not in basics} == set()
 
@@ -76,13 +109,15 @@ def test_each_word_of_the_notation_is_explained() -> None:
 
 
 def test_the_vocabulary_of_protocols_is_explained() -> None:
-    text = (HERE / "protocol_of_your_own.md").read_text(encoding="utf-8")
+    text = "".join(page.read_text(encoding="utf-8") for page in HERE.glob("protocol_*.md"))
     bases = {"Event", "Measure", "Property"}  # which nobody has to name
     known = {name for name, x in vars(protocol).items() if name[0] != "_" and not ismodule(x)}
     assert known - bases <= set(re.findall(r"\w+", text))
 
 
-@pytest.mark.parametrize("page", ["README.md", "docs/screen.md"])
+@pytest.mark.parametrize(
+    "page", ["README.md", "docs/first_session.md", "docs/screen.md", "docs/teaching.md"]
+)
 def test_each_key_that_a_page_names_is_one(page: str) -> None:
     actions = (
         PLAY_ACTIONS
