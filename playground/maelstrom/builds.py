@@ -50,13 +50,7 @@ def run_tool(
     command: Sequence[str], folder: Path, variables: Mapping[str, str] = Map()
 ) -> Finished:
     """Run a command to its end.  Raises CannotRun if it does not start."""
-    pipe, environment = subprocess.PIPE, {**os.environ, **variables}
-    try:
-        child = spawn(
-            command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=pipe, stderr=pipe
-        )
-    except OSError as error:
-        raise CannotRun(f"{command[0]} cannot be started: {error.strerror}") from None
+    child = spawn(command, cwd=folder, env={**os.environ, **variables}, stdin=subprocess.DEVNULL)
     output, errors = (each.decode(errors="replace") for each in child.communicate())
     return Finished(child.returncode == 0, output, errors)
 

@@ -116,7 +116,7 @@ class ProgramProtocol(ModuleType):
     """Has the attributes of a protocol file: setup, model, workload, roles and properties."""
 
     def __init__(self, program: Program, requests: Workload) -> None:
-        mode = ", in real time and forward only" * (program.language == "native")
+        mode = ", in real time and forward only" if program.language == "native" else ""
         super().__init__(
             "program",
             f"{program}: {requests.name}{mode}\n\n"

@@ -21,4 +21,4 @@ class ProcessFailed(Exception):
 def excerpt(text: str, length: int = 60) -> str:
     """Return the start of a program's output, safe to print."""
     shown = "".join(c if is_legible(text, at) else " " for at, c in enumerate(text[:length]))
-    return shown + "…" * (len(text) > length)
+    return f"{shown}…" if len(text) > length else shown

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from itertools import islice
 
 from playground.maelstrom.errors import excerpt
 from playground.maelstrom.reactions import Past
@@ -20,7 +21,7 @@ _TIMESTAMP = re.compile(r"^\d{4}[-/]\d\d[-/]\d\d[ T][\d:.,]+Z? ")
 def log_entries(past: Past | None) -> Iterator[str]:
     """Yield the entries, newest first.  Indented lines and data dumps continue an entry, and the
     virtual date is left out."""
-    for _, each in zip(range(MAX_REACTIONS), past.walk_back() if past else (), strict=False):
+    for each in islice(past.walk_back() if past else (), MAX_REACTIONS):
         yield from split_log(each.reaction.log)
 
 

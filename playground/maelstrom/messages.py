@@ -148,11 +148,8 @@ def parse_line(line: str, src: Pid) -> tuple[Pid, JsonMessage]:
         raise ValueError("is not JSON; log to stderr instead") from None
     if not isinstance(found, dict):
         raise ValueError("is not a JSON object; log to stderr instead")
-    for key, kind, what in (
-        ("src", str, "string"),
-        ("dest", str, "string"),
-        ("body", dict, "object"),
-    ):
+    required = ("src", str, "string"), ("dest", str, "string"), ("body", dict, "object")
+    for key, kind, what in required:
         if not isinstance(found.get(key), kind):
             raise ValueError(f'has no {what} "{key}"')
     if extra := found.keys() - {"src", "dest", "body", "id"}:

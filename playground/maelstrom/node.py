@@ -212,9 +212,8 @@ class Node(Role):
             self.cancel_timer(Alarm())
             self.cancel_timer(Wake())
         else:
-            self.set_timer(
-                Alarm(), after=Instant(max(self.deadline - self.clock, TIME_UNIT), TIME_UNIT)
-            )
+            left = max(self.deadline - self.clock, TIME_UNIT)
+            self.set_timer(Alarm(), after=Instant(left, TIME_UNIT))
             self.set_timer(Wake(), after=NO_TIMEOUT)
 
     def _fail(self, how: str) -> None:

@@ -99,13 +99,7 @@ class Process:
     def __init__(
         self, command: Sequence[str], environment: Mapping[str, str], shared: Sequence[int] = ()
     ) -> None:
-        pipe = subprocess.PIPE
-        try:
-            self._child = spawn(
-                command, env=environment, pass_fds=shared, stdin=pipe, stdout=pipe, stderr=pipe
-            )
-        except OSError as error:
-            raise CannotRun(f"{command[0]} cannot be started: {error.strerror}") from None
+        self._child = spawn(command, env=environment, pass_fds=shared, stdin=subprocess.PIPE)
         streams = self._child.stdin, self._child.stdout, self._child.stderr
         self._streams = [stream for stream in streams if stream]
         self._stdin, self._stdout, self._stderr = (stream.fileno() for stream in self._streams)
@@ -292,15 +286,12 @@ class VirtualProcess(Process):
         elif self._deadline - self._clock < POLLING_MICROS:
             limit = self._clock + POLLING_SLICE
         usage = Usage(self._child.pid)  # a program may compute a lot at every deadline
-        while (deadline := self._deadline_until(limit)) is not None:
+        while (deadline := self._deadline) is not None and deadline <= limit:
             if self._unsent:
                 self._write()
             self._run_until(max(deadline, self._clock + DELIVERY_MICROS))
             if b"\n" in self._output or usage.update().computed > LIMITS.cpu_seconds:
                 return
-
-    def _deadline_until(self, limit: int) -> int | None:
-        return self._deadline if self._deadline is not None and self._deadline <= limit else None
 
     def _run_until(self, time: int) -> None:
         self._clock = time

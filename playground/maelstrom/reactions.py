@@ -299,7 +299,7 @@ def _describe_difference(first: Reaction, again: Reaction) -> str:
             same = next(i for i, pair in enumerate(zip_longest(old, new)) if pair[0] != pair[1])
             start = max(same - 20, 0)
             was, now = (
-                f"`{'…' * bool(start)}{excerpt(line[start:])}`" if line else "nothing"
+                f"`{'…' if start else ''}{excerpt(line[start:])}`" if line else "nothing"
                 for line in (old, new)
             )
             return f"sent {now} instead of {was}"

@@ -113,18 +113,17 @@ def command_for(path: Path, language: Language, shimmed: bool, workload: str) ->
             python = _find_python(path, shebang) or sys.executable
             # Maelstrom runs the #! line, so a program with -u there need not flush.
             flags = ["-u"] if any(re.match(r"-[A-Za-z]*u$", o) for o in shebang.options) else []
-            return shebang.start(
-                python, *flags, *[str(SHIMS / "python_shim.py")] * shimmed, str(path)
-            )
+            shim = [str(SHIMS / "python_shim.py")] if shimmed else []
+            return shebang.start(python, *flags, *shim, str(path))
         case "JavaScript":
             if path.suffix.lower() in sources.TYPESCRIPT_SUFFIXES:
                 options = *options, *scripts.find_typescript_options(named or "node", path)
             node = named or builds.find_toolchain("node", "Node.js", path)
-            shim = ["--require", str(SHIMS / "node_shim.cjs")] * shimmed
+            shim = ["--require", str(SHIMS / "node_shim.cjs")] if shimmed else []
             return shebang.start(node, *options, *shim, str(path))
         case "Ruby":
             ruby = named or builds.find_toolchain("ruby", "Ruby", path)
-            shim = ["-r", str(SHIMS / "ruby_shim.rb")] * shimmed
+            shim = ["-r", str(SHIMS / "ruby_shim.rb")] if shimmed else []
             return shebang.start(ruby, *options, *shim, str(path))
         case "Go":
             compiler = builds.find_toolchain("go", "Go", path)

@@ -61,7 +61,7 @@ def find_binary(path: Path, workload: str) -> Binary | None:
     if not names:
         others = ", ".join(str(source.relative_to(each.root)) for source, each in binaries.items())
         what = "has no binary" if path.is_dir() else "is not the main file of a binary"
-        raise CannotRun(f"{path.name} {what}" + f"; name one of {others}" * bool(others))
+        raise CannotRun(f"{path.name} {what}" + (f"; name one of {others}" if others else ""))
     return binaries[builds.choose_binary(path, names, workload)]
 
 
@@ -76,9 +76,8 @@ def _list_binaries(path: Path, folder: Path) -> Iterator[Binary]:
         for target in (each for each in package["targets"] if "bin" in each["kind"]):
             paths = target["src_path"], package["manifest_path"], workspace["workspace_root"]
             source, manifest, root = (Path(each).resolve() for each in paths)
-            yield Binary(
-                target["name"], source, manifest, root, target.get("required-features", [])
-            )
+            features = target.get("required-features", [])
+            yield Binary(target["name"], source, manifest, root, features)
 
 
 @contextmanager

@@ -100,7 +100,8 @@ def find_typescript_runner(path: Path) -> list[str] | None:
     for name in [required[1].decode().lower()] if required else TYPESCRIPT_RUNNERS:
         if found := find_interpreter(name, path):
             unconfigured = name == "ts-node" and not sources.find_project(path, "tsconfig.json")
-            return [found, *TYPESCRIPT_RUNNERS[name], *_TS_NODE_DEFAULTS * unconfigured, str(path)]
+            defaults = _TS_NODE_DEFAULTS if unconfigured else ()
+            return [found, *TYPESCRIPT_RUNNERS[name], *defaults, str(path)]
     if required:
         raise CannotRun(f"{path.name} needs {required[1].decode()}, which is not installed")
     return None

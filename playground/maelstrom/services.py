@@ -193,7 +193,7 @@ class StaleKv(LinKv):
         return cells
 
     def outcome(self, version: Cell) -> tuple[Cell | None, Body]:
-        """Return the update, if any, and the answer if the request meets this version."""
+        """Apply the request to this version; return the update, if any, and the reply."""
         raise NotImplementedError
 
     def max_staleness(self, client: Pid) -> int:

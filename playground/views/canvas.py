@@ -3,9 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import assert_never
 
+from playground.core import (
+    Ask,
+    Corrupt,
+    Crash,
+    Cut,
+    Elapse,
+    Fire,
+    Forge,
+    Heal,
+    Recover,
+    SetClock,
+    Tick,
+)
 from playground.protocol import Event, Pid
+from playground.protocol.detector import Oracle
 from playground.session.events import StepRecord
+from playground.session.transitions import CrashInStep, EditInFlight, MessageAction, ReplayMessage
 from playground.text.elision import elide
 from playground.text.styled_text import Cell, Line, clip, line, merge_cells, pad, width
 from playground.values import Record
@@ -88,11 +104,6 @@ MIN_NOTE_COLUMNS, PREFERRED_NOTE_COLUMNS = 24, 32
 """The minimum width of the notes, and a width that is enough for most notes."""
 
 
-def crash_sign(pid: Pid, down: frozenset[Pid]) -> str:
-    """Return the symbol for a crash that has happened, or is due during the node's next step."""
-    return "✖" if pid in down else "✂"
-
-
 def _label_arrow(message: Event, columns: int) -> str:
     """Return what fits of a message's label. A row has one column for each character."""
     name, content = fit_message(message, columns)
@@ -113,35 +124,40 @@ class Canvas:
 
     def draw(self, event: StepRecord, tag: str, shaft: str = "─") -> None:
         """Draw a step. `shaft` is the character for the shaft of a message's arrow."""
-        match event.action:
-            case "deliver" if event.src and event.dst and event.what:
-                head = self._step_symbol(event.dst, "○" if event.unheard else "●")
+        src, dst, what = event.src or "", event.dst or "", event.what
+        match event.done:
+            case MessageAction("deliver") if what:
+                head = self._step_symbol(dst, "○" if event.unheard else "●")
                 how = "bad" if event.rejected or event.discarded else tag
-                self._draw_arrow(event.src, event.dst, event.what, head, how, shaft)
-            case "drop" if event.src and event.dst and event.what:
-                self._draw_arrow(event.src, event.dst, event.what, "×", "bad")
-            case "forge" | "replay" | "duplicate" | "edit" if event.src:
+                self._draw_arrow(src, dst, what, head, how, shaft)
+            case MessageAction("drop") if what:
+                self._draw_arrow(src, dst, what, "×", "bad")
+            case MessageAction("hold" | "release"):
+                self._draw_mark(src, "", event.action, "dim")
+            case MessageAction() | Forge() | ReplayMessage() | EditInFlight():
                 sign = {"forge": "!", "replay": "‶", "duplicate": "‶", "edit": "~"}[event.action]
-                self._draw_mark(event.src, sign, event.kind or "", "warn")
-            case "hold" | "release" if event.src:
-                self._draw_mark(event.src, "", event.action, "dim")
-            case "ask" | "fire" | "choose" if event.pid and event.what:
-                self._draw_mark(
-                    event.pid, self._step_symbol(event.pid, "●"), event_text(event.what), tag
-                )
-            case "crash" if event.pid:
-                self._draw_mark(event.pid, crash_sign(event.pid, self._down), "crash", "bad")
-            case "corrupt" if event.pid:
-                self._draw_mark(event.pid, "☠", "corrupt", "bad")
-            case "suspect" | "trust" | "leader" | "clock" if event.pid:
-                self._draw_mark(event.pid, "◌", event.action, "warn")
-            case "recover" if event.pid:
-                self._draw_mark(event.pid, "▲", "recover", "good")
-            case "cut" | "heal" if event.src and event.dst:
-                self._draw_link(event.src, event.dst, "═" if event.action == "cut" else "─")
-            case "cut" | "heal" | "tick" | "advance":
-                band = {"cut": "═", "heal": "─"}.get(event.action, "┄")
-                self._draw_band(band, tag if band == "┄" else "warn")
+                self._draw_mark(src, sign, event.kind or "", "warn")
+            case Ask(pid, Oracle()) | SetClock(pid):
+                self._draw_mark(pid, "◌", event.action, "warn")
+            case Ask(pid) | Fire(pid):
+                assert what is not None
+                self._draw_mark(pid, self._step_symbol(pid, "●"), event_text(what), tag)
+            case Crash(pid) | CrashInStep(pid):  # a node that is up crashes in its next step
+                self._draw_mark(pid, self._step_symbol(pid, "✂"), "crash", "bad")
+            case Corrupt(pid):
+                self._draw_mark(pid, "☠", "corrupt", "bad")
+            case Recover(pid):
+                self._draw_mark(pid, "▲", "recover", "good")
+            case Cut() | Heal():
+                char = "═" if isinstance(event.done, Cut) else "─"
+                if src:
+                    self._draw_link(src, dst, char)
+                else:
+                    self._draw_band(char, "warn")
+            case Tick() | Elapse():
+                self._draw_band("┄", tag)
+            case _:
+                assert_never(event.done)
 
     def _step_symbol(self, pid: Pid, sign: str) -> str:
         """Return `sign` for a node that took a step, or the crash symbol if it crashed in it."""

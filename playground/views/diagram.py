@@ -142,15 +142,10 @@ class StepLog:
         if len(self._cache) > MAX_CACHED_STEPS:
             self._cache.clear()
             self._rows.clear()
-        first = last = step
-        while (
-            first > max(1, step - CHUNK_STEPS)
-            and (branch.owner(first - 1), first - 1) not in self._cache
-        ):
+        first, earliest = step, max(1, step - CHUNK_STEPS)
+        while first > earliest and (branch.owner(first - 1), first - 1) not in self._cache:
             first -= 1
-        while last < min(branch.tip, step + CHUNK_STEPS):
-            last += 1
-        for moment in self._walk(first, last):
+        for moment in self._walk(first, max(step, min(branch.tip, step + CHUNK_STEPS))):
             n = moment.event.n
             self._cache[branch.owner(n), n] = moment
 
@@ -272,10 +267,7 @@ def diagram_line(
     refusal = event.what is not None and is_refusal(event.what)
     tag = "now" if here else "refusal" if refusal else "arrow"
     canvas.draw(event, "dim" if future else tag, "╌" if moment.late else "─")
-    note: Cell = (note_of(event, lanes), "dim" if future else "refusal" if refusal else "")
     late: Cell = (f"late, sent at step {moment.cause} · " if moment.late else "", "warn")
-    if event.src and event.id and lanes.ids:
-        note = f"{event.id} {note[0]}", note[1]
     alarms = [
         *(f"✗ {n}" for n in event.captions),
         *(f"outside the model: {w}" for w in event.outside),
@@ -289,16 +281,11 @@ def diagram_line(
     if not lanes.ids and columns - line_width(head) < MIN_NOTE_COLUMNS // 2:
         # The start of a note would only repeat what the arrow shows.
         return clip_line(line(*number, *drawn, *([(" ", ""), *alarm] if alarm else ())), columns)
-    whole = line(*head, (_shorten_note(note[0], columns - line_width(head)), note[1]))
+    note = _write_note(event, lanes, columns - line_width(head))
+    whole = line(*head, (note, "dim" if future else "refusal" if refusal else ""))
     if here and line_width((*whole, NOW_MARKER)) <= columns:
         return *whole, NOW_MARKER
     return elide_line(whole, columns) if line_width((*number, *drawn)) + 1 < columns else whole
-
-
-def _shorten_note(note: str, columns: int) -> str:
-    """Drop the list of sent messages from a note if it would be truncated."""
-    rest, _, last = note.rpartition(" · ")
-    return rest if rest and last.startswith("sends ") and width(note) > columns else note
 
 
 def _gutter(moment: DiagramStep) -> Cell:
@@ -309,27 +296,29 @@ def _gutter(moment: DiagramStep) -> Cell:
     return ("╚", "warn") if action == "heal" else (" ", "")
 
 
-def note_of(event: StepRecord, lanes: Lanes | None = None) -> str:
-    """Return the note beside a step's row, including any text that does not fit on the lanes."""
+def _write_note(event: StepRecord, lanes: Lanes, columns: int) -> str:
+    """Return the note beside a step's row, including any text that does not fit on the lanes.
+
+    The sent messages come last, and are left out if the note would exceed `columns`.
+    """
+    prefix = f"{event.id} " if event.src and event.id and lanes.ids else ""
     parts = [event.note] if event.note else []
     if event.what is not None and event.src is not None:
         parts.insert(1 if event.discarded else 0, event_text(event.what))
     if event.action == "forge":
         parts[:0] = [] if event.outside else ["forged"]  # else the broken assumption shows it
     elif event.action in ("ask", "fire", "choose"):
-        missing = (
-            lanes is not None
-            and event.what is not None
-            and not lanes.can_fit(event_text(event.what))
-        )
+        missing = event.what is not None and not lanes.can_fit(event_text(event.what))
         parts = [event.command, *parts] if missing else parts
     elif event.action not in ("deliver", "drop"):
-        parts.insert(0, event.action if event.id and lanes and not lanes.ids else event.command)
+        parts.insert(0, event.action if event.id and not lanes.ids else event.command)
     for who, output_text in group_by_fact((pid, event_text(output)) for pid, output in event.told):
-        own = lanes is not None and who == event.pid  # the lane identifies the node
+        own = who == event.pid  # the lane identifies the node
         verb = "output" if "," in who else "outputs"
         parts.append(f"★ {output_text}" if own else f"{who} {verb} {output_text}")
     if event.sent and event.action not in ("duplicate", "edit", "replay", "forge"):
         kinds = dict.fromkeys(type(flight.envelope.message).__name__ for flight in event.sent)
-        parts.append(f"sends {', '.join(kinds)}" if lanes and not lanes.ids else event.sends)
-    return " · ".join(parts)
+        sends = event.sends if lanes.ids else f"sends {', '.join(kinds)}"
+        if not parts or width(prefix + " · ".join([*parts, sends])) <= columns:
+            parts.append(sends)
+    return prefix + " · ".join(parts)

@@ -33,7 +33,7 @@ class DistinctLabels:
         key = event, path
         if key not in self._labels:
             layer = one_of_many(state.world.nodes[pid], path) if state else ""
-            label = event_text(event) + make_visible(f" for {layer}") * bool(layer)
+            label = event_text(event) + make_visible(f" for {layer}" if layer else "")
             extra = ""
             if (first := self._owners.setdefault(label, key)) != key:
                 for extra in _describe_differences(key, first):
@@ -47,7 +47,7 @@ class DistinctLabels:
 def _describe_differences(new: tuple[Event, Path], first: tuple[Event, Path]) -> Iterator[str]:
     """Yield ever more exact descriptions of what sets an event apart from the first one."""
     (event, path), (other, other_path) = new, first
-    layer = [f"for {dotted(path) or 'the node'}"] * (path != other_path)
+    layer = [f"for {dotted(path) or 'the node'}"] if path != other_path else []
     values = {name: getattr(event, name) for name in event.names()}
     differing = [name for name in values if values[name] != getattr(other, name, ...)]
     for show in (describe, format_compact, format_short):

@@ -17,7 +17,7 @@ from playground.text.styled_text import Line, line, line_width, make_visible
 from playground.values import Record
 from playground.views.node_rows import VariableRow, fit_value
 from playground.views.partitions import node_list
-from playground.views.view import event_text, is_refusal, node_view
+from playground.views.view import event_text, group_by, is_refusal, node_view
 
 VALUE_COLUMNS = 28
 """The most columns that one value takes in a sentence."""
@@ -47,9 +47,8 @@ def try_delivery(session: Session, state: State, key: int) -> TriedStep:
     flight = state.flights[key]
     pid = flight.envelope.dst
     if flight.held:
-        return TriedStep(
-            pid, state, state, obstacle="It is held, and cannot arrive until released."
-        )
+        obstacle = "It is held, and cannot arrive until released."
+        return TriedStep(pid, state, state, obstacle=obstacle)
     if instead := session.protocol.no_preview(state.world, flight.envelope):
         return TriedStep(pid, state, state, obstacle=f"{pid} runs a program: {instead[-1]}.")
     why = str(why_not_deliverable(state, flight) or "")
@@ -163,11 +162,8 @@ def _describe_setting(row: VariableRow) -> Line:
 
 
 def _describe_sends(step: StepRecord, spelt: bool) -> Iterator[Line]:
-    by_kind: dict[type, list[int]] = {}
-    for index, flight in enumerate(step.sent):
-        by_kind.setdefault(type(flight.envelope.message), []).append(index)
-    for kind, indices in by_kind.items():
-        envelopes = [step.sent[index].envelope for index in indices]
+    sent = (flight.envelope for flight in step.sent)
+    for kind, envelopes in group_by(lambda each: type(each.message), sent).items():
         first = envelopes[0].message
         alike = all(each.message == first for each in envelopes)
         text = event_text(first) if spelt and alike else kind.__name__

@@ -16,7 +16,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import takewhile
 from typing import NamedTuple
 
-from playground.core import Ask, Fire, Forge, Recover, SetClock, Tick
+from playground.core import Ask, Corrupt, Crash, Fire, Forge, Recover, SetClock, Tick
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.session.events import StepRecord, step_record
@@ -33,8 +33,8 @@ from playground.session.transitions import (
 from playground.text.delta import change_label
 from playground.text.styled_text import Line, line, make_visible, plain_text, width
 from playground.views.distinct_labels import DistinctLabels
-from playground.views.narration import describe_action
-from playground.views.view import group_by_fact, has_bad_tag
+from playground.views.narration import MESSAGE_VERBS, describe_action, describe_node_action
+from playground.views.view import group_by, group_by_fact, has_bad_tag
 
 FAULT_MARK, VIOLATION_MARK = "!", "✗"
 
@@ -46,8 +46,6 @@ MAX_LISTED_IDS = 3
 
 LOOKAHEAD = 12
 """The most events between a send that omits a message's fields and the line that has them."""
-
-MESSAGE_VERBS = {"drop": "is lost", "hold": "is held", "release": "is released"}
 
 
 class TraceRow(NamedTuple):
@@ -124,7 +122,7 @@ class EventTrace:
                 label = self._label_message(flight, before)
                 sender = line(("← ", "arrow"), (make_visible(flight.envelope.src), "name"))
                 padding = " " * max(self._node_columns - width(flight.envelope.src), 0)
-                origin = (f" ({flight.origin})" * bool(flight.origin), "warn")
+                origin = (f" ({flight.origin})" if flight.origin else "", "warn")
                 cells = line(*sender, f"{padding} ", (f"{flight.name} ", "dim"), *label, origin)
                 return flight.envelope.dst, cells
             case MessageAction() | EditInFlight() | Forge() | ReplayMessage():
@@ -139,10 +137,10 @@ class EventTrace:
                 return pid, line("request ", *_join_lines(requests, ", then "))
             case Tick():
                 return "", line((f"round {after.ticks} begins", "strong"))
+        done, tag = step.done, "warn" if is_harmful(step) else ""
+        if isinstance(done, CrashInStep | Crash | Recover | Corrupt):
+            return done.pid, line((make_visible(describe_node_action(done, step.command)), tag))
         sentence = make_visible(describe_action(step)).removesuffix(".")
-        tag = "warn" if is_harmful(step) else ""
-        if step.pid and sentence.startswith(f"{step.pid} "):
-            return step.pid, line((sentence.removeprefix(f"{step.pid} "), tag))
         return "", line((sentence[0].lower() + sentence[1:], tag))
 
     def _describe_interference(self, step: StepRecord, before: State, after: State) -> Line:
@@ -173,8 +171,7 @@ class EventTrace:
     def _label_message(self, flight: InFlightMessage, state: State) -> Line:
         envelope = flight.envelope
         label = self._labels.format(envelope.message, state, envelope.dst, envelope.path)
-        bad_tag = has_bad_tag(state.world, envelope)
-        return line(*label, (" (bad tag)" * bad_tag, "warn"))
+        return line(*label, (" (bad tag)" if has_bad_tag(state.world, envelope) else "", "warn"))
 
     def _list_effects(
         self, step: StepRecord, after: State, upcoming: set[int]
@@ -200,9 +197,7 @@ class EventTrace:
     def _list_sends(
         self, sent: Sequence[InFlightMessage], after: State, upcoming: set[int]
     ) -> Iterator[tuple[Pid, Line]]:
-        groups: dict[tuple[Pid, Line], list[InFlightMessage]] = defaultdict(list)
-        for flight in sent:
-            groups[flight.envelope.src, self._label_message(flight, after)].append(flight)
+        groups = group_by(lambda f: (f.envelope.src, self._label_message(f, after)), sent)
         for (src, whole), flights in groups.items():
             receivers = make_visible(",".join(flight.envelope.dst for flight in flights))
             ids = (_format_ids(flights), "dim")

@@ -35,12 +35,9 @@ def select_operations(prefix: Sequence[Operation], most: int) -> list[Operation]
 
 
 def draw_operations(
-    operations: Sequence[Operation],
-    place: Callable[[int], int],
-    clash: Operation | None = None,
-    unit: str = "line",
+    operations: Sequence[Operation], place: Callable[[int], int], clash: Operation | None = None
 ) -> list[str]:
-    """Return a line per operation. `place` maps a position to a line or step number (`unit`)."""
+    """Return a line per operation. `place` maps a position to its line in the file."""
     times = sorted({t for op in operations for t in (op.invoked, op.responded) if t is not None})
     columns = min(COLUMNS, 4 * len(times))
     column = {t: i * (columns - 1) // max(len(times) - 1, 1) for i, t in enumerate(times)}
@@ -50,8 +47,7 @@ def draw_operations(
         bar = _draw_bar(op, column, columns).ljust(columns + 1)
         mark = ", the conflict" if op is clash else ""
         lines.append(
-            f"{format_operation(op).ljust(width)}  {bar}  "
-            f"{_describe_interval(op, place, unit)}{mark}"
+            f"{format_operation(op).ljust(width)}  {bar}  {_describe_interval(op, place)}{mark}"
         )
     return lines
 
@@ -64,7 +60,7 @@ def _draw_bar(op: Operation, column: dict[int, int], columns: int) -> str:
     return " " * begin + "[" + "-" * (end - begin - 1) + "]"
 
 
-def _describe_interval(op: Operation, place: Callable[[int], int], unit: str) -> str:
+def _describe_interval(op: Operation, place: Callable[[int], int]) -> str:
     if op.responded is None:
-        return f"{unit} {place(op.invoked)}, no answer"
-    return f"{unit}s {place(op.invoked)} to {place(op.responded)}"
+        return f"line {place(op.invoked)}, no answer"
+    return f"lines {place(op.invoked)} to {place(op.responded)}"

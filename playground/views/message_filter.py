@@ -26,7 +26,6 @@ class MessageFilter:
         self._lacking: dict[int, tuple[InFlightMessage, list[str]]] = {}
 
     def set_words(self, words: str) -> None:
-        """Set the filter's words."""
         self.words = tuple(words.lower().split())
         self._sought = [self._search_text(word) for word in self.words]
         self._lacking = {}
@@ -44,16 +43,15 @@ class MessageFilter:
             known = lacking.get(key)
             if known is None or known[0] is not flight:
                 known = lacking[key] = flight, self._missing_words(state, flight)
-            if not known[1] or (
-                stuck and _has_all_words(known[1], _blocking_reason(state, flight, reasons))
-            ):
+            if not known[1]:
                 found.append(key)
+            elif stuck:
+                reason = _blocking_reason(state, flight, reasons)
+                found += [key] if all(word in reason for word in known[1]) else []
         return found
 
     def _missing_words(self, state: State, flight: InFlightMessage) -> list[str]:
-        """Return the words that appear neither in a message's fields nor in the fixed part of its
-        row.
-        """
+        """Return the words that are neither in a message's fields nor in its row's fixed part."""
         known = self._texts.get(flight.key)
         if known is None or known[0] is not flight:
             row, fields = queue_row(state, flight), spell_event(flight.envelope.message)
@@ -68,10 +66,6 @@ class MessageFilter:
             return word
         before, after = (" " if end in self._pids else "" for end in (src, dst))
         return f"{before}{src.removeprefix('*')}>{dst.removesuffix('*')}{after}"
-
-
-def _has_all_words(words: Sequence[str], text: str) -> bool:
-    return all(word in text for word in words)
 
 
 def _blocking_reason(state: State, flight: InFlightMessage, known: dict[Link | int, str]) -> str:

@@ -88,8 +88,7 @@ def compare_steps(session: Session, where: str, there: str = "") -> list[Line]:
 def compare_states(before: State, after: State) -> Iterator[Line]:
     """Yield the differences in nodes and messages between two states of any branches."""
     for pid in after.world.rules.pids:
-        lines = list(_compare_node(before, after, pid))
-        if lines:
+        if lines := list(_compare_node(before, after, pid)):
             yield line((pid, "name"))
             yield from lines
     for title, there, other in (
@@ -102,10 +101,7 @@ def compare_states(before: State, after: State) -> Iterator[Line]:
             yield line((f"{title}: {len(own)}", "strong"))
         for flight in own[:MAX_SHOWN_MESSAGES]:
             e = flight.envelope
-            yield line(
-                f"  {flight.name} {make_visible(event_text(e.message))} ",
-                (f"{e.src}>{e.dst}", "dim"),
-            )
+            yield line(f"  {flight.name} {event_text(e.message)} ", (f"{e.src}>{e.dst}", "dim"))
 
 
 def _compare_verdicts(before: State, after: State, titles: dict[str, str]) -> Iterator[Line]:
@@ -141,8 +137,6 @@ def _compare_node(before: State, after: State, pid: str) -> Iterator[Line]:
             yield line("  ", ("◷ ", "dim"), f"{make_visible(str(timer))} is no longer set")
     decided, decision = before.latest.get(pid), after.latest.get(pid)
     if decision is not None and (decided is None or decided.output != decision.output):
-        yield line(
-            "  ", (f"★ {make_visible(event_text(decision.output))} at step {decision.step}", "good")
-        )
+        yield line("  ", (f"★ {event_text(decision.output)} at step {decision.step}", "good"))
     elif decided is not None and decision is None:
         yield line("  ", ("★ has not decided here", "warn"))

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
+from typing import assert_never
 
 from playground.core import (
     Ask,
@@ -23,7 +24,6 @@ from playground.core import (
 )
 from playground.core.network import Link
 from playground.protocol import Event as ProtocolEvent
-from playground.protocol import Pid
 from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.session.events import StepRecord, VariableChange, partition_sides
 from playground.session.state import InFlightMessage
@@ -39,6 +39,9 @@ from playground.text.english import capitalise, format_count, join_words
 from playground.text.grammar import parse
 from playground.text.signatures import format_abridged
 from playground.values import text
+from playground.views.view import group_by
+
+MESSAGE_VERBS = {"drop": "is lost", "hold": "is held", "release": "is released"}
 
 
 def narrate(step: StepRecord) -> str:
@@ -59,12 +62,9 @@ MAX_VALUE_LENGTH = 80
 def _describe_change(c: VariableChange) -> str:
     if c.news:
         return c.news
-    before = (
-        f"was {spell_out(c.was)}, "
-        if len(c.was) <= MAX_VALUE_LENGTH or c.now not in _EMPTY_VALUE_WORDS
-        else ""
-    )
-    return f"{before}is now {spell_out(c.now)}"
+    if len(c.was) > MAX_VALUE_LENGTH and c.now in _EMPTY_VALUE_WORDS:
+        return f"is now {spell_out(c.now)}"
+    return f"was {spell_out(c.was)}, is now {spell_out(c.now)}"
 
 
 _INJECTING_ACTIONS = (Forge, EditInFlight, ReplayMessage)
@@ -85,14 +85,10 @@ def describe_action(step: StepRecord) -> str:
     match step.done:
         case MessageAction("deliver"):
             return f"{step.dst} receives {step.id} from {step.src}: {what}."
-        case MessageAction("drop"):
-            return f"Message {step.id} {link} is lost: {what}."
-        case MessageAction("hold"):
-            return f"Message {step.id} {link} is held: {what}."
-        case MessageAction("release"):
-            return f"Message {step.id} {link} is released: {what}."
         case MessageAction("duplicate"):
             return f"The message {link} is duplicated as {step.id}: {what}."
+        case MessageAction(verb):
+            return f"Message {step.id} {link} {MESSAGE_VERBS[verb]}: {what}."
         case EditInFlight():
             return f"The message {link} is edited and becomes {step.id}: {what}."
         case Forge():
@@ -108,42 +104,43 @@ def describe_action(step: StepRecord) -> str:
         case Ask(pid, Appoint(who)):
             return f"You make {pid} follow {who}."
         case Ask(pid, first, then):
-            return (
-                f"{pid} receives the request "
-                f"{', then '.join(map(_describe_event, (first, *then)))}."
-            )
-    return _describe_node_action(step)
-
-
-def _describe_node_action(step: StepRecord) -> str:
-    match step.done:
-        case CrashInStep(pid, after):
-            return f"{pid} crashes after {format_count(after, 'effect')} of that step."
-        case Crash(pid, None):
-            return f"{pid} crashes."
-        case Crash(pid, int(after)):
-            return f"{pid} will crash after {format_count(after, 'effect')} of its next step."
-        case Recover(pid, amnesia):
-            return f"{pid} recovers{' with an empty disk' if amnesia else ''}."
-        case Corrupt(pid):
-            command = parse(step.command)
-            assert isinstance(command, CorruptCommand)
-            follows = f", with the strategy {command.strategy}" if command.strategy else ""
-            if command.to:
-                follows = f" and stops sending to {', '.join(command.to)}"
-            return f"{pid} becomes Byzantine{follows}."
+            requests = ", then ".join(map(_describe_event, (first, *then)))
+            return f"{pid} receives the request {requests}."
+        case CrashInStep() | Crash() | Recover() | Corrupt() as done:
+            return f"{done.pid} {describe_node_action(done, step.command)}."
         case Cut(links):
             return f"The network is partitioned: {_describe_partition(links)}."
         case Heal(links):
             healed = "; ".join(f"{src} reaches {dst}" for src, dst in sorted(links or ()))
-            return f"The network is healed{': ' * bool(healed)}{healed}."
+            return f"The network is healed: {healed}." if healed else "The network is healed."
         case Tick():
             return "The round ends and the next one begins."
         case Elapse(by):
             return f"Time advances by {text(by)}."
         case SetClock(pid):
             return f"The clock of {pid} {join_words(_describe_clock(step.done))}."
-    raise TypeError(step.done)
+    assert_never(step.done)
+
+
+def describe_node_action(action: CrashInStep | Crash | Recover | Corrupt, command: str) -> str:
+    """Say what happens to a node, without naming it. `command` is the action in the notation."""
+    match action:
+        case CrashInStep(_, after):
+            return f"crashes after {format_count(after, 'effect')} of that step"
+        case Crash(_, int(after)):
+            return f"will crash after {format_count(after, 'effect')} of its next step"
+        case Crash():
+            return "crashes"
+        case Recover(_, amnesia):
+            return "recovers with an empty disk" if amnesia else "recovers"
+        case Corrupt():
+            typed = parse(command)
+            assert isinstance(typed, CorruptCommand)
+            follows = f", with the strategy {typed.strategy}" if typed.strategy else ""
+            if typed.to:
+                follows = f" and stops sending to {', '.join(typed.to)}"
+            return f"becomes Byzantine{follows}"
+    assert_never(action)
 
 
 def _describe_clock(clock: SetClock) -> Iterable[str]:
@@ -171,9 +168,7 @@ def _describe_partition(links: frozenset[Link]) -> str:
 
 def _describe_sends(flights: Sequence[InFlightMessage]) -> Iterable[str]:
     """Yield one sentence per message, however many receivers it has."""
-    groups: dict[tuple[Pid, ProtocolEvent], list[InFlightMessage]] = {}
-    for f in flights:
-        groups.setdefault((f.envelope.src, f.envelope.message), []).append(f)
+    groups = group_by(lambda f: (f.envelope.src, f.envelope.message), flights)
     for (src, message), group in groups.items():
         receivers = join_words(f.envelope.dst for f in group)
         yield f"{src} sends {_format_ids(group)} to {receivers}: {_describe_event(message)}."

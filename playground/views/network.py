@@ -58,9 +58,7 @@ def network_lines(
 ) -> list[Line]:
     """Draw the graph within `columns`. Only the list fallback may exceed `rows`."""
     graph = _Graph(now, then)
-    for canvas in _layouts(
-        graph, (*LARGE_SCALES, *SMALL_SCALES) if large else SMALL_SCALES, columns
-    ):
+    for canvas in _layouts(graph, LARGE_SCALES + SMALL_SCALES if large else SMALL_SCALES, columns):
         lines = canvas.lines()
         if lines and len(lines) <= rows and max(map(line_width, lines)) <= columns:
             return lines
@@ -341,9 +339,8 @@ class _GridCanvas(_Canvas):
         head, corners = (link.strokes.north, "└┘") if arc > 0 else (link.strokes.south, "┌┐")
         for x, text in ((left, link.back), (right, link.forth)):
             self.put(x, y, link.strokes.down if text is None else head, link.tag)
-        self.put(
-            left, y + arc, link.draw_across(right - left - 1, heads=False).join(corners), link.tag
-        )
+        across = link.draw_across(right - left - 1, heads=False)
+        self.put(left, y + arc, across.join(corners), link.tag)
 
 
 def _labels(graph: _Graph, grid: Grid) -> Iterator[tuple[Place, Line]]:

@@ -148,11 +148,9 @@ def field_rows(node: Role, before: Role | None = None) -> list[VariableRow]:
     for name, now, on_disk in variables(node):
         was = old.get(name, now)
         row = VariableRow(name, format_compact(now), on_disk)
-        found.append(
-            row
-            if was == now
-            else replace(row, was=format_compact(was), news=format_delta(was, now))
-        )
+        if was != now:
+            row = replace(row, was=format_compact(was), news=format_delta(was, now))
+        found.append(row)
     return found
 
 

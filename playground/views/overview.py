@@ -8,7 +8,6 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from functools import partial
 from typing import NamedTuple
 
 from playground.core import Corrupt, Forge
@@ -188,9 +187,8 @@ class Overview:
             fresh = enumerate(branch.codes[known:], branch.fork + known + 1)
             for step, action in ((n, self._session.history.decode(c)) for n, c in fresh if c < 0):
                 if isinstance(action, Corrupt):
-                    marks.append(
-                        Landmark(step, "☠", "bad", f"{action.pid} corrupted", 3, action.pid)
-                    )
+                    pid = action.pid
+                    marks.append(Landmark(step, "☠", "bad", f"{pid} corrupted", 3, pid))
                 elif isinstance(action, Forge):
                     src = action.envelope.src
                     marks.append(Landmark(step, "!", "bad", f"forged from {src}", 2, src))
@@ -284,7 +282,10 @@ def time_bar(overview: Overview, now: int, chosen: int, columns: int) -> Line:
     tip = len(overview)
     if not tip or columns < 8:
         return line(("─" * columns, "frame"))
-    x = partial(_column, tip=tip, columns=columns)
+
+    def x(step: int) -> int:
+        return round(step * (columns - 1) / tip)
+
     cells: list[Cell] = [("━", "arrow")] * (x(now) + 1) + [("─", "frame")] * (columns - x(now) - 1)
     for mark in sorted(overview.landmarks(), key=lambda m: m.weight):
         cells[x(mark.step)] = mark.sign, mark.tag
@@ -292,10 +293,6 @@ def time_bar(overview: Overview, now: int, chosen: int, columns: int) -> Line:
         cells[x(chosen)] = "◇", "focus"
     cells[x(now)] = "●", "now"
     return tuple(merge_cells(cells))
-
-
-def _column(step: int, tip: int, columns: int) -> int:
-    return round(step * (columns - 1) / tip)
 
 
 def step_at(column: int, tip: int, columns: int) -> int:

@@ -224,22 +224,18 @@ def _fit_columns(
     order = [*widths]
     result = order[-1]
     numbered = _is_numbered([column[0][0] for column in table])
-    if (
-        _total_width(
-            min(w, MIN_SLOT_COLUMNS if numbered else MIN_CELL_COLUMNS) for w in widths.values()
-        )
-        > columns
-    ):
+    least = MIN_SLOT_COLUMNS if numbered else MIN_CELL_COLUMNS
+    if _total_width(min(w, least) for w in widths.values()) > columns:
         if numbered:
             order.sort(key=lambda x: (x == 0, *_column_priority(table[x]), x), reverse=True)
         else:
             order.sort(key=lambda x: x not in (0, result))
         # The count of omitted columns begins in the padding of the last heading.
         padding = min((widths[x] - width(table[x][0][0]) for x in order[1:]), default=0)
-        ending = max(ENDING_COLUMNS - padding * numbered, 0)
+        ending = max(ENDING_COLUMNS - padding, 0) if numbered else ENDING_COLUMNS
         ends = accumulate(widths[x] + 1 for x in order)
         count = max(min(2, len(order)), sum(end <= columns - ending for end in ends))
-        columns -= ending * (count < len(order))
+        columns -= ending if count < len(order) else 0
         widths = {x: widths[x] for x in sorted(order[:count])}
     while _total_width(widths.values()) > columns and max(widths.values()) > MIN_CELL_COLUMNS:
         wide = (x for x in widths if widths[x] > MIN_CELL_COLUMNS)

@@ -39,11 +39,6 @@ from playground.views.trace import (
 )
 from playground.views.view import crash_step, event_text, is_refusal, summarize_step
 
-NO_CHANGE_TEXT = "nothing changes"
-
-REFUSAL_PREFIX = "refuses: "
-"""The prefix of an effect that sends a negative reply."""
-
 COLUMNS = 60
 """The default width of the preview pane."""
 
@@ -56,6 +51,7 @@ class Preview(Record):
     code     the lines of the handler and of the helpers that it would call
     effects  a description of each effect
     alarms   the properties it would violate, or why it cannot be delivered
+    refusals the effects that send a negative reply
     """
 
     title: str
@@ -63,6 +59,7 @@ class Preview(Record):
     code: tuple[TraceLine, ...] = ()
     effects: tuple[str, ...] = ()
     alarms: tuple[str, ...] = ()
+    refusals: tuple[str, ...] = ()
 
 
 def preview(session: Session, flight: InFlightMessage) -> Preview:
@@ -99,7 +96,9 @@ def preview(session: Session, flight: InFlightMessage) -> Preview:
         calls = [Call(getattr(role, role.handlers[kind]).__code__)]
     rule = parse_source(calls[0].code).docstring if calls else ""
     code = tuple(list_calls(calls, name_first=False))
-    return Preview(title, rule, code, effects, (*alarms, *news))
+    sent = [each.envelope for each in event.sent] if event else []
+    refusals = tuple(_describe_send(each) for each in sent if is_refusal(each.message))
+    return Preview(title, rule, code, effects, (*alarms, *news), refusals)
 
 
 def _describe_outcome(
@@ -110,7 +109,7 @@ def _describe_outcome(
     effects += [f"outputs {event_text(output)}" for _, output in event.told]
     effects += [event.note] if event.note else []
     if not effects:
-        effects = [NO_CHANGE_TEXT]
+        effects = ["nothing changes"]
     alarms = [f"outside the model: {what}" for what in event.outside]
     titles = full_titles(session.properties)
     alarms += [f"would violate {titles.get(name, name)}: {why}" for name, why in event.broken]
@@ -119,7 +118,7 @@ def _describe_outcome(
 
 def _describe_send(envelope: Envelope) -> str:
     text = f"sends {event_text(envelope.message)} to {envelope.dst}"
-    return f"{REFUSAL_PREFIX}{text}" if is_refusal(envelope.message) else text
+    return f"refuses: {text}" if is_refusal(envelope.message) else text
 
 
 def _describe_handler(role: type[Role], kind: type[ProtocolEvent]) -> str:
@@ -139,8 +138,8 @@ def preview_lines(found: Preview, columns: int = COLUMNS, whole: str = "") -> li
     """
     lines = [line(("! ", "bad"), (alarm, "bad")) for alarm in found.alarms]
     for effect in found.effects:
-        refusal = effect.startswith(REFUSAL_PREFIX)
-        lines.append(line(("→ ", "now"), (effect, "refusal" if refusal else "")))
+        tag = "refusal" if effect in found.refusals else ""
+        lines.append(line(("→ ", "now"), (effect, tag)))
     lines += [line(("= ", "dim"), (whole, "strong"))] if whole else []
     lines = [part for cells in lines for part in wrap(cells, columns, indent=2)]
     lines += _code_lines(found.code, columns)

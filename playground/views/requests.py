@@ -6,10 +6,10 @@ import re
 from collections.abc import Mapping, Sequence
 from functools import lru_cache, partial
 from itertools import islice
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from playground.core import Ask, World, perform
-from playground.protocol import Input, Output, Pid, Role
+from playground.protocol import Input, Output, Pid
 from playground.protocol.history_picture import FETCHES
 from playground.protocol.labels import describe
 from playground.protocol.replies import expects_reply, payload_field, reply_rule
@@ -24,14 +24,14 @@ from playground.text.styled_text import Line, line, make_visible, pad, width
 from playground.values import naturally, parts_of
 from playground.views.partitions import CUT_OFF_LABEL, node_list, partition_of
 from playground.views.trace import last_condition, parse_source, trace_handlers
-from playground.views.view import event_text, is_refusal
+from playground.views.view import event_text, group_by, is_refusal
 
 MAX_SCANNED_MESSAGES = 500
 """The maximum number of messages in flight to scan when checking whether a request was lost."""
 
 
 class RequestOutcome(NamedTuple):
-    sign: str
+    sign: Literal["✓", "✗", "–", "·", "?", "…"]
     text: str
     tag: str
     obstructed: bool = False  # a crash or a partition is in its way
@@ -56,7 +56,7 @@ def request_outcome(request: ClientRequest, state: State, again_key: str = "") -
         rule = reply_rule(request.reply)
         if rule.refusal if rule else is_refusal(request.reply):
             return RequestOutcome("✗", _format_replies(request), "bad")
-        whose = " (this or an equal request)" * request.shared
+        whose = " (this or an equal request)" if request.shared else ""
         return RequestOutcome("✓", _format_replies(request) + whose + offer, "good")
     if earlier and pid in state.decisions:
         return RequestOutcome("–", f"too late: {earlier}{offer}", "warn")
@@ -136,9 +136,7 @@ def _format_replies(request: ClientRequest) -> str:
     asked = request.input
     if isinstance(asked, Call) and asked.f not in FETCHES and request.reply == Returned(None):
         return "completed"
-    nodes: dict[Output, list[Pid]] = {}
-    for pid in naturally(request.replies):
-        nodes.setdefault(request.replies[pid], []).append(pid)
+    nodes = group_by(lambda pid: request.replies[pid], naturally(request.replies))
     return " · ".join(_format_reply(output, pids) for output, pids in nodes.items())
 
 
@@ -174,16 +172,15 @@ def _stuck_outcome(payload: Any, state: State) -> RequestOutcome | None:
     world, unreachable = state.world, _unreachable_nodes(state)
     holders = []
     for pid in world.rules.pids:
-        if _holds_payload(world.nodes[pid], payload):
+        if any(_contains(value, payload) for _, value, _ in variables(world.nodes[pid])):
             if pid not in unreachable:
                 return None
             holders.append(pid)
     if holders:
         why = " or ".join(sorted({unreachable[pid] for pid in holders}))
         return RequestOutcome("…", f"pending: only at {node_list(holders)} ({why})", "warn", True)
-    if len(state.flights) > MAX_SCANNED_MESSAGES or any(
-        _contains(t, payload) for _, t in world.timers
-    ):
+    in_timer = any(_contains(timer, payload) for _, timer in world.timers)
+    if in_timer or len(state.flights) > MAX_SCANNED_MESSAGES:
         return None
     carriers = [f for f in state.in_flight() if _contains(f.envelope.message, payload)]
     if not carriers:
@@ -195,15 +192,9 @@ def _stuck_outcome(payload: Any, state: State) -> RequestOutcome | None:
     return RequestOutcome("…", f"pending: stuck in {kind}, {reasons[0]}", "warn", True)
 
 
-def _holds_payload(node: Role, payload: Any) -> bool:
-    return any(_contains(value, payload) for _, value, _ in variables(node))
-
-
 @lru_cache(maxsize=1024)
 def _contains(value: Any, payload: Any) -> bool:
-    """Return whether a value contains the payload. Cached, because most steps leave a log
-    unchanged.
-    """
+    """The result is cached, because most steps leave a log unchanged."""
     stack = [value]
     while stack:
         part = stack.pop()

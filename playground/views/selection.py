@@ -12,6 +12,7 @@ from playground.session.schedule import why_not_deliverable
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import SessionAction
 from playground.views.message_filter import MessageFilter
+from playground.views.view import group_by
 
 Target = int | Pid | Fire
 """Something that can be selected: a message by its key, a node, or a timer."""
@@ -87,13 +88,9 @@ class Selection:
                 (self.blocked if stuck else self.passable).append(key)
         self.keys = self._matching_keys()
         if self.folded:
-            oldest: dict[str, int] = {}
-            self.kind_counts = {}
-            for key in self.keys:
-                kind = self.kind_of(key)
-                oldest.setdefault(kind, key)
-                self.kind_counts[kind] = self.kind_counts.get(kind, 0) + 1
-            self.keys = [*oldest.values()]
+            kinds = group_by(self.kind_of, self.keys)
+            self.kind_counts = {kind: len(keys) for kind, keys in kinds.items()}
+            self.keys = [keys[0] for keys in kinds.values()]
 
     def _matching_keys(self) -> list[int]:
         """Return the keys that match the filter, including folded ones."""

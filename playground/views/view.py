@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from operator import is_
+from typing import TypeVar
 
 from playground.core import Crash, Envelope, World
 from playground.core.assumptions import count_crashes, counted_nodes, tolerated_traitors
@@ -38,10 +39,16 @@ from playground.views.node_rows import (
 from playground.views.partitions import partition_of
 from playground.views.timers import TimerView, timer_views
 
+T = TypeVar("T")
+K = TypeVar("K", bound=Hashable)
+
 
 class NodeView(Record):
     """A node as its pane shows it.
 
+    role     its role in words, such as "acceptor"
+    bug      "bug StalePromise", if it runs a known bug of that role
+    drifts   whether its clock runs at a rate other than 1
     rows     the headline rows; `fields` has every variable
     refused  whether its last decision is declared a refusal
     since    its last output, if that came after its last decision
@@ -69,6 +76,12 @@ class NodeView(Record):
     cut: str = ""
     node: Role | None = None
     before: Role | None = None
+    bug: str = ""
+    drifts: bool = False
+
+    @property
+    def full_role(self) -> str:
+        return f"{self.role}, {self.bug}" if self.bug else self.role
 
     @property
     def fields(self) -> list[VariableRow]:
@@ -92,7 +105,8 @@ class NodeView(Record):
     @property
     def outcome(self) -> str:
         """The node's outputs, such as "★ Decided A" or "★ Acquired 1 · Lost 1"; or ""."""
-        return f"★ {self.decision}{' · ' * bool(self.since)}{self.since}" if self.decision else ""
+        since = f" · {self.since}" if self.since else ""
+        return f"★ {self.decision}{since}" if self.decision else ""
 
     @property
     def outcome_tag(self) -> str:
@@ -109,7 +123,7 @@ def node_view(pid: Pid, before: State | None, now: State) -> NodeView:
     old_pane = pane if unchanged else _pane(before.world, pid)
     decision, last = now.latest.get(pid), now.told.get(pid)
     program = now.world.programs.get(pid)
-    role, up = role_name(node), pid not in now.world.down
+    (role, bug), up = _name_role(node), pid not in now.world.down
     return NodeView(
         pid,
         role,
@@ -124,12 +138,14 @@ def node_view(pid: Pid, before: State | None, now: State) -> NodeView:
         clock=_format_clock(now.world.time, pid) if now.world.time else "",
         cut=partition_of(now.world).labels.get(pid, ""),
         # A crash resets the volatile fields, so the status would describe a node that is not there.
-        status=status_of(pane, role.partition(",")[0]) if up else "",
+        status=status_of(pane, role) if up else "",
         status_changed=up and (pane.status, pane.leads) != (old_pane.status, old_pane.leads),
         leads=up and pane.leads,
         queued=" · ".join(map(event_text, program.inputs)) if program else "",
         node=node,
         before=old,
+        bug=bug,
+        drifts=now.world.time is not None and now.world.time.clocks[pid].rate != 1,
     )
 
 
@@ -139,10 +155,8 @@ def _pane(world: World, pid: Pid) -> Pane:
 
 def _format_clock(time: Time, pid: Pid) -> str:
     """Return the node's clock reading, with its rate if that is not 1."""
-    rate = time.clocks[pid].rate
-    return f"clock {format_short(time.local(pid))}" + (
-        f" ×{format_short(rate)}" if rate != 1 else ""
-    )
+    reading, rate = f"clock {format_short(time.local(pid))}", time.clocks[pid].rate
+    return reading if rate == 1 else f"{reading} ×{format_short(rate)}"
 
 
 class NodeViews:
@@ -158,30 +172,20 @@ class NodeViews:
             *(old.timers, new.timers, old.programs, new.programs),
             *(now.told, new.crash_points, new.corrupt, new.time, now.clock, new.cuts),
         )
-        return [self._build_view(pid, before, now, rest) for pid in new.rules.pids]
-
-    def _build_view(
-        self, pid: Pid, before: State, now: State, rest: tuple[object, ...]
-    ) -> NodeView:
-        old, new = before.world.nodes.get(pid), now.world.nodes[pid]
-        up = pid not in now.world.down
-        of = old, new, up, *rest
-        known = self._known.get(pid)
-        if known is None or not all(map(is_, known[0], of)):
-            known = self._known[pid] = of, node_view(pid, before, now)
-        return known[1]
+        for pid in new.rules.pids:
+            inputs = old.nodes.get(pid), new.nodes[pid], pid in new.down, *rest
+            known = self._known.get(pid)
+            if known is None or not all(map(is_, known[0], inputs)):
+                self._known[pid] = inputs, node_view(pid, before, now)
+        return [self._known[pid][1] for pid in new.rules.pids]
 
 
-def role_name(node: Role) -> str:
-    """Return a node's role in words, such as "acceptor" or "acceptor, bug StalePromise"."""
-    kind = type(node)
+def _name_role(node: Role) -> tuple[str, str]:
+    """Return the `role` and the `bug` of a node's view."""
+    kind, bug = type(node), ""
     if "__breaks__" in vars(kind):
-        return f"{_class_words(kind.__mro__[1])}, bug {kind.__name__}"
-    return _class_words(kind)
-
-
-def _class_words(kind: type[Role]) -> str:
-    return to_snake_case(kind.__name__).replace("_", " ")
+        kind, bug = kind.__mro__[1], f"bug {kind.__name__}"
+    return to_snake_case(kind.__name__).replace("_", " "), bug
 
 
 def event_text(event: ProtocolEvent) -> str:
@@ -401,10 +405,8 @@ def status_texts(world: World) -> list[str]:
     model, traitors = world.rules.model, len(_traitors(world).intersection(counted_nodes(world)))
     parts = []
     if model.byzantine or traitors:
-        parts.append(
-            f"byzantine {traitors}/{tolerated_traitors(world)}"
-            f"{_describe_resilience(model, world, traitors)}"
-        )
+        bound = _describe_resilience(model, world, traitors)
+        parts.append(f"byzantine {traitors}/{tolerated_traitors(world)}{bound}")
     if world.time is not None:
         parts.append(f"time {format_short(world.time.now)}")
     return parts
@@ -430,9 +432,8 @@ def summarize_step(event: StepRecord) -> str:
         parts.append(event.sends)
     elif event.sent:
         parts.append(f"{' '.join(f.name for f in event.sent)} is now in flight")
-    parts += [
-        f"{who}: {text}" for who, text in group_by_fact((p, event_text(o)) for p, o in event.told)
-    ]
+    outputs = ((pid, event_text(output)) for pid, output in event.told)
+    parts += [f"{who}: {text}" for who, text in group_by_fact(outputs)]
     parts += [event.note] if event.note and not event.discarded else []
     if isinstance(event.done, Crash) and event.done.after is not None:
         parts.append(f"{event.pid} will crash during its next step")
@@ -440,6 +441,14 @@ def summarize_step(event: StepRecord) -> str:
     broken = zip(event.captions, event.broken, strict=True)
     parts += [f"{name} violated: {why}" for name, (_, why) in broken]
     return " · ".join(parts)
+
+
+def group_by(key: Callable[[T], K], items: Iterable[T]) -> dict[K, list[T]]:
+    """Group items by a key, in order of appearance."""
+    groups: dict[K, list[T]] = {}
+    for item in items:
+        groups.setdefault(key(item), []).append(item)
+    return groups
 
 
 def group_by_fact(facts: Iterable[tuple[Pid, str]]) -> list[tuple[str, str]]:

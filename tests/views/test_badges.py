@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -31,10 +33,8 @@ def test_a_checker_follows_every_step_and_undo(lines: list[str]) -> None:
     run = played("detectors/scripted")
     witness = DetectorChecker(run.history)
     for line in lines:
-        try:
+        with suppress(BadInput):
             run.say(line)
-        except BadInput:
-            continue
         assert witness.classes() == whole(run)
 
 

@@ -64,7 +64,7 @@ def test_a_small_card_keeps_a_log_that_has_not_changed():
 
 
 def test_the_name_of_a_bug_gives_way_to_the_term_and_to_the_fields():
-    log, buggy = VariableRow("log", "A", stable=True), {"role": "server, bug Forgetful"}
+    log, buggy = VariableRow("log", "A", stable=True), {"bug": "bug Forgetful"}
     both = {"rest": "term 2 · bug Forgetful", **buggy}
     assert body(columns=30, **both) == ["term 2 · bug Forgetful"]
     assert body(columns=15, **both) == ["term 2"]
@@ -74,7 +74,7 @@ def test_the_name_of_a_bug_gives_way_to_the_term_and_to_the_fields():
 
 
 def test_a_small_card_keeps_the_bug_that_is_a_traitors_strategy():
-    traitor = {"role": "coordinator, bug TwoFaced", "rest": "bug TwoFaced", "corrupt": True}
+    traitor = {"bug": "bug TwoFaced", "rest": "bug TwoFaced", "corrupt": True}
     assert body(VariableRow("log", "A", stable=True), lines=1, **traitor) == ["bug TwoFaced"]
 
 

@@ -20,10 +20,10 @@ def test_each_line_says_in_words_what_it_shows() -> None:
         "1:    [write 2",
         "2:           [read =1]",
     )
-    assert draw_operations(ops, position, clash=ops[2], unit="step") == [
-        "0 wrote 1           [--------]             steps 3 to 11",
-        "1 tried to write 2      [--------------->  step 6, no answer",
-        "2 read 1                          [----]   steps 13 to 21, the conflict",
+    assert draw_operations(ops, position, clash=ops[2]) == [
+        "0 wrote 1           [--------]             lines 3 to 11",
+        "1 tried to write 2      [--------------->  line 6, no answer",
+        "2 read 1                          [----]   lines 13 to 21, the conflict",
     ]
 
 

@@ -81,13 +81,13 @@ def test_a_repeated_request_at_an_isolated_node_is_answered_by_no_other(name):
 def test_equal_requests_do_not_both_claim_the_reply_to_one(name):
     session = Session(catalog.load(name), {})
     asks = [command for command in workload(session) if command.startswith("ask ")]
-    if session.world.rules.model.capacity:  # a full link refuses the second request
-        return
+    if session.world.rules.model.capacity:
+        pytest.skip("a full link refuses the second request")
     for command in (RUN, *asks[:1] * 2, RUN):
         session.say(command)
     twins = session.state.requests[-2:] if asks else ()
     if len(twins) < 2 or not all(each.reply and reply_rule(each.reply) for each in twins):
-        return
+        pytest.skip("the protocol does not answer both requests")
     rule, pid = reply_rule(twins[0].reply), twins[0].pid
     steps = (result.step for _, result in session.history.walk(1, session.state.step))
     replies = {

@@ -79,7 +79,7 @@ def test_a_node_shows_its_last_decision_and_its_later_output() -> None:
 def test_a_role_is_shown_in_words_and_its_bug_by_name() -> None:
     liar = played("synchronous/om", "corrupt c two_faced")
     buggy = played("consensus/paxos", setup={"bug": "stale_promise"})
-    told = [node_view(p, None, s.state).role for p, s in (("c", liar), ("a1", buggy))]
+    told = [node_view(p, None, s.state).full_role for p, s in (("c", liar), ("a1", buggy))]
     assert told == ["two faced", "acceptor, bug StalePromise"]
 
 

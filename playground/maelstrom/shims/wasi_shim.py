@@ -82,7 +82,7 @@ class Wasi:
 
     def fd_fdstat_get(self, fd, result):
         # With a non-blocking stdin, Go waits in poll_oneoff, which reveals its next deadline.
-        self.pack("<BxH4xQQ", result, CHARACTER_DEVICE, NONBLOCK * (fd == 0), 0, 0)
+        self.pack("<BxH4xQQ", result, CHARACTER_DEVICE, NONBLOCK if fd == 0 else 0, 0, 0)
 
     def fd_prestat_get(self, fd, result):
         if fd != ROOT:

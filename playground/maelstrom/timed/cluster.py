@@ -77,9 +77,8 @@ class TimedCluster:
         self.clients = {client.pid: client.node for client in start.all(Client)}
         self.hosts: Hosts = RealTimeHosts() if first.real_time else VirtualHosts()
         self._schedule, self._poll, self._random = schedule, poll, Random(schedule.seed)
-        self._latency = max(
-            int(schedule.load.latency * 1_000), 0 if first.real_time else MIN_VIRTUAL_LATENCY
-        )
+        least = 0 if first.real_time else MIN_VIRTUAL_LATENCY
+        self._latency = max(int(schedule.load.latency * 1_000), least)
         self._in_flight: list[tuple[int, int, Envelope]] = []  # a heap by the time of arrival
         self._awaited: dict[Pid, str] = {}  # the set-up message that a node has yet to answer
         self._backlog: list[Envelope] = []  # requests for such nodes
@@ -150,9 +149,8 @@ class TimedCluster:
         end, in_flight = self.now + span, self._in_flight
         while not until():
             self._poll()
-            for pid, reaction in self.hosts.advance(
-                min(in_flight[0][0], end) if in_flight else end
-            ):
+            limit = min(in_flight[0][0], end) if in_flight else end
+            for pid, reaction in self.hosts.advance(limit):
                 self._take(pid, reaction)
             # A run that has fallen behind the clock must not deliver for ever.
             for _ in range(len(in_flight)):
@@ -164,7 +162,7 @@ class TimedCluster:
 
     def _set_up(self, pid: Pid, kind: str) -> None:
         self._awaited[pid] = kind
-        self._take(pid, self.hosts.deliver(pid, self._nodes[pid].make_setup_line(kind)))
+        self._take(pid, self.hosts.react(pid, self._nodes[pid].make_setup_line(kind)))
 
     def _deliver(self, envelope: Envelope) -> None:
         src, dst, message = envelope.src, envelope.dst, envelope.message
@@ -176,7 +174,7 @@ class TimedCluster:
         elif dst in self._nodes:
             self._record(Deliver(envelope))
             self._received[dst] += 1
-            self._take(dst, self.hosts.deliver(dst, line_of(src, dst, message)))
+            self._take(dst, self.hosts.react(dst, line_of(src, dst, message)))
         else:
             self._record(Deliver(envelope))
             self._run_role(dst, message, src)

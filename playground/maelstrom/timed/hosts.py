@@ -13,6 +13,7 @@ from playground.maelstrom.process import (
     SECOND,
     Process,
     Reaction,
+    Stimulus,
     VirtualProcess,
     Wait,
 )
@@ -40,7 +41,7 @@ class Hosts:
         origin = Origin(node.pid, node.seed, life, node.real_time)
         self._processes[node.pid] = node.program.start(origin)
 
-    def deliver(self, pid: Pid, line: str) -> Reaction:
+    def react(self, pid: Pid, stimulus: Stimulus) -> Reaction:
         raise NotImplementedError
 
     def advance(self, limit: int) -> Iterator[tuple[Pid, Reaction]]:
@@ -65,19 +66,16 @@ class VirtualHosts(Hosts):
         super().start(node, life)
         self._started[node.pid], self._deadlines[node.pid] = self.now, None
 
-    def deliver(self, pid: Pid, line: str) -> Reaction:
-        return self._react(pid, line)
-
     def advance(self, limit: int) -> Iterator[tuple[Pid, Reaction]]:
         while self._alarms and self._alarms[0][0] <= limit:
             at, pid = heappop(self._alarms)
             if self._deadlines[pid] == at:
                 self.now, self._deadlines[pid] = max(self.now, at), None
-                yield pid, self._react(pid, Wait.DEADLINE)
+                yield pid, self.react(pid, Wait.DEADLINE)
                 return
         self.now = max(self.now, limit)
 
-    def _react(self, pid: Pid, stimulus: str | Wait) -> Reaction:
+    def react(self, pid: Pid, stimulus: Stimulus) -> Reaction:
         process, started = self._processes[pid], self._started[pid]
         assert isinstance(process, VirtualProcess)
         reaction = process.react_at(self.now - started, stimulus)
@@ -104,9 +102,6 @@ class RealTimeHosts(Hosts):
         self._watch_pipes()
         self._read_clock()
 
-    def deliver(self, pid: Pid, line: str) -> Reaction:
-        return self._react(pid, line)
-
     def advance(self, limit: int) -> Iterator[tuple[Pid, Reaction]]:
         before = self.now
         wait = min(max(limit - self._read_clock(), 0), 1_000 if self._congested else MAX_SLEEP)
@@ -115,11 +110,11 @@ class RealTimeHosts(Hosts):
         for pid in self._processes:
             self.holdup = max(self.holdup, int(self._get(pid).usage.update().holdup * SECOND))
         for pid in sorted({self._owners[fd] for fd, _ in ready} | self._congested):
-            yield pid, self._react(pid, Wait.DEADLINE)
+            yield pid, self.react(pid, Wait.DEADLINE)
         if any(events & select.POLLHUP for _, events in ready):
             self._watch_pipes()
 
-    def _react(self, pid: Pid, stimulus: str | Wait) -> Reaction:
+    def react(self, pid: Pid, stimulus: Stimulus) -> Reaction:
         process = self._get(pid)
         reaction = process.react(stimulus)
         (self._congested.add if process.is_congested else self._congested.discard)(pid)

@@ -87,7 +87,8 @@ def draw_full_schedule(load: Load, nodes: Sequence[Pid], model: Model, seed: str
     later = _stagger(random, 1 / NEMESIS_INTERVAL, end, first_heal)
     faults = _draw_faults(random, nodes, model, [0, *later], end)
     events = tuple(merge(faults, requests, key=lambda event: event.at))
-    return Schedule(events, end, seed, load, 0, 0.1 * _duplicates(model), is_full=True)
+    duplication = 0.1 if "duplicating" in model.links else 0.0
+    return Schedule(events, end, seed, load, 0, duplication, is_full=True)
 
 
 def draw_short_schedule(
@@ -106,12 +107,8 @@ def draw_short_schedule(
     changes += sorted(random.randrange(changes[0], end) for _ in range(random.choice([0, 0, 1, 2])))
     faults = _draw_faults(random, nodes, model, changes if random.random() < 0.8 else [], end)
     events = tuple(merge(faults, map(TimedInput, times, inputs), key=lambda event: event.at))
-    jitter = random.choice([0, 2_000, 20_000])
-    return Schedule(events, end, seed, load, jitter, random.choice([0.1, 0.3]) * _duplicates(model))
-
-
-def _duplicates(model: Model) -> bool:
-    return "duplicating" in model.links
+    jitter, share = random.choice([0, 2_000, 20_000]), random.choice([0.1, 0.3])
+    return Schedule(events, end, seed, load, jitter, share if "duplicating" in model.links else 0.0)
 
 
 def _stagger(random: Random, rate: float, end: int, first: int = 0) -> Iterator[int]:
@@ -142,7 +139,7 @@ def _draw_partition(random: Random, nodes: Sequence[Pid]) -> Partition:
     which every node reaches another majority.
     """
     order, count = random.sample(nodes, len(nodes)), len(nodes)
-    apart = random.choice([1, max((count - 1) // 3, 1), count // 2, *[0] * (count > 3)])
+    apart = random.choice([1, max((count - 1) // 3, 1), count // 2, *([0] if count > 3 else [])])
     if apart:
         groups = [order[:apart], order[apart:]]
     else:

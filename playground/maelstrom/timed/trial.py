@@ -8,18 +8,11 @@ from contextlib import closing
 from dataclasses import dataclass, replace
 from functools import partial
 from random import Random
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, assert_never
 
 from playground import values
 from playground.core import Action, Ask, World
-from playground.maelstrom.clients import (
-    Failed,
-    Ok,
-    Operation,
-    Request,
-    history,
-    pair_operations,
-)
+from playground.maelstrom.clients import Failed, Ok, Operation, Request, history, pair_operations
 from playground.maelstrom.definition import misbehaviour
 from playground.maelstrom.settling import (
     FINAL_PROPERTIES,
@@ -172,6 +165,8 @@ class Trial:
                     cluster.restart(what.node)
                 case None:
                     continue
+                case _:
+                    assert_never(what)
             self._events.append(TimedInput(at, what))
         self._run_until(schedule.end)
         if schedule.is_full:  # as in Maelstrom, the last requests end before the partition does

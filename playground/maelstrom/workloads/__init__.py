@@ -48,9 +48,8 @@ def select_workload(name: str, consistency_models: str) -> str:
     if family != TXN:
         raise ValueError(f"the workload {name} has no consistency models; only {TXN} has")
     levels: list[str] = list(LEVELS)  # each implies those before it
-    models = [
-        MODEL_ALIASES.get(each, each) for each in map(str.strip, consistency_models.split(","))
-    ]
+    typed = map(str.strip, consistency_models.split(","))
+    models = [MODEL_ALIASES.get(each, each) for each in typed]
     for model in models:
         if model not in levels:
             choices = ", ".join(levels)

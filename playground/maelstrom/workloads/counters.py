@@ -58,7 +58,7 @@ def is_sum(read: Operation, ops: History) -> Verdict:
     uncertain = [op.request.delta for op in adds if not op.precedes(read)]
     if any(low <= read.result - known <= high for low, high in _subset_sums(uncertain)):
         return True
-    unknown = " (and no unanswered adds explain the difference)" * any(uncertain)
+    unknown = " (and no unanswered adds explain the difference)" if any(uncertain) else ""
     return Clash(
         f"the final read of {read.client} is {read.result}, "
         f"but the acknowledged adds sum to {known}{unknown}"

@@ -47,9 +47,8 @@ class Txn(Request):
     txn: tuple[tuple[Literal["r", "w"], Any, Any], ...]
 
     def result(self, reply: Body) -> Any:
-        return read_field(
-            reply, "txn", "the request's operations, with the values read", self._matches
-        )
+        what = "the request's operations, with the values read"
+        return read_field(reply, "txn", what, self._matches)
 
     def _matches(self, done: Any) -> bool:
         if not is_array(done) or len(done) != len(self.txn):
@@ -189,7 +188,7 @@ def check_dependencies(ops: History, real_time: bool) -> Verdict:
     timed = (graph.real_time_edges(), graph.stale_read_edges()) if real_time else ()
     cycle = graph.find_cycle(graph.read_edges(), graph.anti_edges(), *timed)
     return not cycle or Clash(
-        f"no serial order{' that agrees with real time' * real_time} exists: "
+        f"no serial order{' that agrees with real time' if real_time else ''} exists: "
         f"{_describe_cycle(cycle, ' must precede ')}, which must precede the first"
     )
 

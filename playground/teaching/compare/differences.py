@@ -31,13 +31,11 @@ def _verdict_facts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[
         yield f"{', '.join(map(lane.short_title, lane.broken))}: violated", "bad"
     if waiting := lane.partition_status.waiting:
         yield f"{', '.join(waiting)} {'waits' if len(waiting) == 1 else 'wait'}", "warn"
-    sufficient = lane.partition_status.totals and (
-        waiting or lane.broken
-    )  # all that matters to clients
+    # That is all that matters to the clients of a register.
+    sufficient = lane.partition_status.totals and (waiting or lane.broken)
     for goal, word in () if sufficient else lane.goals:
-        if word not in VERDICT_TAGS or any(
-            dict(other.goals).get(goal, word) != word for other in lanes
-        ):
+        differs = any(dict(other.goals).get(goal, word) != word for other in lanes)
+        if differs or word not in VERDICT_TAGS:
             yield f"{lane.short_title(goal)}: {word}", VERDICT_TAGS.get(word, "bad")
     for command in lane.refused:
         yield f"refused: {command}", "refusal"

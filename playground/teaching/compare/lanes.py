@@ -239,19 +239,15 @@ class SideBySide:
         return [line for turn in self.turns for line in turn.lines[name]]
 
     def end(self) -> list[tuple[str, Expectation]]:
-        """Check each lane's final expectations, and that it has no unexpected violation in its
-        model.
-        """
+        """Check each lane's final expectations, and report any bug that it does not expect."""
         found: list[tuple[str, Expectation]] = []
         for lane in self.lanes:
             session = self.sessions[lane.name]
             for what, expected in flatten(session, lane.end):
                 compared = expectations.compare(session, 0, what, expected)
                 found += [(lane.name, e) for e in compared]
-            found += [
-                (lane.name, e)
-                for e in expectations.unexpected_bugs(session, self.list_expectations(lane))
-            ]
+            bugs = expectations.unexpected_bugs(session, self.list_expectations(lane))
+            found += [(lane.name, e) for e in bugs]
         return found
 
     def warnings(self) -> list[str]:
@@ -280,7 +276,7 @@ class SideBySide:
                 raise BadInput(sentence, self.file.place(*keys) if keys else None)
         if re.fullmatch(r"\$\w+", line):
             meant = lane.words[line[1:]]
-            return meant if isinstance(meant, list) else [meant] * bool(meant)
+            return meant if isinstance(meant, list) else [meant] if meant else []
         return [re.sub(r"\$(\w+)", lambda m: str(lane.words[m.group(1)]), line)]
 
     def _find_lane(self, name: str) -> Lane:

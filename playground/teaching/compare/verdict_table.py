@@ -36,10 +36,8 @@ def verdict_table(side_by_side: SideBySide) -> VerdictTable:
         rows = [(name, [*map(_availability_cell, services)]) for name, services in by_phase]
         return VerdictTable("avail. consistent", rows)
     verdicts = [_key_verdicts(session) for session in side_by_side.sessions.values()]
-    names = _ordered_keys(verdicts)
-    return VerdictTable(
-        "", [(n, [_verdict_cell(words.get(n)) for words in verdicts]) for n in names]
-    )
+    rows = [(n, [_verdict_cell(each.get(n)) for each in verdicts]) for n in _ordered_keys(verdicts)]
+    return VerdictTable("", rows)
 
 
 def tabulate_phases(side_by_side: SideBySide) -> list[tuple[str, list[Service]]]:

@@ -58,7 +58,6 @@ BUDGET_OF_VERB = {
 """The search bound that limits each command."""
 
 ANY_VIOLATION = "a property is violated"
-NOT_REACHED = "the goal is not reached"
 
 BUDGETED_ASSUMPTIONS = {
     "reliable links",
@@ -72,18 +71,19 @@ BUDGETED_ASSUMPTIONS = {
 
 class Grade(NamedTuple):
     """The grade of a run. `wrong` says why it is not a solution, or is "". A run may have `reached`
-    the goal with faults that are not allowed.
+    the goal with faults that are not allowed. An `unfinished` one has only not reached it yet.
     """
 
     moves: int
     par: int
     wrong: str = ""
     reached: bool = False
+    unfinished: bool = False
 
     @property
     def breaks_rule(self) -> bool:
         """Whether the run would not count, even if it went on to reach the goal."""
-        return bool(self.wrong) and not self.wrong.startswith(NOT_REACHED)
+        return bool(self.wrong) and not self.unfinished
 
 
 class Task:
@@ -207,14 +207,15 @@ class Task:
         unsent = {} if self.limits["drops"] else _find_unsent(session, first, first + len(done))
         moves -= sum(f"crash {name_text(pid)}" in done for pid in {*unsent.values()})
         faults = [line for step, line in enumerate(done, first + 1) if step not in unsent]
-        wrong = next(self._check_budgets(faults, forged), "") or next(
-            self._check_rules(session, reached), ""
-        )
-        wrong = next(self._check_inputs(session, done), wrong)
+        wrong = next(self._check_inputs(session, done), "")
+        wrong = wrong or next(self._check_budgets(faults, forged), "")
+        wrong = wrong or next(self._check_rules(session, reached), "")
         if self._exceeds_horizon(session, reached):
             wrong = f"it takes longer than {self.limits['horizon']}, the challenge's horizon"
-        if reached is None:
-            wrong = wrong or f"{NOT_REACHED} (goal: {self.goal})"
+        if reached is None and not wrong:
+            return Grade(
+                moves, par, f"the goal is not reached (goal: {self.goal})", unfinished=True
+            )
         return Grade(moves, par, wrong, reached is not None)
 
     def prove(self) -> Grade | None:

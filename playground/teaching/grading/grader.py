@@ -59,9 +59,8 @@ def warnings(rows: Sequence[Row]) -> list[str]:
 
     A shell pattern may have matched a student's edited copy of the challenge.
     """
-    given = {
-        row.file for row in rows if row.kind == "challenge"
-    } - scenarios.installed_files().keys()
+    given = {row.file for row in rows if row.kind == "challenge"}
+    given -= scenarios.installed_files().keys()
     judged = Counter(row.judged_by for row in rows if row.kind == "solution")
     return [
         f"{name} set the goal for {format_count(count, 'solution')}; "
@@ -192,14 +191,11 @@ def _submission_path(submission: Submission) -> Path:
 
 def _make_row(file: str, challenge: ChallengeRef, outcome: jobs.JobResult) -> Row:
     moves, par, why = outcome
-    short = challenge.path.stem
-    return Row(
-        file, short, not why, moves, par, shorten(why, MAX_REASON_LENGTH), judged_by=challenge.name
-    )
+    reason = shorten(why, MAX_REASON_LENGTH)
+    return Row(file, challenge.path.stem, not why, moves, par, reason, judged_by=challenge.name)
 
 
 def _error_row(file: str, challenge: ChallengeRef | None, error: BadInput) -> Row:
     short, name = (challenge.path.stem, challenge.name) if challenge else ("", "")
-    return Row(
-        file, short, why=shorten(str(error), MAX_REASON_LENGTH), kind="unreadable", judged_by=name
-    )
+    why = shorten(str(error), MAX_REASON_LENGTH)
+    return Row(file, short, why=why, kind="unreadable", judged_by=name)

@@ -6,7 +6,7 @@ import glob
 import os
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -89,11 +89,7 @@ def _expand_argument(argument: str) -> list[Path] | None:
     # Brackets are more often part of a name, as in "lab [week 1]/*", than a character class.
     for pattern in (argument.replace("[", "[[]"), argument):
         if names := glob.glob(pattern, recursive=True):  # noqa: PTH207 - it may be absolute
-            return [
-                path
-                for path in sorted(map(Path, names))
-                if not CLUTTER_PATTERN.fullmatch(path.name)
-            ]
+            return _drop_clutter(map(Path, names))
     return []
 
 
@@ -128,10 +124,8 @@ def _walk_files(top: Path) -> Iterator[Path]:
     while pending:
         path = pending.pop()
         entries = None if os.path.islink(path) else _list_folder(path)  # noqa: PTH114 - never raises
-        if entries is None or (
-            not entries and _match_student(Path(path.name))
-        ):  # an empty submission
-            yield path
+        if entries is None or (not entries and _match_student(Path(path.name))):
+            yield path  # a file, or an empty submission
         else:
             pending += entries
 
@@ -139,6 +133,10 @@ def _walk_files(top: Path) -> Iterator[Path]:
 def _list_folder(folder: Path) -> list[Path] | None:
     """List a folder; None for a file or a folder that can't be read."""
     try:
-        return sorted(path for path in folder.iterdir() if not CLUTTER_PATTERN.fullmatch(path.name))
+        return _drop_clutter(folder.iterdir())
     except OSError:
         return None
+
+
+def _drop_clutter(paths: Iterable[Path]) -> list[Path]:
+    return sorted(path for path in paths if not CLUTTER_PATTERN.fullmatch(path.name))

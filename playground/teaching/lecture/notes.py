@@ -47,12 +47,8 @@ def notes_at(here: LecturePlace) -> LectureNotes:
         warning = f"This run has diverged from the script. These notes are for step {label}."
         now = _join_blocks([line((warning, "warn"))], now)
     following = _join_blocks(*_upcoming_notes(script, here, place))
-    step = f"step {numbering.place(here.step)}"
-    if place is None:
-        return LectureNotes(script.title, step, now, following)
-    return LectureNotes(
-        script.title, f"{step} · {_describe_plan(place)}", now, following, place.began
-    )
+    plan = f"step {numbering.place(here.step)}" + (f" · {_describe_plan(place)}" if place else "")
+    return LectureNotes(script.title, plan, now, following, place.began if place else 0)
 
 
 def _current_notes(script: Script, done: int, of_part: str) -> Iterator[list[Line]]:

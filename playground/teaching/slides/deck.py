@@ -92,7 +92,7 @@ def open_script(path: Path) -> Playback | SideBySide:
 
 
 def _draw_title(title: str, caption: str, lesson: str) -> Iterator[Slide]:
-    above = wrap_paragraphs([line((caption, "dim"))] * bool(caption), CAPTION_SIZE, PAGE_WIDTH)
+    above = wrap_paragraphs([line((caption, "dim"))] if caption else [], CAPTION_SIZE, PAGE_WIDTH)
     heading = wrap_paragraphs([line((" ".join(title.split()), "title"))], TITLE_SIZE, PAGE_WIDTH)
     below = wrap_paragraphs(parse_narration(lesson), SUBTITLE_SIZE, PAGE_WIDTH)
     below[:1] = [row._replace(gap=SUBTITLE_SIZE) for row in below[:1]]
@@ -126,6 +126,6 @@ def _draw_page(title: str, place: str, paragraphs: Sequence[Line]) -> Iterator[S
         if len(pages) == 1:
             break
     for n, rows in enumerate(pages):
-        top = PAGE_TOP + (PAGE_HEIGHT - measure_height(rows)) // 3 * (len(pages) == 1)
-        heading = draw_heading(title, place + " · continued" * bool(n))
+        top = PAGE_TOP + ((PAGE_HEIGHT - measure_height(rows)) // 3 if len(pages) == 1 else 0)
+        heading = draw_heading(title, f"{place} · continued" if n else place)
         yield Slide(title, [*heading, *place_rows(rows, PAGE_MARGIN, top)])

@@ -174,9 +174,8 @@ def _place_grid(lines: Sequence[Line], font: GridFont, top: int, bottom: int) ->
     visible = (tuple((make_visible(text), tag) for text, tag in cells) for cells in lines)
     rows = [clip_line(cells, font.columns) for cells in visible]
     x = (WIDTH - font.cell_width * max(map(line_width, rows), default=0)) // 2
-    return Grid(
-        max(x, MARGIN), top + (bottom - top - font.cell_height * len(rows)) // 3, font, rows
-    )
+    y = top + (bottom - top - font.cell_height * len(rows)) // 3
+    return Grid(max(x, MARGIN), y, font, rows)
 
 
 def draw_stage(run: Snapshot, top: int, bottom: int) -> Figure:

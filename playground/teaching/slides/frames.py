@@ -16,7 +16,7 @@ from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.grading.challenge import Task
 from playground.teaching.slides.lane_overview import VerdictRows, tabulate_verdicts
 from playground.teaching.slides.narration import parse_narration
-from playground.teaching.slides.snapshots import Recorder, Snapshot
+from playground.teaching.slides.snapshots import Recorder, ScriptStep, Snapshot
 from playground.text.english import format_count
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.styled_text import Line, line
@@ -65,7 +65,7 @@ def follow(script: Playback | SideBySide) -> list[Recorder]:
     ]
 
 
-def list_steps(script: Playback | SideBySide) -> Sequence[ScenarioStep | ComparisonStep]:
+def list_steps(script: Playback | SideBySide) -> Sequence[ScriptStep]:
     return script.scenario.step if isinstance(script, Playback) else script.comparison.step
 
 
@@ -158,22 +158,13 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
             for failure in _explain_failure(run, lanes.list_expectations(lane))
         ]
         featured, table = _choose_lanes(step, runs), tabulate_verdicts(lanes)
-        yield Frame(
-            lanes.place,
-            narration,
-            step.ask,
-            runs,
-            featured,
-            _list_figures(step),
-            table,
-            unmet,
-            failures,
-        )
+        frame = Frame(lanes.place, narration, step.ask, runs, featured, table=table, unmet=unmet)
+        yield frame._replace(figures=_list_figures(step), failures=failures)
         unmet = unmet if row.number == last else []
 
 
 def _choose_steps(
-    steps: Sequence[ScenarioStep | ComparisonStep], numbering: Numbering, until: Until | None
+    steps: Sequence[ScriptStep], numbering: Numbering, until: Until | None
 ) -> set[int]:
     """Return the numbers of the steps that get a slide: those with narration, and the last.
 
@@ -191,7 +182,7 @@ def _choose_steps(
     return {*range(1, len(steps) + 1)}
 
 
-def _list_figures(step: ScenarioStep | ComparisonStep) -> Sequence[FigureName]:
+def _list_figures(step: ScriptStep) -> Sequence[FigureName]:
     return [step.figure] if isinstance(step.figure, str) else [*dict.fromkeys(step.figure or ())]
 
 
@@ -226,13 +217,11 @@ def _explain_failure(
         return
 
 
-def _narrate(step: ScenarioStep | ComparisonStep, hues: Hues) -> list[Line]:
+def _narrate(step: ScriptStep, hues: Hues) -> list[Line]:
     return [hues.paint(paragraph, prose=True) for paragraph in parse_narration(step.say)]
 
 
-def _describe_commands(
-    step: ScenarioStep | ComparisonStep, run: Snapshot | None = None
-) -> list[Line]:
+def _describe_commands(step: ScriptStep, run: Snapshot | None = None) -> list[Line]:
     """Return the text for a step without narration."""
     if step.ask:
         return []

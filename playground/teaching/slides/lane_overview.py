@@ -49,9 +49,8 @@ def tabulate_verdicts(lanes: SideBySide) -> VerdictRows:
         counts = [[line(f"{sum(session.state.sent.values())}")] for session in sessions]
         return [("properties", verdicts), ("messages", counts)]
     rows = [(name, [[_word_service(each)] for each in services]) for name, services in phases]
-    for n, (available, _) in enumerate(
-        phases[-1][1] if phases[-1][0] in ("overall", "after") else ()
-    ):
+    phase, last = phases[-1]
+    for n, (available, _) in enumerate(last if phase in ("overall", "after") else ()):
         if available is False and not any(word in STUCK for _, word in summaries[n].goals):
             rows[-1][1][n] = [line(("… a request is pending", "warn"))]
     return [*rows, ("properties", [each[:1] for each in verdicts])]
@@ -71,18 +70,14 @@ def draw_overview(
     verdicts += [[each or [line(("–", "dim"))] for each in states]] if any(states) else []
     rest = ["state", "operations"] if any(states) else ["operations"]
     names = [line((name, "dim")) for name in ("", *(name for name, _ in table), *rest)]
+    titles = [[line((f"{n + 1} ", "dim"), (runs[n].name, "title"))] for n in lanes]
     for size in SIZES:
         padding = 2 * measure_padding(size)
         first = round(max(measure(name, size) for name in names)) + padding
         width = (TEXT_WIDTH - first) // len(lanes)
-
         wrap = partial(_wrap, size=size, room=width - padding)
-        cells: list[TableRow] = [
-            [[line((f"{n + 1} ", "dim"), (runs[n].name, "title"))] for n in lanes]
-        ]
-        cells += verdicts
         rows: list[TableRow] = [
-            [[name], *map(wrap, row)] for name, row in zip(names, cells, strict=False)
+            [[name], *map(wrap, row)] for name, row in zip(names, [titles, *verdicts], strict=False)
         ]
         left = bottom - top - sum(measure_row(row, size) for row in rows) - padding // 2
         most = max(left // round(size * LINE_SPACING), 2)
@@ -94,9 +89,8 @@ def draw_overview(
         kept = each[-most:]
         while len(wrap(kept)) + (len(kept) < len(each)) > most:
             del kept[0]
-        earlier = (
-            [line((f"… {len(each) - len(kept)} earlier", "dim"))] if len(kept) < len(each) else []
-        )
+        hidden = len(each) - len(kept)
+        earlier = [line((f"… {hidden} earlier", "dim"))] if hidden else []
         columns.append(wrap([*earlier, *kept]))
     widths = [first, *(width for _ in lanes)]
     return Figure([*draw_table([*rows, [names[-1:], *columns]], widths, size, MARGIN, top)])
@@ -108,10 +102,9 @@ def _wrap(lines: Sequence[Line], size: int, room: int) -> list[Line]:
     for cells in lines:
         text = plain_text(cells)
         at = max(text.find(" → ", 4), text.rfind(" | ")) if measure(cells, size) > room else -1
-        parts = [slice_line(cells, 0, at), line("    ", *slice_line(cells, at, len(text)))]
-        rows += [
-            r.cells for part in (parts if at > 0 else [cells]) for r in abridge(part, size, 2, room)
-        ]
+        halves = [slice_line(cells, 0, at), line("    ", *slice_line(cells, at, len(text)))]
+        for part in halves if at > 0 else [cells]:
+            rows += [row.cells for row in abridge(part, size, 2, room)]
     return rows
 
 

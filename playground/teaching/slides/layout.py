@@ -106,9 +106,8 @@ def lay_out(title: str, frames: Sequence[Frame]) -> Iterator[Slide]:
         if not _shows_outcome(frame, following):
             shots = _list_shots(frame)
             shots = shots if any(run.paused for run in frame.runs) else shots[-1:]
-            panels += _make_panels(
-                frame._replace(narration=[], question=None), shots, answer, "answer"
-            )
+            silent = frame._replace(narration=[], question=None)
+            panels += _make_panels(silent, shots, answer, "answer")
             answer = []
     return draw_panels(title, panels)
 
@@ -194,14 +193,9 @@ def _shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator
         else:
             for page in pages:
                 last, n = page is pages[-1], diagram.steps[page.steps.stop - 1].n
-                known = [
-                    row
-                    for row in run.verdicts
-                    if last or (row.word == "violated" and row.step <= n)
-                ]
-                focus = Focus(
-                    in_flight=asking and last, judged=max((r.step for r in known), default=0)
-                )
+                known = [r for r in run.verdicts if last or (r.word == "violated" and r.step <= n)]
+                judged = max((row.step for row in known), default=0)
+                focus = Focus(in_flight=asking and last, judged=judged)
                 shown = run._replace(verdicts=known, outside=run.outside if last else ())
                 yield Shot(partial(diagram.draw, page, focus=focus), shown)
 

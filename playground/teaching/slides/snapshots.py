@@ -23,6 +23,8 @@ from playground.teaching.slides.diagram.summary import Beat, list_words
 from playground.views.hues import Hues
 from playground.views.view import PropertyRow, event_text, node_view, property_rows
 
+ScriptStep = ScenarioStep | ComparisonStep
+
 MAX_SHARED_STEPS = 100
 """How much of the past a diagram keeps when its script goes back and takes another path."""
 
@@ -57,11 +59,8 @@ class Track:
         self.moves += [(history.action(n), result) for n, result in walk]
 
     def get_state(self, step: int) -> State:
-        return (
-            self.moves[step - self.start.step - 1][1].state
-            if step > self.start.step
-            else self.start
-        )
+        index = step - self.start.step - 1
+        return self.moves[index][1].state if index >= 0 else self.start
 
     def make_record(self, step: int) -> StepRecord:
         return step_record(self.get_state(step - 1), *self.moves[step - self.start.step - 1])
@@ -134,9 +133,7 @@ class Recorder:
             views += (event.view for step in steps for event in step.events.values())
         yield from (row.name for view in views for row in view.rows)
 
-    def take(
-        self, step: ScenarioStep | ComparisonStep, expected: Mapping[str, Any], last: bool = False
-    ) -> Snapshot:
+    def take(self, step: ScriptStep, expected: Mapping[str, Any], last: bool = False) -> Snapshot:
         session, before = self.session, self._before
         state, first = session.state, self._rewind() + 1
         track = self._track

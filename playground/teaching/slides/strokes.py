@@ -102,7 +102,7 @@ def draw_strokes(cells: Mapping[Point, tuple[str, str]], font: GridFont) -> Iter
             )
     for pen, parts in paths.items():
         thickness = font.size / (6 if pen.weight == "HEAVY" else 12)
-        dashes = f' stroke-dasharray="{w / 4:g} {w / 2:g}"' * pen.dashed
+        dashes = f' stroke-dasharray="{w / 4:g} {w / 2:g}"' if pen.dashed else ""
         yield (
             f'<path d="{"".join(parts)}" fill="none" stroke="{pen.colour}" '
             f'stroke-width="{thickness:.1f}" stroke-linecap="square"{dashes}/>'

@@ -90,9 +90,8 @@ def _render_document(slide: Slide, width: int, height: int, more: str, style: li
     for element in slide.elements:
         match element:
             case Band(y, tall, fill):
-                parts.append(
-                    f'<rect y="{y}" width="{width}" height="{tall}" fill="{FILLS[fill]}"/>'
-                )
+                size = f'width="{width}" height="{tall}"'
+                parts.append(f'<rect y="{y}" {size} fill="{FILLS[fill]}"/>')
             case Shape():
                 parts.append(_render_shape(element))
             case Text():
@@ -115,7 +114,7 @@ def _render_shape(shape: Shape) -> str:
 
 def _style(tag: str) -> str:
     colour = f' fill="{COLOURS[tag]}"' if tag in COLOURS else ""
-    return colour + ' font-weight="bold"' * (tag in BOLD_TAGS)
+    return f'{colour} font-weight="bold"' if tag in BOLD_TAGS else colour
 
 
 def _stretch(length: float) -> str:

@@ -26,12 +26,10 @@ def draw_table(
     rows: Sequence[TableRow], widths: Sequence[int], size: int, x: int, y: int
 ) -> Iterator[Element]:
     """Draw a heading and rows, each of which begins with its name."""
-    padding = measure_padding(size)
+    padding, lefts = measure_padding(size), [*accumulate(widths, initial=x)]
     for number, row in enumerate(rows):
         height = measure_row(row, size)
-        for column, (left, lines) in enumerate(
-            zip(accumulate(widths, initial=x), row, strict=False)
-        ):
+        for column, (left, lines) in enumerate(zip(lefts, row, strict=False)):
             box = trace_box(left + 2, y + 2, widths[column] - 4, height - 4)
             if column and not any(plain_text(cells).strip() for cells in lines):
                 yield Shape("cell", box, "faint", width=1.5)

@@ -26,9 +26,8 @@ def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Row]:
         alarms.append(line(("✗ This run contradicts its script: ", "bad"), "; ".join(unmet)))
     if run and (first := run.violation):
         verdict = "was violated earlier" if first in run.known else "is violated"
-        alarms.append(
-            line((f"✗ {quote_caption(first.caption)} {verdict}", "bad"), f": {first.why}")
-        )
+        headline = f"✗ {quote_caption(first.caption)} {verdict}"
+        alarms.append(line((headline, "bad"), f": {first.why}"))
     return [row._replace(gap=0) for alarm in alarms for row in abridge(alarm, ALARM_SIZE, 2)]
 
 

@@ -245,7 +245,7 @@ def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
         for moment in (before, session.state)
     )
     state = "up" if view.up else "down"
-    items = [Item(line((f"{view.role}, {state}", "strong")))]
+    items = [Item(line((f"{view.full_role}, {state}", "strong")))]
     if error := pane_error(session.world, pid):
         items.append(Item(line((error, "warn"))))
     names = max((width(row.name) for row in (*view.fields, *view.constants)), default=0)

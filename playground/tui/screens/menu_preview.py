@@ -54,7 +54,7 @@ def _node_line(view: NodeView) -> Line:
     mark: Cell = ("✖ ", "bad") if not view.up else ("☠ ", "bad") if view.corrupt else ("  ", "")
     outcome = f"{make_visible(view.outcome)} " if view.decision else ""
     decided: Cell = (outcome, view.outcome_tag) if outcome else ("", "")
-    head = line(mark, (f"{view.pid} ", "name"), (f"{view.role} ", "dim"), decided)
+    head = line(mark, (f"{view.pid} ", "name"), (f"{view.full_role} ", "dim"), decided)
     rows = (row for row in view.rows if row.now not in EMPTY_VALUES)
     fields = (line((f"{row.name} ", "dim"), f"{make_visible(row.now)} ") for row in rows)
     return sum(fields, head)

@@ -142,7 +142,7 @@ def build_page(protocol: ProtocolFile) -> ProtocolPage:
             for p in protocol.properties
         ],
         setup=_parameters(protocol),
-        setup_doc=inspect.cleandoc(module.setup.__doc__ or ""),
+        setup_doc=_doc_of(module.setup),
         costs=list(_measure_costs(protocol)),
         searched=_recorded_search(protocol.name),
         bugs=[_describe_bug(protocol, bug) for bug in protocol.bugs.values()],
@@ -195,8 +195,7 @@ def _strategies(protocol: ProtocolFile, roles: list[type[Role]]) -> Iterator[dic
     for role in roles:
         for name, strategy in protocol.strategies(role).items():
             if name != "silent" and strategy.__mro__[1] is role:
-                doc = inspect.cleandoc(strategy.__doc__ or "")
-                yield {"name": name, "role": role.__name__, "doc": doc}
+                yield {"name": name, "role": role.__name__, "doc": _doc_of(strategy)}
 
 
 def _ordered_events(
@@ -231,9 +230,7 @@ def _event_page(event: type[Event], senders: Mapping[type[Role], set[str]]) -> E
 
 
 def _has_own_handler(role: type[Role], event: type[Event], shown: Collection[type[Role]]) -> bool:
-    """Check whether a role handles an event, unless it inherits the handler from a role on the
-    page.
-    """
+    """Check whether a role has a handler that it does not inherit from a role on the page."""
     name = role.handlers.get(event)
     return name is not None and not any(
         name in vars(base) and event in base.handlers for base in shown if base in role.__mro__[1:]
@@ -261,15 +258,15 @@ def _role_page(protocol: ProtocolFile, role: type[Role]) -> RolePage:
         doc=_own_doc(role),
         fields=list(_field_pages(role)),
         handlers=[
-            HandlerPage(e.__name__, name, _doc_of(role, name), protocol.source(role, e))
+            HandlerPage(e.__name__, name, _doc_of(getattr(role, name)), protocol.source(role, e))
             for e, name in own.items()
         ],
         code=dedent(inspect.getsource(role)).rstrip(),
     )
 
 
-def _doc_of(role: type[Role], name: str) -> str:
-    return inspect.cleandoc(getattr(role, name).__doc__ or "")
+def _doc_of(code: object) -> str:
+    return inspect.cleandoc(code.__doc__ or "")
 
 
 def _field_pages(role: type[Role]) -> Iterator[FieldPage]:
@@ -364,7 +361,6 @@ def _describe_groups(model: Model) -> str:
 
 
 def model_sentences(model: Model) -> list[str]:
-    """Describe a model's assumptions in sentences."""
     faults = [word for word in ("lossy", "duplicating") if word in model.links]
     links = " and ".join(faults) if faults else "reliable"
     order = "keep their order (FIFO)" if model.fifo else "arrive in any order"

@@ -29,7 +29,7 @@ def render_markdown(page: ProtocolPage) -> str:
         *_render_section("Setup", _render_setup(page)),
         "## Cost",
         "The cost of the default workload in a run without failures:",
-        *_render_costs(page),
+        _render_costs(page),
         *_render_section("Searched", _render_search(page)),
         *_render_section("Known bugs", _render_bugs(page)),
         *_render_section("Traitors", _render_strategies(page)),
@@ -67,7 +67,7 @@ def split_sections(doc: str) -> Iterator[tuple[str, list[str]]]:
 
 def _split_labelled(lines: list[str]) -> Iterator[tuple[str, list[str]]]:
     column = min((len(x) - len(x.lstrip()) for x in lines if x.startswith(" ")), default=0)
-    label, texts = "", [""][:0]
+    label, texts = "", list[str]()
     for line in lines:
         head = line[:column].strip()
         if head and (texts or label):
@@ -98,7 +98,7 @@ def _escape(string: str) -> str:
 
 
 def _format_cell(string: str) -> str:
-    return _escape(" ".join(string.split())).replace("|", "\\|")
+    return _fold(string).replace("|", "\\|")
 
 
 def _render_table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
@@ -153,7 +153,8 @@ def _render_properties(page: ProtocolPage) -> Iterator[str]:
     for p in page.properties:
         names = [f"`{p.name}`"] if distinct_label(p.name, p.label) else []
         names += map(_escape, literature_ids(p.label, p.ids))
-        title = f"**{_escape(caption(p.name, p.label))}**" + f" ({', '.join(names)})" * bool(names)
+        title = f"**{_escape(caption(p.name, p.label))}**"
+        title += f" ({', '.join(names)})" if names else ""
         needs = _describe_needs(p, page.model)
         lines.append(f"- {title}, {_KIND_PHRASES[p.kind]}: {_fold(p.doc)}{needs}")
     if lines:
@@ -191,18 +192,18 @@ def _render_setup(page: ProtocolPage) -> Iterator[str]:
         yield _render_table(("Parameter", "Type", "Default"), rows)
 
 
-def _render_costs(page: ProtocolPage) -> Iterator[str]:
+def _render_costs(page: ProtocolPage) -> str:
     rows = [
         (c.setup, str(c.messages), "-" if c.delays is None else str(c.delays), str(c.stable_writes))
         for c in page.costs
     ]
-    yield _render_table(("Setup", "Messages", "Delays", "Disk writes"), rows)
+    return _render_table(("Setup", "Messages", "Delays", "Disk writes"), rows)
 
 
 def _render_search(page: ProtocolPage) -> Iterator[str]:
     if page.searched:
         states, command = page.searched["states"], page.searched["search"]
-        found = "no violation" + " of a guaranteed property" * bool(page.model.gives_up)
+        found = "no violation of a guaranteed property" if page.model.gives_up else "no violation"
         yield f"This search explores {states:,} states and finds {found} within its bounds:"
         yield f"`{command}`"
 

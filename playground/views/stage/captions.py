@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.core import Ask, Elapse, Fire
+from playground.core import Ask, Elapse, Fire, Tick
 from playground.protocol.detector import Accuse, Appoint, Clear, Oracle
 from playground.protocol.labels import SEPARATOR
-from playground.session.events import StepRecord
+from playground.session.events import StepRecord, spell
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import SessionAction, is_choice
@@ -59,7 +59,7 @@ def describe_step(step: StepRecord) -> Line:
     elif step.action in ("cut", "heal"):
         links = make_visible(step.command.partition(" ")[2])
         verb = "cut" if step.action == "cut" else "healed"
-        cells = line(f"The network was {verb}", ": " * bool(links), (links, "strong"))
+        cells = line(f"The network was {verb}", ": " if links else "", (links, "strong"))
     else:
         cells = line(NETWORK_SENTENCES.get(step.action) or (make_visible(step.command), "code"))
     return line(*cells, (f"; {make_visible(step.note)}" if step.note else "", "warn"), ".")
@@ -93,7 +93,7 @@ def describe_selection(
         view = node_view(selection.node, None, state)
         since = None if view.up else crash_step(session.history, view.pid)
         down = "" if view.up else f"down since step {since}" if since else "down"
-        facts = view.role, *view.status.split(SEPARATOR), down, view.cut
+        facts = view.full_role, *view.status.split(SEPARATOR), down, view.cut
         inbox = sum(each.envelope.dst == view.pid for each in state.flights.values())
         about = line(
             (f"{view.pid}  ", "key"), SEPARATOR.join({f.lower(): f for f in facts if f}.values())
@@ -127,14 +127,16 @@ def _describe_action(
     if isinstance(action, Elapse):
         by = format_short(action.by)
         return line(("Time passes", "key")), line(f"It would advance by {by}, to the next timer.")
-    if not isinstance(action, Fire | Ask):
+    if isinstance(action, Tick):
         name = f"End of round {state.ticks}" if state.ticks else "Start of round 1"
         return line((name, "key")), line(f"The nodes would begin round {state.ticks + 1}.")
     if isinstance(action, Fire):
         how = "chooses" if is_choice(action) else "◷"
         what = str(timer_view(state, action.pid, action.timer))
-    else:
+    elif isinstance(action, Ask):
         how = "gets the report" if isinstance(action.input, Oracle) else "gets the input"
         what = event_text(action.input)
+    else:
+        return line((make_visible(spell(state, action)), "key")), ()
     effect = describe_trial(session, try_at_node(session, state, action), columns)
     return line((f"{action.pid} {how} ", "key"), (what, "strong")), effect

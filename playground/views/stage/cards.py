@@ -32,8 +32,6 @@ MIN_VALUE_COLUMNS, SHORT_VALUE_COLUMNS = 6, 8
 
 
 class Entry(NamedTuple):
-    """A row of a card."""
-
     cells: Line
     rank: int
     timer: Fire | None = None
@@ -53,24 +51,19 @@ def draw_header(scene: Scene, deck: Deck, columns: int) -> Header:
     name = clip(
         min(node_list(pids), f"{len(pids)} nodes" if pids[1:] else view.pid, key=len), columns
     )
-    role, _, bug = view.role.partition(", ")
-    parts = (view.status or role).split(SEPARATOR)
+    parts = (view.status or view.role).split(SEPARATOR)
     sign, fill, tag = "", "head", "now" if view.status_changed else ""
     if not view.up:
         sign, parts, fill, tag = "✖ ", ["crashed"], "card", "dim"
     elif view.corrupt:
         # A traitor's role is its strategy.
-        strategy = [role] * (role not in map(str.lower, parts))
-        sign, parts, fill, tag = (
-            "☠ ",
-            ["TRAITOR" + " ★" * view.leads, *parts, *strategy],
-            "traitor",
-            "",
-        )
+        strategy = [] if view.role in map(str.lower, parts) else [view.role]
+        parts = ["TRAITOR ★" if view.leads else "TRAITOR", *parts, *strategy]
+        sign, fill, tag = "☠ ", "traitor", ""
     elif view.leads:
         sign, fill, tag = "★ ", "isolated" if view.cut == CUT_OFF_LABEL else "leader", ""
     parts = [] if parts == [name] else parts  # as in "bank bank"
-    parts += [bug] * bool(bug and view.up)
+    parts += [view.bug] if view.bug and view.up else []
     room = columns - width(name) - 1 - len(sign)
     text, used = _fit_status(parts, room, is_role=not (view.status or sign))
     if scene.node in pids:
@@ -134,7 +127,7 @@ def strip_bug(view: NodeView, status: str) -> str:
     """Return a status without the name of the node's known bug, unless that is its strategy."""
     if view.corrupt:
         return status
-    return status.removesuffix(view.role.partition(", ")[2]).removesuffix(SEPARATOR)
+    return status.removesuffix(view.bug).removesuffix(SEPARATOR)
 
 
 def _draw_status(view: NodeView, rest: str, columns: int) -> Iterator[Entry]:
@@ -186,11 +179,8 @@ def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[Entry]:
         brief = text if len(text) <= columns else f"✂ after {view.crash_after}"
         yield Entry(line((brief, "warn")), URGENT)
     if view.clock:
-        drifts = "×" in view.clock
-        yield Entry(
-            line((elide(view.clock, columns), "warn" if drifts else "dim")),
-            RESULT if drifts else OTHER,
-        )
+        tag, rank = ("warn", RESULT) if view.drifts else ("dim", OTHER)
+        yield Entry(line((elide(view.clock, columns), tag)), rank)
     for index, timer in enumerate(view.timers):
         text = clip(f"◷ {timer.brief}", columns)
         bar = f" {timer.bar}" if timer.bar and width(text) + 1 + len(timer.bar) <= columns else ""

@@ -11,9 +11,9 @@ from playground.values import naturally
 from playground.views.message_labels import fit_content, fit_message, split_label
 from playground.views.partitions import node_list
 from playground.views.selection import is_blocked
-from playground.views.stage.scene import Scene, group_by, identify_pile
+from playground.views.stage.scene import Scene, identify_pile
 from playground.views.stage.surface import Chip
-from playground.views.view import is_refusal
+from playground.views.view import group_by, is_refusal
 
 ORIGIN_SIGNS = {"forged": "☠", "edited": "☠", "copy": "‶", "replay": "‶"}
 """The sign of a message that no node sent, by the first word of its origin."""
@@ -45,7 +45,7 @@ class ChipMaker:
             name, content = fit_message(message, room, others)
         head += line((name, "refusal" if is_refusal(message) else "strong"))
         rest = scene.hues.paint(line(content))
-        rows = [head, rest] if tall else [line(*head, " " * bool(rest), *rest)]
+        rows = [head, rest] if tall else [line(*head, " " if rest else "", *rest)]
         waiting = why_not_deliverable(scene.state, flight) is not None
         if waiting and not current:
             rows = [dim(row) for row in rows]
@@ -90,7 +90,7 @@ class ChipMaker:
         )
         count = f"{len(flights)}× " if flights[1:] and not (named and one_each) else ""
         who = f"{clip(senders, room)}: " if named else ""
-        return line(*signs, " " * bool(signs), (who, "dim"), (count, "strong"))
+        return line(*signs, " " if signs else "", (who, "dim"), (count, "strong"))
 
 
 def merge_equal(flights: Iterable[InFlightMessage]) -> list[list[InFlightMessage]]:

@@ -19,9 +19,9 @@ from playground.views.stage.cards import (
     strip_bug,
 )
 from playground.views.stage.chips import ChipMaker, stack_messages
-from playground.views.stage.scene import Deck, Scene, group_by
+from playground.views.stage.scene import Deck, Scene
 from playground.views.stage.surface import Spot, StageDrawing, Surface
-from playground.views.view import NodeView
+from playground.views.view import NodeView, group_by
 
 MAX_HEADER_COLUMNS = 24
 VALUE_COLUMNS = 18
@@ -145,7 +145,7 @@ class InboxLayout:
         if inbox or folded:
             self._surface.text(left - 1, y, "◂", "wire")
         if folded:
-            chip = self._maker.make_count(folded, f"⊘ {len(folded):,}" + " blocked" * (not inbox))
+            chip = self._maker.make_count(folded, f"⊘ {len(folded):,}{'' if inbox else ' blocked'}")
             right -= chip.columns
             self._drawing.add_chip(chip._replace(x=right, y=y))
             self._drawing.grid[-1].append((len(self._drawing.grid[-1]), chip.keys[0]))

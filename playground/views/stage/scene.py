@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from functools import cached_property
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from playground.core import Fire
 from playground.protocol import Pid
@@ -14,10 +14,7 @@ from playground.text.styled_text import Line, line
 from playground.views.hues import Hues
 from playground.views.partitions import node_list, partition_of
 from playground.views.selection import Selection
-from playground.views.view import NodeView
-
-T = TypeVar("T")
-K = TypeVar("K", bound=Hashable)
+from playground.views.view import NodeView, group_by
 
 Deck = tuple[NodeView, ...]
 """The nodes that share a card: one, unless there are too many to draw."""
@@ -122,8 +119,8 @@ class Scene:
 
         def describe(view: NodeView) -> Hashable:
             own = view.pid if view.pid in apart or view.pid in self.requests else ""
-            badge = view.role, view.up, view.corrupt, view.status, view.outcome, view.crash_after
-            return own, self.side[view.pid], badge, *(row.now for row in view.rows)
+            badge = view.up, view.corrupt, view.status, view.outcome, view.crash_after
+            return own, self.side[view.pid], view.full_role, badge, *(row.now for row in view.rows)
 
         return [*map(tuple, group_by(describe, self.views).values())]
 
@@ -167,11 +164,3 @@ def _group_sends(flights: Iterable[InFlightMessage]) -> list[Send]:
         piles[pile] = sends.setdefault((send, layer), [])
         piles[pile].append(flight)
     return [*sends.values()]
-
-
-def group_by(key: Callable[[T], K], items: Iterable[T]) -> dict[K, list[T]]:
-    """Group items by a key, in order of appearance."""
-    groups: dict[K, list[T]] = {}
-    for item in items:
-        groups.setdefault(key(item), []).append(item)
-    return groups

@@ -168,16 +168,12 @@ class StageDrawing:
             return places[0][2] if places else None
         y, x, _ = places[at]
         for row in self.grid[y::down][1:] if down else ():
-            near = [(abs(to - x), n) for n, (to, t) in enumerate(row) if to == x or _is_shared(t)]
+            near = [(to, each) for to, each in row if to == x or isinstance(each, int | str)]
             if near:
-                return row[min(near)[1]][1]
+                return min(near, key=lambda place: abs(place[0] - x))[1]
         in_row = 0 <= at + right < len(places) and places[at + right][0] == y
         if right and not in_row and isinstance(target, int):  # on to the next row's messages
             ahead = (each for _, _, each in places[at::right][1:] if isinstance(each, int))
             if (found := next(ahead, None)) is not None:
                 return found
         return places[max(min(at + (right or down), len(places) - 1), 0)][2]
-
-
-def _is_shared(target: Target) -> bool:
-    return isinstance(target, int | str)

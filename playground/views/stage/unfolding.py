@@ -54,10 +54,9 @@ def _align(table: Sequence[Sequence[str]], columns: int) -> list[str]:
     """Align a table's columns. If it is too wide, narrow the gaps and then drop the last ones."""
     widths = [max(map(width, column)) for column in zip(*table, strict=True)]
     gap = GAP if sum(widths) + len(GAP) * (len(widths) - 1) <= columns else " "
-    count = len(widths)
-    while count > 1 and sum(widths[:count]) + count - 1 + 2 * (count < len(widths)) > columns:
-        count -= 1
-    more = ["…"] if count < len(widths) else []
+    count, more = len(widths), list[str]()
+    while count > 1 and sum(widths[:count]) + count - 1 + 2 * len(more) > columns:
+        count, more = count - 1, ["…"]
     rows = ([*map(pad, row[:count], widths), *more] for row in table)
     return [elide(gap.join(row).rstrip(), columns) for row in rows]
 

@@ -18,8 +18,9 @@ from playground.views.message_labels import split_label
 from playground.views.selection import Target, is_blocked
 from playground.views.stage.cards import draw_body, draw_header
 from playground.views.stage.chips import ChipMaker, merge_equal, stack_messages
-from playground.views.stage.scene import Deck, Scene, Send, group_by
+from playground.views.stage.scene import Deck, Scene, Send
 from playground.views.stage.surface import Chip, Spot, StageDrawing, Surface
+from playground.views.view import group_by
 
 MIN_CARD_COLUMNS, MAX_CARD_COLUMNS = 15, 56
 
@@ -112,10 +113,7 @@ class WireLayout:
             timers += [[] for _ in deck[0].timers[len(timers) :]]
             for row, timer in zip(timers, deck[0].timers, strict=False):
                 row.append((x, timer.fire))
-        drawing.grid += [
-            [(self._x[view.pid], view.pid) for d in self._decks for view in d],
-            *timers,
-        ]
+        drawing.grid += [[(x, pid) for pid, x in self._x.items()], *timers]
 
     def _draw_card(self, deck: Deck, left: int) -> None:
         scene, view, (_, columns, rows) = self._scene, deck[0], self._cards
@@ -126,12 +124,13 @@ class WireLayout:
         body = draw_body(scene, view, header.rest, inner, rows - 1)
         meant = scene.traced.envelope.dst if scene.traced else scene.node
         fill = "target" if any(each.pid == meant for each in deck) else "card"
-        self._drawing.spots.append(Spot(range(left, left + columns), range(1, self._top), view.pid))
+        across = range(left, left + columns)
+        self._drawing.spots.append(Spot(across, range(1, self._top), view.pid))
 
         def put(y: int, cells: Line, frame: str, fill: str) -> None:
             before, rule, after = list(frame if scene.look.plain else "   ")
             blank = (rule * (inner - line_width(cells)), "wire")
-            edges = (before * margin, "wire"), (after * padded, "wire")
+            edges = (before if margin else "", "wire"), (after if padded else "", "wire")
             self._surface.put(left, y, line(edges[0], *cells, blank, edges[1]), fill)
 
         put(1, header.cells, "┌─┐", header.fill)
@@ -140,9 +139,7 @@ class WireLayout:
             picked = timer is not None and timer == scene.timer
             put(y, cells, "│ │", "pick" if picked else fill)
             if timer is not None:
-                self._drawing.spots.append(
-                    Spot(range(left, left + columns), range(y, y + 1), timer)
-                )
+                self._drawing.spots.append(Spot(across, range(y, y + 1), timer))
 
     def _label_sides(self) -> None:
         """Name the walls and the sides above the cards, or list the cuts that have no wall."""

@@ -19,12 +19,12 @@ NAME_SIZE, ROLE_SIZE, MAX_NAME_WIDTH = 32, 22, 210
 
 def measure_name(view: NodeView) -> int:
     name = measure(line((view.pid, "title")), NAME_SIZE)
-    role = measure(line(view.role.partition(",")[0]), ROLE_SIZE)
+    role = measure(line(view.role), ROLE_SIZE)
     return min(round(max(name, role, 110)) + 1, MAX_NAME_WIDTH)
 
 
 def draw_name(view: NodeView, y: int, room: int, gap: int) -> Iterator[Text]:
-    role = ("traitor", "bad") if view.corrupt else (view.role.partition(",")[0], "dim")
+    role = ("traitor", "bad") if view.corrupt else (view.role, "dim")
     two = gap > NAME_SIZE + ROLE_SIZE + 8
     name = make_visible(view.pid)
     size = max(min(int(room / measure(line((name, "title")), 1)), NAME_SIZE), ROLE_SIZE)
@@ -41,7 +41,7 @@ def list_card_rows(
     """Return the rows that fit, each with whether it has changed. Chosen fields come first."""
     room, most = CARD_WIDTH - 22, min((gap - 8) // ROW_HEIGHT, MAX_CARD_ROWS)
     status = ("✗ down", "bad") if not view.up else (view.status, "strong")
-    known = "", *view.role.split(), f"round {state.ticks}"  # the last tick begins no round
+    known = "", *view.full_role.split(), f"round {state.ticks}"  # the last tick begins no round
     head = [] if status[0] in known else [(line(status), view.status_changed)]
     head += [(line(("☠ traitor", "bad")), False)] if view.corrupt else []
     if (operation := find_operation(view.pid, state)) is not None:
@@ -67,9 +67,8 @@ def list_card_rows(
 def draw_card(rows: Sequence[tuple[Line, bool]], x: int, y: int) -> Iterator[Element]:
     top = y - ROW_HEIGHT * len(rows) // 2
     if rows:
-        yield Shape(
-            "card", trace_box(x, top - 3, CARD_WIDTH, ROW_HEIGHT * len(rows) + 6), "", "card"
-        )
+        box = trace_box(x, top - 3, CARD_WIDTH, ROW_HEIGHT * len(rows) + 6)
+        yield Shape("card", box, fill="card")
     for n, (cells, changed) in enumerate(rows):
         if changed:
             yield Shape("changed", trace_box(x, top + ROW_HEIGHT * n + 2, 7, 23, 0), fill="now")

@@ -168,9 +168,8 @@ class _Drawing:
         self._changed_since = None if focus.alone else steps[max(first - 1, 0)].state
         self._layers: dict[bool, list[Element]] = {False: [], True: []}
         self._labels: list[Label] = []
-        self._scene = Surroundings(
-            window.area._replace(left=window.area.left - 8), [], [], [], [*window.ys.values()]
-        )
+        area = window.area._replace(left=window.area.left - 8)
+        self._scene = Surroundings(area, [], [], [], [*window.ys.values()])
 
     def finish(self, placer: Placer) -> Figure:
         page, window, steps = self._page, self._window, [self._before, *self._steps]
@@ -257,9 +256,8 @@ class _Drawing:
             if step.action != "forge":  # the node itself did nothing
                 self._layers[emphasised].append(mark._replace(faded=not emphasised))
             if event in ringed:
-                self._layers[True].append(
-                    Shape("ring", trace_circle(x, y, 19), rings[0][0][1], "", 5)
-                )
+                ring = Shape("ring", trace_circle(x, y, 19), rings[0][0][1], width=5)
+                self._layers[True].append(ring)
             self._scene.marks.append(Box.around(x, y, radius))
             alarm = rings if ringed and event is ringed[-1] else []
             priority = 0 if alarm else 2 if event.outputs or event.action else 3

@@ -4,10 +4,9 @@ Events are placed as far left as their causes and their labels allow, so that co
 up and a delayed message gets a long arrow. Inputs, outputs and faults also keep their order in real
 time, on which linearizability depends.
 
-A beat may take a few pages. If it needs more, it is
-summarised: whole kinds of messages are only sketched or, if they are many, left out, the least
-telling first. Then go the timers and all but the last change at each node. As a last resort, pages
-in its middle are skipped.
+A beat may take a few pages. If it needs more, it is summarised: whole kinds of messages are only
+sketched or, if they are many, left out, the least important first. Next, the timers and all but the
+last change at each node are left out. As a last resort, pages in its middle are skipped.
 """
 
 from __future__ import annotations
@@ -139,9 +138,8 @@ class Layout:
             self._wording.annotate(event, beat.fields, 2 if len(self._lanes) < 5 else 1)
             if event.n in beat.cited and (event.received or event.action or event.outputs):
                 number = line((f"step {event.n}", "now"))
-                event.heading[:1] = [
-                    line(*number, " ", *event.heading[0]) if event.heading else number
-                ]
+                first = line(*number, " ", *event.heading[0]) if event.heading else number
+                event.heading[:1] = [first]
         groups, busy = rank_arrows(steps, beat)
 
         def split(kept: int, sketched: int, most: int | None) -> list[Page] | None:
@@ -202,9 +200,8 @@ class Layout:
                 changes = step.action != "deliver", step.record.kind != previous.record.kind
                 used = max((cursor.reach - left) / PAGE_WIDTH, len(arrows) / USUAL_ARROWS)
                 clean = previous.violates, *changes
-                breaks.append(
-                    (0.5 <= used <= 1 or not beat.pages, clean if used >= 0.5 else (), index)
-                )
+                fits = 0.5 <= used <= 1 or not beat.pages
+                breaks.append((fits, clean if used >= 0.5 else (), index))
             arrows |= self._place(step, cursor)
             crowded = beat.pages and len(arrows) > MAX_ARROWS
             if breaks and (cursor.reach - left > PAGE_WIDTH or crowded):

@@ -69,12 +69,8 @@ def _draw_stretch(mode: Mode, left: float, right: float, now: float, y: int) -> 
         sides = trace_line((now, y - 9), (left, y - 9), (left, y + 9), (now, y + 9))
         yield Shape("request", sides + ("z" if right < now else ""), "message", width=2)
     whole = trace_line((left, y), (right, y))
-    yield Shape(
-        "down" if mode == "down" else "lifeline",
-        whole,
-        "wire",
-        dashes="2 10" if mode == "down" else "",
-    )
+    name, dashes = ("down", "2 10") if mode == "down" else ("lifeline", "")
+    yield Shape(name, whole, "wire", dashes=dashes)
 
 
 def draw_partitions(window: Window, steps: Sequence[Step]) -> Iterator[Shape]:

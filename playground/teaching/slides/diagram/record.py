@@ -256,13 +256,10 @@ class _Recorder:
             event = step.events[pid] = Event(pid, step.n, view, find_mode(view, step.state))
             if view.status_changed and pid in before.world.nodes:
                 old, word = node_view(pid, None, before), view.status.partition(" · ")[0]
+                known = old.status.partition(" · ")[0], f"round {step.state.ticks}", view.full_role
                 if view.leads and not old.leads:
                     event.status = view.status
-                elif word not in (
-                    old.status.partition(" · ")[0],
-                    f"round {step.state.ticks}",
-                    view.role,
-                ):
+                elif word not in known:
                     event.status = word
         return step.events[pid]
 

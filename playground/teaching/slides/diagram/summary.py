@@ -61,9 +61,8 @@ def rank_arrows(steps: Sequence[Step], beat: Beat) -> tuple[Groups, int]:
     for m in sorted(arrows, key=lambda m: m.n):
         source, ends = m.source, m.end <= beat.last
         if source.action == "fire" and not source.notes:
-            routine = (
-                effective.isdisjoint(source.sent) and source.cause.split()[0] not in beat.words
-            )
+            timer = source.cause.partition(" ")[0]
+            routine = effective.isdisjoint(source.sent) and timer not in beat.words
         else:
             routine = bool(source.received) and idle.issuperset(source.received)
         faulty = bool(m.origin or (ends and m.fate == "lost"))
@@ -105,12 +104,11 @@ def show_groups(
 
 def _is_telling(event: Event, beat: Beat) -> bool:
     """Check whether an event is worth a dot. A timer whose messages are all left out is not."""
-    arrows = any(m.shown_ended for m in event.received) or any(
-        m.shown_in_flight for m in event.sent
-    )
+    receives = any(m.shown_ended for m in event.received)
+    sends = any(m.shown_in_flight for m in event.sent)
     routine = event.action in ("fire", "choose") and event.n not in beat.cited
     idle = routine and (not event.heading or bool(event.sent))
-    return bool(arrows or event.notes or (event.heading and not idle))
+    return bool(receives or sends or event.notes or (event.heading and not idle))
 
 
 def thin_out(events: Sequence[Event], beat: Beat) -> None:

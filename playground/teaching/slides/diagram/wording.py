@@ -122,10 +122,10 @@ class Wording:
             for change in step.record.changes if step.record else ():
                 event = step.events[change.pid]
                 if change.field in expected and not event.status:
-                    fields[_name_role(event.view), change.field].add(event)
+                    fields[event.view.role, change.field].add(event)
             for event in step.events.values():
                 for row in (row for row in event.view.rows if row.was is not None):
-                    rows[key := (_name_role(event.view), row.name)].add(event)
+                    rows[key := (event.view.role, row.name)].add(event)
                     valued |= {key} if self.hues.find(row.now) else set()
         unnamed = [events for key, events in fields.items() if key not in rows]
         return {
@@ -137,14 +137,14 @@ class Wording:
         }
 
     def rank(self, view: NodeView, row: VariableRow) -> int:
-        return self._ranks.get((_name_role(view), row.name), 0)
+        return self._ranks.get((view.role, row.name), 0)
 
     def annotate(self, event: Event, fields: Sequence[str] | None, most: int) -> None:
         """Give an event its heading, which is its cause, and at most `most` rows of changes."""
         view, lines = event.view, min(most, 2)
         event.heading = self._wrap(event.cause, CAUSE_TAGS.get(event.action, "warn"), lines)
         if fields is None:
-            rows = [r for r in view.rows if self.rank(view, r) >= self._least[_name_role(view)]]
+            rows = [r for r in view.rows if self.rank(view, r) >= self._least[view.role]]
             # A client's fields only repeat its request and the reply.
             rows = [] if event.action == "ask" and event.mode == "waits" else rows
             said = {*re.findall(r"\w+", " ".join([event.cause, *event.outputs]).lower())}
@@ -173,9 +173,8 @@ class Wording:
         cells = self.hues.paint(line((text, tag)))
         if most > 1 and measure(cells, SIZE) > NOTE_WIDTH:
             if SEPARATOR in text:
-                return [
-                    row for part in text.split(SEPARATOR, 1) for row in self._wrap(part, tag, 1)
-                ]
+                first, rest = text.split(SEPARATOR, 1)
+                return self._wrap(first, tag, 1) + self._wrap(rest, tag, 1)
             return [row.cells for row in abridge(cells, SIZE, most, NOTE_WIDTH)]
         return [shorten(cells, SIZE, NOTE_WIDTH)] if text else []
 
@@ -199,10 +198,6 @@ class Wording:
 
 def spell_none(value: str) -> str:
     return "(none)" if value == "-" else value
-
-
-def _name_role(view: NodeView) -> str:
-    return view.role.partition(",")[0]
 
 
 def _split_message(message: Message) -> list[str]:
