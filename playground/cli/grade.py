@@ -59,7 +59,7 @@ def command(
     """
     from playground.teaching.grading import grader, rows
     from playground.teaching.grading.submissions import collect, student_name
-    from playground.teaching.grading.worker import Limits
+    from playground.teaching.grading.worker import JobLimits
 
     if as_json and as_csv:
         raise BadInput("--json and --csv can't be combined; choose one")
@@ -69,7 +69,7 @@ def command(
     if not (file or chosen):
         raise BadInput("missing argument 'FILE...'; try playground grade --help")
     submissions, skipped = collect(file or [], ignore=_is_output)
-    found = grader.grade(submissions, chosen, Limits(time, steps, memory * 1e6))
+    found = grader.grade(submissions, chosen, JobLimits(time, steps, memory * 1e6))
     unreadable = any(row.kind == "unreadable" for row in found)
     if unreadable and len(found) == 1 and all(s.explicit for s in submissions) and not as_csv:
         print_error(found[0].why, 2)

@@ -286,12 +286,15 @@ class VirtualProcess(Process):
         elif self._deadline - self._clock < POLLING_MICROS:
             limit = self._clock + POLLING_SLICE
         usage = Usage(self._child.pid)  # a program may compute a lot at every deadline
-        while (deadline := self._deadline) is not None and deadline <= limit:
+        while (deadline := self._deadline_until(limit)) is not None:
             if self._unsent:
                 self._write()
             self._run_until(max(deadline, self._clock + DELIVERY_MICROS))
             if b"\n" in self._output or usage.update().computed > LIMITS.cpu_seconds:
                 return
+
+    def _deadline_until(self, limit: int) -> int | None:
+        return self._deadline if self._deadline is not None and self._deadline <= limit else None
 
     def _run_until(self, time: int) -> None:
         self._clock = time

@@ -55,7 +55,8 @@ class MessageFilter:
         known = self._texts.get(flight.key)
         if known is None or known[0] is not flight:
             row, fields = queue_row(state, flight), spell_event(flight.envelope.message)
-            parts = (row.id, f"{row.src}>{row.dst}", row.label, row.what, fields, *row.flags)
+            flags = (flag.text for flag in row.flags)
+            parts = (row.id, f"{row.src}>{row.dst}", row.label, row.what, fields, *flags)
             known = self._texts[flight.key] = flight, f" {' '.join(parts)} ".lower()
         return [word for word in self._sought if word not in known[1]]
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from operator import is_
-from typing import TypeVar
+from typing import Literal, NamedTuple, TypeVar
 
 from playground.core import Crash, Envelope, World
 from playground.core.assumptions import count_crashes, counted_nodes, tolerated_traitors
@@ -21,7 +21,7 @@ from playground.session.events import StepRecord
 from playground.session.history import History
 from playground.session.schedule import why_not_deliverable
 from playground.session.session import Session
-from playground.session.state import InFlightMessage, State
+from playground.session.state import InFlightMessage, Made, State
 from playground.session.verdicts import Blame, Status, blame
 from playground.text.delta import change_label
 from playground.text.notation import link_text, to_snake_case
@@ -233,6 +233,14 @@ def paper_label(event: ProtocolEvent | type[ProtocolEvent]) -> str:
 # ---- messages in flight
 
 
+class Flag(NamedTuple):
+    """A remark on a message in flight. `subject` is the layer or the message that it names."""
+
+    kind: Made | Literal["layer", "held", "bad tag"]
+    text: str
+    subject: str = ""
+
+
 class QueueRow(Record):
     """A message in flight.
 
@@ -250,7 +258,7 @@ class QueueRow(Record):
     label: str
     what: str
     sent: int
-    flags: tuple[str, ...]
+    flags: tuple[Flag, ...]
     why: str
     refusal: bool = False
     brief: str = ""
@@ -259,10 +267,10 @@ class QueueRow(Record):
 def queue_row(state: State, flight: InFlightMessage) -> QueueRow:
     envelope = flight.envelope
     layer = one_of_many(state.world.nodes[envelope.dst], envelope.path)
-    flags = [f"for {layer}"] if layer else []
-    flags += [flag for flag in ("held" * flight.held, flight.origin) if flag]
-    if has_bad_tag(state.world, envelope):
-        flags.append("bad tag")
+    flags = [Flag("layer", f"for {layer}", layer)] if layer else []
+    flags += [Flag("held", "held")] if flight.held else []
+    flags += [Flag(flight.made, flight.origin, flight.source)] if flight.made else []
+    flags += [Flag("bad tag", "bad tag")] if has_bad_tag(state.world, envelope) else []
     why = None if flight.held else why_not_deliverable(state, flight)
     message = envelope.message
     return QueueRow(

@@ -13,7 +13,7 @@ from playground.catalog import scenarios
 from playground.catalog.scenario import load
 from playground.teaching.grading.rows import Row, as_csv
 from playground.teaching.grading.submissions import collect, student_name
-from playground.teaching.grading.worker import Limits, Worker
+from playground.teaching.grading.worker import JobLimits, Worker
 from playground.text.errors import BadInput
 from tests.cli.test_grade import BEGIN, WIN, solution
 
@@ -155,10 +155,10 @@ def test_a_pattern_without_matches_is_an_error(cli):
 
 def test_the_worker_survives_jobs_that_exceed_their_limits():
     jobs = [
-        (partial(sum, range(10**15)), Limits(0.1, 1, 1e9), "time limit"),
-        (partial(sorted, range(10**7)), Limits(60, 1, 1e8), "memory limit"),
-        (partial(os._exit, 1), Limits(60, 1, 1e9), "ended unexpectedly"),
-        (partial(int, "x"), Limits(60, 1, 1e9), "ValueError"),
+        (partial(sum, range(10**15)), JobLimits(0.1, 1, 1e9), "time limit"),
+        (partial(sorted, range(10**7)), JobLimits(60, 1, 1e8), "memory limit"),
+        (partial(os._exit, 1), JobLimits(60, 1, 1e9), "ended unexpectedly"),
+        (partial(int, "x"), JobLimits(60, 1, 1e9), "ValueError"),
     ]
     with closing(Worker()) as worker:
         for job, limits, reason in jobs:

@@ -166,7 +166,8 @@ def test_events_of_two_layers_may_have_the_same_name(tmp_path: Path) -> None:
 def test_messages_for_several_layers_are_told_apart_and_in_a_fixed_order() -> None:
     run = played(SLOTS, "ask p1 Append slot=3 value=a", "ask p1 Append slot=4 value=a")
     rows = [queue_row(run.state, flight) for flight in run.state.in_flight()]
-    assert [row.flags for row in rows if row.dst == "p2"] == [("for slots.3",), ("for slots.4",)]
+    flags = [[flag.text for flag in row.flags] for row in rows if row.dst == "p2"]
+    assert flags == [["for slots.3"], ["for slots.4"]]
     assert [e.path[1] for e in run.world.network.heads() if e.dst == "p2"] == [3, 4]
 
 

@@ -17,6 +17,7 @@ from playground.views.canvas import Lanes
 from playground.views.diagram import StepLog, diagram_line
 from playground.views.preview import preview, preview_lines
 from playground.views.view import (
+    Flag,
     crash_step,
     node_view,
     property_rows,
@@ -99,10 +100,10 @@ def test_a_message_shows_its_age_its_origin_and_why_it_is_blocked() -> None:
     )
     rows = {f.name: queue_row(session.state, f) for f in session.state.in_flight()}
     assert rows["m1"].sent == 1 and rows["m1"].label == "1a"
-    assert rows["m1'"].flags == ("copy of m1",)
-    assert rows["m2"].flags == ("held",)
+    assert rows["m1'"].flags == (Flag("copy", "copy of m1", "m1"),)
+    assert rows["m2"].flags == (Flag("held", "held"),)
     assert rows["m3"].why == "a3 is down"
-    assert rows["m4"].flags == ("forged",)
+    assert rows["m4"].flags == (Flag("forged", "forged"),)
     assert rows["m4"].what == "Prepare (7,p2)"
 
 

@@ -14,7 +14,7 @@ from playground.teaching.grading import jobs
 from playground.teaching.grading.jobs import ChallengeRef, Contents
 from playground.teaching.grading.rows import Row
 from playground.teaching.grading.submissions import Submission
-from playground.teaching.grading.worker import UNLIMITED, Limits, Worker
+from playground.teaching.grading.worker import UNLIMITED, JobLimits, Worker
 from playground.text.encodings import try_read_text
 from playground.text.english import format_count
 from playground.text.errors import BadInput, shorten
@@ -26,7 +26,7 @@ MAX_REASON_LENGTH = 400
 """The maximum length of a reason, which may quote a submission's lines of any length."""
 
 
-def grade(submissions: Sequence[Submission], names: Sequence[str], limits: Limits) -> list[Row]:
+def grade(submissions: Sequence[Submission], names: Sequence[str], limits: JobLimits) -> list[Row]:
     """Return a gradebook row for each submission, graded against one of the named challenges.
 
     Without submissions, verify each challenge's par: the stated length of its shortest solution.
@@ -71,7 +71,7 @@ def warnings(rows: Sequence[Row]) -> list[str]:
 
 
 class _Grader:
-    def __init__(self, worker: Worker, limits: Limits, chosen: Sequence[ChallengeRef]) -> None:
+    def __init__(self, worker: Worker, limits: JobLimits, chosen: Sequence[ChallengeRef]) -> None:
         self._chosen = chosen
         self._worker = worker
         self._limits = limits
@@ -106,7 +106,7 @@ class _Grader:
 
     def prove(self, challenge: ChallengeRef) -> Row:
         seconds, steps, memory = self._limits
-        limits = Limits(seconds * PROOF_FACTOR, steps, memory * PROOF_FACTOR)
+        limits = JobLimits(seconds * PROOF_FACTOR, steps, memory * PROOF_FACTOR)
         try:
             self._prepare(challenge)
             job = partial(jobs.prove, challenge)

@@ -26,7 +26,7 @@ Limits count CPU time so that a busy machine changes no grade. This stops a job 
 """
 
 
-class Limits(NamedTuple):
+class JobLimits(NamedTuple):
     """The resource limits for one file. `memory` is in bytes."""
 
     seconds: float
@@ -34,7 +34,7 @@ class Limits(NamedTuple):
     memory: float
 
 
-UNLIMITED = Limits(float("inf"), sys.maxsize, float("inf"))
+UNLIMITED = JobLimits(float("inf"), sys.maxsize, float("inf"))
 
 
 class Worker:
@@ -43,7 +43,7 @@ class Worker:
     def __init__(self) -> None:
         self._child: _LimitedChild | None = None
 
-    def run(self, job: Callable[[], T], limits: Limits) -> T:
+    def run(self, job: Callable[[], T], limits: JobLimits) -> T:
         """Return the result of a picklable job. Raises BadInput if it fails or exceeds a limit."""
         try:
             self._child = self._child or _LimitedChild()
@@ -70,7 +70,7 @@ class _LimitedChild(Child):
         # The child reports its id: on Windows, a virtual environment's Python is only a launcher.
         self._usage = psutil.Process(self.receive())
 
-    def call(self, job: Callable[[], Any], limits: Limits) -> Any:
+    def call(self, job: Callable[[], Any], limits: JobLimits) -> Any:
         cpu_deadline = self._cpu_seconds() + limits.seconds
         wall_deadline = time.monotonic() + limits.seconds * WALL_FACTOR
         self.send(job)

@@ -71,13 +71,14 @@ def draw_overview(
     rest = ["state", "operations"] if any(states) else ["operations"]
     names = [line((name, "dim")) for name in ("", *(name for name, _ in table), *rest)]
     titles = [[line((f"{n + 1} ", "dim"), (runs[n].name, "title"))] for n in lanes]
+    cells: list[TableRow] = [titles, *verdicts]
     for size in SIZES:
         padding = 2 * measure_padding(size)
         first = round(max(measure(name, size) for name in names)) + padding
         width = (TEXT_WIDTH - first) // len(lanes)
         wrap = partial(_wrap, size=size, room=width - padding)
         rows: list[TableRow] = [
-            [[name], *map(wrap, row)] for name, row in zip(names, [titles, *verdicts], strict=False)
+            [[name], *map(wrap, row)] for name, row in zip(names, cells, strict=False)
         ]
         left = bottom - top - sum(measure_row(row, size) for row in rows) - padding // 2
         most = max(left // round(size * LINE_SPACING), 2)

@@ -87,7 +87,7 @@ def queue_line(
 ) -> Line:
     """Return a row without its age: "▸ m9  p1 > a1  2a Accept (1,p1) A   ‶ copy of m7"."""
     ids, link = widths
-    stuck = "dim" if row.why or "held" in row.flags else ""
+    stuck = "dim" if row.why or any(flag.kind == "held" for flag in row.flags) else ""
     route = (pad(f"{row.src} > {row.dst}", link), stuck or "name")
     head = line((mark, "now"), (pad(row.id, ids), stuck), " ", route, " ")
     alias = f"{row.label} " if row.label else ""
@@ -111,21 +111,19 @@ def queue_line(
     return line(*cells, " " * (columns - line_width(cells)))
 
 
-FLAG_SYMBOLS = {"held": "‖", "copy": "‶", "replay": "‶", "forged": "!", "edited": "~", "bad": "✗"}
-"""The symbol for each flag, by its first word."""
+FAULT_SYMBOLS = {"forged": "!", "edited": "~", "bad tag": "✗"}
+FLAG_SYMBOLS = {"held": "‖", "copy": "‶", "replay": "‶", **FAULT_SYMBOLS}
 
 
 def _draw_flags(row: QueueRow, why: str, brief: bool = False) -> list[Cell]:
     """Render a row's flags. If `brief`, "copy of m7" becomes "‶ m7"."""
     flags: list[Cell] = []
-    for flag in row.flags:
-        what, *rest = flag.split()
-        if what == "for":
-            flags.append((f" {' '.join(rest)}", "dim"))
+    for kind, text, subject in row.flags:
+        if kind == "layer":
+            flags.append((f" {subject}", "dim"))
             continue
-        text = rest[-1] if brief and len(rest) > 1 else flag
-        tag = "bad" if what in ("forged", "edited", "bad") else "warn"
-        flags.append((f" {FLAG_SYMBOLS[what]} {text}", tag))
+        tag = "bad" if kind in FAULT_SYMBOLS else "warn"
+        flags.append((f" {FLAG_SYMBOLS[kind]} {subject if brief and subject else text}", tag))
     if why:
         flags.append((f" ✖ {why}", "bad"))
     return flags

@@ -105,9 +105,7 @@ def describe_selection(
     row = queue_row(state, flight)
     blocked = f", {len(selection.blocked):,} blocked" if selection.blocked else ""
     place = line((f"{arrows} ", "key"), (f"{selection.position} in flight{blocked}", "dim"))
-    flags = [
-        (f" ({flag.partition(' of ')[0].partition(' from ')[0]})", "warn") for flag in row.flags
-    ]
+    flags = [(f" ({text if kind == 'layer' else kind})", "warn") for kind, text, _ in row.flags]
     name = line((f"{row.src} → {row.dst}  ", "key"), (row.what, "strong"), *flags)
     if line_width(name + place) >= columns:
         place = line((selection.position, "dim"))
