@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import assert_never
 
 from playground.core.actions import (
     Action,
     Ask,
     Corrupt,
     Crash,
+    Cut,
     Deliver,
     Drop,
     Duplicate,
@@ -16,6 +18,7 @@ from playground.core.actions import (
     Elapse,
     Fire,
     Forge,
+    Heal,
     Recover,
     Replay,
     SetClock,
@@ -85,13 +88,14 @@ def find_breaches(
     if (lost := _describe_loss(before, action, after)) and "lossy" not in model.links:
         found.append(Breach("reliable links", lost, f"a {lost}"))
     match action:
-        case Duplicate(envelope) | Replay(envelope) if "duplicating" not in model.links:
-            if envelope.src not in before.corrupt:
+        case Duplicate(envelope) | Replay(envelope):
+            if "duplicating" not in model.links and envelope.src not in before.corrupt:
                 what = f"{type(action).__name__.lower()} on a link that does not duplicate"
                 found.append(Breach("no duplication", what, f"a {what}"))
-        case Deliver(envelope) if not before.network.is_next(envelope):
-            what = "reordering on a FIFO link"
-            found.append(Breach("fifo", what, what))
+        case Deliver(envelope):
+            if not before.network.is_next(envelope):
+                what = "reordering on a FIFO link"
+                found.append(Breach("fifo", what, what))
         case Forge(Envelope(src, _, message)) | Edit(Envelope(src), message):
             if src not in before.corrupt and model.auth in ("none", "channel"):
                 done = "forged" if isinstance(action, Forge) else "edited"
@@ -118,19 +122,31 @@ def find_breaches(
             if not model.recovery:
                 what = f"recovery of {pid} in a crash-stop model"
                 found.append(Breach("crash-stop", what, f"a {what}"))
+        case Drop() | Cut() | Heal() | Crash() | Corrupt():
+            pass  # judged by their results: lost messages and faulty nodes
+        case _:
+            assert_never(action)
     return found + _check_fault_bounds(before, after.world, rebooted)
 
 
 def _describe_memory_fault(before: World, action: Action) -> tuple[str, str] | None:
     """Return the description and the noun of a fault on shared memory or an access, if any."""
     match action:
-        case Crash(pid) | Corrupt(pid) if pid in before.rules.memory:
-            noun = f"a failure of the shared memory {pid}"
-            return f"{pid} is shared memory, which never fails", noun
-        case Drop(e) | Duplicate(e) | Replay(e) | Forge(e) | Edit(e) if before.rules.accesses(e):
-            verb = type(action).__name__.lower()
-            noun = {Forge: "a forgery", Edit: "an edit"}.get(type(action), f"a {verb}")
-            return f"{verb} of an access to memory", f"{noun} of an access to memory"
+        case Crash(pid) | Corrupt(pid):
+            if pid in before.rules.memory:
+                noun = f"a failure of the shared memory {pid}"
+                return f"{pid} is shared memory, which never fails", noun
+        case Drop(e) | Duplicate(e) | Replay(e) | Forge(e) | Edit(e):
+            if before.rules.accesses(e):
+                verb = type(action).__name__.lower()
+                noun = {Forge: "a forgery", Edit: "an edit"}.get(type(action), f"a {verb}")
+                return f"{verb} of an access to memory", f"{noun} of an access to memory"
+        case (
+            Deliver() | Fire() | Ask() | Tick() | Elapse() | Recover() | Heal() | Cut() | SetClock()
+        ):
+            pass
+        case _:
+            assert_never(action)
     return None
 
 
@@ -215,7 +231,7 @@ def may_be_unsent(world: World, envelope: Envelope) -> bool:
     return world.rules.model.timing == "rounds" and envelope.src in world.down
 
 
-def _timing_breaches(before: World, action: Action, after: World) -> list[Breach]:
+def _timing_breaches(before: World, action: Elapse | Fire | SetClock, after: World) -> list[Breach]:
     """Return the violations of the model's bounds on message delay and clock drift."""
     match action:
         case Elapse():
@@ -223,7 +239,9 @@ def _timing_breaches(before: World, action: Action, after: World) -> list[Breach
             return late + _check_clocks(before, after)
         case SetClock() if before.rules.model.clock_error is not None:
             return _check_clocks(before, after)
-        case Fire(pid, timer) if before.time and not before.time.is_due(pid, timer):
+        case Fire(pid, timer):
+            if before.time is None or before.time.is_due(pid, timer):
+                return []
             name = type(timer.bare).__name__
             noun = f"an early {name} timer at {pid}"
             return [Breach("drift", f"{name} of {pid} fired early", noun)]
@@ -236,7 +254,8 @@ def _timing_breaches(before: World, action: Action, after: World) -> list[Breach
                 noun = f"a jump of {text(jump)} in {pid}'s clock"
                 found.append(Breach("drift", f"clock of {pid} set by {text(jump)}", noun))
             return found
-    return []
+        case _:
+            assert_never(action)
 
 
 def _check_clocks(before: World, after: World) -> list[Breach]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Iterable, Iterator
-from typing import Any
+from typing import Any, assert_never
 
 from msgspec.structs import astuple
 
@@ -37,9 +37,9 @@ from playground.protocol.execution import (
     part_of,
     place_of,
     run_handler,
+    stack,
     with_layer,
 )
-from playground.protocol.roles import stack
 from playground.values import Record, replace
 
 
@@ -234,3 +234,5 @@ def _lift_effects(node: Role, place: Path, effects: Iterable[Effect]) -> Iterato
                 yield Request(dotted((*place, below, *of)), asked)
             case Indicate(below, output, of):
                 yield Indicate(dotted((*place, below, *of)), output)
+            case _:
+                assert_never(effect)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from functools import partial
-from typing import Any
+from typing import Any, assert_never
 
 from playground.core.actions import (
     Action,
@@ -53,17 +53,7 @@ from playground.core.handling import run_handlers
 from playground.core.layers import RECOVER, START, LayerCall, call_for
 from playground.core.network import Bag, Envelope, Fifo
 from playground.core.world import Rules, World
-from playground.protocol import (
-    Choice,
-    Event,
-    Input,
-    Instant,
-    Message,
-    Model,
-    Pid,
-    Role,
-    Signed,
-)
+from playground.protocol import Choice, Event, Input, Instant, Message, Model, Pid, Role, Signed
 from playground.protocol.channels import said
 from playground.protocol.containment import bounded, in_plain_words, point_at
 from playground.protocol.crypto import needed, unproved
@@ -107,9 +97,7 @@ class Step(Record):
 
 
 def begin(
-    nodes: Sequence[Role],
-    model: Model = Model(),
-    observed: Iterable[Observation[Any]] = (),
+    nodes: Sequence[Role], model: Model = Model(), observed: Iterable[Observation[Any]] = ()
 ) -> World:
     """Return the initial world, in which every node has just started."""
     return start_nodes(nodes, model, observed).world
@@ -204,6 +192,8 @@ def perform(world: World, action: Action) -> Step:
         case SetClock(pid, rate, offset, strobe):
             require_known(world, pid)
             return Step(replace(world, time=time_of(world).adjust(pid, rate, offset, strobe)))
+        case _:
+            assert_never(action)
 
 
 def _tick(world: World) -> Step:
@@ -301,8 +291,7 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
                     world = _add_standby(world, after, to, node_step)
                 if graph is not None and to not in graph.get(pid, ()):
                     raise _refuse_effect(node_step, ValueError(f"no link {pid}>{to}"))
-                path = effect.path
-                envelope = Envelope(pid, to, effect.message, at=now, path=path)
+                envelope = Envelope(pid, to, effect.message, at=now, path=effect.path)
                 sent.append(envelope)
                 if world.cuts and is_dropped_by_partition(world, envelope):
                     lost.append(envelope)
