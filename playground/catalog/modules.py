@@ -18,7 +18,7 @@ from types import CodeType, ModuleType
 from typing import Any, cast
 
 from playground.catalog.set_order import HELPER_NAME, in_order, with_ordered_sets
-from playground.protocol.containment import describe_exception, location, name_exception
+from playground.protocol.containment import describe_exception, find_line, name_exception
 from playground.text.errors import BadInput, Place
 
 ROOT = Path(__file__).parents[2]
@@ -141,9 +141,8 @@ def reload_edited(protocol: ModuleType) -> Iterator[None]:
         }
 
     before = loaded()
-    packaged = {
-        name: m for name, m in before.items() if not _source_file(m)
-    }  # from_file() does the rest
+    # `import_file` reloads the others.
+    packaged = {name: m for name, m in before.items() if not _source_file(m)}
     if edited := [module for module in packaged.values() if _is_edited(module)]:
         for name in packaged:
             del sys.modules[name]
@@ -247,15 +246,14 @@ def report_errors(module: ModuleType, function: str) -> Iterator[None]:
 
 def _locate_error(module: ModuleType, file: str, what: str, error: BaseException) -> BadInput:
     """Locate an error at the innermost running line of the module, or of a file beside it."""
-    running = extract_tb(error.__traceback__)
     folder = Path(str(module.__file__)).parent
     place = Place(file)
-    for frame in running:
+    for frame in extract_tb(error.__traceback__):
         if frame.filename == module.__file__:
             place = Place(file, frame.lineno)
         elif Path(frame.filename).parent == folder and place.line:
             place = Place(frame.filename, frame.lineno)
-    exact, _, line = location(error).rpartition(":")
+    exact, line = find_line(error)
     if exact == module.__file__:  # such as a handler that the definition of its class refuses
-        place = Place(file, int(line))
+        place = Place(file, line)
     return BadInput(f"{what} raised {name_exception(error)}", place)

@@ -7,6 +7,7 @@ import sys
 from collections.abc import Callable
 from functools import lru_cache
 from inspect import unwrap
+from traceback import walk_tb
 from types import FrameType
 from typing import Any, TypeVar
 
@@ -90,10 +91,6 @@ def _frame_limit(printed: str) -> int:
     return FRAME_LINES + len(printed) if large else MAX_LINES
 
 
-def _is_protocol_code(frame: FrameType) -> bool:
-    return _is_protocol_module(str(frame.f_globals.get("__name__")))
-
-
 @lru_cache(maxsize=1024)
 def _is_protocol_module(name: str) -> bool:
     package = name.partition(".")[0]
@@ -103,20 +100,32 @@ def _is_protocol_module(name: str) -> bool:
 def point_at(error: E, function: Any, line: int = 0) -> E:
     """Locate an error in a function that is not running: at a line, or else at its definition."""
     if code := getattr(unwrap(function), "__code__", None):
-        vars(error)["_location"] = f"{code.co_filename}:{line or code.co_firstlineno}"
+        vars(error)["_location"] = code.co_filename, line or code.co_firstlineno
     return error
 
 
+def refuse_result(problem: str) -> TypeError:
+    """Return the error for what a check or measure returned. `in_plain_words` keeps its wording."""
+    error = TypeError(f"it returned {problem}")
+    vars(error)["_is_plain"] = True
+    return error
+
+
+def find_line(error: BaseException) -> tuple[str, int]:
+    """Return the file and line of the innermost frame in a protocol's file, or ("", 0)."""
+    found = [
+        (frame.f_code.co_filename, line)
+        for frame, line in walk_tb(error.__traceback__)
+        if _is_protocol_module(str(frame.f_globals.get("__name__")))
+    ]
+    pointed: tuple[str, int] | None = vars(error).get("_location")
+    return pointed or (found[-1] if found else ("", 0))
+
+
 def location(error: BaseException) -> str:
-    """Return "file:line" of the innermost frame in a protocol's file, or "" if there is none."""
-    if "_location" in vars(error):
-        return str(vars(error)["_location"])
-    found, frame = "", error.__traceback__
-    while frame is not None:
-        if _is_protocol_code(frame.tb_frame):
-            found = f"{frame.tb_frame.f_code.co_filename}:{frame.tb_lineno}"
-        frame = frame.tb_next
-    return found
+    """Return the result of `find_line` as "file:line", or ""."""
+    file, line = find_line(error)
+    return file and f"{file}:{line}"
 
 
 def name_exception(error: BaseException) -> str:
@@ -148,7 +157,7 @@ def _describe_error(error: BaseException) -> str:
             return "an expected entry is missing"
         case ValueError() if "to unpack" in problem:
             return "a value has the wrong number of parts"
-        case TypeError() | AttributeError() if not problem.startswith("it returned"):
+        case TypeError() | AttributeError() if "_is_plain" not in vars(error):
             return "a value is missing or has the wrong type"
         case ZeroDivisionError():
             return "it would divide by zero"

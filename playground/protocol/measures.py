@@ -11,6 +11,7 @@ from fractions import Fraction
 from inspect import cleandoc
 from typing import Any
 
+from playground.protocol.containment import refuse_result
 from playground.protocol.observations import Observation
 from playground.protocol.properties import System
 from playground.values import Record
@@ -39,7 +40,7 @@ class Measure(Record):
             return ()
         numbers: tuple[Any, ...] = tuple(found) if isinstance(found, Iterable) else (found,)
         if unknown := [n for n in numbers if not isinstance(n, Number)]:
-            raise TypeError(f"it returned {unknown[0]!r}, which is not a number")
+            raise refuse_result(f"{unknown[0]!r}, which is not a number")
         return numbers
 
 

@@ -11,7 +11,7 @@ from types import FrameType
 from typing import Any, Literal, Protocol, TypeVar, get_args
 from warnings import warn
 
-from playground.protocol.containment import bounded, in_plain_words, point_at
+from playground.protocol.containment import bounded, in_plain_words, point_at, refuse_result
 from playground.protocol.events import Pid
 from playground.protocol.execution import pair_layers
 from playground.protocol.model import EVERYTHING, TRUST, Assumption
@@ -157,7 +157,7 @@ class Property:
         verdict = self.check(*arguments)
         if verdict is True or not (what := _describe_non_verdict(verdict)):
             return verdict
-        error = TypeError(f'it returned {what}; return True, False or a Clash("what is wrong")')
+        error = refuse_result(f'{what}; return True, False or a Clash("what is wrong")')
         raise point_at(error, self.check, _find_return_line(self.check, arguments))
 
     def why(self, verdict: Verdict) -> str:
