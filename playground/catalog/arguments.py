@@ -28,11 +28,8 @@ def as_notation(given: Any) -> str:
             comma = "," if len(given) == 1 else ""
             return "(" + ", ".join(map(as_notation, given)) + comma + ")"
         case dict():
-            return (
-                "{"
-                + ", ".join(f"{_format_key(k)}: {as_notation(v)}" for k, v in given.items())
-                + "}"
-            )
+            pairs = (f"{_format_key(k)}: {as_notation(v)}" for k, v in given.items())
+            return "{" + ", ".join(pairs) + "}"
         case _:
             return text(given)
 

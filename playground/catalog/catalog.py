@@ -142,9 +142,8 @@ class ProtocolFile:
     @cached_property
     def _all_events(self) -> list[type[Event]]:
         """Every event class, including those whose names a higher layer also uses."""
-        own = [x for x in vars(self.module).values() if isinstance(x, type)]
         bases = (Event, Message, Timer, Choice, Input, Output)
-        found = [c for c in own if issubclass(c, Event) and c not in bases]
+        found = [c for c in _list_classes(self.module, Event) if c not in bases]
         for role in self.roles:
             found += [e for e in role.handlers if e not in found]
         return found
@@ -174,8 +173,7 @@ class ProtocolFile:
 
     @cached_property
     def roles(self) -> tuple[type[Role], ...]:
-        own = [x for x in vars(self.module).values() if isinstance(x, type)]
-        mine = tuple(dict.fromkeys(c for c in own if issubclass(c, Role) and c is not Role))
+        mine = tuple(dict.fromkeys(c for c in _list_classes(self.module, Role) if c is not Role))
         return mine + tuple(r for r in self.below if r not in mine)
 
     @cached_property
@@ -201,14 +199,12 @@ class ProtocolFile:
     @cached_property
     def showpieces(self) -> dict[str, Showpiece]:
         """The protocol's notable situations, by name."""
-        own = vars(self.module).values()
-        return {x.name: x for x in own if isinstance(x, Showpiece)}
+        return {x.name: x for x in vars(self.module).values() if isinstance(x, Showpiece)}
 
     @cached_property
     def measures(self) -> dict[str, Measure]:
         """The quantities that a simulation measures, by name."""
-        own = vars(self.module).values()
-        return {x.name: x for x in own if isinstance(x, Measure)}
+        return {x.name: x for x in vars(self.module).values() if isinstance(x, Measure)}
 
     @cached_property
     def pictures(self) -> tuple[Picture, ...]:
@@ -224,15 +220,11 @@ class ProtocolFile:
     @cached_property
     def bugs(self) -> dict[str, Bug]:
         """The known bugs of the sibling module `<name>_wrong`."""
-        module = self._import_sibling("_wrong")
-        own = vars(module).values() if module else ()
-        found = [c for c in own if isinstance(c, type) and "__breaks__" in vars(c)]
-        bugs = {
-            (n := to_snake_case(c.__name__)): Bug(
-                n, c, vars(c)["__breaks__"], vars(c)["__found_by__"], vars(c)["__needs__"]
-            )
-            for c in found
-        }
+        bugs = {}
+        for role in _list_classes(self._import_sibling("_wrong"), object):
+            if "__breaks__" in vars(role):
+                name = to_snake_case(role.__name__)
+                bugs[name] = Bug(name, role, role.__breaks__, role.__found_by__, role.__needs__)
         for bug in bugs.values():
             self._find_mask(bug, {})  # checks the names of its properties and needs
         return bugs
@@ -287,8 +279,7 @@ class ProtocolFile:
         right = [c for c in self.roles if "__breaks__" not in vars(c)]
         honest: Any = next(c for c in role.__mro__ if c in right)
         module = self._import_sibling("_traitor")
-        classes = [x for x in vars(module).values() if isinstance(x, type)] if module else []
-        found = [c for c in classes if issubclass(c, honest) and c not in self.roles]
+        found = [c for c in _list_classes(module, honest) if c not in self.roles]
         if module and not found:
             _warn_of_foreign_strategies(module, honest)
         return {"silent": make_silent(honest)} | {to_snake_case(c.__name__): c for c in found}
@@ -421,25 +412,29 @@ def load(name: str, folder: Path | None = None, again: bool = True) -> ProtocolF
         warn_of_lost_messages(protocol.module, protocol.roles)
         return protocol
     ours = bundled_files()
-    full = name if name in ours else _find_full_name(name, ours)
-    if full:
+    if full := _find_full_name(name, ours):
         return _validate_module(full, import_bundled(f"protocols.{full.replace('/', '.')}"))
     others = plugin_modules()
-    if full := name if name in others else _find_full_name(name, others):
+    if full := _find_full_name(name, others):
         return _validate_module(full, import_from_package(full, others[full]))
-    if scenarios.exists(name):
-        raise BadInput(f"{name} is a scenario, not a protocol")
-    if comparisons.exists(name):
-        raise BadInput(f"{name} is a comparison, not a protocol")
-    if courses.exists(name):
-        raise BadInput(f"{name} is a course, not a protocol")
+    for kind, scripts in ("scenario", scenarios), ("comparison", comparisons), ("course", courses):
+        if scripts.exists(name):
+            raise BadInput(f"{name} is a {kind}, not a protocol")
     known = [*ours, *others]
     short = [full.split("/")[-1] for full in known] if "/" not in name else []
     known = [*known, *short] if nearest_name(name, short) else known
     raise BadInput(describe_unlisted("protocol", name, known, ".py"))
 
 
+def _list_classes(module: ModuleType | None, base: type) -> list[type[Any]]:
+    """Return the subclasses of `base` that a module defines or imports."""
+    named = vars(module).values() if module else ()
+    return [each for each in named if isinstance(each, type) and issubclass(each, base)]
+
+
 def _find_full_name(name: str, known: Mapping[str, Any]) -> str | None:
+    if name in known:
+        return name
     found = [full for full in known if full.split("/")[-1] == name]
     return found[0] if len(found) == 1 else None
 
@@ -475,8 +470,8 @@ def _warn_of_addresses(protocol: ProtocolFile) -> None:
 
 def _warn_of_foreign_strategies(module: ModuleType, honest: type[Role]) -> None:
     shown = vars(module).setdefault("__warningregistry__", {})
-    own = (x for x in vars(module).values() if getattr(x, "__module__", "") == module.__name__)
-    mismatches = (describe_foreign_base(x, [honest]) for x in own if isinstance(x, type))
+    own = (c for c in _list_classes(module, object) if c.__module__ == module.__name__)
+    mismatches = (describe_foreign_base(c, [honest]) for c in own)
     if mismatch := next(filter(None, mismatches), ""):
         message = f"the strategies for {honest.__name__} are not used: {mismatch}"
         warn_explicit(message, UserWarning, str(module.__file__), 1, registry=shown)

@@ -191,11 +191,8 @@ def load(path: Path) -> CourseFile:
         if problem := _find_problem(part, found.is_index, len(found.course.week)):
             raise BadInput(problem, found.place("part", number))
         script = found.script(number)
-        if (
-            script
-            and part.start
-            and part.start > (steps := Numbering(load_script(script).step).steps)
-        ):
+        steps = Numbering(load_script(script).step).steps if script and part.start else 0
+        if part.start > steps:
             problem = f"{part.play} has only {format_count(steps, 'step')}; lower start"
             raise BadInput(problem, found.place("part", number, "start"))
     return found

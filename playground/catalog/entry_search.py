@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from playground.catalog import protocol_index, resolver, slides
 from playground.catalog.entries import Entry, read_values
-from playground.catalog.slides import Slide
+from playground.catalog.slides import IndexedSlide
 from playground.catalog.spelling import americanize
 from playground.text.encodings import try_read_text
 
@@ -24,7 +24,6 @@ SUFFIX_PATTERN = (
 """The word endings that a search ignores."""
 
 WORD = re.compile(r"[^\W_]+")
-
 
 MIN_PHRASE_LENGTH = 3
 """A shorter query is not looked for in pages and narration, where it would match everything."""
@@ -53,7 +52,7 @@ class Match(NamedTuple):
 
     entry: Entry
     rank: Rank
-    slide: Slide | None = None
+    slide: IndexedSlide | None = None
 
 
 def search(entries: Sequence[Entry], query: str) -> list[Match]:
@@ -136,7 +135,7 @@ class _Query:
             return Rank.SCATTERED_WORDS
         return Rank.NARRATION_PHRASE if told else Rank.SUBSTRINGS if literal else None
 
-    def fits_slide(self, slide: Slide) -> bool:
+    def fits_slide(self, slide: IndexedSlide) -> bool:
         return self._matches(self._prefixes, " ".join((slide.title, *slide.terms)))
 
     def _is_in_long_text(self, entry: Entry) -> bool:

@@ -24,7 +24,7 @@ Until = int | str
 """A step, such as 5, or a part of one, such as "5a"."""
 
 
-class Part(Protocol):
+class StepPart(Protocol):
     continues: bool
     stop: bool
 
@@ -32,7 +32,7 @@ class Part(Protocol):
 class Numbering:
     """Converts between the number of played tables and the step numbers that users see."""
 
-    def __init__(self, parts: Sequence[Part]) -> None:
+    def __init__(self, parts: Sequence[StepPart]) -> None:
         self._starts = [i for i, part in enumerate(parts) if not (i and part.continues)]
         self._total = len(parts)
         self.steps = len(self._starts)
@@ -91,7 +91,7 @@ class Numbering:
         return f"{self.label(done)} of {total}"
 
 
-def check_parts(parts: Sequence[Part], place: Callable[..., Place]) -> None:
+def check_parts(parts: Sequence[StepPart], place: Callable[..., Place]) -> None:
     """Raise BadInput if the tables can't be numbered. `place` locates a key path in the file."""
     in_step = 0
     for i, part in enumerate(parts):

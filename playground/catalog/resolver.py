@@ -39,7 +39,7 @@ from playground.text.english import join_words
 from playground.text.errors import BadInput, describe_unlisted, nearest_name
 
 if TYPE_CHECKING:
-    from playground.catalog.slides import Slide
+    from playground.catalog.slides import IndexedSlide
 
 MAX_NAME_LENGTH = 200
 
@@ -223,7 +223,7 @@ NAME_MATCHERS = (_match_name, _match_alias)
 TITLE_MATCHERS = (_match_title, _match_subtitle)
 
 
-def find_slides(name: str) -> list[Slide]:
+def find_slides(name: str) -> list[IndexedSlide]:
     """Return the slides with this title, the part of it after a colon, or this term."""
     from playground.catalog import slides  # imported late: it parses TOML
 

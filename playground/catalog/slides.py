@@ -13,7 +13,7 @@ from playground.text.errors import BadInput
 from playground.values import Record
 
 
-class Slide(Record):
+class IndexedSlide(Record):
     """A slide that leads to an installed lesson.
 
     `lesson` is a full name, such as "consensus/px_duel" or "compare/cap_tour". `place` is the
@@ -27,23 +27,23 @@ class Slide(Record):
 
 
 @cache
-def find_all() -> tuple[Slide, ...]:
+def find_all() -> tuple[IndexedSlide, ...]:
     """Return the slides of all indexes in deck order. A slide with several lessons appears once
     for each, the main one first. Scripts are not loaded, because the menu asks on a key press.
     """
-    found: list[Slide] = []
+    found: list[IndexedSlide] = []
     for path in filter(courses.is_index, courses.files().values()):
         with suppress(BadInput):  # the error is reported when the index is opened
             found += _read_slides(path)
     return tuple(found)
 
 
-def _read_slides(path: Path) -> Iterator[Slide]:
+def _read_slides(path: Path) -> Iterator[IndexedSlide]:
     file = parse(path)
     lessons = _name_lessons()
     for number, part in enumerate(file.course.part):
         if lesson := lessons.get(part.play) or lessons.get(str(path.parent / part.play)):
-            yield Slide(part.slide, tuple(part.terms), lesson, CoursePlace(file, number))
+            yield IndexedSlide(part.slide, tuple(part.terms), lesson, CoursePlace(file, number))
 
 
 @cache

@@ -27,8 +27,7 @@ def pending_options(world: World) -> list[Option]:
 
 def layer_options(path: Path, pid: Pid, timers: Iterable[Option]) -> list[Option]:
     """Return the pending options of one layer of a node."""
-    own = [(p, t) for p, t in timers if p == pid and isinstance(t.bare, Choice)]
-    return [(p, t) for p, t in own if t.path == path]
+    return [(p, t) for p, t in timers if p == pid and isinstance(t.bare, Choice) and t.path == path]
 
 
 def describe_pending_choice(world: World, pid: Pid) -> Obstacle | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from playground.core.actions import Ask
-from playground.core.world import Program, World
+from playground.core.world import ClientProgram, World
 from playground.protocol import Decision, Input, Output, Pid, Role
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit
@@ -33,7 +33,7 @@ def record_ask(world: World, ask: Ask, ignored: bool = False) -> World:
     if not (ask.then or ask.pid in world.programs):
         return world
     asked = ask.input
-    program = Program(ask.then) if ask.then else world.programs[ask.pid]
+    program = ClientProgram(ask.then) if ask.then else world.programs[ask.pid]
     if not ask.then and not program.busy and program.inputs[0] == asked:
         program = replace(program, inputs=program.inputs[1:])
     if not program.inputs:
@@ -86,7 +86,7 @@ def sequence_inputs(asks: Sequence[Ask]) -> list[Ask]:
     return found
 
 
-def record_answer(world: World, pid: Pid, steps: Iterable[NodeStep]) -> Map[Pid, Program]:
+def record_answer(world: World, pid: Pid, steps: Iterable[NodeStep]) -> Map[Pid, ClientProgram]:
     """Return the clients' programs, with that of `pid` no longer waiting if one of `steps` answered
     its pending input.
     """
@@ -110,7 +110,7 @@ def _is_reply(asked: Input, output: Output) -> bool:
     return isinstance(output, Decision)
 
 
-def abandon_input(world: World, pid: Pid) -> Map[Pid, Program]:
+def abandon_input(world: World, pid: Pid) -> Map[Pid, ClientProgram]:
     """Return the programs after a crash, which abandons the node's pending input."""
     program = world.programs.get(pid)
     if program is None or not program.busy:

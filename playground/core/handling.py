@@ -8,20 +8,9 @@ from typing import Any
 from playground.core.errors import HandlerFailed, NotEnabled
 from playground.core.layers import LayerCall, call_for, run_call
 from playground.core.network import Envelope
-from playground.protocol import (
-    Event,
-    Instant,
-    Message,
-    Pid,
-    Role,
-)
+from playground.protocol import Event, Instant, Message, Pid, Role
 from playground.protocol.containment import Overrun
-from playground.protocol.events import (
-    Effect,
-    Path,
-    RestartTimer,
-    Send,
-)
+from playground.protocol.events import Effect, Path, RestartTimer, Send
 from playground.protocol.observations import NodeStep, Observation
 
 RunCall = Callable[[Role, LayerCall, Instant | None], tuple[Role, list[Effect]]]

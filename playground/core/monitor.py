@@ -24,7 +24,7 @@ class _ClockMarker(Role):
     """A marker class that is added to a property's read set when the property reads a clock."""
 
 
-class Change(Record):
+class VisibleChange(Record):
     """The changes of one step that are visible to properties.
 
     nodes   (before, after) for each changed node and each of its layers
@@ -64,7 +64,7 @@ class _WatchedProperty:
             self._reads.clear()
         return verdict
 
-    def recheck(self, before: World, after: World, change: Change) -> Verdict | None:
+    def recheck(self, before: World, after: World, change: VisibleChange) -> Verdict | None:
         """Check the property again, or return None if the change cannot affect it."""
         if not (change.moved or self._is_affected(change)):
             return None
@@ -83,7 +83,7 @@ class _WatchedProperty:
             raise PropertyFailed(self.property.name, error) from error
         return verdict
 
-    def _is_affected(self, change: Change) -> bool:
+    def _is_affected(self, change: VisibleChange) -> bool:
         if change.clocks and self._has_read(_ClockMarker):
             return True
         for _, node in change.nodes:
@@ -94,9 +94,8 @@ class _WatchedProperty:
     def _has_read(self, role: type[Role]) -> bool:
         has_read = self._reads.get(role)
         if has_read is None:
-            has_read = self._reads[role] = not self._evaluated or issubclass(
-                role, tuple(self._read)
-            )
+            has_read = not self._evaluated or issubclass(role, tuple(self._read))
+            self._reads[role] = has_read
         return has_read
 
 
@@ -195,7 +194,7 @@ class Monitor:
         if same and not (clocks or moved):
             return []
         pids = {node_step.pid for node_step in step.node_steps}
-        change = Change(
+        change = VisibleChange(
             nodes=[p for pid in pids for p in pair_layers(before.nodes[pid], after.nodes[pid])],
             seen=[*changed_observations(before.ghosts, after.ghosts), *moved],
             clocks=clocks,

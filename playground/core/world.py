@@ -47,7 +47,7 @@ class Rules(Record, cache_hash=True):
         return bool(self.memory) and not self.memory.isdisjoint((envelope.src, envelope.dst))
 
 
-class Program(Record):
+class ClientProgram(Record):
     """A client's remaining inputs.
 
     awaited  the input whose answer must come before the next one
@@ -81,7 +81,7 @@ class World(SystemView, Record, cache_hash=True):
     time: Time | None = None  # in timed worlds only
     spoken: frozenset[Signed] = frozenset()  # signatures that were ever sent, if auth is "sig"
     choosing: frozenset[Pid] = frozenset()  # nodes with a pending choice
-    programs: Map[Pid, Program] = Map()
+    programs: Map[Pid, ClientProgram] = Map()
     tampered: bool = False  # a message was forged or edited, or a node runs a Byzantine strategy
 
     def members(self, role: type[R]) -> list[R]:

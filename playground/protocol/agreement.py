@@ -119,10 +119,7 @@ def knowledge(system: System) -> Table:
     """The vector of proposals that each general has learned."""
     facts = dict(sorted(system.seen(vectors), key=repr))
     about = sorted({of for vector in facts.values() for of in vector.values})
-    rows = [
-        [pid, *_mark_attacks(vector.values.get(of) for of in about)]
-        for pid, vector in facts.items()
-    ]
+    rows = [[pid, *_mark_attacks(map(vector.values.get, about))] for pid, vector in facts.items()]
     return Table(["learned of", *about], rows)
 
 

@@ -16,7 +16,7 @@ from typing import Any, TypeVar
 
 from playground.protocol.crypto import Signed
 from playground.protocol.events import Event, Message
-from playground.values import Record, names_of, naturally, parts_of, replace, text
+from playground.values import Record, format_count, names_of, naturally, parts_of, replace, text
 
 T = TypeVar("T")
 
@@ -66,7 +66,7 @@ class Listing(Record):
         """Format at most `count` entries and the number omitted: "+6 A B C" or "{p1,p2,+3}"."""
         count = min(count, len(self.items))
         if self.total and not count:
-            return _format_entry_count(self.total)
+            return format_count(self.total, "entry", "entries")
         kept = self.items[len(self.items) - count :] if self.keep_end else self.items[:count]
         omitted = [f"+{self.total - count}"] if count < self.total else []
         inner = self.separator.join([*omitted, *kept] if self.keep_end else [*kept, *omitted])
@@ -194,13 +194,13 @@ def _describe(value: Any, depth: int) -> str:
     if not _is_collection(value):
         return text(round(value, 2) if isinstance(value, Fraction) else value)
     if value and depth > MAX_DEPTH:
-        return _format_entry_count(len(value))
+        return format_count(len(value), "entry", "entries")
     listing = listing_of(value, depth)
     if listing is None:
         return _describe_certificate(value, depth)
     # A list of phrases inside another value would have no visible beginning or end.
     ambiguous = depth > 0 and listing.separator == ", " and len(value) > 2
-    return _format_entry_count(len(value)) if ambiguous else str(listing)
+    return format_count(len(value), "entry", "entries") if ambiguous else str(listing)
 
 
 def _describe_record(value: Any, fields: dict[str, Any], depth: int) -> str:
@@ -257,7 +257,3 @@ def _is_collection(value: Any) -> bool:
 
 def _is_scalar(value: Any) -> bool:
     return not _is_collection(value) and names_of(type(value)) is None
-
-
-def _format_entry_count(count: int) -> str:
-    return "1 entry" if count == 1 else f"{count} entries"

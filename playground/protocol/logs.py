@@ -24,14 +24,7 @@ from playground.protocol.events import Decision, Input, Output
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.observations import inputs, outputs, trace
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
-from playground.protocol.properties import (
-    Clash,
-    Property,
-    System,
-    Verdict,
-    always,
-    eventually,
-)
+from playground.protocol.properties import Clash, Property, System, Verdict, always, eventually
 from playground.protocol.replies import answers, carries
 from playground.protocol.roles import Role
 from playground.values import Record

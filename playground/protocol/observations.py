@@ -91,9 +91,7 @@ class _Between(Observation[F]):
         event = node_step.event
         if not self.of:
             return [event]
-        path = (
-            find_handling_layer(node_step.before, type(event)) if isinstance(event, Input) else None
-        )
+        path = isinstance(event, Input) and find_handling_layer(node_step.before, type(event))
         found = [_add_key(path[1:], event)] if path and path[0] == self.of else []  # by the user
         requests = [e for e in node_step.effects if type(e) is Request]
         return found + [_add_key(e.key, e.input) for e in requests if e.layer == self.of]
@@ -287,8 +285,4 @@ def is_blind(observation: Observation[Any], event: type[Event]) -> bool:
 
 def decisions(observed: Iterable[Observation[Any]]) -> list[Observation[Any]]:
     """Return the observations that record decisions."""
-    return [o for o in observed if _is_decision(o.kind)]
-
-
-def _is_decision(kind: Any) -> bool:
-    return isinstance(kind, type) and issubclass(kind, Decision)
+    return [o for o in observed if isinstance(o.kind, type) and issubclass(o.kind, Decision)]

@@ -74,7 +74,7 @@ def _register_history(ops: History) -> Iterator[histories.Operation]:
 
 
 def _convert_operation(
-    op: Operation, f: str, value: Any, result: Any, outcome: histories.Outcome
+    op: Operation, f: str, value: Any, result: Any, outcome: histories.Completion
 ) -> histories.Operation:
     key = op.request.key
     return histories.Operation(op.client, f, value, result, outcome, op.invoked, op.responded, key)

@@ -32,7 +32,7 @@ from playground.core.errors import nondeterminism_message
 from playground.core.handling import RunCall, delivery_steps, is_ignored, run_handlers
 from playground.core.layers import RECOVER, LayerCall, call_for
 from playground.core.network import Network
-from playground.core.world import Program
+from playground.core.world import ClientProgram
 from playground.model_checker.errors import Raised, SearchError
 from playground.model_checker.packed.fields import Facts
 from playground.model_checker.packed.identity import Collisions, Numbering
@@ -82,7 +82,7 @@ class Body(NamedTuple):
     crash_point: int | None = None
     clock: Clock | None = None
     due: frozenset[TimerDeadline] = frozenset()
-    program: Program | None = None
+    program: ClientProgram | None = None
 
     @property
     def options(self) -> tuple[Timer, ...]:

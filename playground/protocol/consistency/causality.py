@@ -267,7 +267,7 @@ def _writes_before(order: _CausalOrder, before: list[int], read: int) -> Iterato
     process has seen, the earlier writes of the same writer.
     """
     for seen in _own_reads(order, before, read):
-        yield from (i for i in _earlier_ops(order, seen) if not is_read(order.ops[i]))
+        yield from _own_writes(order, _earlier_ops(order, seen), read)
 
 
 def _reads_before(order: _CausalOrder, before: list[int], read: int) -> Iterator[int]:
@@ -275,15 +275,14 @@ def _reads_before(order: _CausalOrder, before: list[int], read: int) -> Iterator
     the process has seen, the writes that its writer had read earlier.
     """
     for seen in _own_reads(order, before, read):
-        reads = (i for i in _earlier_ops(order, seen) if is_read(order.ops[i]))
-        yield from (source for i in reads if (source := order.sources.get(i)) is not None)
+        yield from _own_reads(order, _earlier_ops(order, seen), read)
 
 
-def _earlier_ops(order: _CausalOrder, write: int) -> Iterator[int]:
-    """Yield the completed operations that precede `write` in program order."""
+def _earlier_ops(order: _CausalOrder, write: int) -> list[int]:
+    """Return the completed operations that precede `write` in program order."""
     own = order.ops[write]
-    return (
+    return [
         i
         for i, op in enumerate(order.ops)
         if op.process == own.process and op.invoked < own.invoked and op.outcome == "ok"
-    )
+    ]

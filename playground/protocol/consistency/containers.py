@@ -17,7 +17,7 @@ from playground.protocol.consistency.history import (
     Operation,
     format_value,
 )
-from playground.protocol.consistency.lookahead import NO_POSITION, Lookahead
+from playground.protocol.consistency.lookahead import NO_POSITION, Lookahead, answered_ops
 from playground.protocol.consistency.objects import Sequential
 from playground.values import Map
 
@@ -79,7 +79,7 @@ class GrowingSet(Sequential[int]):
         be added after that read.
         """
         first = {op.value: op.invoked for op in reversed(_effective_ops(history, "add"))}
-        reads = sorted(_answered_ops(history, "read"), key=lambda op: -op.invoked)
+        reads = sorted(answered_ops(history, "read"), key=lambda op: -op.invoked)
         there = self.value(self.initial)
         unexplained = [
             end
@@ -130,7 +130,7 @@ class Counter(Sequential[int]):
             op.f == "add" and not (isinstance(op.value, int) and op.value >= 0) for op in history
         ):
             return Lookahead()
-        reads = sorted(_answered_ops(history, "read"), key=lambda op: op.result)
+        reads = sorted(answered_ops(history, "read"), key=lambda op: op.result)
         sums = [read.result for read in reads]
         last = [NO_POSITION, *accumulate((read.invoked for read in reads), max)]
 
@@ -167,7 +167,7 @@ class FifoQueue(Sequential[tuple[Hashable, ...]]):
         they were dequeued.
         """
         came = Counted([*self.initial, *(op.value for op in _effective_ops(history, "enqueue"))])
-        went = [op for op in _answered_ops(history, "dequeue") if op.result is not None]
+        went = [op for op in answered_ops(history, "dequeue") if op.result is not None]
         earlier = _predecessors([op for op in went if came[op.result] == 1])
 
         def rules_out(state: tuple[Hashable, ...], call: Invocation, after: Any) -> int:
@@ -246,7 +246,3 @@ class UnorderedQueue(Sequential[Map[Hashable, int]]):
 
 def _effective_ops(history: History, f: str) -> list[Operation]:
     return [op for op in history if op.f == f and op.outcome != "fail"]
-
-
-def _answered_ops(history: History, f: str) -> list[Operation]:
-    return [op for op in history if op.f == f and op.outcome == "ok" and op.result is not UNKNOWN]

@@ -22,7 +22,7 @@ Source  Wing and Gong, Testing and verifying concurrent objects (1993); Lowe, Te
 
 from __future__ import annotations
 
-from bisect import insort
+from bisect import bisect_left, insort
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from sys import getsizeof
@@ -75,7 +75,7 @@ class PendingOperation(NamedTuple):
     hidden: bool
 
 
-class Stage(NamedTuple):
+class ResponseStage(NamedTuple):
     """The response of one operation, with the operations pending just before it."""
 
     bit: int
@@ -89,7 +89,7 @@ Path = tuple[Any, Operation] | None
 """A linearization as a linked list, last operation first: (earlier path, operation)."""
 
 
-class Node(NamedTuple):
+class Configuration(NamedTuple):
     """A configuration at a stage.
 
     done    the pending operations that are linearized, as a bit set
@@ -241,8 +241,8 @@ class Frontier:
         """
         tried = effort = checked = 0
         seen: list[dict[tuple[int, int], list[int]]] = [{} for _ in self.stages]
-        first = Node(0, self.steps.number(self.steps.obj.initial), 0, 0, None)
-        stack: list[Iterator[Node]] = [iter((first,))]
+        first = Configuration(0, self.steps.number(self.steps.obj.initial), 0, 0, None)
+        stack: list[Iterator[Configuration]] = [iter((first,))]
         while stack:
             following = next(stack[-1], None)
             if following is None:
@@ -273,7 +273,7 @@ class Frontier:
             tried=tried,
         )
 
-    def _linearize_reads(self, node: Node) -> Node:
+    def _linearize_reads(self, node: Configuration) -> Configuration:
         """Linearize every matching read, and advance past responses that are already linearized."""
         stage, state, done, spent, path, before = node
         take, stages = self.steps.take, self.stages
@@ -291,13 +291,13 @@ class Frontier:
             stage += 1
         if done != node.done or stage != node.stage:
             before = -1
-        return Node(stage, state, done, spent, path, before)
+        return Configuration(stage, state, done, spent, path, before)
 
     def _check_time(self) -> None:
         if self.deadline is not None and monotonic() > self.deadline:
             raise OutOfTime
 
-    def _successors(self, node: Node) -> Iterator[Node]:
+    def _successors(self, node: Configuration) -> Iterator[Configuration]:
         """Yield the configurations with one more operation linearized, most promising first."""
         stage, state, done, spent, path, origin = node
         take, now = self.steps.take, self.stages[stage].op.responded or 0
@@ -316,7 +316,7 @@ class Frontier:
                 before = done, path
                 if hidden and take(nowhere, one.kind).after == after:
                     before = _linearize_all(hidden, done | one.bit, path)  # `one` comes last
-                yield Node(stage, after, before[0] | one.bit, spent, (before[1], one.op))
+                yield Configuration(stage, after, before[0] | one.bit, spent, (before[1], one.op))
         for group in self.indeterminate:
             if group.call in calls:
                 continue
@@ -329,10 +329,10 @@ class Frontier:
                         break
                     if after >= 0 and after != state and rules_out <= now:
                         used = spent if self.reuse else spent | bit
-                        yield Node(stage, after, done, used, (path, op), state)
+                        yield Configuration(stage, after, done, used, (path, op), state)
                     break
 
-    def _build_stages(self, history: History) -> list[Stage]:
+    def _build_stages(self, history: History) -> list[ResponseStage]:
         """Return one stage per response, in time order. At equal positions, invocations go first.
 
         Raises TooLarge if too many operations are pending at once.
@@ -341,7 +341,7 @@ class Frontier:
             [(op.responded, 1, i) for i, op in enumerate(history) if op.responded is not None]
             + [(op.invoked, 0, i) for i, op in enumerate(history) if op.responded is not None]
         )
-        stages: list[Stage] = []
+        stages: list[ResponseStage] = []
         opened: dict[int, PendingOperation] = {}
         free: list[int] = []
         pures, hidden, changers = rows = _PendingList(), _PendingList(), _PendingList()
@@ -354,7 +354,7 @@ class Frontier:
                     row.add(one)
                 continue
             stages.append(
-                Stage(opened[i].bit, history[i], pures.all(), hidden.all(), changers.all())
+                ResponseStage(opened[i].bit, history[i], pures.all(), hidden.all(), changers.all())
             )
             one = opened.pop(i)
             free.append(one.bit)
@@ -375,10 +375,8 @@ class Frontier:
         """Group identical operations of unknown outcome."""
         groups: dict[tuple[int, int], list[tuple[int, int, Operation]]] = {}
         ends = [stage.op.responded or 0 for stage in self.stages]
-        since = 0
         for i, op in enumerate(sorted(operations, key=lambda op: op.invoked)):
-            while since < len(ends) and ends[since] < op.invoked:
-                since += 1
+            since = bisect_left(ends, op.invoked)
             groups.setdefault(self.steps.kind(op.call, op.result), []).append((1 << i, since, op))
         return tuple(
             IndeterminateGroup(*numbers, tuple(group)) for numbers, group in groups.items()
@@ -395,7 +393,7 @@ class _PendingList:
         self._all: tuple[PendingOperation, ...] | None = ()
 
     def add(self, one: PendingOperation) -> None:
-        insort(self._open, one, key=_response_time)
+        insort(self._open, one, key=lambda each: each.op.responded or 0)
         self._all = None
 
     def remove(self, one: PendingOperation) -> int:
@@ -409,10 +407,6 @@ class _PendingList:
         if self._all is None:
             self._all = tuple(self._open)
         return self._all
-
-
-def _response_time(one: PendingOperation) -> int:
-    return one.op.responded or 0
 
 
 def _lists_for(

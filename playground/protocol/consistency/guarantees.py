@@ -15,6 +15,8 @@ from playground.protocol.consistency.objects import Keyed, Sequential
 
 Checker = Callable[[History, Sequential[Any], float], CheckResult]
 
+SMALL_HISTORY, LARGE_HISTORY = 2_000, 1_000_000
+
 
 @dataclass(frozen=True)
 class Guarantee:
@@ -46,11 +48,13 @@ def _wrap_register_check(check: Callable[..., CheckResult], timed: bool = False)
     return checker
 
 
+def _make_guarantee(check: Callable[..., CheckResult], name: str) -> Guarantee:
+    return Guarantee(_wrap_register_check(check), f"consistent with {name}", SMALL_HISTORY)
+
+
 def _check_convergence(history: History, initial: Any) -> CheckResult:
     return causality.convergent(history)
 
-
-SMALL_HISTORY, LARGE_HISTORY = 2_000, 1_000_000
 
 GUARANTEES = {
     "linearizable": Guarantee(linearizable, "linearizable", LARGE_HISTORY),
@@ -62,26 +66,10 @@ GUARANTEES = {
     "causal": Guarantee(
         _wrap_register_check(causality.causal, True), "causally consistent", SMALL_HISTORY
     ),
-    "read-your-writes": Guarantee(
-        _wrap_register_check(causality.read_your_writes),
-        "consistent with read your writes",
-        SMALL_HISTORY,
-    ),
-    "monotonic-reads": Guarantee(
-        _wrap_register_check(causality.monotonic_reads),
-        "consistent with monotonic reads",
-        SMALL_HISTORY,
-    ),
-    "monotonic-writes": Guarantee(
-        _wrap_register_check(causality.monotonic_writes),
-        "consistent with monotonic writes",
-        SMALL_HISTORY,
-    ),
-    "writes-follow-reads": Guarantee(
-        _wrap_register_check(causality.writes_follow_reads),
-        "consistent with writes follow reads",
-        SMALL_HISTORY,
-    ),
+    "read-your-writes": _make_guarantee(causality.read_your_writes, "read your writes"),
+    "monotonic-reads": _make_guarantee(causality.monotonic_reads, "monotonic reads"),
+    "monotonic-writes": _make_guarantee(causality.monotonic_writes, "monotonic writes"),
+    "writes-follow-reads": _make_guarantee(causality.writes_follow_reads, "writes follow reads"),
     "regular": Guarantee(_wrap_register_check(registers.regular), "regular", LARGE_HISTORY),
     "safe": Guarantee(_wrap_register_check(registers.safe), "safe", LARGE_HISTORY),
     "convergent": Guarantee(

@@ -16,6 +16,8 @@ from typing import Any, Final, Literal, NamedTuple
 from playground.protocol.consistency.errors import BadHistory
 from playground.values import text
 
+Completion = Literal["ok", "fail", "info"]
+
 
 class Unknown:
     """The type of an unknown result, which matches any result."""
@@ -56,7 +58,7 @@ class Operation:
     f: str
     value: Hashable = None
     result: Any = UNKNOWN
-    outcome: Literal["ok", "fail", "info"] = "ok"
+    outcome: Completion = "ok"
     invoked: int = 0
     responded: int | None = None
     key: Hashable = None

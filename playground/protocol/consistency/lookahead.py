@@ -54,7 +54,7 @@ def register_lookahead(history: History, initial: Hashable) -> Lookahead:
     first = {initial: NO_POSITION}
     for op in filter(_is_write, history):
         first[_written_value(op)] = min(first.get(_written_value(op), op.invoked), op.invoked)
-    for op in _answered_ops(history, "read"):
+    for op in answered_ops(history, "read"):
         last[op.result] = max(last.get(op.result, NO_POSITION), op.invoked)
         if op.result not in first or first[op.result] > (op.responded or 0):
             unexplained.append(op.responded or 0)
@@ -88,7 +88,7 @@ def _written_value(op: Operation) -> Hashable:
     return op.value
 
 
-def _answered_ops(history: History, f: str) -> Iterator[Operation]:
+def answered_ops(history: History, f: str) -> Iterator[Operation]:
     return (op for op in history if op.f == f and op.outcome == "ok" and op.result is not UNKNOWN)
 
 
@@ -111,7 +111,7 @@ class ReadResult(NamedTuple):
 def string_lookahead(history: History, initial: Hashable) -> Lookahead:
     """Derive a string's lookahead. A string is observable if it is a prefix of a read result."""
     called: dict[str, int] = {}
-    for op in _answered_ops(history, "get"):
+    for op in answered_ops(history, "get"):
         called[str(op.result)] = max(called.get(str(op.result), NO_POSITION), op.invoked)
     texts = sorted(called)
     together = "\0".join(t for t, u in zip_longest(texts, texts[1:]) if not (u or "").startswith(t))
@@ -132,12 +132,10 @@ def string_lookahead(history: History, initial: Hashable) -> Lookahead:
     answers = [ReadResult(called[text], text, *decomposer.solve(text)) for text in texts]
     made = {answer.text for answer in answers if answer.ways}
     unexplained = (
-        op.responded for op in _answered_ops(history, "get") if str(op.result) not in made
+        op.responded for op in answered_ops(history, "get") if str(op.result) not in made
     )
     rules_out = Lookahead.rules_out
-    if not any(
-        op.f == "put" and op.value == "" for op in history
-    ):  # else it may restart at any time
+    if not any(op.f == "put" and op.value == "" for op in history):  # else it may restart anytime
         rules_out = _make_prefix_rule(written, str(initial), [a for a in answers if a.ways == 1])
     return Lookahead(
         shown, hidden, rules_out, min((s or 0 for s in unexplained), default=NO_POSITION)

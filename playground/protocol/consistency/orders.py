@@ -34,7 +34,7 @@ Chain = Sequence[Operation]
 """Operations that must take effect in this order."""
 
 
-class Budget:
+class CheckLimit:
     """A limit on a check, in seconds or in configurations. The latter is reproducible."""
 
     def __init__(self, seconds: float | None = None, most: int | None = None) -> None:
@@ -60,7 +60,7 @@ def one_copy_serializable(
     seconds, most  limits on time and configurations, after which the verdict is unknown
     """
     chains = [(op,) for op in history if op.outcome != "fail"]
-    return _check("order of the operations explains", chains, obj, Budget(seconds, most))
+    return _check("order of the operations explains", chains, obj, CheckLimit(seconds, most))
 
 
 def sequential(
@@ -68,14 +68,14 @@ def sequential(
 ) -> CheckResult:
     """Check whether an order that respects program order explains all results."""
     what, chains = "order that respects program order explains", by_process(history)
-    return _check(what, list(chains.values()), obj, Budget(seconds, most))
+    return _check(what, list(chains.values()), obj, CheckLimit(seconds, most))
 
 
 def fifo(
     history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
 ) -> CheckResult:
     """Check whether each process sees every other process's writes in program order."""
-    lines, budget = by_process(history), Budget(seconds, most)
+    lines, budget = by_process(history), CheckLimit(seconds, most)
     for process, own in lines.items():
         others = (map(_without_result, line) for other, line in lines.items() if other != process)
         try:
@@ -88,7 +88,9 @@ def fifo(
     return CheckResult(True)
 
 
-def _check(what: str, chains: Sequence[Chain], obj: Sequential[Any], budget: Budget) -> CheckResult:
+def _check(
+    what: str, chains: Sequence[Chain], obj: Sequential[Any], budget: CheckLimit
+) -> CheckResult:
     store = keyed(obj)
     try:
         if find_order(chains, store, budget) is not None:
@@ -103,7 +105,7 @@ def _check(what: str, chains: Sequence[Chain], obj: Sequential[Any], budget: Bud
 
 
 def _find_culprit(
-    chains: Sequence[Chain], obj: Sequential[Any], budget: Budget
+    chains: Sequence[Chain], obj: Sequential[Any], budget: CheckLimit
 ) -> tuple[Operation, ...]:
     """Find the operation to blame for a violation: the latest one such that a valid order exists if
     its result is ignored. Return it in a tuple, or () if none is found within the budget.
@@ -145,7 +147,7 @@ class _Task(NamedTuple):
 
 
 def find_order(
-    chains: Iterable[Chain], obj: Sequential[Any], budget: Budget | None = None
+    chains: Iterable[Chain], obj: Sequential[Any], budget: CheckLimit | None = None
 ) -> tuple[Operation, ...] | None:
     """Return an order that respects each chain and explains all results, or None.
 

@@ -28,7 +28,7 @@ from playground.tui.widgets.prose import Prose
 
 if TYPE_CHECKING:
     from playground.catalog import entry_search
-    from playground.catalog.slides import Slide
+    from playground.catalog.slides import IndexedSlide
     from playground.tui.dialogs import pages, pick_screen, setup_screen
     from playground.tui.screens import menu_preview
     from playground.tui.session import open_session
@@ -98,7 +98,7 @@ class Menu(Screen[None]):
         self._entries = all_entries()
         self._chosen = chosen
         self._query = query
-        self._slides: dict[Entry, Slide] = {}  # the slides that the filter has found, by lesson
+        self._slides: dict[Entry, IndexedSlide] = {}  # those that the filter found, by lesson
         self._looking = False
         self._resting: Timer | None = None
         self._families = [ALL_FAMILIES, *dict.fromkeys(b.family for b in self._entries if b.family)]

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from playground.catalog import comparisons, course, courses, entries, scenarios
 from playground.catalog.entries import Entry
-from playground.catalog.parts import Numbering, Part
+from playground.catalog.parts import Numbering, StepPart
 from playground.session.journal.last_session import LastSession, find_all
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip, line, make_visible, style_prose
@@ -155,7 +155,7 @@ def _describe_comparison(entry: Entry) -> list[Line]:
     return lines + narration_text.format_sources(found.seeds)
 
 
-def _count_steps(parts: Sequence[Part]) -> int:
+def _count_steps(parts: Sequence[StepPart]) -> int:
     """Return the number of steps that the screen shows: without further parts and the tail."""
     numbering = Numbering(parts)
     return numbering.number(numbering.last)
