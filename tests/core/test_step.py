@@ -367,7 +367,7 @@ def test_a_crash_forgets_volatile_fields_and_timers_and_keeps_the_disk() -> None
 
 def test_messages_to_a_node_that_is_down_stay_in_flight() -> None:
     world = step(ASKED, Crash("p2"))
-    assert why_undeliverable(world, ping()) == "p2 is down"
+    assert str(why_undeliverable(world, ping())) == "p2 is down"
     with pytest.raises(NotEnabled, match=r"Ping\(1\) p1>p2 can't arrive: p2 is down"):
         step(world, Deliver(ping()))
     assert node(after(world, Recover("p2"), Deliver(ping())), "p2").log == (1,)
@@ -434,7 +434,7 @@ def test_only_a_node_that_is_down_recovers() -> None:
 
 def test_a_cut_works_in_one_direction() -> None:
     world = after(ASKED, Cut(link("p2", "p1")), Deliver(ping()))
-    assert why_undeliverable(world, Envelope("p2", "p1", Pong(1))) == "the link p2>p1 is cut"
+    assert str(why_undeliverable(world, Envelope("p2", "p1", Pong(1)))) == "the link p2>p1 is cut"
 
 
 def test_a_message_held_at_a_partition_arrives_after_healing() -> None:
