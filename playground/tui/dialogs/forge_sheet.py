@@ -23,7 +23,7 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip_line, line, wrap
 from playground.tui.dialogs.modal import Modal
 from playground.tui.keys.actions import key_of
-from playground.tui.widgets.bars import Buttons, Hints, SplitBar
+from playground.tui.widgets.bars import Hints, SplitBar
 from playground.tui.widgets.forge_lists import AttackList, PartList
 from playground.tui.widgets.lines import Lines
 
@@ -185,11 +185,6 @@ class ForgeSheet(Modal[None]):
         if editing and row.item:
             keys.append(("del", "remove", "focused.remove"))
         return [*keys, ("↑ ↓", "choose", "focused.move(1)")]
-
-    @on(Buttons.Pressed)
-    async def _handle_press(self, event: Buttons.Pressed) -> None:
-        event.stop()
-        await self.run_action(event.action)
 
     @on(Lines.Chosen, "#attacks")
     def _handle_click(self, event: Lines.Chosen) -> None:

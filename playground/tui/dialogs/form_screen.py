@@ -17,7 +17,7 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip, line, make_visible
 from playground.tui.dialogs.modal import Modal
 from playground.tui.forms.form import Form, FormField, IncompleteForm
-from playground.tui.widgets.bars import Buttons, Hints
+from playground.tui.widgets.bars import Hints
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.picks import Dial, Picks
 from playground.tui.widgets.prose import Prose
@@ -214,11 +214,6 @@ class FormScreen(Modal[None]):
         """Recall an earlier value of the focused text field."""
         if isinstance(self.focused, TextEntry):
             self.focused.action_older(1)
-
-    @on(Buttons.Pressed)
-    async def _handle_press(self, event: Buttons.Pressed) -> None:
-        event.stop()
-        await self.run_action(event.action)
 
     def action_submit(self) -> None:
         problems = self.form.problems(self.filled)

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from textual import on
 from textual.await_complete import AwaitComplete
 from textual.screen import ModalScreen, ScreenResultType
+
+from playground.tui.widgets.bars import Buttons
 
 
 class Modal(ModalScreen[ScreenResultType]):
@@ -14,6 +17,11 @@ class Modal(ModalScreen[ScreenResultType]):
     def on_mount(self) -> None:
         """Clear old notifications, which would cover the dialog."""
         self.app.clear_notifications()
+
+    @on(Buttons.Pressed)
+    async def _handle_press(self, event: Buttons.Pressed) -> None:
+        event.stop()
+        await self.run_action(event.action)
 
     def dismiss(self, result: ScreenResultType | None = None) -> AwaitComplete:
         return super().dismiss(result) if self.app.screen is self else AwaitComplete()

@@ -17,7 +17,7 @@ from textual.content import Content
 from playground.text.styled_text import Line, line, line_width, make_visible, plain_text, wrap
 from playground.text.terms import term_of
 from playground.tui.dialogs.modal import Modal
-from playground.tui.widgets.bars import Buttons, Hints
+from playground.tui.widgets.bars import Hints
 from playground.tui.widgets.lines import CursorLines, Lines
 
 
@@ -107,11 +107,6 @@ class PickScreen(Modal[str]):
         value = self.query_one(PickList).value
         if value:
             self.dismiss(value)
-
-    @on(Buttons.Pressed)
-    async def _handle_press(self, event: Buttons.Pressed) -> None:
-        event.stop()
-        await self.run_action(event.action)
 
     @on(Lines.Chosen, "#picks")
     def _handle_click(self, event: Lines.Chosen) -> None:

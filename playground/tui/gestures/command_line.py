@@ -6,7 +6,7 @@ import json
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from itertools import islice
-from typing import TYPE_CHECKING, ClassVar
+from typing import ClassVar
 
 from textual import events, on
 from textual.binding import Binding, BindingType
@@ -17,23 +17,13 @@ from textual.widget import Widget
 from textual.widgets import Input, Static
 
 from playground.session.journal.command_history import load_lines, save_lines
-from playground.session.session import Session
 from playground.text.styled_text import Cell, Line, clip_line, make_visible
-from playground.tui.lazy import lazy_import
 from playground.tui.widgets.bars import Buttons
 
-if TYPE_CHECKING:
-    from playground.tui.forms import suggest
-else:
-    suggest = lazy_import("playground.tui.forms.suggest")
-
+MAX_COMPLETIONS = 12
 
 Completer = Callable[[str], Iterator[str]]
 """Yields the completions of a prefix, or every possible command for an empty one."""
-
-
-def make_completer(session: Session) -> Completer:
-    return lambda start: suggest.suggest_lines(session, start)
 
 
 class CommandSuggester(Suggester):
@@ -82,13 +72,9 @@ class Completions(Buttons):
         if event.action == "older":
             command.action_older(1)
         elif event.action == "close":
-            command.close()
+            command.action_close()
         else:
             command.fill(self._found[int(event.action)])
-
-
-MAX_COMPLETIONS = 12
-"""The maximum number of completions."""
 
 
 class FilterInput(Input):
@@ -110,6 +96,10 @@ class FilterInput(Input):
 
     def action_close(self) -> None:
         self.value = ""
+        self.action_keep()
+
+    def on_input_submitted(self, event: Input.Submitted) -> None:
+        event.stop()
         self.action_keep()
 
     def action_keep(self) -> None:
@@ -137,10 +127,7 @@ class CommandLine(Input):
     class Toggled(Message):
         """The command line was opened or closed."""
 
-    def __init__(self, find: Completer, several: bool = False) -> None:
-        """If `several`, a multi-line paste is posted as a message; otherwise only its first line is
-        used.
-        """
+    def __init__(self, find: Completer) -> None:
         super().__init__(
             id="command",
             placeholder="deliver m1 · drop Accept p1>a2 · ask p1 Propose value=A · undo 10",
@@ -152,7 +139,6 @@ class CommandLine(Input):
         self._history = load_lines()
         self._at = 0
         self._begun = ""
-        self._several = several
 
     def open(self) -> None:
         self._before = self.screen.focused
@@ -165,7 +151,7 @@ class CommandLine(Input):
 
     def on_paste(self, event: events.Paste) -> None:
         lines = _extract_commands(event.text)
-        if self._several and len(lines) > 1:
+        if len(lines) > 1:
             event.prevent_default().stop()
             self.post_message(self.Pasted(lines))
 
@@ -175,13 +161,10 @@ class CommandLine(Input):
         if lines:
             self.open()
             self.fill(lines[0])
-        if self._several and len(lines) > 1:
+        if len(lines) > 1:
             self.post_message(self.Pasted(lines))
 
     def action_close(self) -> None:
-        self.close()
-
-    def close(self) -> None:
         self.screen.remove_class("-typing")
         if self._before is not None:
             self._before.focus()
@@ -197,7 +180,7 @@ class CommandLine(Input):
         """Add an executed command to the history and close the input."""
         self._history = [*(each for each in load_lines() if each != line), line]
         save_lines(self._history)
-        self.close()
+        self.action_close()
 
     def action_older(self, by: int) -> None:
         """Browse the history, in which the unfinished line follows the newest entry."""
@@ -207,15 +190,14 @@ class CommandLine(Input):
         self.fill(self._history[-self._at] if self._at else self._begun)
 
 
-def input_rows(session: Session) -> Iterator[Widget]:
-    """Yield the play screen's input rows, which stay hidden until opened."""
-    yield Horizontal(
-        Static(":", id="colon"),
-        CommandLine(make_completer(session), several=True),
-        id="command-row",
-    )
-    yield Horizontal(Static("/", id="slash"), FilterInput(), id="queue-filter-row")
-    yield Completions(make_completer(session))
+def make_command_rows(find: Completer) -> tuple[Widget, Widget]:
+    """Return the command line and its completions, which stay hidden until it opens."""
+    row = Horizontal(Static(":", id="colon"), CommandLine(find), id="command-row")
+    return row, Completions(find)
+
+
+def make_filter_row() -> Widget:
+    return Horizontal(Static("/", id="slash"), FilterInput(), id="queue-filter-row")
 
 
 def _extract_commands(pasted: str) -> list[str]:

@@ -68,10 +68,6 @@ class Dialogs(GesturePart):
         page = pages.node_page(self.session, pid, self.play.since)
         self.open_page(f"{pid} at step {self.session.state.step}", page)
 
-    def help(self) -> None:
-        page = pages.help_page(PLAY_ACTIONS, self.screen.focused)
-        self.screen.app.push_screen(pick_screen.HelpScreen(page), self.run_choice)
-
     def open_menu(self, group: str) -> None:
         """Open a context menu with the actions of a group."""
         actions = [a for a in PLAY_ACTIONS if a.group == group]

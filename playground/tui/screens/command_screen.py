@@ -4,18 +4,23 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 from textual import events
-from textual.app import ComposeResult
-from textual.containers import Horizontal
-from textual.screen import Screen
-from textual.widgets import Input, Static
+from textual.widget import Widget
 
-from playground.text.styled_text import make_visible
-from playground.tui.gestures.command_line import CommandLine, Completions
+from playground.tui.lazy import lazy_import
+from playground.tui.screens.action_screen import ActionScreen
+
+if TYPE_CHECKING:
+    from textual.widgets import Input
+
+    from playground.tui.gestures import command_line
+else:
+    command_line = lazy_import("playground.tui.gestures.command_line")
 
 
-class CommandScreen(Screen[None]):
+class CommandScreen(ActionScreen):
     """Passes typed and pasted lines to `execute`."""
 
     @abstractmethod
@@ -26,38 +31,37 @@ class CommandScreen(Screen[None]):
         """Yield the completions of a line."""
         return iter(())
 
-    def command_rows(self) -> ComposeResult:
-        """Yield the widgets, which stay hidden until the command line opens."""
-        entry = CommandLine(self.complete_command, several=True)
-        yield Horizontal(Static(":", id="colon"), entry, id="command-row")
-        yield Completions(self.complete_command)
+    def command_rows(self) -> tuple[Widget, Widget]:
+        return command_line.make_command_rows(self.complete_command)
+
+    async def mount_inputs(self) -> None:
+        """Mount the command line, if the screen has left it out of its first frame."""
 
     @property
     def typing(self) -> bool:
         return self.has_class("-typing")
 
-    def warn(self, sentence: str) -> None:
-        self.notify(make_visible(sentence, keep="\n"), severity="warning", markup=False)
+    async def action_command(self) -> None:
+        await self.mount_inputs()
+        self.query_one(command_line.CommandLine).open()
 
-    def action_command(self) -> None:
-        self.query_one(CommandLine).open()
-
-    def on_paste(self, event: events.Paste) -> None:
+    async def on_paste(self, event: events.Paste) -> None:
         if self.check_action("command", ()):
-            self.query_one(CommandLine).take_paste(event.text)
+            await self.mount_inputs()
+            self.query_one(command_line.CommandLine).take_paste(event.text)
 
-    def on_command_line_pasted(self, event: CommandLine.Pasted) -> None:
-        self.query_one(CommandLine).close()
+    def on_command_line_pasted(self, event: command_line.CommandLine.Pasted) -> None:
+        self.query_one(command_line.CommandLine).action_close()
         if wrong := self.execute("\n".join(event.lines)):
             self.warn(wrong)
 
     def on_input_changed(self, event: Input.Changed) -> None:
-        self.query_one(Completions).show_completions(event.value)
+        self.query_one(command_line.Completions).show_completions(event.value)
 
     def on_input_submitted(self, event: Input.Submitted) -> None:
-        entry = self.query_one(CommandLine)
+        entry = self.query_one(command_line.CommandLine)
         if not event.value.strip():
-            entry.close()
+            entry.action_close()
         elif wrong := self.execute(event.value):
             self.warn(wrong)
         else:

@@ -7,11 +7,12 @@ from itertools import chain
 from pathlib import PurePath
 from typing import TYPE_CHECKING, ClassVar
 
-from textual import events, on
+from textual import events
 from textual.app import ComposeResult
 from textual.binding import BindingType
 from textual.message import Message
 
+from playground.catalog.course import CoursePlace, find_next_part
 from playground.search.request import VERBS
 from playground.session.long_run import LongTask
 from playground.session.session import Session
@@ -21,8 +22,6 @@ from playground.teaching.compare.lanes import HISTORY_COMMANDS, SideBySide
 from playground.text.errors import BadInput
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, dim, line, make_visible, plain_text
-from playground.tui.dialogs.pages import help_page
-from playground.tui.dialogs.pick_screen import HelpScreen
 from playground.tui.keys.actions import COMPARE_ACTIONS, key_of, make_bindings
 from playground.tui.keys.offers import offer_during_waves, offer_lane_actions
 from playground.tui.lazy import lazy_import
@@ -43,14 +42,12 @@ from playground.tui.session.narrator import END_LINE, Page
 from playground.tui.session.pacing import PacedScreen
 from playground.tui.session.waves import WavePlayer
 from playground.tui.widgets.backdrop import set_height
-from playground.tui.widgets.bars import Buttons, KeyBar, Title, fit_terminal
+from playground.tui.widgets.bars import KeyBar, Title, fit_terminal
 from playground.tui.widgets.board import Board
 from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.prose import NarrationPane, Prose
 
 if TYPE_CHECKING:
-    from playground.catalog import course
-    from playground.catalog.course import CoursePlace
     from playground.tui.dialogs import long_run_screen
     from playground.tui.forms import suggest
     from playground.tui.screens import compare_lecture
@@ -59,7 +56,6 @@ else:
     suggest = lazy_import("playground.tui.forms.suggest")
     leading = lazy_import("playground.tui.session.leading")
     compare_lecture = lazy_import("playground.tui.screens.compare_lecture")
-    course = lazy_import("playground.catalog.course")
     long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
 
 SINGLE_LANE_COMMANDS = frozenset({*HISTORY_COMMANDS, "until", "save", "changed", *VERBS})
@@ -75,7 +71,8 @@ ROOMY_ROWS = 32
 class Compare(QuizScreen, CommandScreen):
     CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "lecture.tcss"]
     AUTO_FOCUS = ""
-    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(COMPARE_ACTIONS)]
+    ACTIONS = COMPARE_ACTIONS
+    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(ACTIONS)]
     narrator: ComparisonNarrator
 
     class Opened(Message):
@@ -131,7 +128,7 @@ class Compare(QuizScreen, CommandScreen):
     @property
     def following(self) -> CoursePlace | None:
         """The next part of the course, if any."""
-        return course.find_next_part(self.side_by_side.path, self.place)
+        return find_next_part(self.side_by_side.path, self.place)
 
     # ---- showing the current state
 
@@ -284,9 +281,6 @@ class Compare(QuizScreen, CommandScreen):
         if wrong := self.advance(line, by_hand):
             self.warn(wrong)
 
-    def _inform(self, sentence: str) -> None:
-        self.notify(sentence, markup=False)
-
     def action_next(self) -> None:
         if not self.waves.end():
             self._continue(by_hand=False)
@@ -319,7 +313,7 @@ class Compare(QuizScreen, CommandScreen):
     def action_return(self) -> None:
         """Undo all commands since the run diverged from the script."""
         if self.narrator.left is None:
-            self._inform("this run already follows the script")
+            self.inform("this run already follows the script")
         while self.narrator.left is not None:
             self.side_by_side.back()
         self.sync()
@@ -355,7 +349,7 @@ class Compare(QuizScreen, CommandScreen):
     def action_picture(self) -> None:
         """Toggle between the lanes' stages and their pictures."""
         if not self.board.maximise("picture"):
-            self._inform("there is no picture to show")
+            self.inform("there is no picture to show")
         self.sync()
 
     def action_sideways(self, by: int) -> None:
@@ -364,7 +358,7 @@ class Compare(QuizScreen, CommandScreen):
 
     def action_copy(self) -> None:
         self.app.copy_to_clipboard("\n".join(map(plain_text, self._list_everything())))
-        self._inform("copied the narration and the differences")
+        self.inform("copied the narration and the differences")
 
     def action_open(self) -> None:
         """Open the selected lane as a session of its own."""
@@ -377,26 +371,9 @@ class Compare(QuizScreen, CommandScreen):
         lecturing = compare_lecture.CompareLecture(self)
         self.app.push_screen(lecturing, lambda _: self.sync())
 
-    def action_help(self) -> None:
-        self.app.push_screen(HelpScreen(help_page(COMPARE_ACTIONS)), self._handle_pick)
-
-    def action_menu(self) -> None:
-        self.app.call_later(self.app.run_action, "menu")
-
-    def action_quit(self) -> None:
-        self.app.exit(0)
-
-    def _handle_pick(self, action: str | None) -> None:
-        if action:
-            self.call_later(self.run_action, action)
-
     def on_click(self, event: events.Click) -> None:
         """Select the lane that was clicked. A double click opens it."""
         if (index := self.board.find_lane(event.screen_offset)) is not None:
             self.action_choose(index + 1)
             if event.chain > 1:
                 self.action_open()
-
-    @on(Buttons.Pressed)
-    async def _handle_press(self, event: Buttons.Pressed) -> None:
-        await self.run_action(event.action)

@@ -110,7 +110,7 @@ class CompareLecture(ComparisonView):
 
     async def borrow(self, action: str) -> None:
         if action in LANE_COMMAND_PREFIXES:
-            self.action_command()
+            await self.action_command()
             self.query_one(CommandLine).fill(LANE_COMMAND_PREFIXES[action])
         elif action in ("return", "wave", "again"):
             await self._compare.run_action(action)

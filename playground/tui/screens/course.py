@@ -9,7 +9,6 @@ from textual import events, on
 from textual.app import ComposeResult
 from textual.binding import BindingType
 from textual.message import Message
-from textual.screen import Screen
 
 from playground.catalog.course import CoursePlace, load_script
 from playground.text.english import format_count
@@ -19,22 +18,20 @@ from playground.text.styled_text import Line, clip, line, make_visible, pad, wid
 from playground.tui.keys.actions import COURSE_ACTIONS, PLAY_ACTIONS, make_bindings
 from playground.tui.keys.borrowed import action_for
 from playground.tui.lazy import lazy_import
+from playground.tui.screens.action_screen import ActionScreen
 from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.session.first_lessons import read_completed, record_name
 from playground.tui.widgets.backdrop import Backdrop, set_height
-from playground.tui.widgets.bars import Buttons, KeyBar, SplitBar
+from playground.tui.widgets.bars import KeyBar, SplitBar
 from playground.tui.widgets.lines import CursorLines, Lines
 from playground.tui.widgets.narration import Narration
 from playground.tui.widgets.narration_layout import NarrationText
 from playground.tui.widgets.prose import Prose
 
 if TYPE_CHECKING:
-    from playground.tui.dialogs import pages, pick_screen
     from playground.tui.session import leading
 else:
     leading = lazy_import("playground.tui.session.leading")
-    pages = lazy_import("playground.tui.dialogs.pages")
-    pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
 
 BAR_ROWS = 2
 """The rows of the title and the footer."""
@@ -43,12 +40,13 @@ SLIDE_SHARE = 0.45
 """The largest share of an index's width that the titles of the slides take."""
 
 
-class CourseScreen(Screen[None]):
+class CourseScreen(ActionScreen):
     """The base of both course screens, with a title, a footer and a position in the course."""
 
     CSS_PATH: ClassVar[list[str | PurePath]] = ["course.tcss"]
     AUTO_FOCUS = ""
-    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(COURSE_ACTIONS)]
+    ACTIONS = COURSE_ACTIONS
+    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(ACTIONS)]
 
     class Chosen(Message):
         """Asks the app to open a part of the course."""
@@ -68,25 +66,6 @@ class CourseScreen(Screen[None]):
     def set_title(self, where: str) -> None:
         title = line((f" {make_visible(self.place.file.course.title)}", "strong"))
         self.query_one("#title", SplitBar).set_content(title, line((f"{where} ", "dim")))
-
-    @on(Buttons.Pressed)
-    async def _handle_press(self, event: Buttons.Pressed) -> None:
-        await self.run_action(event.action)
-
-    def action_help(self) -> None:
-        self.app.push_screen(
-            pick_screen.HelpScreen(pages.help_page(COURSE_ACTIONS)), self._handle_pick
-        )
-
-    def _handle_pick(self, action: str | None) -> None:
-        if action:
-            self.call_later(self.run_action, action)
-
-    def action_menu(self) -> None:
-        self.app.call_later(self.app.run_action, "menu")
-
-    def action_quit(self) -> None:
-        self.app.exit(0)
 
 
 class PartList(CursorLines, can_focus=False):
@@ -170,8 +149,7 @@ class Contents(CourseScreen):
         self.action_move(-1)
 
     def action_move(self, by: int) -> None:
-        parts = self.query_one(PartList)
-        parts.cursor = max(0, min(parts.cursor + by, parts.count() - 1))
+        self.query_one(PartList).action_move(by)
 
     @on(Lines.Chosen, "#parts")
     def _handle_click(self, event: Lines.Chosen) -> None:
@@ -260,13 +238,8 @@ class Page(CourseScreen, CommandScreen):
         title = line((make_visible(self.place.title), "now"))
         content = NarrationText([title, *parse_paragraphs(self.place.part.text)])
         narration = self.query_one(Narration)
-        set_height(
-            narration,
-            min(
-                narration.set_content(content, (columns, rows), rows - BAR_ROWS, True),
-                rows - BAR_ROWS,
-            ),
-        )
+        height = narration.set_content(content, (columns, rows), rows - BAR_ROWS, True)
+        set_height(narration, min(height, rows - BAR_ROWS))
 
     def action_forward(self) -> None:
         self._open_part(self.following)

@@ -10,7 +10,6 @@ from textual.app import ComposeResult
 
 from playground.text import commands as c
 from playground.text.grammar import COMMAND_WORDS
-from playground.tui.gestures.command_line import make_completer
 from playground.tui.keys.actions import LECTURE_ACTIONS, UserAction, find_action, key_of
 from playground.tui.keys.borrowed import LECTURE_EXTRAS, MESSAGE_ACTIONS, action_for
 from playground.tui.screens.lecture_view import LectureView
@@ -162,7 +161,7 @@ class Lecture(LectureView):
     # ---- leaving the script
 
     def complete_command(self, start: str) -> Iterator[str]:
-        return make_completer(self.opened.session)(start)
+        return self.play.complete_command(start)
 
     def execute(self, typed: str) -> str | None:
         action = None if typed.strip() in COMMAND_WORDS else find_action(typed.strip())

@@ -10,7 +10,6 @@ from textual.app import ComposeResult
 from textual.binding import BindingType
 from textual.containers import Container
 from textual.message import Message
-from textual.screen import Screen
 from textual.timer import Timer
 from textual.widgets import Input
 
@@ -20,16 +19,17 @@ from playground.text.styled_text import Line, line, make_visible
 from playground.text.terms import TERMS, explain_term, term_of
 from playground.tui.keys.actions import MENU_ACTIONS, make_bindings
 from playground.tui.lazy import lazy_import
+from playground.tui.screens.action_screen import ActionScreen
 from playground.tui.screens.menu_entries import START_FAMILY, all_entries, preview
 from playground.tui.screens.menu_list import EntryList
-from playground.tui.widgets.bars import Buttons, KeyBar, SplitBar
+from playground.tui.widgets.bars import KeyBar, SplitBar, fit_terminal
 from playground.tui.widgets.lines import CursorLines, Lines
 from playground.tui.widgets.prose import Prose
 
 if TYPE_CHECKING:
     from playground.catalog import entry_search
     from playground.catalog.slides import IndexedSlide
-    from playground.tui.dialogs import pages, pick_screen, setup_screen
+    from playground.tui.dialogs import setup_screen
     from playground.tui.screens import menu_preview
     from playground.tui.session import open_session
 else:
@@ -37,8 +37,6 @@ else:
     setup_screen = lazy_import("playground.tui.dialogs.setup_screen")
     menu_preview = lazy_import("playground.tui.screens.menu_preview")
     entry_search = lazy_import("playground.catalog.entry_search")
-    pages = lazy_import("playground.tui.dialogs.pages")
-    pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
 
 ALL_FAMILIES = "all"
 NARROW_COLUMNS = 100
@@ -70,9 +68,10 @@ class Families(CursorLines, can_focus=False):
         )
 
 
-class Menu(Screen[None]):
+class Menu(ActionScreen):
     CSS_PATH = "menu.tcss"
-    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(MENU_ACTIONS, priority=True)]
+    ACTIONS = MENU_ACTIONS
+    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(ACTIONS, priority=True)]
 
     class Opened(Message):
         """An entry was chosen. `start` is the step of the slide that led to it, or 0."""
@@ -130,14 +129,11 @@ class Menu(Screen[None]):
         self.set_timer(PREVIEW_DELAY, self._start_previews)
 
     def on_resize(self) -> None:
-        columns, rows = self.app.size
-        self.set_class(columns < 60 or rows < 16, "-small")
-        self.set_class(columns < NARROW_COLUMNS, "-narrow")
-        self.query_one("#too-small", Prose).set_paragraphs(
-            [line(f"{columns}x{rows} is too small; enlarge the terminal to 60x16.")]
-        )
+        fit_terminal(self, self.app.size)
+        self.set_class(self.app.size.width < NARROW_COLUMNS, "-narrow")
 
     @on(Input.Changed)
+    @on(Lines.Moved, "#families")
     def _filter(self) -> None:
         words = self.query_one(Input).value.removeprefix("/")  # a habit from other screens
         family = self.query_one(Families).family
@@ -160,10 +156,6 @@ class Menu(Screen[None]):
         example += weeks if typed.startswith("week") else []
         found = [*named[: len(named) == 1], *example, *(match.entry for match in matches)]
         return [*dict.fromkeys(found)]
-
-    @on(Lines.Moved, "#families")
-    def _handle_family_change(self) -> None:
-        self._filter()
 
     @on(Lines.Moved, "#entries")
     def _update_preview(self) -> None:
@@ -215,10 +207,6 @@ class Menu(Screen[None]):
         ):
             self.action_fold()
 
-    @on(Buttons.Pressed)
-    async def _handle_press(self, event: Buttons.Pressed) -> None:
-        await self.run_action(event.action)
-
     def action_open(self) -> None:
         if entry := self.query_one(EntryList).entry:
             slide = self._slides.get(entry)
@@ -230,7 +218,7 @@ class Menu(Screen[None]):
     def action_setup(self) -> None:
         entry = self.query_one(EntryList).entry
         if entry is None or not entry.protocol:
-            self.notify("highlight a protocol or a scenario to set it up", markup=False)
+            self.inform("highlight a protocol or a scenario to set it up")
             return
 
         def start(command: str) -> None:
@@ -263,14 +251,3 @@ class Menu(Screen[None]):
             self.post_message(self.Left())
         entry.value = ""
         families.cursor = 0
-
-    def action_help(self) -> None:
-        help = pick_screen.HelpScreen(pages.help_page(MENU_ACTIONS))
-        self.app.push_screen(help, self._handle_pick)
-
-    def _handle_pick(self, action: str | None) -> None:
-        if action:
-            self.call_later(self.run_action, action)
-
-    def action_quit(self) -> None:
-        self.app.exit(0)

@@ -24,7 +24,7 @@ POLL_SECONDS = 0.2
 class Notes(Screen[None]):
     CSS_PATH = "notes.tcss"
     BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("q,escape,ctrl+q", "quit", "quit", show=False),
+        Binding("q,escape,ctrl+q", "app.quit", "quit", show=False),
         Binding("r", "reset", "reset the clock", show=False),
     ]
 
@@ -79,6 +79,3 @@ class Notes(Screen[None]):
         """Set the clock to this part's planned start, after a rehearsal or when starting midway."""
         self._zero = time.time() - 60 * self._notes.minute
         self._follow()
-
-    def action_quit(self) -> None:
-        self.app.exit(0)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, ClassVar
 
@@ -17,6 +18,7 @@ from playground.tui.keys.actions import PLAY_ACTIONS, UserAction, make_bindings
 from playground.tui.keys.offers import Situation, offer_actions, offer_during_waves
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.command_log import CommandLog
+from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.screens.play_actions import ViewActions
 from playground.tui.screens.play_layout import PlayLayout
 from playground.tui.screens.play_story import reserve_story_rows, split_story
@@ -27,7 +29,7 @@ from playground.tui.session.idle_verdicts import IdleVerdicts
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.tutorial import narrator_for
-from playground.tui.widgets.bars import Buttons, KeyBar, Title
+from playground.tui.widgets.bars import KeyBar, Title
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.spacetime import SpaceTime
@@ -39,21 +41,24 @@ from playground.views.view import detector_badges, summarize_step
 if TYPE_CHECKING:
     from textual.widgets import Input
 
+    from playground.tui.forms import suggest
     from playground.tui.gestures import command_line as entry
     from playground.tui.screens.lecture import Lecture
     from playground.tui.session import leading
 else:
+    suggest = lazy_import("playground.tui.forms.suggest")
     leading = lazy_import("playground.tui.session.leading")
     entry = lazy_import("playground.tui.gestures.command_line")
 
 
-class Play(QuizScreen):
+class Play(QuizScreen, CommandScreen):
     """Shows the session's current state, and leaves the actions to its gestures."""
 
     BLANK = True
     CSS_PATH = "play.tcss"
     AUTO_FOCUS = ""
-    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(PLAY_ACTIONS)]
+    ACTIONS = PLAY_ACTIONS
+    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(ACTIONS)]
     narrator: ScriptNarrator
 
     def __init__(self, opened: OpenSession) -> None:
@@ -111,7 +116,8 @@ class Play(QuizScreen):
     async def mount_inputs(self) -> None:
         """Mount the command line and the filter, which are deferred to speed up the first frame."""
         if self._typing is None and self.is_attached:  # it may have been killed at once
-            self._typing = self.mount(*entry.input_rows(self.opened.session), before="#keys")
+            row, completions = self.command_rows()
+            self._typing = self.mount(row, entry.make_filter_row(), completions, before="#keys")
         if self._typing is not None:
             await self._typing
 
@@ -242,6 +248,7 @@ class Play(QuizScreen):
             if rows != self.panes.verdicts.count():
                 self.redraw()
 
+    @on(Lines.Moved, "#queue")
     def redraw(self) -> None:
         """Lay out and draw all panes for the state that the stage has."""
         panes, stage = self.panes, self.stage_panes.stage
@@ -289,6 +296,9 @@ class Play(QuizScreen):
         command = make_visible(last.command)
         return line(("last: ", "dim"), *head, (command, "now"), f" · {effects}" * bool(effects))
 
+    @on(Lines.Moved, "#diagram")
+    @on(SpaceTime.Zoomed)
+    @on(events.DescendantFocus)
     def _show_focus(self) -> None:
         """Show what depends on the focused pane: the code trace, and the meaning of `enter`."""
         if self.gone:
@@ -333,16 +343,6 @@ class Play(QuizScreen):
 
     # ---- messages from widgets
 
-    @on(Lines.Moved, "#diagram")
-    @on(SpaceTime.Zoomed)
-    @on(events.DescendantFocus)
-    def _handle_focus(self) -> None:
-        self._show_focus()
-
-    @on(Lines.Moved, "#queue")
-    def _handle_highlight(self) -> None:
-        self.redraw()
-
     @on(Lines.Chosen, "#queue")
     @on(Stage.Selected)
     def _handle_selection(self, event: Lines.Chosen | Stage.Selected) -> None:
@@ -373,33 +373,17 @@ class Play(QuizScreen):
     def _go_to_step(self, event: SpaceTime.Travel) -> None:
         self.gestures.commands.do(f"goto {event.step}")
 
-    @on(Buttons.Pressed)
-    async def _handle_press(self, event: Buttons.Pressed) -> None:
-        await self.run_action(event.action)
-
-    async def on_paste(self, event: events.Paste) -> None:
-        await self.mount_inputs()
-        self.query_one(entry.CommandLine).take_paste(event.text)
-
-    def on_command_line_pasted(self, event: entry.CommandLine.Pasted) -> None:
-        self.query_one(entry.CommandLine).close()
-        self.gestures.commands.act_on_all(event.lines)
-
     def on_input_changed(self, event: Input.Changed) -> None:
         if event.input.id == "queue-filter":
+            event.prevent_default()  # it is not a command to complete
             self.selection.set_filter(event.value)
             self.redraw()
-        else:
-            self.query_one(entry.Completions).show_completions(event.value)
 
-    def on_input_submitted(self, event: Input.Submitted) -> None:
-        if event.input.id == "queue-filter":
-            self.query_one(entry.FilterInput).action_keep()
-            return
-        command = self.query_one(entry.CommandLine)
-        if not event.value.strip():
-            command.close()
-        elif wrong := self.gestures.execute(event.value):
-            self.notice(wrong)
-        else:
-            command.finish_command(event.value)
+    def execute(self, typed: str) -> str | None:
+        return self.gestures.execute(typed)
+
+    def complete_command(self, start: str) -> Iterator[str]:
+        return suggest.suggest_lines(self.opened.session, start)
+
+    def action_help(self) -> None:
+        self.show_help(self.ACTIONS, self.focused)

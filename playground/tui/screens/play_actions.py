@@ -1,4 +1,4 @@
-"""The play screen's actions that change the view or the focus, or leave the session."""
+"""The play screen's actions that change the view or the focus."""
 
 from __future__ import annotations
 
@@ -35,10 +35,6 @@ class ViewActions:
     def __init__(self, play: Play) -> None:
         self.play, self._diagram = play, play.stage_panes.diagram
 
-    async def action_command(self) -> None:
-        await self.play.mount_inputs()
-        self.play.query_one(entry.CommandLine).open()
-
     def action_copy(self) -> None:
         """Copy the focused pane's content: a node, a step, the log, or the selected messages."""
         diagram, selection = self._diagram, self.play.selection
@@ -57,12 +53,6 @@ class ViewActions:
         self.play.app.copy_to_clipboard(text)
         lines = text.count("\n") + 1
         self.play.notice(f"copied: {text if lines == 1 else f'{lines} lines'}", wrong=False)
-
-    def action_menu(self) -> None:
-        self.play.app.call_later(self.play.app.run_action, "menu")
-
-    def action_quit(self) -> None:
-        self.play.app.exit(0)
 
     def action_details(self) -> None:
         """Switch between the stage and the details."""
@@ -202,9 +192,6 @@ class ViewActions:
         """Switch to lecture mode. Steps taken there remain when it is closed."""
         self.play.gestures.auto.pause()
         self.play.app.push_screen(lecture.Lecture(self.play))
-
-    def action_help(self) -> None:
-        self.play.gestures.dialogs.help()
 
     def action_properties(self) -> None:
         verdicts = (self.play.lecture or self.play).verdicts

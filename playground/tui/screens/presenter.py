@@ -6,15 +6,13 @@ from collections.abc import Sequence
 from pathlib import PurePath
 from typing import TYPE_CHECKING, ClassVar
 
-from textual import events, on
+from textual import events
 from textual.binding import BindingType
 
 from playground.catalog.course import CoursePlace
 from playground.teaching.lecture.place import DisplaySettings
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
-from playground.tui.dialogs.pages import help_page
-from playground.tui.dialogs.pick_screen import HelpScreen
 from playground.tui.keys.actions import LECTURE_ACTIONS, UserAction, key_of, make_bindings
 from playground.tui.keys.borrowed import action_for
 from playground.tui.lazy import lazy_import
@@ -22,7 +20,7 @@ from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.session.pacing import PacedScreen
 from playground.tui.session.questions import Questions
 from playground.tui.widgets.backdrop import set_height
-from playground.tui.widgets.bars import Buttons, fit_terminal
+from playground.tui.widgets.bars import fit_terminal
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.narration_layout import NarrationText, vote_bar
 from playground.tui.widgets.prose import Prose
@@ -46,7 +44,8 @@ class Presenter(PacedScreen, CommandScreen):
 
     CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "lecture.tcss"]
     AUTO_FOCUS = ""
-    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(LECTURE_ACTIONS)]
+    ACTIONS = LECTURE_ACTIONS
+    BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(ACTIONS)]
     BORROWED: ClassVar[Sequence[UserAction]] = ()
     """The actions of the play screen that are also available in this lecture screen."""
     narrator: Questions
@@ -130,14 +129,14 @@ class Presenter(PacedScreen, CommandScreen):
     async def on_key(self, event: events.Key) -> None:
         if not self.typing and (action := self.borrowed_action(event.key)):
             event.stop()
-            await self._run(action)
+            await self.perform(action)
         elif event.key in ARROWS and not self.typing and not action_for(event.key, LECTURE_ACTIONS):
             self.move_selection(ARROWS[event.key])
 
     def move_selection(self, by: int) -> None:
         """Select another message or lane, if the screen has any."""
 
-    async def _run(self, action: str) -> None:
+    async def perform(self, action: str) -> None:
         """Run an action of the lecture, or one of the play screen that is listed in BORROWED."""
         if all(each.id != action for each in self.BORROWED):
             await self.run_action(action)
@@ -145,7 +144,7 @@ class Presenter(PacedScreen, CommandScreen):
         self._stop_timer()
         if action == "command":
             self.remove_class("-blank")
-            self.action_command()
+            await self.action_command()
         elif self.has_class("-blank"):
             self.action_blank()
         else:
@@ -202,9 +201,6 @@ class Presenter(PacedScreen, CommandScreen):
         screen = form_screen.FormScreen(lambda _: form, counted, {})
         self.app.push_screen(screen)
 
-    def inform(self, sentence: str) -> None:
-        self.notify(sentence, markup=False)
-
     def action_large(self) -> None:
         """Toggle large letters."""
         self._large = not self._large
@@ -239,10 +235,6 @@ class Presenter(PacedScreen, CommandScreen):
         elif event.button == 1:
             self.action_forward()
 
-    @on(Buttons.Pressed)
-    async def _handle_press(self, event: Buttons.Pressed) -> None:
-        await self._run(event.action)
-
     def action_blank(self) -> None:
         """Blank the screen until the next key press, or restore it."""
         self.toggle_class("-blank")
@@ -253,21 +245,11 @@ class Presenter(PacedScreen, CommandScreen):
         self.redraw()
 
     def action_help(self) -> None:
-        self.app.push_screen(
-            HelpScreen(help_page((*LECTURE_ACTIONS, *self.BORROWED))), self.handle_pick
-        )
-
-    def handle_pick(self, value: str | None) -> None:
-        """Run the action that was chosen from the help or the palette."""
-        if value:
-            self.call_later(self._run, value)
+        self.show_help((*self.ACTIONS, *self.BORROWED))
 
     def action_leave(self) -> None:
         self._stop_timer()
         self.dismiss()
-
-    def action_quit(self) -> None:
-        self.app.exit(0)
 
     @property
     def read(self) -> str:

@@ -1,0 +1,56 @@
+"""What all screens with a key table share: the footer's buttons, the help, and leaving."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, ClassVar
+
+from textual import on
+from textual.screen import Screen
+from textual.widget import Widget
+
+from playground.text.styled_text import make_visible
+from playground.tui.keys.actions import UserAction
+from playground.tui.lazy import lazy_import
+from playground.tui.widgets.bars import Buttons
+
+if TYPE_CHECKING:
+    from playground.tui.dialogs import pages, pick_screen
+else:
+    pages = lazy_import("playground.tui.dialogs.pages")
+    pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
+
+
+class ActionScreen(Screen[None]):
+    ACTIONS: ClassVar[Sequence[UserAction]]
+
+    async def perform(self, action: str) -> None:
+        """Run an action that was clicked or chosen from a list."""
+        await self.run_action(action)
+
+    @on(Buttons.Pressed)
+    async def _handle_press(self, event: Buttons.Pressed) -> None:
+        await self.perform(event.action)
+
+    def handle_pick(self, action: str | None) -> None:
+        if action:
+            self.call_later(self.perform, action)
+
+    def inform(self, sentence: str) -> None:
+        self.notify(sentence, markup=False)
+
+    def warn(self, sentence: str) -> None:
+        self.notify(make_visible(sentence, keep="\n"), severity="warning", markup=False)
+
+    def show_help(self, actions: Sequence[UserAction], pane: Widget | None = None) -> None:
+        page = pick_screen.HelpScreen(pages.help_page(actions, pane))
+        self.app.push_screen(page, self.handle_pick)
+
+    def action_help(self) -> None:
+        self.show_help(self.ACTIONS)
+
+    def action_menu(self) -> None:
+        self.app.call_later(self.app.run_action, "menu")
+
+    def action_quit(self) -> None:
+        self.app.exit(0)
