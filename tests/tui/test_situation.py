@@ -11,7 +11,7 @@ ELECTED = ("fire p1 ElectionTimeout", "finish")
 
 async def settle(d):
     """Wait for the verdicts that are computed in idle time."""
-    await d.until(lambda: d.play.verdicts._timer is None)
+    await d.until(lambda: not d.play.verdicts._timer)
 
 
 def list_tags(d):

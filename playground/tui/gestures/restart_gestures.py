@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -41,14 +42,13 @@ def _read_stamp(file: Path) -> tuple[int, int] | None:
     return status.st_mtime_ns, status.st_size
 
 
+@dataclass
 class Restarted(Message):
     """Asks the app to show another session, with a notice; `details` make the notice a page."""
 
-    def __init__(self, opened: OpenSession, notice: str, details: Sequence[str] = ()) -> None:
-        super().__init__()
-        self.opened = opened
-        self.notice = notice
-        self.details = details
+    opened: OpenSession
+    notice: str
+    details: Sequence[str] = ()
 
 
 class RestartGestures(GesturePart):

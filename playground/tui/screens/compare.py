@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from itertools import chain
 from pathlib import PurePath
 from typing import TYPE_CHECKING, ClassVar
@@ -75,15 +76,13 @@ class Compare(QuizScreen, CommandScreen):
     BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(ACTIONS)]
     narrator: ComparisonNarrator
 
+    @dataclass
     class Opened(Message):
-        """Asks the app to open a lane as a session of its own."""
+        """Asks the app to open a lane as a session. `past` holds the lane's commands so far."""
 
-        def __init__(self, title: str, session: Session, past: list[str]) -> None:
-            """`past` holds the commands that the lane has executed."""
-            super().__init__()
-            self.title = title
-            self.session = session
-            self.past = past
+        title: str
+        session: Session
+        past: list[str]
 
     def __init__(self, side_by_side: SideBySide, place: CoursePlace | None = None) -> None:
         """`place` is the comparison's position in a course, if it was opened from one."""

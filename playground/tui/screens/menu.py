@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, ClassVar
 
@@ -10,7 +11,6 @@ from textual.app import ComposeResult
 from textual.binding import BindingType
 from textual.containers import Container
 from textual.message import Message
-from textual.timer import Timer
 from textual.widgets import Input
 
 from playground.catalog.entries import LOCAL_FAMILY, Entry
@@ -22,6 +22,7 @@ from playground.tui.lazy import lazy_import
 from playground.tui.screens.action_screen import ActionScreen
 from playground.tui.screens.menu_entries import START_FAMILY, all_entries, preview
 from playground.tui.screens.menu_list import EntryList
+from playground.tui.timers import TimerSlot
 from playground.tui.widgets.bars import KeyBar, SplitBar, fit_terminal
 from playground.tui.widgets.lines import CursorLines, Lines
 from playground.tui.widgets.prose import Prose
@@ -73,20 +74,18 @@ class Menu(ActionScreen):
     ACTIONS = MENU_ACTIONS
     BINDINGS: ClassVar[list[BindingType]] = [*make_bindings(ACTIONS, priority=True)]
 
+    @dataclass
     class Opened(Message):
         """An entry was chosen. `start` is the step of the slide that led to it, or 0."""
 
-        def __init__(self, entry: Entry, start: int = 0) -> None:
-            super().__init__()
-            self.entry = entry
-            self.start = start
+        entry: Entry
+        start: int = 0
 
+    @dataclass
     class SetUp(Message):
         """A session was started from the set-up form."""
 
-        def __init__(self, opened: open_session.OpenSession) -> None:
-            super().__init__()
-            self.opened = opened
+        opened: open_session.OpenSession
 
     class Left(Message):
         """The menu was closed without a choice."""
@@ -99,7 +98,7 @@ class Menu(ActionScreen):
         self._query = query
         self._slides: dict[Entry, IndexedSlide] = {}  # those that the filter found, by lesson
         self._looking = False
-        self._resting: Timer | None = None
+        self._resting = TimerSlot()
         self._families = [ALL_FAMILIES, *dict.fromkeys(b.family for b in self._entries if b.family)]
 
     def compose(self) -> ComposeResult:
@@ -168,13 +167,11 @@ class Menu(ActionScreen):
         self.query_one("#preview", Prose).set_paragraphs(
             self._describe_entry(entry) if entry else nothing
         )
-        if self._resting is not None:
-            self._resting.stop()
+        self._resting.stop()
         if entry is not None and entry.kind == "scenario" and entry.family != LOCAL_FAMILY:
             # Previewing a file from an untrusted folder must not run its protocol.
-            self._resting = self.set_timer(
-                FIRST_SCREEN_DELAY, partial(self._show_first_screen, entry)
-            )
+            show = partial(self._show_first_screen, entry)
+            self._resting.set(self.set_timer(FIRST_SCREEN_DELAY, show))
 
     def _describe_entry(self, entry: Entry) -> tuple[Line, ...]:
         """Return an entry's preview, after the typed term's definition or the slide it found."""

@@ -7,13 +7,13 @@ from functools import partial
 from time import perf_counter
 
 from textual.screen import Screen
-from textual.timer import Timer
 
 from playground.session.outlook import STUCK, Outlook, foresee, has_requests_at_risk
 from playground.session.state import State
 from playground.session.verdicts import Computation, quick_verdicts, run_to_end
 from playground.text.styled_text import Cell
 from playground.tui.session.open_session import OpenSession
+from playground.tui.timers import TimerSlot
 from playground.views.progress import list_cut_off, list_notes, qualify_rows
 from playground.views.view import PropertyRow, property_rows
 
@@ -29,7 +29,7 @@ class IdleVerdicts:
 
     def __init__(self, screen: Screen[None], opened: OpenSession, show: Callable[[], None]) -> None:
         self._screen, self._session, self._show = screen, opened.session, show
-        self._timer: Timer | None = None
+        self._timer = TimerSlot()
         self._state = opened.session.state
         self._outlook = Outlook({})
         self._work: Computation[Outlook] | None = None
@@ -64,9 +64,8 @@ class IdleVerdicts:
             if not moving:
                 self._start(IDLE_SECONDS, self._judge(), state)
             elif faulty:
-                self._start(
-                    IDLE_SECONDS, foresee(state, session.properties, list_cut_off(state)), None
-                )
+                work = foresee(state, session.properties, list_cut_off(state))
+                self._start(IDLE_SECONDS, work, None)
 
     def finish(self) -> None:
         """Compute the verdicts on the current state at once."""
@@ -76,9 +75,7 @@ class IdleVerdicts:
 
     def cancel(self) -> None:
         self._work = None
-        if self._timer is not None:
-            self._timer.stop()
-            self._timer = None
+        self._timer.stop()
 
     def _judge(self) -> Computation[Outlook]:
         words = yield from self._session.judging()
@@ -87,13 +84,13 @@ class IdleVerdicts:
 
     def _start(self, delay: float, work: Computation[Outlook], state: State | None) -> None:
         self._work = work
-        self._timer = self._screen.set_timer(delay, partial(self._compute, work, state))
+        self._timer.set(self._screen.set_timer(delay, partial(self._compute, work, state)))
 
     def _compute(self, work: Computation[Outlook], state: State | None) -> None:
         """Compute for one time slice and schedule the next, unless the session has left `state`."""
         if work is not self._work:  # a timer that was stopped may already have queued this call
             return
-        self._timer = None
+        self._timer.stop()
         until = perf_counter() + SLICE_SECONDS
         while state is None or self._session.state is state:
             try:

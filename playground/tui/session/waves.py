@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from textual.screen import Screen
-from textual.timer import Timer
 
 from playground.session.session import Session
 from playground.session.waves import split_waves
@@ -13,6 +12,7 @@ from playground.teaching.lecture.place import Wave
 from playground.tui.keys.actions import LECTURE_ACTIONS, PLAY_ACTIONS, UserAction
 from playground.tui.keys.borrowed import action_for
 from playground.tui.session.questions import Questions
+from playground.tui.timers import TimerSlot
 
 WAVE_SECONDS = 1.1
 """How long a wave stays: its messages move for less than half of that."""
@@ -32,7 +32,7 @@ class WavePlayer:
 
     def __init__(self, screen: Screen[None], narrator: Questions, show: Callable[[], None]) -> None:
         self._screen, self._narrator, self._show = screen, narrator, show
-        self._timer: Timer | None = None
+        self._timer = TimerSlot()
         self._ends: list[list[int]] = []  # for each session: its first step, then its waves' ends
 
     def begin(self, runs: Sequence[tuple[Session, int]], by_hand: bool, summary: bool) -> None:
@@ -41,7 +41,7 @@ class WavePlayer:
         The later ones follow by themselves, unless they are taken `by_hand`. A `summary`, or a
         screen without motion, shows only the result.
         """
-        self._pause()
+        self._timer.stop()
         timed = not (by_hand or summary) and self._screen.app.animation_level != "none"
         self._ends = []
         if (by_hand or timed) and all(s.state.step - first <= MAX_STEPS for s, first in runs):
@@ -51,12 +51,12 @@ class WavePlayer:
         if timed and self._count > MAX_TIMED_WAVES:
             self._ends = []
         if timed and self._count > 1:
-            self._timer = self._screen.set_interval(WAVE_SECONDS, self._show_next)
+            self._timer.set(self._screen.set_interval(WAVE_SECONDS, self._show_next))
         self._go_to(1)
 
     def advance(self) -> bool:
         """Show the next wave and stay there. Return False if no step is being shown."""
-        self._pause()
+        self._timer.stop()
         return self._show_next()
 
     def end(self) -> bool:
@@ -90,11 +90,6 @@ class WavePlayer:
             )
             self._narrator.wave = Wave(number, self._count, before, after)
         else:
-            self._pause()
+            self._timer.stop()
             self._narrator.wave = None
         self._show()
-
-    def _pause(self) -> None:
-        if self._timer is not None:
-            self._timer.stop()
-            self._timer = None

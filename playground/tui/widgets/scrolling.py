@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from abc import abstractmethod
+from dataclasses import dataclass
 from typing import ClassVar
 
 from textual import events
@@ -35,38 +36,27 @@ class InstantScrollView(HookedScrollView, can_focus=True):
     cursor: reactive[int] = reactive(0, repaint=False)
     _clicked: tuple[int, float] = -1, 0.0
 
+    @dataclass
     class Chosen(Message):
         """A line was clicked. `column` counts from the start of the line; `ctrl` is that key's
         state.
         """
 
-        def __init__(
-            self,
-            lines: InstantScrollView,
-            index: int,
-            column: int,
-            button: int,
-            chain: int,
-            ctrl: bool,
-        ) -> None:
-            super().__init__()
-            self.lines = lines
-            self.index = index
-            self.column = column
-            self.button = button
-            self.chain = chain
-            self.ctrl = ctrl
+        lines: InstantScrollView
+        column: int
+        button: int
+        chain: int
+        ctrl: bool
 
         @property
         def control(self) -> InstantScrollView:
             return self.lines
 
+    @dataclass
     class Moved(Message):
         """The highlight has moved."""
 
-        def __init__(self, lines: InstantScrollView) -> None:
-            super().__init__()
-            self.lines = lines
+        lines: InstantScrollView
 
         @property
         def control(self) -> InstantScrollView:
@@ -159,8 +149,7 @@ class InstantScrollView(HookedScrollView, can_focus=True):
             self.cursor = index
         column = event.x - left + self.scroll_offset.x
         (before, when), self._clicked = self._clicked, (index, event.time)
-        again = (
-            before == index and event.time - when < DOUBLE_CLICK_SECONDS
-        )  # else the first click closed a list
+        # A click on another line, or long ago, was one that closed a list.
+        again = before == index and event.time - when < DOUBLE_CLICK_SECONDS
         chain = event.chain if again else 1
-        self.post_message(self.Chosen(self, index, column, event.button, chain, event.ctrl))
+        self.post_message(self.Chosen(self, column, event.button, chain, event.ctrl))

@@ -4,21 +4,22 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from typing import ClassVar
 
 from textual import events
 from textual.binding import Binding, BindingType
 from textual.message import Message
-from textual.timer import Timer
 
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.styled_text import Line, line_width, make_visible, style_prose, wrap
+from playground.tui.timers import TimerSlot
 from playground.tui.widgets.ascii_filter import AsciiFilter
 from playground.tui.widgets.lines import Lines
 from playground.views.hues import Hues
-from playground.views.selection import Selection, Target
+from playground.views.selection import Selection
 from playground.views.stage.captions import NOTHING_IN_FLIGHT, describe_selection, describe_wave
 from playground.views.stage.cards import count_rows
 from playground.views.stage.layout import Needs, StageLayout
@@ -45,12 +46,13 @@ class Stage(Lines):
         Binding("enter", "use", "fire the selected timer, or inspect the node", show=False),
     ]
 
+    @dataclass
     class Selected(Message):
         """The selection has changed. For a click, the other fields are those of its event."""
 
-        def __init__(self, button: int = 0, chain: int = 0, ctrl: bool = False) -> None:
-            super().__init__()
-            self.button, self.chain, self.ctrl = button, chain, ctrl
+        button: int = 0
+        chain: int = 0
+        ctrl: bool = False
 
     class Used(Message):
         """`enter` was pressed on a node or a timer."""
@@ -67,11 +69,12 @@ class Stage(Lines):
         self.views = self._cache.of(session.state, session.state)
         self._card_rows = 0  # it never shrinks, so that nothing jumps
         self._limit = 0
-        self._layout: tuple[int, StageLayout] | None = None
+        self._layout: StageLayout | None = None
+        self._layout_columns = 0
         self.drawing: StageDrawing | None = None
         self._still: list[Line] = []
         self._moved_at = 0.0
-        self._frames: Timer | None = None
+        self._frames = TimerSlot()
 
     @property
     def hues(self) -> None:
@@ -104,13 +107,14 @@ class Stage(Lines):
         return in_ascii or self.app.no_color or self.app.native_ansi_color
 
     def choose_layout(self, columns: int) -> StageLayout:
-        if self._layout is None or self._layout[0] != columns:
+        if self._layout is None or self._layout_columns != columns:
             scene = Scene(
                 self.selection, self.views, self._hues, self.look._replace(plain=self._plain_look)
             )
             limit = max(self._limit - self._caption_rows, 2)
-            self._layout = columns, StageLayout(scene, columns, limit, self._card_rows)
-        return self._layout[1]
+            self._layout = StageLayout(scene, columns, limit, self._card_rows)
+            self._layout_columns = columns
+        return self._layout
 
     def show_selection(self, look: Look | None = None) -> None:
         """Take a new selection or look. Call `redraw` afterwards."""
@@ -131,10 +135,8 @@ class Stage(Lines):
             self._start_motion(Motion(old, self.drawing, *wave), caption)
 
     def fit_to_size(self) -> None:
-        if self.drawing is None or self.outer_size != (
-            self.drawing.surface.columns,
-            len(self._still),
-        ):
+        drawn = (self.drawing.surface.columns, len(self._still)) if self.drawing else None
+        if self.outer_size != drawn:
             self.redraw()
 
     def notify_style_update(self) -> None:
@@ -176,9 +178,7 @@ class Stage(Lines):
         start = clock()
         seconds = min(MAX_MOTION_SECONDS, 0.75 * (start - self._moved_at))
         self._moved_at = start
-        if not motion or seconds < MIN_MOTION_SECONDS:
-            return
-        if self.app.animation_level == "none":
+        if not motion or seconds < MIN_MOTION_SECONDS or self.app.animation_level == "none":
             return
 
         def show_frame() -> None:
@@ -188,24 +188,20 @@ class Stage(Lines):
             else:
                 self.end_motion()
 
-        self._frames = self.set_interval(FRAME_SECONDS, show_frame)
+        self._frames.set(self.set_interval(FRAME_SECONDS, show_frame))
         show_frame()
 
     def end_motion(self) -> None:
-        if self._frames is not None:
+        if self._frames:
             self._frames.stop()
-            self._frames = None
             self.show(self._still)
 
     # ---- selecting
 
-    def select(self, target: Target | None) -> None:
-        self.selection.select(target)
-        self.post_message(self.Selected())
-
     def action_select(self, right: int, down: int) -> None:
         if self.drawing is not None:
-            self.select(self.drawing.find_neighbour(self.selection.target, right, down))
+            self.selection.select(self.drawing.find_neighbour(self.selection.target, right, down))
+            self.post_message(self.Selected())
             self.show_selection()
             self.redraw()  # the next key needs the new drawing
 
