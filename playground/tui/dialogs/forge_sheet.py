@@ -24,7 +24,7 @@ from playground.text.styled_text import Line, clip_line, line, wrap
 from playground.tui.dialogs.modal import Modal
 from playground.tui.keys.actions import key_of
 from playground.tui.widgets.bars import Hints, SplitBar
-from playground.tui.widgets.forge_lists import AttackList, PartList
+from playground.tui.widgets.forge_lists import AttackList, DraftRows
 from playground.tui.widgets.lines import Lines
 
 BY_HAND_LABEL = "By hand"
@@ -57,7 +57,7 @@ class ForgeSheet(Modal[None]):
         self._forger = forger = Forger(session, flight)
         self._submit = submit
         self._like = Draft.of(like) if like else None
-        self.attacks, self.parts = AttackList(forger, self._finish), PartList(forger, self._like)
+        self.attacks, self.parts = AttackList(forger, self._finish), DraftRows(forger, self._like)
         self.attacks.display = offered = ready_made and not is_program(session.protocol.name)
         self._search = search_attacks(forger, like) if offered else None
         self._has_chosen = not offered  # an attack, or to edit the fields
@@ -131,7 +131,7 @@ class ForgeSheet(Modal[None]):
             self.attacks.fit_to_size()
         self._show_outcome()
 
-    @on(PartList.Edited)
+    @on(DraftRows.Edited)
     def _keep_edit(self) -> None:
         self.attacks.attacks[-1] = try_attack(self._forger, BY_HAND_LABEL, self.parts.draft)
         self.attacks.place(self.attacks.count() - 1)

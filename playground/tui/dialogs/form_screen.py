@@ -269,7 +269,7 @@ class FieldRow(Horizontal):
 
     def __init__(self, field: FormField, before: Sequence[str], brief: bool) -> None:
         """Build the row. `before` holds earlier values; `brief` (short hints) widens the input."""
-        super().__init__(classes=f"{'-brief' * brief} {'-dial' * field.dial}")
+        super().__init__(classes=f"{'-brief' if brief else ''} {'-dial' if field.dial else ''}")
         self.field = field
         self.entry: Input | Picks
         if field.choices:

@@ -291,14 +291,10 @@ def changes_page(session: Session, where: str, there: str) -> list[Item]:
 
 def _variable_items(row: VariableRow, value: object, before: object, names: int) -> list[Item]:
     """Show a variable on one line, or as a tree with its new parts marked."""
-    tree = [
-        Item(
-            line(" " * (names + 2), ("▸" if new else " ", "now"), (_tidy(text), "now" * new)),
-            "",
-            names + 7,
-        )
-        for text, new in tree_lines(value, before)
-    ]
+    tree = []
+    for text, new in tree_lines(value, before):
+        mark, tag = ("▸", "now") if new else (" ", "")
+        tree.append(Item(line(" " * (names + 2), (mark, "now"), (_tidy(text), tag)), "", names + 7))
     named = row.now if value is None else format_named(value)
     head = replace(row, now=summary(value) if tree else named)
     return [_field_item(head, "■" if row.stable else " ", names), *tree]

@@ -38,14 +38,14 @@ MAX_REPLAYS = 2
 """The number of other nodes' recent messages to offer for replay."""
 
 
-class Option(NamedTuple):
+class Choice(NamedTuple):
     """One option for a receiver: the commands that perform it, and the receiver's reaction."""
 
     lines: tuple[str, ...] = ()
     effect: str = ""
 
 
-Options = dict[str, Option]
+Options = dict[str, Choice]
 """Options by name. The first one changes nothing."""
 
 
@@ -110,18 +110,18 @@ def _traitor_options(
     altered: Options = {}
     for m, attack in found.items():
         action = EditInFlight(flight.key, m) if flight else Forge(Envelope(src, dst, m))
-        altered[names[m]] = Option((spell(state, action),), _describe_effect(forger, attack))
+        altered[names[m]] = Choice((spell(state, action),), _describe_effect(forger, attack))
     silent = str(CorruptCommand(src, "silent", to=(dst,)))
-    no_more = Option((*(f"drop {f.name}" for f in flights), silent))
+    no_more = Choice((*(f"drop {f.name}" for f in flights), silent))
     if flight is None or original is None:
         if dst in state.world.nodes[src]._ignores:
-            return {NO_MORE_LABEL: Option(), **altered}
-        return {NOTHING_LABEL: Option(), **altered, NO_MORE_LABEL: no_more}
-    time = {NOW_LABEL: Option((f"release {flight.name}",))} if flight.held else {}
-    time = time or {LATER_LABEL: Option((f"hold {flight.name}",))}
-    drop = Option((f"drop {flight.name}",))
+            return {NO_MORE_LABEL: Choice(), **altered}
+        return {NOTHING_LABEL: Choice(), **altered, NO_MORE_LABEL: no_more}
+    time = {NOW_LABEL: Choice((f"release {flight.name}",))} if flight.held else {}
+    time = time or {LATER_LABEL: Choice((f"hold {flight.name}",))}
+    drop = Choice((f"drop {flight.name}",))
     return {
-        names[original]: Option(),
+        names[original]: Choice(),
         **altered,
         NOTHING_LABEL: drop,
         NO_MORE_LABEL: no_more,
@@ -138,7 +138,7 @@ def replay_options(
 
 def _find_replays(
     forger: Forger, dst: Pid, kind: type[Message], sent: Sequence[InFlightMessage]
-) -> Iterator[tuple[str, Option]]:
+) -> Iterator[tuple[str, Choice]]:
     """Yield replays of signed messages, skipping those already in flight to `dst`."""
     state = forger.state
     auth, loyal = state.world.rules.model.auth, {*state.world.rules.pids} - state.world.corrupt
@@ -152,7 +152,7 @@ def _find_replays(
             if attack.outcome:
                 replay = str(ReplayCommand(flight.name, dst))
                 effect = f"given {event_text(m)}, {_describe_effect(forger, attack)}"
-                yield f"{src}'s {flight.name}", Option((replay,), effect)
+                yield f"{src}'s {flight.name}", Choice((replay,), effect)
 
 
 def _describe_effect(forger: Forger, attack: Attack) -> str:
@@ -186,11 +186,11 @@ def _merge_options(options: Sequence[Options]) -> Options:
     found: Options = {}
     for name, option in (pair for own in options for pair in own.items()):
         if option.lines and not option.effect.startswith("✗"):
-            before = found.get(name, Option())
-            found[name] = Option(before.lines + option.lines, before.effect or option.effect)
+            before = found.get(name, Choice())
+            found[name] = Choice(before.lines + option.lines, before.effect or option.effect)
     unchanged = {next(iter(own)) for own in options} - {NOTHING_LABEL} or {NOTHING_LABEL}
     as_now = UNCHANGED_LABEL if len(unchanged) > 1 or unchanged & found.keys() else unchanged.pop()
-    return {as_now: Option(), **found}
+    return {as_now: Choice(), **found}
 
 
 def strategies(session: Session, pid: Pid) -> dict[str, type[Role]]:

@@ -23,7 +23,7 @@ from playground.tui.gestures.restart_gestures import RestartGestures
 from playground.tui.gestures.script_gestures import ScriptGestures
 from playground.tui.gestures.search_gestures import SearchGestures
 from playground.tui.gestures.time_gestures import TimeGestures
-from playground.tui.gestures.valence import Valence
+from playground.tui.gestures.valence import ValenceBadge
 from playground.tui.gestures.why import Why
 from playground.tui.keys.actions import find_action
 from playground.tui.lazy import lazy_import
@@ -50,7 +50,7 @@ class Gestures(GesturePart):
         self.script = ScriptGestures(play, commands, auto)
         self.restart = RestartGestures(play, commands, auto)
         self.searching = SearchGestures(play, commands, auto, dialogs)
-        self.valence = Valence(play, self.searching)
+        self.valence = ValenceBadge(play, self.searching)
         self.why = Why(play, commands, dialogs)
         self.actors: tuple[GesturePart, ...] = (
             *(self, self.messages, self.faults, self.times, self.searching),

@@ -241,7 +241,7 @@ def answer_page(answer: SearchReport) -> list[Item]:
         head = line((f"{answer.first + number:>3} ", "now"), (make_visible(command), "code"))
         items.append(pick_screen.Item(head, str(number), 4))
         items.append(pick_screen.Item(line("    ", (make_visible(text), "dim")), str(number), 4))
-    items += [pick_screen.Item(())] * bool(answer.why)
+    items += [pick_screen.Item(())] if answer.why else []
     for row in answer.why:
         place = (row.step or 0) - answer.first
         where = start and str(place if 0 < place < len(answer.lines) else len(answer.lines))

@@ -40,7 +40,7 @@ def describe_decided(session: Session) -> str:
     return f"decided {','.join(sorted(values))}" if values and over else ""
 
 
-class Valence(GesturePart):
+class ValenceBadge(GesturePart):
     """Computes the valence in a separate process, so that it never delays a key press."""
 
     def __init__(self, play: PlayView, searching: SearchGestures) -> None:

@@ -39,7 +39,7 @@ from playground.tui.session.narration_text import (
     question_lines,
     recap,
 )
-from playground.tui.session.narrator import END_LINE, Page
+from playground.tui.session.narrator import END_LINE, StoryPage
 from playground.tui.session.pacing import PacedScreen
 from playground.tui.session.waves import WavePlayer
 from playground.tui.widgets.backdrop import set_height
@@ -154,7 +154,7 @@ class Compare(QuizScreen, CommandScreen):
         prompt_rows = max(min(self._count_rows(below), rows - self.board.table_rows), 0)
         set_height(self._story, story_rows)
         set_height(self._prompt, prompt_rows)
-        limit = rows - PROMPT_ROWS * (self.app.size.height >= ROOMY_ROWS)
+        limit = rows - PROMPT_ROWS if self.app.size.height >= ROOMY_ROWS else rows
         self.board.redraw(columns, rows - prompt_rows - self.typing, limit, self.narrator.wave)
         keys = offer_lane_actions(bool(before) and lanes.done > 1, self.narrator.concludes_next)
         if self.place is None and lanes.over and not self.narrator.has_more:
@@ -187,14 +187,14 @@ class Compare(QuizScreen, CommandScreen):
         longest = max(map(self._count_rows, texts))
         return min(max(longest, 2), self.app.size.height // 4)
 
-    def _make_page(self) -> Page:
+    def _make_page(self) -> StoryPage:
         lanes, narrator, key = self.side_by_side, self.narrator, key_of("next", COMPARE_ACTIONS)
         text = narrator.current_text()
         if not lanes.rows:
-            return Page([], text, [line((f"{key} ", "key"), "starts the script.")])
+            return StoryPage([], text, [line((f"{key} ", "key"), "starts the script.")])
         if narrator.withheld:
             failed = lanes.rows[-1].expectations if narrator.left is None else []
-            return Page([], text, [
+            return StoryPage([], text, [
                 line((f"{make_visible(name)}: ", "strong"), *failure_line(each))
                 for name, each in failed if not each.ok
             ])  # fmt: skip
@@ -204,7 +204,7 @@ class Compare(QuizScreen, CommandScreen):
         elif narrator.finished and not narrator.has_more:
             prompt.append(line(*END_LINE, (f"  {next_part_hint(self.following)}", "dim")))
         earlier = recap(lanes.comparison, lanes.done) if self._preloaded else []
-        return Page(earlier, text, prompt)
+        return StoryPage(earlier, text, prompt)
 
     def _list_everything(self) -> list[Line]:
         """Return the whole narration, its commands, and how the lanes differ."""
@@ -213,7 +213,7 @@ class Compare(QuizScreen, CommandScreen):
             return [*lines, *format_sources(lanes.comparison.seeds)]
         if not self.narrator.withheld:
             done = [each for each in lanes.comparison.step[lanes.done - 1].do if "$" not in each]
-            lines += [line((make_visible(" · ".join(done)), "dim"))] * bool(done)
+            lines += [line((make_visible(" · ".join(done)), "dim"))] if done else []
         return [*lines, (), *describe_differences(lanes.rows[-1])]
 
     # ---- user actions

@@ -116,7 +116,7 @@ class LectureView(Presenter):
         stage, (columns, rows) = self.stage_panes.stage, self.app.size
         stage.show_selection(stage.look._replace(selecting=self.shows_selection))
         # The cards stay in place while the narration varies and the caption comes and goes.
-        limit = rows * 3 // 4 - CAPTION_ROWS * (not self.shows_selection)
+        limit = rows * 3 // 4 - (0 if self.shows_selection else CAPTION_ROWS)
         needed = stage.measure_rows(columns, limit).wired
         height = self._narrate(rest, needed + self.stage_panes.picture.measure_size(columns)[1])
         set_height(self.query_one(Narration), height)

@@ -10,6 +10,7 @@ from playground.catalog import comparisons, course, courses, entries, scenarios
 from playground.catalog.entries import Entry
 from playground.catalog.parts import Numbering, StepPart
 from playground.session.journal.last_session import LastSession, find_all
+from playground.text.english import format_count
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip, line, make_visible, style_prose
 from playground.tui import host
@@ -78,7 +79,7 @@ def _next_entry(packaged: dict[str, Entry]) -> Iterator[Entry]:
 
 
 def _continue_entry(journal: LastSession) -> Entry:
-    steps = f"{journal.steps} command{'s' if journal.steps != 1 else ''} so far"
+    steps = f"{format_count(journal.steps, 'command')} so far"
     return Entry("continue", RESUME_ENTRY, "", f"Continue: {_title(journal)}", steps)
 
 
@@ -201,7 +202,7 @@ def _describe_scenario(entry: Entry) -> list[Line]:
         "question": sum(step.ask is not None for step in found.step),
         "exercise": len(found.exercise),
     }
-    length = [f"{count} {noun}{'s' * (count > 1)}" for noun, count in counts.items() if count]
+    length = [format_count(count, noun) for noun, count in counts.items() if count]
     length += [f"can be solved in {found.challenge.par} moves"] if found.challenge else []
     lines.append(line((", ".join(length), "dim")))
     if found.step:

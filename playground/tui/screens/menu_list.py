@@ -118,7 +118,7 @@ class EntryList(CursorLines, can_focus=False):
             lessons = len(self._lessons.get(_name_group(row), ()))
             sign = "-" if _name_group(row) in self._unfolded else "+"
             count = f" {sign}{lessons}" if lessons else ""
-            columns = NAME_COLUMNS + 4 * row.is_week - len(title)
+            columns = NAME_COLUMNS + (4 if row.is_week else 0) - len(title)
             name = line((title, "strong"), (count.ljust(columns), "key"))
             return line(*name, " ", (about or row.more, "good" if row.done else "dim"))
         if row.kind == "course":
@@ -133,5 +133,5 @@ class EntryList(CursorLines, can_focus=False):
             remark = remark or (make_visible(row.short_name) if kind == "scenario" else kind)
         remark = row.more if row.week else remark
         sign = "✓ " if row.done else "" if self._words else "  "
-        remarks = "".join(f"  {each}" for each in (remark, "done" * row.done) if each)
+        remarks = "".join(f"  {each}" for each in (remark, "done" if row.done else "") if each)
         return line((sign, "good"), title, (remarks, "dim"))

@@ -9,6 +9,7 @@ from playground.catalog import catalog, scenario, scenarios
 from playground.catalog.entries import Entry
 from playground.session.playback.playback import Playback
 from playground.session.state import InFlightMessage
+from playground.text.english import format_count
 from playground.text.errors import BadInput
 from playground.text.styled_text import Cell, Line, line, make_visible, pad
 from playground.tui.dialogs.long_run_screen import run_briefly
@@ -69,4 +70,4 @@ def _limit_lines(lines: list[Line], most: int, what: str) -> list[Line]:
     more = len(lines) - most
     if more <= 0:
         return lines
-    return [*lines[:most], line((f"  … and {more} more {what}{'s' if more > 1 else ''}", "dim"))]
+    return [*lines[:most], line((f"  … and {format_count(more, f'more {what}')}", "dim"))]

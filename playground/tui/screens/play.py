@@ -293,8 +293,8 @@ class Play(QuizScreen, CommandScreen):
         if not self.panes.details:
             return line(*head, *describe_step(last))
         effects = make_visible(summarize_step(last))
-        command = make_visible(last.command)
-        return line(("last: ", "dim"), *head, (command, "now"), f" · {effects}" * bool(effects))
+        tail = f" · {effects}" if effects else ""
+        return line(("last: ", "dim"), *head, (make_visible(last.command), "now"), tail)
 
     @on(Lines.Moved, "#diagram")
     @on(SpaceTime.Zoomed)

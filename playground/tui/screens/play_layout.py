@@ -134,9 +134,9 @@ class PlayLayout:
         wide = area.width >= WIDE_COLUMNS
         spare = area.height - (TABLE_ROWS if wide else 2 * TABLE_ROWS - 2)
         limit = min(spare, area.height * 2 // 5)
-        cards = min(self._panes.stage.measure_rows(area.width, limit).least, limit) * (limit > 2)
+        cards = min(self._panes.stage.measure_rows(area.width, limit).least, limit)
         plan: Plan = {}
-        plan["stage"], area = area.split_horizontal(cards)
+        plan["stage"], area = area.split_horizontal(cards if limit > 2 else 0)
         if area.height >= MIN_DIAGRAM_ROWS + (1 if wide else 2) * (TABLE_ROWS + 2):
             history = "log" if self._shows_log else "diagram"
             area, plan[history] = area.split_horizontal(-(area.height * 2 // 5))

@@ -8,6 +8,7 @@ from itertools import product
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.elision import elide_line
+from playground.text.english import format_count
 from playground.text.styled_text import Cell, Line, line, line_width, make_visible
 from playground.views.partitions import fault_summaries
 from playground.views.view import PropertyRow, describe_assumptions, status_texts
@@ -23,7 +24,7 @@ def summarize_verdicts(rows: Sequence[PropertyRow], outside: Sequence[str]) -> C
     if stuck := next((row for row in rows if row.verdict[1] == "bad"), None):
         return f"{stuck.sign} {stuck.word}", "bad"
     if outside:
-        return f"{len(outside)} assumption{'s' * (len(outside) > 1)} broken", "warn"
+        return f"{format_count(len(outside), 'assumption')} broken", "warn"
     return "✓ safe so far" if any(not row.goal for row in rows) else "", "good"
 
 
@@ -45,7 +46,7 @@ def title_ends(
     position = line((f" · {place}" if place else "", "dim"))
     count = f"step {step} of {tip} " if tip > step else f"step {step} "
     summaries = fault_summaries(world)
-    models = [describe_assumptions(world, state.rebooted)] * detailed
+    models = [describe_assumptions(world, state.rebooted)] if detailed else []
     models += [" · ".join(status_texts(world)), ""]
     for faults, model in product((*summaries, ""), models):
         parts = (model, "dim"), (faults, "bad"), *status

@@ -88,7 +88,7 @@ class Presenter(PacedScreen, CommandScreen):
         needed = sum(len(wrap(each, columns - FRAME_COLUMNS)) for each in notes) + 2
         taken = min(needed, NOTES_ROWS) if self._notes else 0
         set_height(pane, taken)
-        return rows - 1 - taken - COMMAND_ROWS * self.typing
+        return rows - 1 - taken - (COMMAND_ROWS if self.typing else 0)
 
     def title_page(self, title: str) -> NarrationText:
         """Return the page before a script's first step."""

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from playground.catalog.scenario import Question
 from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import PlayedStep
+from playground.text.english import format_count
 from playground.text.markdown import parse_paragraphs
 from playground.text.notation import fields_of
 from playground.text.styled_text import (
@@ -51,7 +52,7 @@ MAX_GRADED_STEPS = 200
 END_LINE = line(("End of the script. Continue on your own.", "kind"))
 
 
-class Page(NamedTuple):
+class StoryPage(NamedTuple):
     """The narration of one step: what led to it, its text, and what the user is asked to do."""
 
     recap: list[Line]
@@ -69,7 +70,8 @@ class ScriptNarrator(Questions):
         script = opened.playback
         self._start = script.numbering.count(script.scenario.start) if script else 0
         self._preloaded = bool(script and script.done >= self._start)
-        self._graded: tuple[State, Grade] | None = None
+        self._graded: State | None = None
+        self._last_grade: Grade | None = None
         self.trail: Trail | None = None  # the trace that a search found
 
     @property
@@ -242,15 +244,13 @@ class ScriptNarrator(Questions):
         state = session.state
         if state.step > task.start.step + MAX_GRADED_STEPS:
             # Grading would delay the keys, but a violation that was graded still stands.
-            if not (
-                self._graded and state.broken and self._graded[0].broken[:1] == state.broken[:1]
-            ):
+            if not (self._graded and state.broken and self._graded.broken[:1] == state.broken[:1]):
                 return None
-        elif self._graded is None or self._graded[0] is not state:
-            self._graded = state, task.grade_session(session)
-        grade = self._graded[1]
+        elif self._graded is not state:
+            self._graded, self._last_grade = state, task.grade_session(session)
+        grade = self._last_grade
         begun = state.step > task.start.step
-        return grade if grade.reached or (begun and grade.breaks_rule) else None
+        return grade if grade and (grade.reached or (begun and grade.breaks_rule)) else None
 
     def _result_lines(self, grade: Grade) -> list[Line]:
         """Return the text that replaces a challenge's task once it has a grade."""
@@ -261,11 +261,10 @@ class ScriptNarrator(Questions):
                 again,
                 *self._rule_lines(),
             ]
-        moves = f"{grade.moves} move{'s' * (grade.moves != 1)}"
         par = f"Par is {grade.par}: can you find a shorter solution?"
         return [
             line(
-                (f"✓ Solved in {moves}. ", "good"),
+                (f"✓ Solved in {format_count(grade.moves, 'move')}. ", "good"),
                 par if grade.moves > grade.par else "You made par.",
             ),
             self._rule_lines()[0],
@@ -317,33 +316,33 @@ class ScriptNarrator(Questions):
         playback = self._opened.playback
         return self.walked is None and playback is not None and playback.passed
 
-    def page(self) -> Page:
+    def page(self) -> StoryPage:
         """Return what must be visible before the user continues."""
         if self.trail is not None and (walked := self.walked) is not None:
             first, *rest = trace_lines(self.trail.answer, walked)
-            return Page([], [first], rest)
+            return StoryPage([], [first], rest)
         playback = self._opened.playback
         if playback is None:
-            return Page([], [], [])
+            return StoryPage([], [], [])
         if grade := self._grade:
             first, *rest = self._result_lines(grade)
-            return Page([], [first], rest)
+            return StoryPage([], [first], rest)
         failed = self._divergence.failed if self._divergence and not playback.passed else []
         if reason := self.withheld:
-            return Page([], [], [reason, *map(failure_line, failed)])
+            return StoryPage([], [], [reason, *map(failure_line, failed)])
         if not playback.done:
             start = line((f"{key_of('next')} ", "key"), "starts the script.")
             if playback.total:
-                return Page([], self._rule_lines() or self.current_text(), [start])
+                return StoryPage([], self._rule_lines() or self.current_text(), [start])
             about = self._rule_lines() or parse_paragraphs(playback.conclusion)  # it has no steps
-            return Page([], about or self.current_text(), [])
+            return StoryPage([], about or self.current_text(), [])
         steps = playback.scenario.step[: playback.done]
         if self._task and len(steps) > 1 and not steps[-1].do:  # a hint appears beside the task
             task = next((step for step in reversed(steps) if step.do), steps[0])
             hint = [*self.current_text(), *question_lines(self), *self._rule_lines()]
-            return Page([], parse_paragraphs(task.say), hint)
+            return StoryPage([], parse_paragraphs(task.say), hint)
         end = [END_LINE] if self.finished and not (self._task or self.has_more) else []
-        return Page(
+        return StoryPage(
             recap(playback.scenario, playback.done)
             if self._preloaded and not self.concluded
             else [],

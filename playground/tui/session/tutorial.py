@@ -22,7 +22,7 @@ from playground.tui.session.first_lessons import (
     record_completed,
 )
 from playground.tui.session.narration_text import brighten
-from playground.tui.session.narrator import Page, ScriptNarrator
+from playground.tui.session.narrator import ScriptNarrator, StoryPage
 from playground.tui.session.open_session import OpenSession
 
 if TYPE_CHECKING:
@@ -133,8 +133,8 @@ class TutorialNarrator(ScriptNarrator):
             return self._closing_lines
         return [*self.exercise, self._instruction(exercise)]
 
-    def page(self) -> Page:
-        return Page([], self.current_text(), []) if self._active else super().page()
+    def page(self) -> StoryPage:
+        return StoryPage([], self.current_text(), []) if self._active else super().page()
 
     def lines(self) -> list[Line]:
         return self.current_text() if self._active else super().lines()

@@ -340,7 +340,7 @@ class PropertyBar(Bar):
         safe = [r for r in self._rows if not r.goal]
         for words in ([r.verdict[0] for r in goals], [r.word for r in goals], [""] * len(goals)):
             right = self._right_cells(goals, words)
-            if _width(right) + len(f"✓ {len(safe)} properties hold") * bool(safe) <= columns:
+            if _width(right) + (len(f"✓ {len(safe)} properties hold") if safe else 0) <= columns:
                 break
         used = _width(right)
         left: list[Line] = []

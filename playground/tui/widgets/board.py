@@ -34,21 +34,21 @@ PICTURE_COLUMNS = 33
 LANE_GAP = 3
 
 
-class Grid(NamedTuple):
+class LaneGrid(NamedTuple):
     """The number of lanes in a row and in a column."""
 
     across: int
     down: int
 
 
-def choose_grid(nodes: Sequence[int], columns: int, rows: int) -> Grid:
-    """Arrange lanes with these numbers of nodes; Grid(1, 1) if they do not all fit.
+def choose_grid(nodes: Sequence[int], columns: int, rows: int) -> LaneGrid:
+    """Arrange lanes with these numbers of nodes; LaneGrid(1, 1) if they do not all fit.
 
     Cards are preferred to lines, and then tall lanes to wide ones.
     """
-    found = {Grid(1, 1): (-1, 0)}
+    found = {LaneGrid(1, 1): (-1, 0)}
     for across in range(1, len(nodes) + 1):
-        grid, each = Grid(across, -(-len(nodes) // across)), _lane_columns(columns, across)
+        grid, each = LaneGrid(across, -(-len(nodes) // across)), _lane_columns(columns, across)
         lined = [count for count in nodes if not _has_cards(count, each)]
         needed = max(CARD_LANE_ROWS, max(lined, default=0) + LINE_LANE_MARGIN)
         if needed * grid.down <= rows and (each >= LINE_LANE_COLUMNS or not lined):
@@ -64,7 +64,7 @@ def _has_cards(nodes: int, columns: int) -> bool:
     return arrange_cards(nodes, columns, 1) is not None
 
 
-class Lane(Tiles):
+class LanePane(Tiles):
     """A lane's name above its stage, or above its enlarged picture."""
 
     def __init__(self, index: int, session: Session, hues: Hues) -> None:
@@ -86,9 +86,10 @@ class Lane(Tiles):
         clients = summary.partition_status.clients if summary else ()
         stale = ", ".join(f"{each.who} read {each.answer}" for each in clients if each.stale)
         outside = ", ".join(self.session.outside(self.panes.selection.state))
+        verb = "waits" if len(waiting) == 1 else "wait"
         facts = (
             (f"refused: {summary.refused[0]}" if summary and summary.refused else "", "bad"),
-            (f"… {', '.join(waiting)} wait{'s' * (len(waiting) == 1)}" if waiting else "", "warn"),
+            (f"… {', '.join(waiting)} {verb}" if waiting else "", "warn"),
             (f"✗ {stale}" if stale else "", "bad"),
             (f"! outside the model: {outside}" if outside else "", "warn"),
         )
@@ -123,7 +124,9 @@ class Board(Tiles):
     def __init__(self, side_by_side: SideBySide, hues: Hues) -> None:
         super().__init__()
         self.id, self._side_by_side = "board", side_by_side
-        self.lanes = [Lane(n, run, hues) for n, run in enumerate(side_by_side.sessions.values())]
+        self.lanes = [
+            LanePane(n, run, hues) for n, run in enumerate(side_by_side.sessions.values())
+        ]
         self.chosen = 0
         self.alone = ""
         """What fills the board: "cluster" for the selected lane, or "picture" for all pictures."""
@@ -172,12 +175,12 @@ class Board(Tiles):
         needed = max(ROOMY_LANE_ROWS, max(lined, default=0) + LINE_LANE_MARGIN)
         return max(rows - needed * grid.down - 1, 0)
 
-    def _choose_grid(self, columns: int, rows: int) -> Grid:
+    def _choose_grid(self, columns: int, rows: int) -> LaneGrid:
         if self.alone == "picture":
             down = -(-len(self.lanes) // max(columns // PICTURE_COLUMNS, 1))
-            return Grid(-(-len(self.lanes) // down), down)
+            return LaneGrid(-(-len(self.lanes) // down), down)
         nodes = [lane.node_count for lane in self.lanes]
-        return Grid(1, 1) if self.alone else choose_grid(nodes, columns, rows)
+        return LaneGrid(1, 1) if self.alone else choose_grid(nodes, columns, rows)
 
     def redraw(self, columns: int, rows: int, limit: int, wave: Wave | None) -> None:
         """Show the current state, or that after a `wave`, in `rows`.
@@ -208,7 +211,8 @@ class Board(Tiles):
                 lane.panes.show_state(since, wave, index)
                 lane.panes.diagram.follow(lane.panes.selection.state.step)  # without undone steps
                 summary = comparison.rows[-1].views[name] if comparison.rows and not wave else None
-                lane.show_name(name_lane(index, name, "▶ " * (index == self.chosen)), summary, each)
+                mark = "▶ " if index == self.chosen else ""
+                lane.show_name(name_lane(index, name, mark), summary, each)
                 lane.place_panes(each, height, usual, self.alone == "picture")
                 lane.panes.redraw()
         if plan != self.plan:

@@ -82,7 +82,7 @@ class AttackList(CursorLines):
         self.jump(min(max(self.scroll_offset.y, first + 2 - self.rows // 2 * 2), first))
 
 
-class PartList(CursorLines):
+class DraftRows(CursorLines):
     """The rows of a draft. `typed` is the text that is replacing the highlighted row's value."""
 
     HEADED = True
@@ -147,7 +147,8 @@ class PartList(CursorLines):
             return line(label, typed, (" ✗" if self.problem else "", "bad"))
         note, value = self._note(row), str(row.tree)
         if isinstance(row.tree, BracketedItems):
-            value = row.tree.kind or ("…" * here if row.tree.items else "empty")
+            more = "…" if here else ""
+            value = row.tree.kind or (more if row.tree.items else "empty")
         tag = "dim" if isinstance(row.tree, BracketedItems) else "now" if note else "strong"
         left, right = ("< ", " > ") if here else ("  ", "  ")
         cells = line((left, "key"), (clip(value, room - 4), tag), (right, "key"), (note, "old"))

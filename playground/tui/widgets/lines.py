@@ -166,7 +166,7 @@ class Lines(InstantScrollView):
 
     @property
     def corner(self) -> tuple[int, int]:
-        return 2 * self.framed, self._above
+        return 2 if self.framed else 0, self._above
 
     def handle_move(self) -> None:
         self._known.clear()  # a line may say that it is highlighted

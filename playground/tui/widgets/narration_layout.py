@@ -142,7 +142,7 @@ class _Typesetter(NamedTuple):
         """Set a paragraph in normal letters, but bold."""
         brighter = {"": "strong", "strong": "now", "code": "kind"}
         bold = tuple((text, brighter.get(tag, tag)) for text, tag in paragraph)
-        indent = indent or 2 * plain_text(paragraph).startswith(BULLET)
+        indent = indent or (2 if plain_text(paragraph).startswith(BULLET) else 0)
         return self._indent(wrap(bold, min(self.measure, self.columns - 2 * self.margin), indent))
 
     def _indent(self, lines: Sequence[Line]) -> Block:

@@ -35,7 +35,8 @@ class PicturePane(Lines):
         self._session = session
         self._state: State | None = None
         self.drawings: Drawings = ()
-        self._whole: tuple[int, list[Line]] = 0, []
+        self._whole: list[Line] = []
+        self._whole_columns = 0
 
     def draw(self, before: State, state: State) -> None:
         """Take the pictures of `state`, marking changes since `before`. Then call `fit_to_size`."""
@@ -47,7 +48,7 @@ class PicturePane(Lines):
         current = (drawing_of(picture, state.world) for picture in pictures)
         self._state, drawings = state, [*zip(current, earlier, strict=True)]
         if drawings != self.drawings:
-            self.drawings, self._whole = drawings, (0, [])
+            self.drawings, self._whole, self._whole_columns = drawings, [], 0
 
     def measure_size(self, columns: int) -> tuple[int, int]:
         """Return the width and the height of the whole pictures in a pane of at most `columns`."""
@@ -55,14 +56,13 @@ class PicturePane(Lines):
         return max([len(self._title), *map(line_width, lines)]), len(lines) + bool(lines)
 
     def _stack(self, columns: int) -> list[Line]:
-        if self._whole[0] != columns and not self._fits(columns):
-            self._whole = columns, stack_pictures(self.drawings, columns)
-        return self._whole[1]
+        if self._whole_columns != columns and not self._fits(columns):
+            self._whole, self._whole_columns = stack_pictures(self.drawings, columns), columns
+        return self._whole
 
     def _fits(self, columns: int) -> bool:
         """Return whether the lines were drawn for a wider pane, and also suit this one."""
-        drawn, lines = self._whole
-        return max(map(line_width, lines), default=0) <= columns <= drawn
+        return max(map(line_width, self._whole), default=0) <= columns <= self._whole_columns
 
     def head(self) -> Line:
         return justify(line((self._title, "title")), line((self._remark, "dim")), self.columns)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import ClassVar
+from typing import ClassVar, NamedTuple
 
 from textual import events
 from textual.binding import Binding, BindingType
@@ -29,7 +29,14 @@ from playground.views.overview import (
 from playground.views.preview import COLUMNS, past_lines
 
 MAX_CACHED_ROWS = 1_000
-"""The maximum number of cached rows."""
+
+
+class _DrawnRow(NamedTuple):
+    """A cached row, with the step and the settings that it was drawn from."""
+
+    moment: DiagramStep
+    settings: object
+    cells: Line
 
 
 class SpaceTime(CursorLines):
@@ -73,8 +80,8 @@ class SpaceTime(CursorLines):
         self._until: int | None = None
         self._pointing = False
         self._sliding = False
-        self._fit = (0, 0, False, 0), Lanes.fit(session.history.pids, 80)
-        self._cache: dict[int, tuple[DiagramStep, object, Line]] = {}
+        self._fitted, self._lanes = (0, 0, False, 0), Lanes.fit(session.history.pids, 80)
+        self._cache: dict[int, _DrawnRow] = {}
 
     @property
     def _present(self) -> int:
@@ -89,9 +96,9 @@ class SpaceTime(CursorLines):
     def lanes(self) -> Lanes:
         columns, last, ids = self.columns, len(self.step_log), self.ids or self.annotated
         pids = self._session.history.pids
-        if self._fit[0] != (key := (columns, len(str(last)), ids, len(pids))):
-            self._fit = key, Lanes.fit(pids, columns, last, ids)
-        return self._fit[1]
+        if self._fitted != (key := (columns, len(str(last)), ids, len(pids))):
+            self._fitted, self._lanes = key, Lanes.fit(pids, columns, last, ids)
+        return self._lanes
 
     @property
     def step(self) -> int:
@@ -187,13 +194,13 @@ class SpaceTime(CursorLines):
         mark = self.find_mark(step)
         seen = self.lanes, self.measure(), here, order, clock, room, mark
         known = self._cache.get(step)
-        if known is None or known[0] is not moment or known[1] != seen:
+        if known is None or known.moment is not moment or known.settings != seen:
             row = diagram_line(self.lanes, moment, now, order, clock, room, mark)
             row = elide_line(row, self.measure())
             if len(self._cache) >= MAX_CACHED_ROWS:
                 self._cache.clear()
-            known = self._cache[step] = moment, seen, row
-        return known[2]
+            known = self._cache[step] = _DrawnRow(moment, seen, row)
+        return known.cells
 
     def _mark_causality(self) -> None:
         """Compute the causal order of the visible steps relative to the selected one."""
@@ -285,7 +292,7 @@ class SpaceTime(CursorLines):
     @property
     def _bar(self) -> int:
         """The width of the bar, beside the position remark."""
-        return max(self.columns - width(self._remark) - 2 * bool(self._remark), 0)
+        return max(self.columns - (width(self._remark) + 2 if self._remark else 0), 0)
 
     def edge(self, upper: bool) -> Line:
         if upper:

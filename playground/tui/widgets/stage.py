@@ -96,7 +96,7 @@ class Stage(Lines):
 
     @property
     def _caption_rows(self) -> int:
-        return CAPTION_ROWS * (self.look.selecting and not self.look.detailed)
+        return CAPTION_ROWS if self.look.selecting and not self.look.detailed else 0
 
     @property
     def _plain_look(self) -> bool:

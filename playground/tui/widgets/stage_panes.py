@@ -115,7 +115,7 @@ class StagePanes:
         return share_rows(
             area,
             self.stage.measure_rows(area.width, limit),
-            len(state.requests) * requests,
+            len(state.requests) if requests else 0,
             (0, 0) if self.diagram.annotated else self.picture.measure_size(area.width),
             DIAGRAM_MARGINS + LANE_COLUMNS * len(state.world.rules.pids),
         )
