@@ -149,3 +149,7 @@ def test_the_list_includes_challenges(capsys):
     assert "Mutual exclusion: one forged reply" in [
         c["title"] for c in json.loads(capsys.readouterr().out)["challenges"]
     ]
+
+
+def test_every_kind_of_exercise_has_an_instruction() -> None:
+    assert set(get_args(get_type_hints(Exercise)["action"])) == set(INSTRUCTIONS)

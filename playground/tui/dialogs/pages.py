@@ -174,7 +174,8 @@ def _command_items(rows: Sequence[_Row]) -> list[Item]:
         Item(line(("Commands", "strong"), (f"; {keys['command']} opens the command line", "dim")))
     ]
     for example, meaning in (*NOTATION_HELP, *(SCREEN_HELP if "search" in keys else ())):
-        items.append(Item(line((f"  :{example:<24}  ", "code"), (meaning, "dim")), "command", 29))
+        cells = line((f"  :{example:<24}  ", "code"), (meaning, "dim"))
+        items.append(Item(cells, "command", 29, f":{example.split()[0]}"))
     return items
 
 
@@ -220,7 +221,7 @@ def _glossary_items(terms: Sequence[str]) -> list[Item]:
 
 
 def _term_item(term: str) -> Item:
-    return Item(line("  ", *explain_term(term)), _example_action(term))
+    return Item(line("  ", *explain_term(term)), _example_action(term), defines=term)
 
 
 def _example_action(term: str) -> str:

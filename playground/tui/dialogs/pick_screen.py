@@ -22,11 +22,15 @@ from playground.tui.widgets.lines import CursorLines, Lines
 
 
 class Item(NamedTuple):
-    """A list item. The dialog returns `value` when it is chosen; "" means plain text."""
+    """A list item. The dialog returns `value` when it is chosen; "" means plain text.
+
+    `defines` is the term, or the ":command", for which a search of the help lists it first.
+    """
 
     text: Line
     value: str = ""
     indent: int = 4
+    defines: str = ""
 
 
 class PickScreen(Modal[str]):
@@ -152,15 +156,11 @@ class HelpScreen(PickScreen):
             i for i in self._items if all(word in plain_text(i.text).lower() for word in words)
         ]
         if term := term_of(self._typed):  # its own rows come before those that only mention it
-            defined = [
-                i for i in self._items if plain_text(i.text).lstrip().startswith(f"{term}: ")
-            ]
+            defined = [i for i in self._items if i.defines == term]
             found = [*dict.fromkeys([*(i for i in found if i.value == term), *defined, *found])]
         if words:  # the key and the command of that name come first
             name = words[0].removeprefix(":")
-            found.sort(
-                key=lambda i: (i.value != name, plain_text(i.text).split()[:1] != [f":{name}"])
-            )
+            found.sort(key=lambda i: (i.value != name, i.defines != f":{name}"))
         picks = self.query_one(PickList)
         picks.items = found or [Item(line(("Nothing matches.", "dim")))]
         picks.cursor = 0

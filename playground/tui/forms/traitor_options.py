@@ -39,10 +39,14 @@ MAX_REPLAYS = 2
 
 
 class Choice(NamedTuple):
-    """One option for a receiver: the commands that perform it, and the receiver's reaction."""
+    """One option for a receiver: the commands that perform it, and the receiver's reaction.
+
+    It `is_futile` if the receiver would reject or ignore the message.
+    """
 
     lines: tuple[str, ...] = ()
     effect: str = ""
+    is_futile: bool = False
 
 
 Options = dict[str, Choice]
@@ -110,7 +114,8 @@ def _traitor_options(
     altered: Options = {}
     for m, attack in found.items():
         action = EditInFlight(flight.key, m) if flight else Forge(Envelope(src, dst, m))
-        altered[names[m]] = Choice((spell(state, action),), _describe_effect(forger, attack))
+        effect = _describe_effect(forger, attack)
+        altered[names[m]] = Choice((spell(state, action),), effect, not attack.outcome)
     silent = str(CorruptCommand(src, "silent", to=(dst,)))
     no_more = Choice((*(f"drop {f.name}" for f in flights), silent))
     if flight is None or original is None:
@@ -185,7 +190,7 @@ def _merge_options(options: Sequence[Options]) -> Options:
     """
     found: Options = {}
     for name, option in (pair for own in options for pair in own.items()):
-        if option.lines and not option.effect.startswith("✗"):
+        if option.lines and not option.is_futile:
             before = found.get(name, Choice())
             found[name] = Choice(before.lines + option.lines, before.effect or option.effect)
     unchanged = {next(iter(own)) for own in options} - {NOTHING_LABEL} or {NOTHING_LABEL}

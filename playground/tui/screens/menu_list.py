@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from playground.catalog.entries import LOCAL_FAMILY, Entry, group_lessons
+from playground.catalog.entries import INDEX_LABEL, LOCAL_FAMILY, Entry, group_lessons
 from playground.text.styled_text import Line, clip_line, line, make_visible
 from playground.tui.widgets.lines import CursorLines
 
@@ -122,7 +122,7 @@ class EntryList(CursorLines, can_focus=False):
             name = line((title, "strong"), (count.ljust(columns), "key"))
             return line(*name, " ", (about or row.more, "good" if row.done else "dim"))
         if row.kind == "course":
-            kind = "course, " if self._words and row.more.endswith("min") else ""
+            kind = "course, " if self._words and row.more != INDEX_LABEL else ""
             deeper = "  go deeper: " if row.week and not self._words else ""
             return line((deeper, "dim"), (title, "strong"), (f"  {kind}{row.more}", "dim"))
         if row.week and not row.family:

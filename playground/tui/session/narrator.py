@@ -121,7 +121,7 @@ class ScriptNarrator(Questions):
         if self.trail is not None and self.walked is not None:
             return f"{self.trail.answer.name} · {self.place}"
         if self._task is not None:
-            unsolved = f"challenge · {self.place}".rstrip(" ·")
+            unsolved = f"challenge · {self.place}" if self.place else "challenge"
             return "✓ challenge solved" if self.solved else unsolved
         playback = self._opened.playback
         left = playback is not None and self._opened.scripted and playback.left is not None

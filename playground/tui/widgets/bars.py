@@ -12,6 +12,7 @@ from textual.message import Message
 from textual.screen import Screen
 
 from playground.text.elision import elide_line
+from playground.text.english import capitalise
 from playground.text.styled_text import (
     Cell,
     Line,
@@ -320,8 +321,7 @@ class PropertyBar(Bar):
         head = f" ✗ {name} is violated since step {first.step}: {make_visible(first.why)}"
         others = len(self.violated) - 1
         more = f"{others} more: press {key_of('properties')} " if others else ""
-        explanation = first.blame.clause()
-        verdict = f"{explanation[0].upper()}{explanation[1:]}"
+        verdict = capitalise(first.blame.clause())
         begun = plain_text(wrap(line(head), columns)[0])
         rest = head.removeprefix(begun).strip()
         if not rest:
