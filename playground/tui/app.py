@@ -13,6 +13,7 @@ from textual.command import Provider
 from textual.screen import Screen
 
 from playground.catalog import comparisons, courses
+from playground.catalog.course import CoursePlace
 from playground.catalog.parts import Until
 from playground.config import Config
 from playground.text.errors import BadInput
@@ -26,7 +27,6 @@ from playground.tui.textual_internals import make_replaceable
 from playground.tui.widgets.lines import STYLE_CLASSES
 
 if TYPE_CHECKING:
-    from playground.catalog.course import CoursePlace
     from playground.session.journal import journal, last_session
     from playground.session.journal.journal import ResumedSession
     from playground.session.long_run import LongTask
@@ -231,7 +231,6 @@ class Playground(BaseApp):
             screen.call_later(screen.action_lecture)  # before any key that was typed ahead
 
     def _replace_screens(self, screen: Screen[None]) -> None:
-        """Replace all screens with this one."""
         self._close_covered()
         while len(self.screen_stack) > 1:
             self.pop_screen()

@@ -137,7 +137,6 @@ class BaseApp(TypedAhead, Notices):
         return unhandled_exception(self) is not None
 
     def report_crash(self, error: Exception) -> None:
-        """Write a crash report to a file."""
         if self.crash is None:
             self.crash = write_crash_report(error)
 

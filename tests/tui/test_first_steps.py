@@ -2,10 +2,12 @@
 
 import json
 import re
+from typing import get_args, get_type_hints
 
 import pytest
 
 from playground.catalog.entries import FAMILIES
+from playground.catalog.scenario import Exercise
 from playground.cli import listing
 from playground.search.request import VERBS
 from playground.text.grammar import COMMAND_WORDS
@@ -16,7 +18,7 @@ from playground.tui.keys.actions import PLAY_ACTIONS, key_of
 from playground.tui.screens.menu_entries import all_entries, preview
 from playground.tui.session.first_lessons import read_completed
 from playground.tui.session.open_session import OpenSession
-from playground.tui.session.tutorial import narrator_for
+from playground.tui.session.tutorial import INSTRUCTIONS, narrator_for
 from playground.views.requests import request_outcome
 from tests.tui.driver import on_screen, playing, starting
 

@@ -23,7 +23,7 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip_line, line, wrap
 from playground.tui.dialogs.modal import Modal
 from playground.tui.keys.actions import key_of
-from playground.tui.widgets.bars import Hints, SplitBar
+from playground.tui.widgets.bars import Hint, Hints, SplitBar
 from playground.tui.widgets.forge_lists import AttackList, DraftRows
 from playground.tui.widgets.lines import Lines
 
@@ -174,7 +174,7 @@ class ForgeSheet(Modal[None]):
         self.query_one(SplitBar).set_content(title, line((f"{self._remark or remark} ", "warn")))
         self.query_one(Hints).set_content(*self._list_keys())
 
-    def _list_keys(self) -> list[tuple[str, str, str]]:
+    def _list_keys(self) -> list[Hint]:
         editing, row = self.parts.has_focus, self.parts.row
         keys = [(" enter", "add" if editing and not row.tree else "send", "submit")]
         keys.append(("esc", "cancel", "dismiss"))

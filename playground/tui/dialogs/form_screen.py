@@ -10,14 +10,13 @@ from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.containers import Horizontal, Vertical, VerticalScroll
 from textual.content import Content
-from textual.widget import Widget
 from textual.widgets import Input, Static
 
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip, line, make_visible
 from playground.tui.dialogs.modal import Modal
 from playground.tui.forms.form import Form, FormField, IncompleteForm
-from playground.tui.widgets.bars import Hints
+from playground.tui.widgets.bars import Hint, Hints
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.picks import Dial, Picks
 from playground.tui.widgets.prose import Prose
@@ -114,15 +113,11 @@ class FormScreen(Modal[None]):
     def on_descendant_focus(self) -> None:
         """Show the key hints for the focused field."""
         entry = self.focused
-        own: Sequence[tuple[str, str, str]] = TEXT_KEYS
-        if isinstance(entry, Picks):
-            own = (
-                DIAL_KEYS
-                if isinstance(entry, Dial)
-                else MULTI_CHOICE_KEYS
-                if entry.many
-                else SINGLE_CHOICE_KEYS
-            )
+        own: Sequence[Hint] = TEXT_KEYS
+        if isinstance(entry, Dial):
+            own = DIAL_KEYS
+        elif isinstance(entry, Picks):
+            own = MULTI_CHOICE_KEYS if entry.many else SINGLE_CHOICE_KEYS
         self.query_one(Hints).set_content(*KEYS, *own)
 
     def _build_rows(self) -> list[FieldRow]:
@@ -268,12 +263,12 @@ class FieldRow(Horizontal):
     """A field's name, its input, and its hint or error."""
 
     def __init__(self, field: FormField, before: Sequence[str], brief: bool) -> None:
-        """Build the row. `before` holds earlier values; `brief` (short hints) widens the input."""
+        """`before` holds earlier values; `brief` (short hints) widens the input."""
         super().__init__(classes=f"{'-brief' if brief else ''} {'-dial' if field.dial else ''}")
         self.field = field
         self.entry: Input | Picks
         if field.choices:
-            chosen = [c for c in field.choices if c in _chosen_values(field)]
+            chosen = field.value.split(",") if field.many else [field.value]
             kind = Dial if field.dial else Picks
             self.entry = kind(field.choices, chosen, field.many)
         else:
@@ -282,19 +277,11 @@ class FieldRow(Horizontal):
 
     def compose(self) -> ComposeResult:
         yield Static(make_visible(self.field.name), classes="field", markup=False)
-        yield self._add_size_class(self.entry)
+        yield self.entry.add_class("picks" if self.field.choices else "free")
         yield self.hint
-
-    def _add_size_class(self, entry: Widget) -> Widget:
-        entry.add_class("picks" if self.field.choices else "free")
-        return entry
 
     def show_problem(self, problem: str | None) -> None:
         self.hint.set_class(problem is not None, "-wrong")
         text = f"✗ {problem}" if problem else "" if self.field.choices else self.field.hint
         self.hint.update(Content(make_visible(text)))  # which may take more lines, or fewer
         self.hint.tooltip = Content(clip(make_visible(text), 400)) if problem else None
-
-
-def _chosen_values(field: FormField) -> list[str]:
-    return field.value.split(",") if field.many else [field.value]

@@ -95,7 +95,6 @@ def jump_targets(screen: Screen[None]) -> list[JumpTarget]:
 def _visible_region(widget: Widget) -> Region:
     """Return a widget's visible region, which is empty if it is hidden."""
     try:
-        found = widget.screen.find_widget(widget)
+        return widget.screen.find_widget(widget).visible_region
     except NoWidget:
         return Region()
-    return found.visible_region

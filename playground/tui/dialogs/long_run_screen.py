@@ -55,7 +55,7 @@ class LongRunScreen(Modal[str]):
     ]
 
     def __init__(self, work: LongTask[Any], esc: Line = ()) -> None:
-        """Build the dialog for a task. `esc` replaces the default hint on what the esc key does."""
+        """`esc` replaces the default hint on what the esc key does."""
         super().__init__()
         self._work = work
         self._esc = esc or stop_hint(key_of("undo_all"), "undoes the whole command")
@@ -107,6 +107,5 @@ class LongRunScreen(Modal[str]):
         text += f", {left:.0f} s left" if left >= 1 else ""
         full = min(done * COLUMNS // max(total, 1), COLUMNS)
         bar: Line = line(("━" * full, "now"), ("─" * (COLUMNS - full), "frame"))
-        self.query_one("#progress", Lines).show(
-            [line(text), bar, line(("esc ", "key"), *self._esc)]
-        )
+        hint = line(("esc ", "key"), *self._esc)
+        self.query_one("#progress", Lines).show([line(text), bar, hint])

@@ -112,10 +112,8 @@ def pane_help(pane: Widget | None) -> list[Item]:
     own = [b for k in kinds for b in vars(k).get("BINDINGS", ()) if isinstance(b, Binding)]
     keys = {" ".join(map(format_key, b.key.split(","))): b.description for b in own}
     longest = max(map(len, keys), default=0) + 2
-    items += [
-        Item(line((f"  {k:<{longest}}", "key"), description), "", 16)
-        for k, description in keys.items()
-    ]
+    for key, description in keys.items():
+        items.append(Item(line((f"  {key:<{longest}}", "key"), description), "", 16))
     terms = dict.fromkeys(term for each in pane.screen.query(NarrationPane) for term in each.terms)
     return [*items, *map(_term_item, terms)]
 
@@ -170,9 +168,8 @@ def _command_items(rows: Sequence[_Row]) -> list[Item]:
     keys = {row.id: row.keys for row in rows}
     if "command" not in keys:
         return []
-    items = [
-        Item(line(("Commands", "strong"), (f"; {keys['command']} opens the command line", "dim")))
-    ]
+    hint = f"; {keys['command']} opens the command line"
+    items = [Item(line(("Commands", "strong"), (hint, "dim")))]
     for example, meaning in (*NOTATION_HELP, *(SCREEN_HELP if "search" in keys else ())):
         cells = line((f"  :{example:<24}  ", "code"), (meaning, "dim"))
         items.append(Item(cells, "command", 29, f":{example.split()[0]}"))
@@ -232,9 +229,8 @@ def term_page(term: str) -> list[Item]:
     """Return a term's definition and a link to an example scenario."""
     title = scenarios.read_title(scenarios.find(TERMS[term].scenario))
     example = line(("Example: ", "dim"), (title, "key"))
-    return [
-        Item(each, _example_action(term), 0) for each in (line(TERMS[term].meaning), (), example)
-    ]
+    paragraphs = line(TERMS[term].meaning), (), example
+    return [Item(each, _example_action(term), 0) for each in paragraphs]
 
 
 def node_page(session: Session, pid: Pid, since: int) -> list[Item]:

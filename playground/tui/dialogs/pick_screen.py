@@ -17,7 +17,7 @@ from textual.content import Content
 from playground.text.styled_text import Line, line, line_width, make_visible, plain_text, wrap
 from playground.text.terms import term_of
 from playground.tui.dialogs.modal import Modal
-from playground.tui.widgets.bars import Hints
+from playground.tui.widgets.bars import Hint, Hints
 from playground.tui.widgets.lines import CursorLines, Lines
 
 
@@ -80,7 +80,7 @@ class PickScreen(Modal[str]):
             event.prevent_default()
             self.dismiss(self._chosen_by[event.key])
 
-    def _hint_keys(self) -> list[tuple[str, str, str]]:
+    def _hint_keys(self) -> list[Hint]:
         moving, close = ("↑ ↓", "move", "below"), ("esc", "close", "dismiss('')")
         choosing = any(item.value for item in self._items)
         chosen = [("enter", self._enter, "choose")] if choosing else []
@@ -102,7 +102,6 @@ class PickScreen(Modal[str]):
         self.query_one(PickList).action_move(1)
 
     def action_copy(self) -> None:
-        """Copy all items to the clipboard."""
         lines = [plain_text(item.text).rstrip() for item in self._items]
         self.app.copy_to_clipboard("\n".join(lines))
         self.notify(f"copied: {len(lines)} lines", markup=False)
@@ -135,7 +134,7 @@ class HelpScreen(PickScreen):
         super().__init__("help", items)
         self._typed = ""
 
-    def _hint_keys(self) -> list[tuple[str, str, str]]:
+    def _hint_keys(self) -> list[Hint]:
         *others, _ = super()._hint_keys()
         return [*others, ("a-z", "filter", ""), ("Y", "copy", "copy")]
 

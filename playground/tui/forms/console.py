@@ -28,8 +28,8 @@ from playground.tui.forms.message_forms import event_kinds
 from playground.tui.forms.traitor_options import (
     BY_HAND_LABEL,
     NOTHING_LABEL,
-    Choice,
     Options,
+    SendOption,
     current_strategy,
     find_sending_state,
     receiver_options,
@@ -92,7 +92,7 @@ def build_console(session: Session, values: Values, like: Envelope | None = None
     ]
 
     def spell_all(v: Values) -> str:
-        chosen = (own.get(v.get(keys[dst], ""), Choice()) for dst, own in found.items())
+        chosen = (own.get(v.get(keys[dst], ""), SendOption()) for dst, own in found.items())
         lines = [each for option in chosen for each in option.lines]
         lines = [*moment.turned, *(moment.begun if lines else ()), *lines]
         if not lines:
@@ -118,7 +118,7 @@ def _collect_options(
     found, delivered = dict[Pid, Options](), _delivered_messages(past, traitors, kind)
     for dst in [pid for pid in forger.receivers_of(kind) if pid not in traitors]:
         own = receiver_options(forger, traitors, dst, kind, like)
-        if NOTHING_LABEL in own and own[NOTHING_LABEL] == Choice() and dst in delivered:
+        if NOTHING_LABEL in own and own[NOTHING_LABEL] == SendOption() and dst in delivered:
             own = {f"sent {delivered.pop(dst)[-1]}": own.pop(NOTHING_LABEL), **own}
         found[dst] = own | replay_options(forger, dst, kind, sent)
     return found, delivered
@@ -135,7 +135,7 @@ def console_notes(session: Session, form: Form, values: Values) -> list[Line]:
     ]
     alike: dict[str, list[Pid]] = {}
     for row in form.fields:
-        chosen = form.options.get(row.name, {}).get(values.get(row.key, ""), Choice())
+        chosen = form.options.get(row.name, {}).get(values.get(row.key, ""), SendOption())
         if chosen.effect:
             alike.setdefault(chosen.effect, []).append(row.name)
     lines += [line((f"{', '.join(dsts)}  ", "name"), does) for does, dsts in alike.items()]
@@ -146,15 +146,9 @@ def console_notes(session: Session, form: Form, values: Values) -> list[Line]:
 
 
 def describe_strategy(strategy: type[Role]) -> str:
-    """Return the description of a Byzantine strategy."""
-    return (
-        SILENT_DESCRIPTION
-        if strategy.__name__ == "Silent"
-        else " ".join((strategy.__doc__ or "").split())
-    )
-
-
-SILENT_DESCRIPTION = "Stops sending messages."
+    if strategy.__name__ == "Silent":
+        return "Stops sending messages."
+    return " ".join((strategy.__doc__ or "").split())
 
 
 def _reusable_signatures(session: Session, traitors: Sequence[Pid], kind: type[Message]) -> Texts:

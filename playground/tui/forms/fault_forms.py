@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from functools import partial
 
 from playground.core import Fire
 from playground.core.choices import pending_options
@@ -102,9 +103,7 @@ def partition_form(session: Session, values: Values) -> Form:
             return f"cut {link_text(v.get('src', ''), v.get('dst', ''))}"
 
         return Form("partition the network", (how, src, dst), one_way)
-    side = multi_choice_field(
-        "side", "one side", pids, {"side": values.get("side", values.get("pid", ""))}
-    )
+    side = multi_choice_field("side", "one side", pids, {"side": values.get("pid", ""), **values})
 
     def two_sides(v: Values) -> str:
         here = split_values(v.get("side", ""))
@@ -126,7 +125,6 @@ def advance_form(session: Session, values: Values) -> Form:
 
 
 def clock_form(session: Session, values: Values) -> Form:
-    """Build the form that skews or resets a clock."""
     if session.world.time is None:
         raise BadInput(f"this model has no clocks: timing is {session.world.rules.model.timing}")
     pid = choice_field("pid", "node", ["*", *map(name_text, session.world.rules.pids)], values)
@@ -159,21 +157,18 @@ def random_form(session: Session, values: Values) -> Form:
     """Build the form for random steps. It shows the seed, so that the run can be reproduced."""
     seed = text_field("seed", "seed", values.get("seed", "1"), "an integer", _check_integer)
     steps = text_field("steps", "steps", values.get("steps", "20"), "a number", _check_integer)
-    return Form(
-        "random steps",
-        (seed, steps),
-        lambda v: f"seed {v.get('seed', '').strip()} random {v.get('steps', '').strip()}",
-    )
+
+    def spell(v: Values) -> str:
+        return f"seed {v.get('seed', '').strip()} random {v.get('steps', '').strip()}"
+
+    return Form("random steps", (seed, steps), spell)
 
 
 def until_form(session: Session, values: Values) -> Form:
     """Build the form that runs the fair schedule until a condition holds."""
     kinds = [type(f.envelope.message).__name__ for f in session.state.in_flight()]
     first = f"no {kinds[0]} in flight" if kinds else f"{session.world.rules.pids[0]} decided"
-
-    def check(condition: str) -> None:
-        read(session, condition)
-
+    check = partial(read, session)
     field = text_field(
         "condition", "until", values.get("condition", first), example_conditions(session), check
     )
@@ -187,15 +182,11 @@ def bookmark_form(session: Session, values: Values) -> Form:
 
 
 def goto_form(session: Session, values: Values) -> Form:
-    """Build the form that goes to a step or a bookmark."""
     history = session.history
     marks = ", ".join(history.bookmarks)
     hint = f"a step, 0 to {history.branch.tip}" + (f", or a bookmark: {marks}" if marks else "")
     hint += ", or b1.7: a branch and a step" if len(history.branches) > 1 else ""
-
-    def check(where: str) -> None:
-        session.moment(where.strip())
-
+    check = partial(_check_moment, session)
     field = text_field("where", "go to", values.get("where", "0"), hint, check)
     return Form("go to a step", (field,), lambda v: f"goto {v.get('where', '').strip()}")
 
@@ -203,10 +194,7 @@ def goto_form(session: Session, values: Values) -> Form:
 def changes_form(session: Session, values: Values) -> Form:
     """Build the form that compares the states at two steps."""
     hint = "a step, a bookmark, b2 or b2.7"
-
-    def check(where: str) -> None:
-        session.moment(where.strip())
-
+    check = partial(_check_moment, session)
     since = text_field("since", "since", values.get("since", "0"), hint, check)
     now = str(session.history.step)
     until = text_field("until", "until", values.get("until", now), hint, check)
@@ -215,6 +203,10 @@ def changes_form(session: Session, values: Values) -> Form:
         return f"changed {v.get('since', '').strip()} {v.get('until', '').strip()}"
 
     return Form("compare two steps", (since, until), spell)
+
+
+def _check_moment(session: Session, where: str) -> None:
+    session.moment(where.strip())
 
 
 def _check_amount(value: str) -> None:

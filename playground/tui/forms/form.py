@@ -12,10 +12,8 @@ from typing import Any
 
 from playground.protocol import Event, Map, Pid
 from playground.session.session import Session
-from playground.text import commands as c
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.examples import example_value, list_choices
-from playground.text.grammar import parse
 from playground.text.notation import Classes, conform, describe_type, fields_of, read
 from playground.values import text
 
@@ -78,17 +76,6 @@ class Form:
             except BadInput as error:
                 found[field.key] = error.sentence
         return found
-
-    def command(self, values: Values) -> c.Command:
-        """Return the single command that the form produces. Raises BadInput."""
-        [command] = self.commands(values)
-        return command
-
-    def commands(self, values: Values) -> list[c.Command]:
-        """Return all commands that the form produces. Raises BadInput."""
-        for field in self.fields:
-            field.check(values.get(field.key, ""))
-        return [parse(each) for each in self.spell(values).splitlines()]
 
 
 FormMaker = Callable[[Session, Values], Form]
@@ -171,11 +158,10 @@ def event_fields(
     found = []
     for name, hint in fields_of(kind).items():
         key = f"field.{name}"
-        recent = tuple(_recent_values(session, name, hint))
         copied = text(getattr(like, name)) if like is not None else example_value(hint, pids)
         value = values.get(key, copied)
         field = typed_field(key, name, hint, value, pids, session.protocol.classes)
-        found.append(replace(field, recent=recent))
+        found.append(replace(field, recent=tuple(_recent_values(session, name, hint))))
     return found
 
 

@@ -68,13 +68,8 @@ def default_request(session: Session, pid: Pid) -> Input | None:
 def with_unused_value(session: Session, kind: type[Event], field: FormField) -> FormField:
     """Return the field with a default value, such as B after A, that no recent request has used."""
     requests = session.state.requests
-    if (
-        field.name not in PAYLOAD_FIELDS
-        or field.choices
-        or not re.fullmatch("[A-Za-z]", field.value)
-    ):
-        return field
-    if _is_single_decision(session, kind):
+    is_letter = not field.choices and re.fullmatch("[A-Za-z]", field.value)
+    if field.name not in PAYLOAD_FIELDS or not is_letter or _is_single_decision(session, kind):
         return field
     used = {text(value) for request in requests for value in request.input}
     letters = ascii_lowercase if field.value.islower() else ascii_uppercase

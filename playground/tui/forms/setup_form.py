@@ -31,11 +31,8 @@ def setup_form(protocol: ProtocolFile, current: Mapping[str, Any], values: Value
     with report_errors(protocol.module, "setup"):
         kinds = get_type_hints(protocol.module.setup)
     defaults = {name: _format_default(p.default) for name, p in protocol.parameters.items()}
-    shown = {
-        **defaults,
-        **{k: v if isinstance(v, str) else as_notation(v) for k, v in current.items()},
-    }
-    shown |= values
+    written = {k: v if isinstance(v, str) else as_notation(v) for k, v in current.items()}
+    shown = {**defaults, **written, **values}
     fields = [_make_field(name, kinds[name], shown[name], defaults[name]) for name in defaults]
     if protocol.bugs:
         defaults["bug"] = NO_BUG
@@ -86,8 +83,5 @@ def setup_preview(protocol: ProtocolFile, form: Form, values: Values) -> list[Li
         broken = full_titles(map(protocol.property, bug.breaks))
         about = f"{bug.doc} Violates {', '.join(broken.values())}."
     masked = make_visible(protocol.find_mask(setup).describe("form"))
-    return [
-        *([line((masked, "warn"))] if masked else []),
-        nodes,
-        style_prose(" ".join(about.split())),
-    ]
+    warning = [line((masked, "warn"))] if masked else []
+    return [*warning, nodes, style_prose(" ".join(about.split()))]

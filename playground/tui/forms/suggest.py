@@ -34,10 +34,7 @@ def possible_commands(session: Session) -> Iterator[tuple[str, str]]:
     flights = state.in_flight()[:MAX_MESSAGES]
     for flight in flights:
         if why_not_deliverable(state, flight) is None:
-            yield (
-                f"deliver {flight.name}",
-                f"{event_text(flight.envelope.message)} {_format_link(flight)}",
-            )
+            yield f"deliver {flight.name}", _describe(flight)
     for pid, timer in naturally(state.world.timers):
         fire = Fire(pid, timer)
         yield spell(state, fire), "choose this option" if is_choice(fire) else "fire this timer"
@@ -48,7 +45,7 @@ def possible_commands(session: Session) -> Iterator[tuple[str, str]]:
         else:
             yield f"crash {name_text(pid)}", "the node loses its volatile state"
     for flight in flights:
-        about = f"{event_text(flight.envelope.message)} {_format_link(flight)}"
+        about = _describe(flight)
         for verb in ("drop", "duplicate", "release" if flight.held else "hold"):
             yield f"{verb} {flight.name}", about
     if state.world.cuts:
@@ -72,17 +69,14 @@ def suggest_lines(session: Session, start: str) -> Iterator[str]:
 
 def completions(session: Session, start: str) -> Iterator[str]:
     """Yield the commands that begin with `start`, then single verbs."""
-    if not start.strip():
-        return
-    for line, _ in possible_commands(session):
-        if line.startswith(start) and line != start:
-            yield line
-    for line in dict.fromkeys((*_commands_by_kind(session), *templates(session, start))):
-        if line.startswith(start) and line != start:
-            yield line
-    for word in (*COMMAND_WORDS, "until", "save", "setup", "changed", "why", *VERBS):
-        if word.startswith(start) and word != start:
-            yield word
+    candidates = _list_candidates(session, start) if start.strip() else ()
+    return (line for line in candidates if line.startswith(start) and line != start)
+
+
+def _list_candidates(session: Session, start: str) -> Iterator[str]:
+    yield from (line for line, _ in possible_commands(session))
+    yield from dict.fromkeys((*_commands_by_kind(session), *templates(session, start)))
+    yield from (*COMMAND_WORDS, "until", "save", "setup", "changed", "why", *VERBS)
 
 
 def _commands_by_kind(session: Session) -> Iterator[str]:
@@ -106,11 +100,8 @@ def _commands_by_kind(session: Session) -> Iterator[str]:
 
 def _wildcard_patterns(kind: str, links: Sequence[Link]) -> list[str]:
     """Return the wildcard patterns that match several of these messages, narrowest first."""
-    wider = [
-        link
-        for src, dst in links
-        for link in ((src, ANY_NODE), (ANY_NODE, dst), (ANY_NODE, ANY_NODE))
-    ]
+    everything = ANY_NODE, ANY_NODE
+    wider = [link for src, dst in links for link in ((src, ANY_NODE), (ANY_NODE, dst), everything)]
     alike = Counter(f"{kind} {link_text(*link)}" for link in wider)
     several = [line for line, count in alike.items() if count > 1]
     return sorted(several, key=lambda line: line.count("*"))
@@ -142,8 +133,9 @@ def _ask_commands(session: Session) -> Iterator[tuple[str, str]]:
             yield form.spell(form.values()), "submit this request"
 
 
-def _format_link(flight: InFlightMessage) -> str:
-    return link_text(flight.envelope.src, flight.envelope.dst)
+def _describe(flight: InFlightMessage) -> str:
+    e = flight.envelope
+    return f"{event_text(e.message)} {link_text(e.src, e.dst)}"
 
 
 def lane_lines(lanes: SideBySide, start: str, first: str) -> Iterator[str]:

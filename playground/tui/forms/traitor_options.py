@@ -38,7 +38,7 @@ MAX_REPLAYS = 2
 """The number of other nodes' recent messages to offer for replay."""
 
 
-class Choice(NamedTuple):
+class SendOption(NamedTuple):
     """One option for a receiver: the commands that perform it, and the receiver's reaction.
 
     It `is_futile` if the receiver would reject or ignore the message.
@@ -49,7 +49,7 @@ class Choice(NamedTuple):
     is_futile: bool = False
 
 
-Options = dict[str, Choice]
+Options = dict[str, SendOption]
 """Options by name. The first one changes nothing."""
 
 
@@ -86,11 +86,7 @@ def find_sending_state(session: Session, traitors: Sequence[Pid], strategy: str)
 
 
 def receiver_options(
-    forger: Forger,
-    traitors: Sequence[Pid],
-    dst: Pid,
-    kind: type[Message],
-    like: Envelope | None,
+    forger: Forger, traitors: Sequence[Pid], dst: Pid, kind: type[Message], like: Envelope | None
 ) -> Options:
     """Return the traitors' options for one receiver and message kind. `like` selects a message."""
     each = [_traitor_options(forger, src, dst, kind, like) for src in traitors]
@@ -98,13 +94,8 @@ def receiver_options(
 
 
 def _traitor_options(
-    forger: Forger,
-    src: Pid,
-    dst: Pid,
-    kind: type[Message],
-    like: Envelope | None,
+    forger: Forger, src: Pid, dst: Pid, kind: type[Message], like: Envelope | None
 ) -> Options:
-    """Return one traitor's options for one receiver."""
     state = forger.state
     flights = [f for f in state.in_flight() if (f.envelope.src, f.envelope.dst) == (src, dst)]
     flight = _most_similar_flight([f for f in flights if type(f.envelope.message) is kind], like)
@@ -115,23 +106,17 @@ def _traitor_options(
     for m, attack in found.items():
         action = EditInFlight(flight.key, m) if flight else Forge(Envelope(src, dst, m))
         effect = _describe_effect(forger, attack)
-        altered[names[m]] = Choice((spell(state, action),), effect, not attack.outcome)
+        altered[names[m]] = SendOption((spell(state, action),), effect, not attack.outcome)
     silent = str(CorruptCommand(src, "silent", to=(dst,)))
-    no_more = Choice((*(f"drop {f.name}" for f in flights), silent))
+    no_more = SendOption((*(f"drop {f.name}" for f in flights), silent))
     if flight is None or original is None:
         if dst in state.world.nodes[src]._ignores:
-            return {NO_MORE_LABEL: Choice(), **altered}
-        return {NOTHING_LABEL: Choice(), **altered, NO_MORE_LABEL: no_more}
-    time = {NOW_LABEL: Choice((f"release {flight.name}",))} if flight.held else {}
-    time = time or {LATER_LABEL: Choice((f"hold {flight.name}",))}
-    drop = Choice((f"drop {flight.name}",))
-    return {
-        names[original]: Choice(),
-        **altered,
-        NOTHING_LABEL: drop,
-        NO_MORE_LABEL: no_more,
-        **time,
-    }
+            return {NO_MORE_LABEL: SendOption(), **altered}
+        return {NOTHING_LABEL: SendOption(), **altered, NO_MORE_LABEL: no_more}
+    label, verb = (NOW_LABEL, "release") if flight.held else (LATER_LABEL, "hold")
+    drop, time = SendOption((f"drop {flight.name}",)), SendOption((f"{verb} {flight.name}",))
+    withheld = {NOTHING_LABEL: drop, NO_MORE_LABEL: no_more, label: time}
+    return {names[original]: SendOption(), **altered, **withheld}
 
 
 def replay_options(
@@ -143,7 +128,7 @@ def replay_options(
 
 def _find_replays(
     forger: Forger, dst: Pid, kind: type[Message], sent: Sequence[InFlightMessage]
-) -> Iterator[tuple[str, Choice]]:
+) -> Iterator[tuple[str, SendOption]]:
     """Yield replays of signed messages, skipping those already in flight to `dst`."""
     state = forger.state
     auth, loyal = state.world.rules.model.auth, {*state.world.rules.pids} - state.world.corrupt
@@ -157,7 +142,7 @@ def _find_replays(
             if attack.outcome:
                 replay = str(ReplayCommand(flight.name, dst))
                 effect = f"given {event_text(m)}, {_describe_effect(forger, attack)}"
-                yield f"{src}'s {flight.name}", Choice((replay,), effect)
+                yield f"{src}'s {flight.name}", SendOption((replay,), effect)
 
 
 def _describe_effect(forger: Forger, attack: Attack) -> str:
@@ -191,11 +176,11 @@ def _merge_options(options: Sequence[Options]) -> Options:
     found: Options = {}
     for name, option in (pair for own in options for pair in own.items()):
         if option.lines and not option.is_futile:
-            before = found.get(name, Choice())
-            found[name] = Choice(before.lines + option.lines, before.effect or option.effect)
+            before = found.get(name, SendOption())
+            found[name] = SendOption(before.lines + option.lines, before.effect or option.effect)
     unchanged = {next(iter(own)) for own in options} - {NOTHING_LABEL} or {NOTHING_LABEL}
     as_now = UNCHANGED_LABEL if len(unchanged) > 1 or unchanged & found.keys() else unchanged.pop()
-    return {as_now: Choice(), **found}
+    return {as_now: SendOption(), **found}
 
 
 def strategies(session: Session, pid: Pid) -> dict[str, type[Role]]:

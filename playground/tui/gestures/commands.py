@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
+from playground.session import long_run
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import State
 from playground.session.waiting import NothingToDo
@@ -17,12 +18,10 @@ from playground.tui.lazy import lazy_import
 from playground.tui.timers import TimerSlot
 
 if TYPE_CHECKING:
-    from playground.session import long_run
     from playground.session.playback import until
     from playground.tui.dialogs import long_run_screen
 else:
     until = lazy_import("playground.session.playback.until")
-    long_run = lazy_import("playground.session.long_run")
     long_run_screen = lazy_import("playground.tui.dialogs.long_run_screen")
 
 
@@ -134,13 +133,10 @@ class Commands(GesturePart):
             except BadInput as error:
                 refused.append(error.sentence)
         total = sum(map(long_run.estimate_steps, commands))
-        work = long_run.LongTask(
-            f"{len(lines):,} commands",
-            total,
-            long_run.execute_all(
-                self.session, commands, lambda _, error: refused.append(error.sentence)
-            ),
+        slices = long_run.execute_all(
+            self.session, commands, lambda _, error: refused.append(error.sentence)
         )
+        work = long_run.LongTask(f"{len(lines):,} commands", total, slices)
 
         def over(_: str | None = None) -> None:
             self.report_journal_error()

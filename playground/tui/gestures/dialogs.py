@@ -85,7 +85,6 @@ class Dialogs(GesturePart):
     def open_page(
         self, title: str, items: Sequence[pick_screen.Item], keys: Mapping[str, str] | None = None
     ) -> None:
-        """Open a page from which an action may be chosen."""
         self.screen.app.push_screen(
             pick_screen.PickScreen(title, items, keys=keys), self.run_choice
         )

@@ -41,31 +41,28 @@ class ScriptGestures(GesturePart):
 
     def _continue(self, by_hand: bool) -> None:
         """Move on in the script. During a live run, pause instead, as media players do."""
+        opened, narrator = self.opened, self.play.narrator
         if self._auto.running:
             self._auto.action_run()
-            return
-        if self.play.narrator.found_more:  # follow the trace that a search found
+        elif narrator.found_more:  # follow the trace that a search found
             self._commands.act("redo")
-            return
-        if self.opened.playback is None or not self.opened.playback.total:
+        elif opened.playback is None or not opened.playback.total:
             self._auto.step()
-            return
-        if self.play.narrator.exercise:
+        elif narrator.exercise:
             self.play.show_selection()
             self.play.notice("your turn: ▸ in the tutorial names the key to press", wrong=False)
-            return
-        if self.play.narrator.tell_more():
+        elif narrator.tell_more():
             self.play.sync(self.play.since)
-            return
-        if not self.opened.scripted:
-            if self.opened.place is not None and not self.play.narrator.passed:
-                self.screen.app.call_later(self.screen.app.run_action, "following")
-                return
-            if self.play.narrator.passed and self.play.narrator.withheld:  # free play has begun
-                self._auto.step()
-            else:
-                self.play.show_story()  # it announces the end of the script
-            return
+        elif opened.scripted:
+            self._begin_step(by_hand)
+        elif opened.place is not None and not narrator.passed:
+            self.screen.app.call_later(self.screen.app.run_action, "following")
+        elif narrator.passed and narrator.withheld:  # free play has begun
+            self._auto.step()
+        else:
+            self.play.show_story()  # it announces the end of the script
+
+    def _begin_step(self, by_hand: bool) -> None:
         first = self.session.state.step
         try:
             begun = self.opened.begin()

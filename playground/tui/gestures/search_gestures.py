@@ -31,9 +31,7 @@ if TYPE_CHECKING:
     from playground.search.request import SearchRequest
     from playground.tui import search_job
     from playground.tui.dialogs import pick_screen
-    from playground.tui.dialogs.pick_screen import Item
     from playground.tui.forms import search_form
-    from playground.tui.search_job import SearchTask
 else:
     search_request = lazy_import("playground.search.request")
     search_report = lazy_import("playground.search.report")
@@ -51,7 +49,6 @@ class BackgroundSearch:
     branch: Branch
     step: int
     progress: Progress | None = None
-    answer: SearchReport | None = None
 
 
 class SearchGestures(GesturePart):
@@ -62,7 +59,7 @@ class SearchGestures(GesturePart):
         self._commands, self._auto, self._dialogs = commands, auto, dialogs
         self._worker = host.current.search_worker()
         self._search: BackgroundSearch | None = None  # running
-        self._offer: BackgroundSearch | None = None  # finished but not yet shown
+        self._offer: tuple[BackgroundSearch, SearchReport] | None = None  # not yet shown
 
     def search(self, typed: str) -> str | None:
         """Start a search and return the error message, if any."""
@@ -90,7 +87,7 @@ class SearchGestures(GesturePart):
         if self._search is not None:
             self.stop_search()
         elif self._offer is not None:
-            self._show_offer(self._offer)
+            self._show_offer(*self._offer)
         elif not self.opened.solvers_allowed:
             self.play.notice(SOLVERS_OFF)
         else:
@@ -156,16 +153,11 @@ class SearchGestures(GesturePart):
             self.session, search_inputs.remaining_inputs(playback) if playback else ()
         )
 
-    async def _run_search(self, search: BackgroundSearch, request: SearchTask) -> None:
+    async def _run_search(self, search: BackgroundSearch, request: search_job.SearchTask) -> None:
         try:
             update = await self._worker.ask(request, partial(self._show_progress, search))
         except WorkerLost as error:
-            if self._search is search and not self.play.gone:
-                self._search = None
-                self._log(error.sentence)
-                self.play.notice(error.sentence)
-                self.play.show_status()
-            return
+            update = search_job.SearchUpdate("wrong", error.sentence)
         if self._search is not search or self.play.gone:
             return
         self._search = None
@@ -173,11 +165,10 @@ class SearchGestures(GesturePart):
             self._log(update.what)
             self.play.notice(update.what)
         else:
-            search.answer = update.what
             self._log(update.what.head)
-            self._offer = search
+            self._offer = search, update.what
             if self._is_idle_at(search):
-                self._show_offer(search)
+                self._show_offer(search, update.what)
             else:
                 self.play.notice(f"{update.what.head} S shows the result.", wrong=False)
         self.play.show_status()
@@ -196,20 +187,21 @@ class SearchGestures(GesturePart):
         here = (history.branch, history.step) == (search.branch, search.step)
         return here and self.play.is_attended
 
-    def _show_offer(self, search: BackgroundSearch) -> None:
+    def _show_offer(self, search: BackgroundSearch, answer: SearchReport) -> None:
         self._offer = None
-        assert search.answer is not None
-        page = pick_screen.PickScreen(str(search.aim), answer_page(search.answer))
-        self.screen.app.push_screen(page, partial(self._adopt_trace, search))
+        page = pick_screen.PickScreen(str(search.aim), answer_page(answer))
+        self.screen.app.push_screen(page, partial(self._adopt_trace, search, answer))
         self.play.show_status()
 
-    def _adopt_trace(self, search: BackgroundSearch, where: str | None) -> None:
+    def _adopt_trace(
+        self, search: BackgroundSearch, answer: SearchReport, where: str | None
+    ) -> None:
         """Add the found trace as a branch, and go to its step number `where`."""
-        if not where or search.answer is None:
+        if not where:
             return
         session = self.session
         try:
-            trail = search_report.walk(session, search.answer, search.branch, search.step)
+            trail = search_report.walk(session, answer, search.branch, search.step)
         except BadInput as error:
             self.play.sync(min(search.step, session.state.step))
             self.play.notice(error.sentence)
@@ -221,7 +213,7 @@ class SearchGestures(GesturePart):
         self.play.sync()
 
 
-def answer_page(answer: SearchReport) -> list[Item]:
+def answer_page(answer: SearchReport) -> list[pick_screen.Item]:
     """Return the page with a search's result, from which any step of its trace can be chosen."""
     tag = "bad" if answer.bug else "strong"
     start = "0" if answer.lines else ""

@@ -94,9 +94,9 @@ class ValenceBadge(GesturePart):
             return
         if any(isinstance(s, long_run_screen.LongRunScreen) for s in self.screen.app.screen_stack):
             self._resting.set(self.screen.set_timer(IDLE_SECONDS, self._schedule_computation))
-            return
-        self._computing = True
-        self.run_in_background(self._compute)
+        else:
+            self._computing = True
+            self.run_in_background(self._compute)
 
     async def _compute(self) -> None:
         """Compute the current state's valence, and restart if the state has changed meanwhile."""

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from playground.session.branch import Branch
 from playground.session.history import History
+from playground.session.long_run import LongTask
 from playground.session.verdicts import FAILURES
 from playground.text.property_names import short_titles
 from playground.text.styled_text import Cell, line, make_visible
@@ -19,11 +20,9 @@ from playground.views.view import PropertyRow
 
 if TYPE_CHECKING:
     from playground import why
-    from playground.session import long_run
     from playground.tui.dialogs import pick_screen
 else:
     why = lazy_import("playground.why")
-    long_run = lazy_import("playground.session.long_run")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
 
 WIDEST_COLUMNS = 116
@@ -75,7 +74,7 @@ class Why(GesturePart):
             self._open(answer.found)
             return None
         slices = why.explain_in_slices(session, name or None)
-        work = long_run.LongTask("why", why.MAX_REPLAYED_STEPS, slices)
+        work = LongTask("why", why.MAX_REPLAYED_STEPS, slices)
         return self._commands.wait_for(
             work, lambda: None if work.stopped else self._show(work.result, name)
         )

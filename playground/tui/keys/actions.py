@@ -346,15 +346,7 @@ def available_actions(actions: Iterable[UserAction]) -> list[UserAction]:
 def make_bindings(actions: Iterable[UserAction], priority: bool = False) -> list[Binding]:
     """Return Textual bindings for the actions. Each has an id, so that it can be remapped."""
     return [
-        Binding(
-            a.keys,
-            a.id,
-            a.label,
-            show=False,
-            id=a.name,
-            priority=priority,
-        )
-        for a in actions
+        Binding(a.keys, a.id, a.label, show=False, id=a.name, priority=priority) for a in actions
     ]
 
 
@@ -365,7 +357,5 @@ def key_of(id: str, among: Iterable[UserAction] = PLAY_ACTIONS) -> str:
 
 def find_action(word: str) -> UserAction | None:
     """Return the play action whose id or label is `word`, if any."""
-    for action in available_actions(PLAY_ACTIONS):
-        if word.lower() in (action.id, action.label):
-            return action
-    return None
+    named = (a for a in available_actions(PLAY_ACTIONS) if word.lower() in (a.id, a.label))
+    return next(named, None)

@@ -26,38 +26,16 @@ MESSAGE_ACTIONS = frozenset(
 )
 """Actions on the highlighted or marked messages."""
 
-_SHARED_IDS = {
-    *LANE_COMMAND_PREFIXES,
-    "command",
-    "return",
-    "wave",
-    "again",
-    "undo",
-    "undo_all",
-    "step",
-    "tick",
-    "finish",
-}
-_SINGLE_RUN_IDS = {
-    "redo",
-    "goto",
-    "history",
-    "until",
-    "random",
-    "clock",
-    "search",
-    "show",
-    "why",
-    "save",
-    "code",
-}
+SCRIPT_ACTIONS = {"return", "wave", "again"}
+_STEP_IDS = {"command", "undo", "undo_all", "step", "tick", "finish"}
+_HISTORY_IDS = {"redo", "goto", "history", "save", "code"}
+_SINGLE_RUN_IDS = {"until", "random", "clock", "search", "show", "why"}
 
-COMPARISON_EXTRAS = tuple(action for action in PLAY_ACTIONS if action.id in _SHARED_IDS)
-LECTURE_EXTRAS = tuple(
-    action
-    for action in PLAY_ACTIONS
-    if action.id in _SHARED_IDS | _SINGLE_RUN_IDS | MESSAGE_ACTIONS
-)
+_COMPARISON_IDS = {*LANE_COMMAND_PREFIXES, *SCRIPT_ACTIONS, *_STEP_IDS}
+_LECTURE_IDS = {*_COMPARISON_IDS, *_HISTORY_IDS, *_SINGLE_RUN_IDS, *MESSAGE_ACTIONS}
+
+COMPARISON_EXTRAS = tuple(action for action in PLAY_ACTIONS if action.id in _COMPARISON_IDS)
+LECTURE_EXTRAS = tuple(action for action in PLAY_ACTIONS if action.id in _LECTURE_IDS)
 
 
 def action_for(key: str, actions: Iterable[UserAction]) -> str:

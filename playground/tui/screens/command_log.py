@@ -23,10 +23,8 @@ class CommandLog:
     def begin(self) -> None:
         """Log the most recent steps, and start listening for commands."""
         self._logged = self._opened.session.state.step
-        if self._logged:
-            past = self._opened.session.past(range(max(1, self._logged - 100), self._logged + 1))
-            for event in past:
-                self._log.command(make_visible(event.command))
+        for event in self._opened.session.past(range(max(1, self._logged - 100), self._logged + 1)):
+            self._log.add(_draw_command(event.command))
         self._opened.session.listeners.append(self._on_command)
 
     def end(self) -> None:
@@ -41,7 +39,7 @@ class CommandLog:
             for pane in self._log.screen.query(Lines):
                 pane.notify_style_update()
         step = self._opened.session.state.step
-        lines: list[Line] = [line(("> ", "now"), (make_visible(command), "code"))]
+        lines = [_draw_command(command)]
         if command.split()[0] in ("undo", "redo", "goto"):
             lines.append(line((f"  back at step {step}", "dim")))
         elif step - self._logged > MAX_LISTED_STEPS:
@@ -53,3 +51,7 @@ class CommandLog:
                 lines.append(line((f"  {number} ", "dim"), effects or make_visible(event.command)))
         self._logged = step
         self._log.add(*lines)
+
+
+def _draw_command(command: str) -> Line:
+    return line(("> ", "now"), (make_visible(command), "code"))

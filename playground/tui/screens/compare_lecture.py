@@ -11,7 +11,7 @@ from playground.catalog.course import CoursePlace
 from playground.teaching.compare.lanes import SideBySide
 from playground.tui.gestures.command_line import CommandLine
 from playground.tui.keys.actions import LECTURE_ACTIONS, key_of
-from playground.tui.keys.borrowed import COMPARISON_EXTRAS, LANE_COMMAND_PREFIXES
+from playground.tui.keys.borrowed import COMPARISON_EXTRAS, LANE_COMMAND_PREFIXES, SCRIPT_ACTIONS
 from playground.tui.screens.presenter import Presenter
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.leading import publish_lanes
@@ -112,7 +112,7 @@ class CompareLecture(ComparisonView):
         if action in LANE_COMMAND_PREFIXES:
             await self.action_command()
             self.query_one(CommandLine).fill(LANE_COMMAND_PREFIXES[action])
-        elif action in ("return", "wave", "again"):
+        elif action in SCRIPT_ACTIONS:
             await self._compare.run_action(action)
             self.redraw()
         elif wrong := self.execute("undo" if action == "undo_all" else action):

@@ -236,7 +236,6 @@ class Lecture(LectureView):
         self.maximise("diagram")
 
     def action_sideways(self, by: int) -> None:
-        """Scroll the diagram by a node."""
         self.query_one(SpaceTime).shift(by)
 
     async def action_properties(self) -> None:

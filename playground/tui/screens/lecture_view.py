@@ -92,24 +92,17 @@ class LectureView(Presenter):
         return bool(self.running)
 
     def show_verdicts(self) -> None:
-        rows, outside = (
-            self.verdicts.list_rows(),
-            self.opened.session.spell_outside(self.stage_panes.selection.state),
-        )
-        self.query_one(PropertyBar).set_content(
-            rows, outside, True, notes=self.verdicts.list_notes()
-        )
+        rows, notes = self.verdicts.list_rows(), self.verdicts.list_notes()
+        outside = self.opened.session.outside(self.stage_panes.selection.state)
+        self.query_one(PropertyBar).set_content(rows, outside, True, notes=notes)
         self.redraw()  # a violation takes more rows
 
     def redraw(self) -> None:
         """Show the heading, the narration and the notes, and lay out the panes."""
         script, state = self.opened.playback, self.opened.session.state
         noted = script.scenario.step[script.done - 1].notes if script and script.done else ""
-        rest = self.show_heading(
-            self.opened.title,
-            self.narrator.add_wave(self.narrator.place) or f"step {state.step}",
-            noted,
-        )
+        place = self.narrator.add_wave(self.narrator.place) or f"step {state.step}"
+        rest = self.show_heading(self.opened.title, place, noted)
         rest -= self.query_one(PropertyBar).count()
         if self.has_class("-small"):
             return

@@ -21,7 +21,7 @@ from playground.tui.keys.actions import MENU_ACTIONS, make_bindings
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.action_screen import ActionScreen
 from playground.tui.screens.menu_entries import START_FAMILY, all_entries, preview
-from playground.tui.screens.menu_list import EntryList
+from playground.tui.screens.menu_list import EntryList, is_head
 from playground.tui.timers import TimerSlot
 from playground.tui.widgets.bars import KeyBar, SplitBar, fit_terminal
 from playground.tui.widgets.lines import CursorLines, Lines
@@ -199,9 +199,7 @@ class Menu(ActionScreen):
     def _handle_click(self, event: Lines.Chosen) -> None:
         if event.chain == 2:
             self.action_open()
-        elif (entry := self.query_one(EntryList).entry) and (
-            entry.kind == "protocol" or entry.is_week
-        ):
+        elif (entry := self.query_one(EntryList).entry) and is_head(entry):
             self.action_fold()
 
     def action_open(self) -> None:

@@ -84,15 +84,9 @@ def _continue_entry(journal: LastSession) -> Entry:
 
 
 def _earlier_entry(journal: LastSession) -> Entry:
-    about = _continue_entry(journal).about
-    return Entry(
-        "continue",
-        str(journal.path),
-        EARLIER_FAMILY,
-        clip(_title(journal), 45),
-        about,
-        more=EARLIER_FAMILY,
-    )
+    name, title = str(journal.path), clip(_title(journal), 45)
+    entry = _continue_entry(journal)
+    return entry._replace(name=name, family=EARLIER_FAMILY, title=title, more=EARLIER_FAMILY)
 
 
 def _title(journal: LastSession) -> str:
@@ -112,11 +106,8 @@ def _local_entries() -> list[Entry]:
 def preview(entry: Entry) -> tuple[Line, ...]:
     """Return the description shown beside the list."""
     if entry.kind == "continue":
-        return (
-            line((make_visible(entry.title), "strong")),
-            (),
-            line(f"This run has {entry.about}. Continue where it stopped."),
-        )
+        title = line((make_visible(entry.title), "strong"))
+        return title, (), line(f"This run has {entry.about}. Continue where it stopped.")
     describe = {
         "protocol": _describe_protocol,
         "comparison": _describe_comparison,
@@ -149,9 +140,8 @@ def _describe_comparison(entry: Entry) -> list[Line]:
     lines = [line((make_visible(found.title), "strong")), line((entry.name, "dim"))]
     lines += [(), *_conclude(entry, found.lesson), line(("Side by side:", "dim"))]
     for lane in found.lane:
-        lines.append(
-            line(("  ", ""), (make_visible(lane.name), "strong"), (f"  {lane.protocol}", "dim"))
-        )
+        name = make_visible(lane.name)
+        lines.append(line(("  ", ""), (name, "strong"), (f"  {lane.protocol}", "dim")))
     lines.append(line((f"{_count_steps(found.step)} steps", "dim")))
     return lines + narration_text.format_sources(found.seeds)
 

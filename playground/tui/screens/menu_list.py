@@ -9,7 +9,7 @@ from playground.tui.widgets.lines import CursorLines
 NAME_COLUMNS = 22
 
 
-def _is_head(entry: Entry) -> bool:
+def is_head(entry: Entry) -> bool:
     return entry.kind == "protocol" or entry.is_week
 
 
@@ -54,7 +54,7 @@ class EntryList(CursorLines, can_focus=False):
                 family = entry.family
                 self._rows.append(family)
             self._rows.append(entry)
-            if _is_head(entry) and _name_group(entry) in self._unfolded:
+            if is_head(entry) and _name_group(entry) in self._unfolded:
                 self._rows += self._lessons[_name_group(entry)]
         if here in self._rows:
             self.cursor = self._rows.index(here)
@@ -83,10 +83,10 @@ class EntryList(CursorLines, can_focus=False):
         """Show or hide the lessons of the highlighted protocol or week, or around a lesson."""
         entry = self.entry
         lessons = self._lessons.get(group := _name_group(entry)) if entry else None
-        if not entry or not lessons or not (_is_head(entry) or entry in lessons):
+        if not entry or not lessons or not (is_head(entry) or entry in lessons):
             return
         self._unfolded ^= {group}
-        self._show(next(e for e in self._entries if _is_head(e) and _name_group(e) == group))
+        self._show(next(e for e in self._entries if is_head(e) and _name_group(e) == group))
         if group in self._unfolded:
             self.reveal(self.cursor + min(len(lessons), self.rows // 2))
 
@@ -114,7 +114,7 @@ class EntryList(CursorLines, can_focus=False):
         title, about = make_visible(row.title), make_visible(row.about)
         if row.kind == "continue":
             return line((title, "now"), (f"  {about}", "dim"))
-        if _is_head(row):
+        if is_head(row):
             lessons = len(self._lessons.get(_name_group(row), ()))
             sign = "-" if _name_group(row) in self._unfolded else "+"
             count = f" {sign}{lessons}" if lessons else ""

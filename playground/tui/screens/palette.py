@@ -55,11 +55,8 @@ class CommandProvider(Provider):
                 yield name, partial(screen.handle_pick, action.id), action.help
         if isinstance(screen, play.Play):
             for command, about in suggest.possible_commands(screen.opened.session):
-                yield (
-                    make_visible(command),
-                    partial(screen.gestures.act, command),
-                    make_visible(about),
-                )
+                act = partial(screen.gestures.act, command)
+                yield make_visible(command), act, make_visible(about)
 
     async def discover(self) -> Hits:
         for name, act, about in self._entries():
@@ -74,13 +71,8 @@ class CommandProvider(Provider):
         for name, act, about in self._entries():
             score = max(matcher.match(name), 0.7 * matcher.match(about))
             if score > 0:
-                yield Hit(
-                    score,
-                    _highlight_match(matcher, name),
-                    act,
-                    text=name,
-                    help=_escape_markup(about),
-                )
+                shown = _highlight_match(matcher, name)
+                yield Hit(score, shown, act, text=name, help=_escape_markup(about))
 
 
 def _highlight_match(matcher: Matcher, name: str) -> Content:

@@ -285,11 +285,8 @@ class Play(QuizScreen, CommandScreen):
         last, steps = self.stage_panes.diagram.step_log[state.step].event, state.step - self.since
         reached, command = self.gestures.commands.done
         count = f" ({steps} steps)" if steps > 1 and not self.gestures.auto.running else ""
-        head = (
-            line((make_visible(command), "now"), f"{count} · ")
-            if count and reached is state
-            else ()
-        )
+        named = count and reached is state
+        head = line((make_visible(command), "now"), f"{count} · ") if named else ()
         if not self.panes.details:
             return line(*head, *describe_step(last))
         effects = make_visible(summarize_step(last))

@@ -55,7 +55,6 @@ class ViewActions:
         self.play.notice(f"copied: {text if lines == 1 else f'{lines} lines'}", wrong=False)
 
     def action_details(self) -> None:
-        """Switch between the stage and the details."""
         self.play.panes.toggle_details()
         self._go_home()
 
@@ -134,7 +133,6 @@ class ViewActions:
             self.play.notice(f"step {diagram.step} has no message {end}")
 
     def action_zoom(self, by: int) -> None:
-        """Zoom the diagram out or in."""
         if not self._diagram.zoom(by):
             self.play.notice(
                 "each row is already one step" if by < 0 else "the whole run is visible"
@@ -152,8 +150,7 @@ class ViewActions:
         diagram = self._diagram
         if not diagram.has_focus:
             self.action_panel("diagram")
-        mark = diagram.go_to_landmark(by)
-        if mark is None:
+        if diagram.go_to_landmark(by) is None:
             where = "after" if by > 0 else "before"
             self.play.notice(f"no fault, violation or bookmark {where} step {diagram.step}")
 

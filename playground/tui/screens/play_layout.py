@@ -125,9 +125,8 @@ class PlayLayout:
             self._panes.stage.measure_rows(area.width, area.height)
         if self.alone != "diagram" or area.height < 2 * MIN_DIAGRAM_ROWS:
             return {self.alone: area}
-        return dict(
-            zip(("diagram", "effect"), area.split_horizontal(-area.height // 3), strict=True)
-        )
+        diagram, effect = area.split_horizontal(-area.height // 3)
+        return {"diagram": diagram, "effect": effect}
 
     def _plan_details(self, area: Region) -> Plan:
         """Place the cards, the queue's table with the code trace, and the diagram or the log."""

@@ -10,6 +10,7 @@ from textual import events
 from textual.binding import BindingType
 
 from playground.catalog.course import CoursePlace
+from playground.catalog.scenario import Question
 from playground.teaching.lecture.place import DisplaySettings
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import Line, line, make_visible, style_prose, wrap
@@ -21,6 +22,7 @@ from playground.tui.session.pacing import PacedScreen
 from playground.tui.session.questions import Questions
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import fit_terminal
+from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.narration_layout import NarrationText, vote_bar
 from playground.tui.widgets.prose import Prose
@@ -35,8 +37,7 @@ COMMAND_ROWS = 2
 
 ARROWS = {"up": -1, "down": 1}
 
-NOTES_ROWS, FRAME_COLUMNS = 8, 4
-"""The maximum height of the notes, and the columns that their frame takes."""
+MAX_NOTES_ROWS = 8
 
 
 class Presenter(PacedScreen, CommandScreen):
@@ -79,14 +80,12 @@ class Presenter(PacedScreen, CommandScreen):
         self.query_one(Heading).show_title(make_visible(title), place, remark, leave)
         self.set_class(self._notes, "-notes")
         noted = noted or (self.place.part.notes if self.place is not None else "")
-        notes, pane = (
-            parse_paragraphs(noted) or [line("no notes")],
-            self.query_one("#notes-pane", Prose),
-        )
+        notes = parse_paragraphs(noted) or [line("no notes")]
+        pane = self.query_one("#notes-pane", Prose)
         pane.set_paragraphs(notes)
         columns, rows = self.app.size
         needed = sum(len(wrap(each, columns - FRAME_COLUMNS)) for each in notes) + 2
-        taken = min(needed, NOTES_ROWS) if self._notes else 0
+        taken = min(needed, MAX_NOTES_ROWS) if self._notes else 0
         set_height(pane, taken)
         return rows - 1 - taken - (COMMAND_ROWS if self.typing else 0)
 
@@ -100,14 +99,14 @@ class Presenter(PacedScreen, CommandScreen):
         if question is None:
             return NarrationText(lines)
         words = ((text, tag or "strong") for text, tag in style_prose(question.question))
-        return NarrationText(lines, line(*words), self._choice_lines(question.choices))
+        return NarrationText(lines, line(*words), self._choice_lines(question))
 
-    def _choice_lines(self, choices: list[str]) -> list[Line]:
+    def _choice_lines(self, question: Question) -> list[Line]:
         lines: list[Line] = []
-        question, cast = self.narrator.question, self.narrator.votes
+        cast = self.narrator.votes
         most = max(cast.values(), default=0)
-        for number, choice in enumerate(choices, start=1):
-            right = self.narrator.answered and question is not None and choice == question.answer
+        for number, choice in enumerate(question.choices, start=1):
+            right = self.narrator.answered and choice == question.answer
             mark = ("✓", "good") if right else (f"{number}", "key")
             votes = cast[number]
             tally = ((f"  {vote_bar(votes, most)}", "now"), (f" {votes}", "now")) if votes else ()
@@ -202,7 +201,6 @@ class Presenter(PacedScreen, CommandScreen):
         self.app.push_screen(screen)
 
     def action_large(self) -> None:
-        """Toggle large letters."""
         self._large = not self._large
         self.redraw()
 

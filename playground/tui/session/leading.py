@@ -38,18 +38,12 @@ def publish_run(
 
 
 def publish_lanes(
-    part: CoursePlace | None,
-    lanes: SideBySide,
-    narrator: ComparisonNarrator,
-    look: DisplaySettings = DEFAULT_SETTINGS,
+    part: CoursePlace | None, lanes: SideBySide, narrator: ComparisonNarrator, look: DisplaySettings
 ) -> None:
     done = lanes.done if narrator.left is None else narrator.left
     detour = tuple("" if turn.complete else turn.heading for turn in lanes.turns[done:])
-    publish(
-        _add_question(_make_place(part, lanes.path), narrator)._replace(
-            step=done, detour=detour, look=look
-        )
-    )
+    place = _add_question(_make_place(part, lanes.path), narrator)
+    publish(place._replace(step=done, detour=detour, look=look))
 
 
 def _make_place(part: CoursePlace | None, script: Path | None) -> LecturePlace:

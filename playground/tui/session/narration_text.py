@@ -13,13 +13,7 @@ from playground.catalog.scenario import Question, Scenario
 from playground.session.playback.expectations import Expectation
 from playground.text.elision import elide
 from playground.text.markdown import parse_paragraphs
-from playground.text.styled_text import (
-    Line,
-    line,
-    line_width,
-    make_visible,
-    style_prose,
-)
+from playground.text.styled_text import Line, line, line_width, make_visible, style_prose
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.session.questions import Questions
@@ -49,10 +43,8 @@ def recap(script: Scenario | Comparison, done: int) -> list[Line]:
     if not (done > 1 or script.recap):
         return []
     commands = " · ".join(each for step in script.step[: done - 1] for each in step.do)
-    summary = parse_paragraphs(script.recap) if script.recap else []
-    first, *rest = summary or [
-        line(elide(make_visible(commands), RECAP_LENGTH) or "only narration.")
-    ]
+    fallback = line(elide(make_visible(commands), RECAP_LENGTH) or "only narration.")
+    first, *rest = parse_paragraphs(script.recap) or [fallback]
     return [line(("So far: ", "now"), *first), *rest]
 
 
@@ -130,13 +122,8 @@ def trace_lines(answer: SearchReport, done: int) -> list[Line]:
         following = (make_visible(answer.lines[done]), "code"), (f", {done + 1} of {total}", "dim")
         return [*lines, (), line((f"{key_of('next')} ", "key"), *following)]
     grounds = [line((make_visible(each.text), "dim")) for each in answer.grounds]
-    return [
-        *lines,
-        (),
-        head,
-        *grounds,
-        line((f"{key_of('undo')} ", "key"), "goes back, step by step."),
-    ]
+    back = line((f"{key_of('undo')} ", "key"), "goes back, step by step.")
+    return [*lines, (), head, *grounds, back]
 
 
 def next_part_hint(following: CoursePlace | None) -> str:

@@ -13,12 +13,7 @@ from playground.session.playback.playback import PlayedStep
 from playground.text.english import format_count
 from playground.text.markdown import parse_paragraphs
 from playground.text.notation import fields_of
-from playground.text.styled_text import (
-    Line,
-    line,
-    make_visible,
-    plain_text,
-)
+from playground.text.styled_text import Line, line, make_visible, plain_text
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.session.divergence import Divergence
@@ -83,10 +78,8 @@ class ScriptNarrator(Questions):
         """Estimate the lines of the script's longest narration, without its question."""
         script = self._opened.playback
         assert script is not None
-        pages = [
-            [script.session.protocol.title],
-            *(step.say.split("\n\n") for step in script.scenario.step),
-        ]
+        pages = [[script.session.protocol.title]]
+        pages += [step.say.split("\n\n") for step in script.scenario.step]
         pages.append([plain_text(each) for each in conclusion_lines(self._lesson)])
         pages[self._start] += map(plain_text, recap(script.scenario, self._start))
         # Wrapping every step would delay the start; it wastes about three columns of a line.
@@ -255,12 +248,9 @@ class ScriptNarrator(Questions):
     def _result_lines(self, grade: Grade) -> list[Line]:
         """Return the text that replaces a challenge's task once it has a grade."""
         if grade.wrong:
+            wrong = line((f"✗ This does not count: {make_visible(grade.wrong)}.", "bad"))
             again = line((f"{key_of('undo')} ", "key"), "undoes a step.")
-            return [
-                line((f"✗ This does not count: {make_visible(grade.wrong)}.", "bad")),
-                again,
-                *self._rule_lines(),
-            ]
+            return [wrong, again, *self._rule_lines()]
         par = f"Par is {grade.par}: can you find a shorter solution?"
         return [
             line(
@@ -342,13 +332,10 @@ class ScriptNarrator(Questions):
             hint = [*self.current_text(), *question_lines(self), *self._rule_lines()]
             return StoryPage([], parse_paragraphs(task.say), hint)
         end = [END_LINE] if self.finished and not (self._task or self.has_more) else []
-        return StoryPage(
-            recap(playback.scenario, playback.done)
-            if self._preloaded and not self.concluded
-            else [],
-            self.current_text(),
-            [*question_lines(self), *self._rule_lines(), *end],
-        )
+        skipped = self._preloaded and not self.concluded
+        earlier = recap(playback.scenario, playback.done) if skipped else []
+        prompt = [*question_lines(self), *self._rule_lines(), *end]
+        return StoryPage(earlier, self.current_text(), prompt)
 
     @property
     def hint(self) -> str:

@@ -7,7 +7,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from playground.catalog import catalog, scenario, scenarios
+from playground.catalog import catalog, course, scenario, scenarios
 from playground.catalog.parts import Until
 from playground.catalog.settings import create_nodes, format_settings
 from playground.session.journal.journal import Journal, ResumedSession
@@ -24,13 +24,13 @@ from playground.tui.lazy import lazy_import
 from playground.views.hues import Hues
 
 if TYPE_CHECKING:
-    from playground.catalog import course
     from playground.session.journal.reload import PastMove, ReloadedSession
+    from playground.session.playback import save
     from playground.teaching.grading import attempt as attempts
     from playground.tui.forms import setup_form
 else:
+    save = lazy_import("playground.session.playback.save")
     setup_form = lazy_import("playground.tui.forms.setup_form")
-    course = lazy_import("playground.catalog.course")
     attempts = lazy_import("playground.teaching.grading.attempt")
 
 MAX_EARLY_STEPS = 100
@@ -162,9 +162,7 @@ class OpenSession:
         log = Journal.resume(resumed)
         log.renew()
         opened = cls(resumed.session, resumed.playback, log)
-        opened.journal.problem = (
-            opened.journal.problem or resumed.problem or opened._warn_if_outdated()
-        )
+        log.problem = log.problem or resumed.problem or opened._warn_if_outdated()
         return opened
 
     def _warn_if_outdated(self) -> str | None:
@@ -207,7 +205,7 @@ class OpenSession:
         """Whether the script has commands left, and it alone has led to the current state."""
         script = self.playback
         return (
-            self.has_commands and script is not None and script.left is None and not script.passed
+            script is not None and self.has_commands and script.left is None and not script.passed
         )
 
     @property
@@ -288,19 +286,15 @@ class OpenSession:
 
         Raises BadInput for an invalid file name.
         """
-        from playground.session.playback.save import file_of
-
-        path = file_of(name)
+        path = save.file_of(name)
         return LongTask(f"save {path.name}", self.session.state.step, self._save_in_slices(path))
 
     def _save_in_slices(self, path: Path) -> Generator[int, None, Path]:
-        from playground.session.playback.save import save_in_slices
-
         lesson = self.playback.scenario.lesson if self.playback else self.session.protocol.title
         script = self.playback.executed if self.playback else []
         title = self.title.removesuffix(CONTINUED_SUFFIX)
         solves = self.playback.file.solves if self.playback else ""
-        yield from save_in_slices(
+        yield from save.save_in_slices(
             self.session, path, f"{title}{CONTINUED_SUFFIX}", lesson, script, solves
         )
         return path

@@ -46,7 +46,6 @@ class PacedScreen(Screen[None]):
         """Advance by one step."""
 
     def action_auto(self) -> None:
-        """Toggle auto-advance."""
         if self._auto is None:
             self._start_timer()
         else:

@@ -6,8 +6,8 @@ Progress follows from the session's commands, so undo keeps it and `--resume` re
 from __future__ import annotations
 
 from functools import cached_property
-from typing import TYPE_CHECKING
 
+from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import Exercise
 from playground.session.playback.playback import Playback
 from playground.session.schedule import why_not_deliverable
@@ -25,9 +25,6 @@ from playground.tui.session.narration_text import brighten
 from playground.tui.session.narrator import ScriptNarrator, StoryPage
 from playground.tui.session.open_session import OpenSession
 
-if TYPE_CHECKING:
-    from playground.catalog import course
-
 INSTRUCTIONS = {
     "deliver": "deliver the selected message",
     "drop": "drop the selected message",
@@ -43,7 +40,7 @@ INSTRUCTIONS = {
 }
 
 
-def find_next_lesson(opened: OpenSession) -> course.CoursePlace | None:
+def find_next_lesson(opened: OpenSession) -> CoursePlace | None:
     """Return the next part of the course or, after the tutorial, the semester's next lesson."""
     path = opened.playback.file.path if opened.playback else None
     if opened.place is not None or path is None or lesson_name(path) != FIRST_LESSONS[0]:
@@ -148,12 +145,9 @@ class TutorialNarrator(ScriptNarrator):
     def _instruction(self, exercise: Exercise) -> Line:
         """Name the key for the exercise, or how to continue if it has become impossible."""
         state, action = self._opened.session.state, exercise.action
-        messages = (
-            f
-            for f in state.flights.values()
-            if action != "deliver" or not why_not_deliverable(state, f)
-        )
-        if action in ("deliver", "drop", "duplicate") and next(messages, None) is None:
+        flights = state.flights.values()
+        usable = (f for f in flights if action != "deliver" or not why_not_deliverable(state, f))
+        if action in ("deliver", "drop", "duplicate") and next(usable, None) is None:
             return _key_prompt("return", f"reset the run: there is no message to {action}")
         if action == "heal" and not state.world.cuts:
             return _key_prompt("cut", f"{INSTRUCTIONS['cut']} again: there is nothing to heal")

@@ -63,5 +63,4 @@ def _add_mark_above(rows: Picture, mark: str) -> Picture:
 
 
 def _centre_rows(rows: list[str], width: int) -> Picture:
-    """Centre each row."""
     return tuple(row.center(width, ".") for row in rows)

@@ -14,13 +14,8 @@ class Backdrop(Container):
     BLANK = True
 
 
-def set_height(widget: Widget, rows: int | None) -> bool:
-    """Set a widget's height (None for the style sheet's) and return whether it changed.
-
-    An unchanged height is not assigned, because that would trigger a layout.
-    """
+def set_height(widget: Widget, rows: int) -> None:
+    """Set a widget's height, unless it is unchanged, because that would trigger a layout."""
     height = widget.styles.inline.height
-    if (height and height.value) == rows:
-        return False
-    widget.styles.height = rows
-    return True
+    if height is None or height.value != rows:
+        widget.styles.height = rows

@@ -35,7 +35,7 @@ from playground.tui.widgets.prose import Prose
 if TYPE_CHECKING:
     from playground.views.view import PropertyRow
 
-MIN_SIZE = (60, 16)
+MIN_COLUMNS, MIN_ROWS = 60, 16
 
 WIDE_COLUMNS = 100
 """The width below which the bars are abbreviated."""
@@ -51,9 +51,9 @@ Hint = tuple[str, str, str]
 
 def fit_terminal(screen: Screen[None], size: Size) -> None:
     """Replace a screen's content with a request for more space while the terminal is too small."""
-    screen.set_class(size.width < MIN_SIZE[0] or size.height < MIN_SIZE[1], "-small")
-    sizes = f"{size.width}x{size.height}", f"{MIN_SIZE[0]}x{MIN_SIZE[1]}"
-    sentence = f"{sizes[0]} is too small; enlarge the terminal to {sizes[1]}."
+    columns, rows = size
+    screen.set_class(columns < MIN_COLUMNS or rows < MIN_ROWS, "-small")
+    sentence = f"{columns}x{rows} is too small; enlarge the terminal to {MIN_COLUMNS}x{MIN_ROWS}."
     screen.query_one("#too-small", Prose).set_paragraphs([line(sentence)])
 
 
@@ -165,7 +165,6 @@ class Hints(Buttons):
         self._hints = hints
 
     def set_content(self, *hints: Hint) -> None:
-        """Replace the hints."""
         if hints != self._hints:
             self._hints = hints
             self.redraw()

@@ -35,8 +35,7 @@ FONTS = LARGE_FONT, MEDIUM_FONT
 LETTER_GAP = 1
 """The gap in dots between two letters, and between two lines."""
 
-FIXED_SPACE = "\u00a0"
-"""A non-breaking space."""
+FIXED_SPACE = "\N{NO-BREAK SPACE}"
 
 QUARTER_BLOCKS = " ▘▝▀▖▌▞▛▗▚▐▜▄▙▟█"
 """The quarter blocks, indexed by bits: 1 upper left, 2 upper right, 4 lower left, 8 lower right."""
@@ -49,7 +48,6 @@ Letter = tuple[str, str]
 
 @cache
 def load_bitmaps(font: Font = LARGE_FONT) -> dict[str, Picture]:
-    """Load the bitmap of each character in a font."""
     source = Path(__file__).with_name(f"{font.name}.txt").read_text(encoding="utf-8")
     found = {}
     for block in source.strip().split("\n\n")[1:]:
@@ -57,9 +55,8 @@ def load_bitmaps(font: Font = LARGE_FONT) -> dict[str, Picture]:
         places = [i for i, char in enumerate(names) if char != " "]
         for start, end in zip(places, [*places[1:], None], strict=True):
             found[names[start]] = tuple(row[start:end].strip() for row in rows)
-    return found | dict.fromkeys(
-        (" ", FIXED_SPACE), ("." * (font.blank - LETTER_GAP),) * font.height
-    )
+    space = ("." * (font.blank - LETTER_GAP),) * font.height
+    return found | {" ": space, FIXED_SPACE: space}
 
 
 @cache
@@ -84,20 +81,12 @@ def draw_large(cells: Line, columns: int, font: Font = LARGE_FONT) -> list[Line]
 
 
 def _split_words(cells: Line) -> Iterator[list[Letter]]:
-    word: list[Letter] = []
-    for text, tag in cells:
-        for char in text:
-            if char != " ":
-                word.append((char, tag))
-            elif word:
-                yield word
-                word = []
-    if word:
-        yield word
+    letters = ((char, tag) for text, tag in cells for char in text)
+    runs = groupby(letters, key=lambda letter: letter[0] == " ")
+    return ([*word] for is_space, word in runs if not is_space)
 
 
 def _width_in_dots(letters: Sequence[Letter], font: Font) -> int:
-    """Return the width of the letters in dots."""
     return sum(len(bitmap_of(char, font)[0]) + LETTER_GAP for char, _ in letters)
 
 

@@ -58,9 +58,8 @@ def _enlarge(now: Drawing, then: Drawing, columns: int, height: int, hues: Hues)
     if isinstance(now, Network):
         return draw_figure(now, then, columns, height * len(lines), large=True)
     if not isinstance(now, Table):
-        return [
-            part for lane in lines for part in _draw_bars(lane, min(height, LARGE_FONT.rows), hues)
-        ]
+        thickness = min(height, LARGE_FONT.rows)
+        return [part for lane in lines for part in _draw_bars(lane, thickness, hues)]
     if not now.rows or len(lines[-1]) < len(lines[0]):  # not even small letters fit
         return lines
     grid = [[(text.strip(), tag) for text, tag in row] for row in lines]
@@ -91,22 +90,17 @@ def _space_out(cells: Line) -> Line:
 
 def _draw_bars(lane: Line, height: int, hues: Hues) -> list[Line]:
     """Draw one row of a timeline picture, with its bars `height` rows thick."""
-    tiles = [
-        _draw_tile(
-            [(cell,)],
-            _cell_colour(cell, hues, cell[0].startswith("├")),
-            line_width((cell,)),
-            height,
-        )
-        for cell in lane
-    ]
+    tiles = []
+    for cell in lane:
+        colour = _cell_colour(cell, hues, cell[0].startswith("├"))
+        tiles.append(_draw_tile([(cell,)], colour, line_width((cell,)), height))
     return [*zip(*tiles, strict=True)]
 
 
 def _draw_cell(cell: Cell, enlarge: bool) -> list[Line]:
-    return (
-        draw_large(((cell[0].removeprefix(NEW_MARKER), cell[1]),), 1_000) if enlarge else None
-    ) or [(cell,)]
+    text, tag = cell
+    large = draw_large(((text.removeprefix(NEW_MARKER), tag),), 1_000) if enlarge else None
+    return large or [(cell,)]
 
 
 def _cell_colour(cell: Cell, hues: Hues, tinted: bool) -> str:

@@ -85,11 +85,9 @@ class Lines(InstantScrollView):
     EDGED: ClassVar[bool] = True
     """Whether the frame has an upper and a lower edge; otherwise it has only sides."""
 
-    def __init__(
-        self, *, id: str | None = None, classes: str | None = None, title: str | None = None
-    ) -> None:
+    def __init__(self, *, id: str, title: str | None = None) -> None:
         """A widget with a `title` has a frame."""
-        super().__init__(id=id, classes=classes)
+        super().__init__(id=id)
         self.framed = title is not None
         self._title = title or ""
         self._remark = ""
@@ -131,7 +129,6 @@ class Lines(InstantScrollView):
         return self.columns
 
     def show(self, lines: Sequence[Line]) -> None:
-        """Replace the lines."""
         self._lines = lines
         self.sync()
 
@@ -191,7 +188,6 @@ class Lines(InstantScrollView):
         self.mark_stale()
 
     def mark_stale(self) -> None:
-        """Mark the rows as stale."""
         self._stale = True
         if not self.hidden:  # else a refresh would make the compositor look for it
             self.check_idle()
@@ -281,9 +277,6 @@ class Lines(InstantScrollView):
     def fit_to_size(self) -> None:
         """Adapt to a new size, or to becoming visible again."""
         self.sync()
-        self._reveal_cursor()
-
-    def _reveal_cursor(self) -> None:
         if self.CURSOR:
             self.reveal(self.cursor)
 
@@ -388,9 +381,8 @@ class Lines(InstantScrollView):
             background += styles.background
         if coloured:
             look += Style.from_color((background + styles.color).rich_color)
-        return look + Style.from_color(
-            bgcolor=background.rich_color
-        ) + styles.text_style, background
+        look += Style.from_color(bgcolor=background.rich_color)
+        return look + styles.text_style, background
 
 
 class CursorLines(Lines):

@@ -11,7 +11,7 @@ from playground.tui.widgets.bars import Title
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.narration_layout import NarrationText, arrange
 
-MIN_LARGE_SIZE = (100, 30)
+MIN_LARGE_COLUMNS, MIN_LARGE_ROWS = 100, 30
 """The smallest screen that gets large letters; a smaller one already implies a large font."""
 
 
@@ -35,8 +35,8 @@ class Narration(Lines, can_focus=False):
             painted = [hues.paint(each, prose=True) for each in content.paragraphs]
             content = content._replace(paragraphs=painted)
         self._content = content
-        columns = size[0]
-        letters = enlarge and size[0] >= MIN_LARGE_SIZE[0] and size[1] >= MIN_LARGE_SIZE[1]
+        columns, rows = size
+        letters = enlarge and columns >= MIN_LARGE_COLUMNS and rows >= MIN_LARGE_ROWS
         found, self._choices = arrange(content, columns, most, letters)
         self.show(found)
         return len(found)

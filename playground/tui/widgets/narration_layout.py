@@ -26,9 +26,8 @@ VOTE_BLOCK, MAX_BAR_LENGTH = "▇", 6
 
 def vote_bar(votes: int, most: int) -> str:
     """Return a bar with one block per vote, scaled down if the highest count, `most`, is large."""
-    return VOTE_BLOCK * (
-        votes if most <= MAX_BAR_LENGTH else max(round(votes * MAX_BAR_LENGTH / most), 1)
-    )
+    length = votes if most <= MAX_BAR_LENGTH else max(round(votes * MAX_BAR_LENGTH / most), 1)
+    return VOTE_BLOCK * length
 
 
 class NarrationText(NamedTuple):
@@ -69,11 +68,9 @@ def arrange(content: NarrationText, columns: int, most: int, enlarge: bool) -> B
     if tight is not None:
         return tight
     roomy = _stack_with_gaps(_plain_layouts(content, columns, TEXT_COLUMNS))
-    return (
-        roomy
-        if len(roomy.lines) <= most
-        else _stack(_plain_layouts(content, columns, WIDE_TEXT_COLUMNS))
-    )
+    if len(roomy.lines) <= most:
+        return roomy
+    return _stack(_plain_layouts(content, columns, WIDE_TEXT_COLUMNS))
 
 
 def _plain_layouts(content: NarrationText, columns: int, measure: int) -> list[Block]:
@@ -107,11 +104,8 @@ class _Typesetter(NamedTuple):
             yield [*(self.set_large(each, font) for each in content.paragraphs), *asked]
             yield [*paragraphs, *asked]
         for font in FONTS:
-            yield [
-                *paragraphs,
-                self.set_large(content.asked, font),
-                self.list_choices(content.choices),
-            ]
+            question = self.set_large(content.asked, font)
+            yield [*paragraphs, question, self.list_choices(content.choices)]
 
     def set_choices(self, choices: Sequence[Line], font: Font) -> Block | None:
         """Set the choices side by side, without their vote bars if necessary, or else stacked."""

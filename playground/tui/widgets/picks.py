@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from typing import ClassVar
 
 from rich.style import Style
@@ -28,19 +29,16 @@ class Picks(Widget, can_focus=True):
         Binding("asterisk", "take_all", "all or none", show=False),
     ]
 
+    @dataclass
     class Changed(Message):
-        def __init__(self, picks: Picks) -> None:
-            super().__init__()
-            self.picks = picks
+        picks: Picks
 
         @property
         def control(self) -> Picks:
             return self.picks
 
-    def __init__(
-        self, choices: Sequence[str], chosen: Sequence[str], many: bool, id: str | None = None
-    ) -> None:
-        super().__init__(id=id)
+    def __init__(self, choices: Sequence[str], chosen: Sequence[str], many: bool) -> None:
+        super().__init__()
         self.choices = list(choices)
         self.chosen = [c for c in choices if c in chosen]
         self.many = many
@@ -107,10 +105,8 @@ class Picks(Widget, can_focus=True):
         choice = self.choices[index]
         if not self.many:
             chosen = [choice]
-        elif choice in self.chosen:
-            chosen = [c for c in self.chosen if c != choice]
         else:
-            chosen = [c for c in self.choices if c in (*self.chosen, choice)]
+            chosen = [c for c in self.choices if c in {*self.chosen} ^ {choice}]
         self._set_chosen(chosen)
 
     def _set_chosen(self, chosen: list[str]) -> None:
@@ -122,10 +118,8 @@ class Picks(Widget, can_focus=True):
     def _option_text(self, index: int) -> str:
         """Return a choice with a symbol that shows without colour whether it is selected."""
         choice = self.choices[index]
-        sign = ("[x]" if self.many else "(•)") if choice in self.chosen else "[ ]"
-        if not self.many and choice not in self.chosen:
-            sign = "( )"
-        return f"{sign} {make_visible(choice)}"
+        on, off = ("[x]", "[ ]") if self.many else ("(•)", "( )")
+        return f"{on if choice in self.chosen else off} {make_visible(choice)}"
 
     def _option_style(self, index: int) -> Style:
         if self.has_focus and index == self.here:

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import chain
 from typing import ClassVar
 
 from textual import events
 from textual.message import Message
 
-from playground.text.styled_text import Cell, Line, line, line_width, plain_text, wrap
+from playground.text.styled_text import Cell, Line, line_width, plain_text, wrap
 from playground.text.terms import link_terms, linked_terms, term_of
 from playground.tui.widgets.lines import Lines
 
 MAX_LOG_ENTRIES = 5_000
-"""The maximum number of lines in the log."""
 
 HANGING_INDENT = 2
 """The extra indent of an indented paragraph's continuation lines."""
@@ -58,11 +58,8 @@ class Prose(Lines):
 
     def _wrap_paragraphs(self, paragraphs: Sequence[Line], columns: int) -> list[Line]:
         columns = max(columns, 8)
-        return [
-            part
-            for p in paragraphs
-            for part in wrap(p, columns, self._indent or _hanging_indent(p))
-        ]
+        wrapped = (wrap(p, columns, self._indent or _hanging_indent(p)) for p in paragraphs)
+        return [*chain.from_iterable(wrapped)]
 
 
 def _hanging_indent(paragraph: Line) -> int:
@@ -157,6 +154,3 @@ class Log(Prose):
     def _show_end(self) -> None:
         self.show(self._wrapped)
         self.jump(self.max_scroll_y)
-
-    def command(self, command: str) -> None:
-        self.add(line(("> ", "now"), (command, "code")))

@@ -23,7 +23,6 @@ from playground.views.view import QueueRow, event_text, queue_row, spell_envelop
 HEADINGS = ("id", "src > dst", "message", "age")
 
 AGE_COLUMNS = 5
-"""The width of the age column."""
 
 
 class Queue(CursorLines):
@@ -72,7 +71,6 @@ class Queue(CursorLines):
         return (*drawn, (f"{state.step - flight.step:>{AGE_COLUMNS}}", "dim"))
 
     def head(self) -> Line:
-        """Return the column headings."""
         ids, link = self._widths()
         left = f"  {pad(HEADINGS[0], ids)} {pad(HEADINGS[1], link)} {HEADINGS[2]}"
         return justify(line((left, "dim")), line((HEADINGS[3], "dim")), self.columns)

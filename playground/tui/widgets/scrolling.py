@@ -90,7 +90,6 @@ class InstantScrollView(HookedScrollView, can_focus=True):
         """Handle a change of the scroll position."""
 
     def is_highlighted(self, index: int) -> bool:
-        """Return whether a line is drawn with the cursor."""
         return self.CURSOR and index == self.cursor and index < self.count()
 
     def action_move(self, by: int) -> None:

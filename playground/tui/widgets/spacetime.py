@@ -26,7 +26,7 @@ from playground.views.overview import (
     step_at,
     time_bar,
 )
-from playground.views.preview import COLUMNS, past_lines
+from playground.views.preview import past_lines
 
 MAX_CACHED_ROWS = 1_000
 
@@ -143,10 +143,9 @@ class SpaceTime(CursorLines):
     def zoom(self, by: int) -> bool:
         """Zoom out (1) or in (-1). Return False at the limit."""
         index = ZOOM_LEVELS.index(self.size_of_row) + by
-        enough = index <= 0 or (
-            ZOOM_LEVELS[index - 1 :] and ZOOM_LEVELS[index - 1] < len(self.step_log)
-        )
-        if not (0 <= index < len(ZOOM_LEVELS) and enough):
+        if not 0 <= index < len(ZOOM_LEVELS):
+            return False
+        if index and ZOOM_LEVELS[index - 1] >= len(self.step_log):  # one row holds the whole run
             return False
         step, self.size_of_row = self.step, ZOOM_LEVELS[index]
         self._place_cursor(step)
@@ -155,7 +154,7 @@ class SpaceTime(CursorLines):
         self.post_message(self.Zoomed())
         return True
 
-    def describe(self, columns: int = COLUMNS) -> tuple[str, list[Line]]:
+    def describe(self, columns: int) -> tuple[str, list[Line]]:
         """Return a title and a description of the highlighted row."""
         if self.size_of_row == 1:
             event, before = self.step_log[self.step].event, self.step_log.state(self.step - 1)

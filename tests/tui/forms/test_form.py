@@ -7,7 +7,9 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.session.session import Session
+from playground.text.commands import Command
 from playground.text.errors import BadInput
+from playground.text.grammar import parse
 from playground.tui.forms import fault_forms as faults
 from playground.tui.forms import message_forms as messages
 from playground.tui.forms.console import build_console
@@ -20,6 +22,11 @@ def session() -> Session:
     session = Session(load("consensus/paxos"), {"proposers": 2})
     session.say("ask p1 Propose value=A")
     return session
+
+
+def default_command(form: Form) -> Command:
+    assert not form.problems(form.values())
+    return parse(form.spell(form.values()))
 
 
 def test_only_nodes_that_are_up_are_asked(session: Session) -> None:
@@ -38,7 +45,7 @@ def test_fields_of_few_values_are_choices() -> None:
 
 def test_a_node_is_asked_what_its_workload_says(session: Session) -> None:
     form = messages.ask_form(session, {})
-    assert str(form.command(form.values())) == "ask p1 Propose value=A"
+    assert str(default_command(form)) == "ask p1 Propose value=A"
 
 
 Make = Callable[[Session, dict[str, str]], Form]
@@ -68,8 +75,8 @@ def test_a_form_produces_a_valid_command(
     session: Session, make: Make, values: dict[str, str], command: str
 ) -> None:
     form = make(session, values)
-    assert str(form.command(form.values())) == command
-    session.do(form.command(form.values()))
+    assert str(default_command(form)) == command
+    session.do(default_command(form))
 
 
 def test_the_crash_form_names_the_step_that_it_cuts_short(session: Session) -> None:
@@ -86,8 +93,8 @@ def test_forms_after_a_fault_offer_its_repair(session: Session) -> None:
     session.say("crash a1")
     session.say("cut p1>a2")
     recover, heal = faults.recover_form(session, {"disk": "lost"}), faults.heal_form(session, {})
-    assert str(recover.command(recover.values())) == "recover a1 amnesia"
-    assert str(heal.command(heal.values())) == "heal"
+    assert str(default_command(recover)) == "recover a1 amnesia"
+    assert str(default_command(heal)) == "heal"
     assert heal.fields[0].choices == ("all", "p1>a2")
 
 
