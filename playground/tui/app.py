@@ -181,7 +181,6 @@ class Playground(BaseApp):
         return screen if isinstance(screen, compare.Compare | course.CourseScreen) else None
 
     def action_following(self) -> None:
-        """Open the next part of the course."""
         shown = self._shown
         following = shown.following if shown is not None else None
         if self.opened is not None:
@@ -192,7 +191,6 @@ class Playground(BaseApp):
             self._visit(following)
 
     def action_previous(self) -> None:
-        """Open the previous part of the course."""
         shown = self._shown
         if shown is not None and shown.place is not None and shown.place.before is not None:
             self._visit(shown.place.before)
@@ -330,7 +328,6 @@ class Playground(BaseApp):
 
 
 def _entry_of(shown: OpenSession | compare.Compare | course.CourseScreen | None) -> str:
-    """Return the name of the menu entry for a session or screen."""
     if shown is None:
         return ""
     if isinstance(shown, compare.Compare):

@@ -36,7 +36,6 @@ else:
 Follower = Literal["notes", "audience"]
 
 BUG_EXIT_STATUS = 3
-"""The exit status after an internal error."""
 
 
 def run(

@@ -12,7 +12,7 @@ from playground.session.journal.last_session import folder
 from playground.teaching.lecture import place as lecture_place
 from playground.text.styled_text import line
 from playground.tui.screens.lecture import Lecture
-from playground.tui.session.pacing import MIN_SECONDS
+from playground.tui.screens.presenter import MIN_SECONDS
 from playground.tui.widgets.large import LARGE_FONT, MEDIUM_FONT, Font, draw_large
 from playground.tui.widgets.narration import Narration
 from playground.tui.widgets.spacetime import SpaceTime

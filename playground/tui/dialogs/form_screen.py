@@ -111,7 +111,6 @@ class FormScreen(Modal[None]):
         self._check()
 
     def on_descendant_focus(self) -> None:
-        """Show the key hints for the focused field."""
         entry = self.focused
         own: Sequence[Hint] = TEXT_KEYS
         if isinstance(entry, Dial):
@@ -206,7 +205,6 @@ class FormScreen(Modal[None]):
         prose.set_paragraphs(notes)
 
     def action_earlier(self) -> None:
-        """Recall an earlier value of the focused text field."""
         if isinstance(self.focused, TextEntry):
             self.focused.action_older(1)
 

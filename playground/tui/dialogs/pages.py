@@ -100,7 +100,6 @@ PANE_HELP = {
     "selected step's message.",
     "log": "The commands so far, ready to be typed again or copied into a scenario.",
 }
-"""The help text of each pane, by its id."""
 
 
 def pane_help(pane: Widget | None) -> list[Item]:

@@ -192,7 +192,6 @@ def goto_form(session: Session, values: Values) -> Form:
 
 
 def changes_form(session: Session, values: Values) -> Form:
-    """Build the form that compares the states at two steps."""
     hint = "a step, a bookmark, b2 or b2.7"
     check = partial(_check_moment, session)
     since = text_field("since", "since", values.get("since", "0"), hint, check)

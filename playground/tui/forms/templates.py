@@ -129,7 +129,6 @@ def _suggest_oracle(session: Session, start: str) -> Iterator[str]:
 
 
 def _default_command(form: Form) -> str:
-    """Return the command that a form's initial values produce."""
     return form.spell(form.values())
 
 

@@ -184,11 +184,9 @@ def _merge_options(options: Sequence[Options]) -> Options:
 
 
 def strategies(session: Session, pid: Pid) -> dict[str, type[Role]]:
-    """Return a node's Byzantine strategies by name."""
     return session.protocol.strategies(type(session.world.nodes[pid]))
 
 
 def current_strategy(session: Session, pid: Pid) -> str:
-    """Return the name of the strategy that a node currently follows."""
     name = to_snake_case(type(session.world.nodes[pid]).__name__)
     return name if name in strategies(session, pid) else BY_HAND_LABEL

@@ -22,7 +22,6 @@ SPEEDS = (1, 2, 5, 10, 20, 50, 100, 200)
 """The run speeds, in steps per second."""
 
 MAX_FRAME_RATE = 20
-"""The maximum frame rate during a run."""
 
 UNITS_PER_STEP = 2
 """The maximum simulated time that may pass in each step interval of a continuous run.

@@ -69,7 +69,6 @@ class Dialogs(GesturePart):
         self.open_page(f"{pid} at step {self.session.state.step}", page)
 
     def open_menu(self, group: str) -> None:
-        """Open a context menu with the actions of a group."""
         actions = [a for a in PLAY_ACTIONS if a.group == group]
         items = [
             pick_screen.Item(

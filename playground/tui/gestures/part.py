@@ -65,7 +65,6 @@ class GesturePart:
         self.opened, self.session = play.opened, play.opened.session
 
     def report(self, wrong: str | None) -> None:
-        """Show an error message, if there is one."""
         if wrong:
             self.play.notice(wrong)
 

@@ -95,7 +95,6 @@ class SearchGestures(GesturePart):
             self._dialogs.open_form(search_form.search_form, look=preview)
 
     def action_show(self) -> None:
-        """Search for one of the protocol's showpieces."""
         protocol = self.session.protocol
         pieces = list(protocol.showpieces.values())
         if not self.opened.solvers_allowed:

@@ -26,7 +26,6 @@ IDLE_SECONDS = 0.3
 """The idle time in seconds before the valence is computed."""
 
 MAX_SECONDS = 10.0
-"""The time limit in seconds for computing the valence."""
 
 
 def describe_decided(session: Session) -> str:

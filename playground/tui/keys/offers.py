@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from playground.core import Ask, Elapse, Fire, why_undeliverable
+from playground.core import Ask, Elapse, Fire, Tick, why_undeliverable
 from playground.core.enabled import next_inputs, why_link_full
 from playground.protocol import Input
 from playground.session.schedule import enabled_timers, why_not_deliverable
@@ -171,13 +171,20 @@ def name_enter(selection: Selection, focus: str = "") -> tuple[str, str]:
         return "inspect", "focused.use"
     if explain_refusal(selection):
         return "", "deliver"
-    if action is None:
-        return "deliver" if selection.flight else "", "deliver"
-    if isinstance(action, Fire):
-        return "choose" if is_choice(action) else "fire", "deliver"
-    if isinstance(action, Ask):
-        return "submit", "deliver"
-    return "advance" if isinstance(action, Elapse) else "next round", "deliver"
+    match action:
+        case None:
+            label = "deliver" if selection.flight else ""
+        case Fire():
+            label = "choose" if is_choice(action) else "fire"
+        case Ask():
+            label = "submit"
+        case Elapse():
+            label = "advance"
+        case Tick():
+            label = "next round"
+        case _:  # true of any kind of action that may become due
+            label = "step"
+    return label, "deliver"
 
 
 def explain_refusal(selection: Selection) -> str:

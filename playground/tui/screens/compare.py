@@ -40,7 +40,6 @@ from playground.tui.session.narration_text import (
     recap,
 )
 from playground.tui.session.narrator import END_LINE, StoryPage
-from playground.tui.session.pacing import PacedScreen
 from playground.tui.session.waves import WavePlayer
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import KeyBar, Title, fit_terminal
@@ -166,7 +165,7 @@ class Compare(QuizScreen, CommandScreen):
 
     def _show_wave(self) -> None:
         front = self.app.screen
-        if isinstance(front, PacedScreen):  # the lecture
+        if front is not self and isinstance(front, compare_lecture.CompareLecture):
             front.redraw()
         else:
             self.sync()
@@ -266,7 +265,6 @@ class Compare(QuizScreen, CommandScreen):
             self.warn(f"{name}: expected {e.subject} = {e.expected}, but got {e.got}")
 
     def execute(self, typed: str) -> str | None:
-        """Execute a typed command and return the error message, if any."""
         if typed.strip() == "undo":
             self.action_back()
             return None
@@ -360,7 +358,6 @@ class Compare(QuizScreen, CommandScreen):
         self.inform("copied the narration and the differences")
 
     def action_open(self) -> None:
-        """Open the selected lane as a session of its own."""
         name, lanes = self._chosen, self.side_by_side
         title = f"{lanes.comparison.title}: {name}"
         self.post_message(self.Opened(title, lanes.copy(name), lanes.lines(name)))

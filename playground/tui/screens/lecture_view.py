@@ -141,9 +141,8 @@ class LectureView(Presenter):
             plan = {"diagram": area}
         else:
             plan = panes.make_plan(area, limit, requests=self.unnarrated)
-        if plan != self.plan:
-            self.plan = plan
-            self.query_one(Tiles).place(plan)
+        self.plan = plan
+        self.query_one(Tiles).place(plan)
 
     def current_text(self) -> NarrationText:
         """Return the narration, with the question and the votes so far."""

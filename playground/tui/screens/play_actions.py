@@ -94,7 +94,6 @@ class ViewActions:
         self.play.go_to("stage")
 
     def action_picture(self) -> None:
-        """Show the whole picture, if the protocol has one."""
         if self.play.opened.session.protocol.pictures:
             self.play.panes.alone = "picture"
             self.action_panel("picture")

@@ -1,13 +1,15 @@
-"""The base of all lecture screens: heading, narration, votes, notes and presenter keys."""
+"""The base of all lecture screens: heading, narration, votes, notes, keys and auto-advance."""
 
 from __future__ import annotations
 
+from abc import abstractmethod
 from collections.abc import Sequence
 from pathlib import PurePath
 from typing import TYPE_CHECKING, ClassVar
 
 from textual import events
 from textual.binding import BindingType
+from textual.timer import Timer
 
 from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import Question
@@ -18,7 +20,6 @@ from playground.tui.keys.actions import LECTURE_ACTIONS, UserAction, key_of, mak
 from playground.tui.keys.borrowed import action_for
 from playground.tui.lazy import lazy_import
 from playground.tui.screens.command_screen import CommandScreen
-from playground.tui.session.pacing import PacedScreen
 from playground.tui.session.questions import Questions
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import fit_terminal
@@ -39,8 +40,14 @@ ARROWS = {"up": -1, "down": 1}
 
 MAX_NOTES_ROWS = 8
 
+PACES = (0.5, 0.7, 1.0, 1.4, 2.0)
+"""The reading speeds, as multiples of the default."""
 
-class Presenter(PacedScreen, CommandScreen):
+SECONDS_PER_WORD, MIN_SECONDS = 0.4, 4.0
+"""The reading time per word and the minimum time per step, in seconds."""
+
+
+class Presenter(CommandScreen):
     """The base class of the screens that present a lecture to an audience."""
 
     CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "lecture.tcss"]
@@ -57,6 +64,21 @@ class Presenter(PacedScreen, CommandScreen):
         self.place = place
         self._notes = False
         self._large = True
+        self._pace = PACES.index(1.0)
+        self._auto: Timer | None = None
+
+    @property
+    @abstractmethod
+    def ahead(self) -> bool:
+        """Whether there is a next step."""
+
+    @abstractmethod
+    def redraw(self) -> None:
+        """Show the narration and the auto-advance indicator."""
+
+    @abstractmethod
+    def action_forward(self) -> None:
+        """Advance by one step."""
 
     def on_resize(self, event: events.Resize) -> None:
         fit_terminal(self, event.size)
@@ -174,7 +196,6 @@ class Presenter(PacedScreen, CommandScreen):
         return self.place is not None
 
     def open_previous_part(self) -> None:
-        """Open the previous part of the course, if this is one."""
         if self.place is not None:
             self._stop_timer()
             self.app.call_later(self.app.run_action, "previous")
@@ -249,10 +270,48 @@ class Presenter(PacedScreen, CommandScreen):
         self._stop_timer()
         self.dismiss()
 
-    @property
-    def read(self) -> str:
-        return self.query_one(Narration).text
+    # ---- auto-advance, which shows each step for as long as an audience needs to read it
+
+    def action_auto(self) -> None:
+        if self._auto is None:
+            self._start_timer()
+        else:
+            self._stop_timer()
+        self.redraw()
+
+    def action_pace(self, by: int) -> None:
+        self._pace = max(0, min(len(PACES) - 1, self._pace + by))
+        self._restart_timer()
+        self.inform(f"auto-advance at {PACES[self._pace]:g} times the normal speed")
 
     @property
-    def looked_at(self) -> bool:
-        return not self.has_class("-blank") and self.app.screen is self and not self.narrator.wave
+    def seconds(self) -> float:
+        """The time for which auto-advance shows the current step."""
+        words = len(self.query_one(Narration).text.split())
+        return max(MIN_SECONDS, SECONDS_PER_WORD * words) / PACES[self._pace]
+
+    def _start_timer(self) -> None:
+        self._stop_timer()
+        self._auto = self.set_timer(self.seconds, self._advance)
+
+    def _restart_timer(self) -> None:
+        """Restart the timer after any step, manual or automatic. Stop at the last step."""
+        if self._auto is None:
+            return
+        if self.ahead:
+            self._start_timer()
+        else:
+            self._stop_timer()
+            self.redraw()
+
+    def _advance(self) -> None:
+        """Take the next step if the current one's result is visible, or else wait again."""
+        if self.app.screen is self and not (self.has_class("-blank") or self.narrator.wave):
+            self.action_forward()
+        else:
+            self._start_timer()
+
+    def _stop_timer(self) -> None:
+        if self._auto is not None:
+            self._auto.stop()
+            self._auto = None

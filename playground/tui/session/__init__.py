@@ -1,1 +1,1 @@
-"""State shared by all screens with a session: the open session, narration, verdicts and pacing."""
+"""State shared by all screens with a session: the open session, narration, verdicts and waves."""

@@ -61,8 +61,8 @@ class ScriptNarrator(Questions):
     def __init__(self, opened: OpenSession) -> None:
         super().__init__()
         self._opened = opened
-        self._divergence = Divergence(opened.playback) if opened.playback else None
-        script = opened.playback
+        self._playback = script = opened.playback
+        self._divergence = Divergence(script) if script else None
         self._start = script.numbering.count(script.scenario.start) if script else 0
         self._preloaded = bool(script and script.done >= self._start)
         self._graded: State | None = None
@@ -76,7 +76,7 @@ class ScriptNarrator(Questions):
 
     def max_step_lines(self, columns: int) -> int:
         """Estimate the lines of the script's longest narration, without its question."""
-        script = self._opened.playback
+        script = self._playback
         assert script is not None
         pages = [[script.session.protocol.title]]
         pages += [step.say.split("\n\n") for step in script.scenario.step]
@@ -87,7 +87,7 @@ class ScriptNarrator(Questions):
 
     @property
     def has_script(self) -> bool:
-        playback = self._opened.playback
+        playback = self._playback
         return playback is not None and bool(
             playback.total or playback.scenario.challenge or playback.scenario.exercise
         )
@@ -95,18 +95,15 @@ class ScriptNarrator(Questions):
     @property
     def found_more(self) -> bool:
         """Whether the search's trace has another step."""
-        done = self.walked
-        return (
-            self.trail is not None and done is not None and done < len(self.trail.answer.sentences)
-        )
+        trail, done = self.trail, self.walked
+        return trail is not None and done is not None and done < len(trail.answer.sentences)
 
     @property
     def place(self) -> str:
         """The position in the trace or the script, such as "3 of 8"; "" without either."""
-        playback = self._opened.playback
         if self.trail is not None and (done := self.walked) is not None:
             return f"{done} of {len(self.trail.answer.sentences)}"
-        return playback.place if playback and playback.total else ""
+        return self._playback.place if self._playback and self._playback.total else ""
 
     @property
     def heading(self) -> str:
@@ -116,8 +113,7 @@ class ScriptNarrator(Questions):
         if self._task is not None:
             unsolved = f"challenge · {self.place}" if self.place else "challenge"
             return "✓ challenge solved" if self.solved else unsolved
-        playback = self._opened.playback
-        left = playback is not None and self._opened.scripted and playback.left is not None
+        left = self._playback and self._opened.scripted and self._playback.left is not None
         return f"{self.place} · off script" if left else self.add_wave(self.place)
 
     def record(self, played: PlayedStep) -> list[Expectation]:
@@ -135,13 +131,13 @@ class ScriptNarrator(Questions):
     @property
     def proof(self) -> int | None:
         """The step that demonstrates the answer, once that is revealed."""
-        if self.question is None or not self.answered or self._opened.playback is None:
+        if self.question is None or not self.answered or self._playback is None:
             return None
-        return self._opened.playback.proof(self._question()[1])
+        return self._playback.proof(self._question()[1])
 
     def current_text(self) -> list[Line]:
         """Return the current step's narration or, before the first step, the protocol's title."""
-        playback = self._opened.playback
+        playback = self._playback
         assert playback is not None
         if reason := self.withheld:
             return [reason]
@@ -153,12 +149,12 @@ class ScriptNarrator(Questions):
 
     @property
     def _is_over(self) -> bool:
-        return self._opened.playback is not None and self._opened.playback.over
+        return self._playback is not None and self._playback.over
 
     @property
     def _lesson(self) -> str:
         """The conclusion of a plain script. A challenge and a tutorial have it in their result."""
-        playback = self._opened.playback
+        playback = self._playback
         plain = playback and playback.total and not (self._task or playback.scenario.exercise)
         return playback.conclusion if playback and plain else ""
 
@@ -168,7 +164,7 @@ class ScriptNarrator(Questions):
 
     def record_progress(self) -> None:
         """Remember a finished lesson or a solved challenge. A tutorial records itself."""
-        playback = self._opened.playback
+        playback = self._playback
         done = self.solved if self._task else self.finished
         if playback and done and not playback.scenario.exercise:
             record_completed(playback.file.path)
@@ -176,18 +172,17 @@ class ScriptNarrator(Questions):
     @property
     def opens_midway(self) -> bool:
         """Whether this is the step at which the script opened, with earlier ones left unseen."""
-        playback = self._opened.playback
-        return bool(playback and self._preloaded and playback.done == self._start > 1)
+        return bool(self._playback and self._preloaded and self._playback.done == self._start > 1)
 
     def _question(self) -> tuple[Question | None, int]:
-        playback = self._opened.playback
+        playback = self._playback
         if playback is None or not playback.done or self.withheld or self.wave:
             return None, 0
         return playback.scenario.step[playback.done - 1].ask, playback.done
 
     def lines(self) -> list[Line]:
         """Return the whole narration with its commands, or else the protocol's description."""
-        playback = self._opened.playback
+        playback = self._playback
         lines = [*chain(*self.page())]
         if self.walked is not None or self._grade:
             return lines
@@ -203,7 +198,7 @@ class ScriptNarrator(Questions):
 
     def _continuations(self) -> Iterator[Line]:
         """Yield the keys that continue a run that has left the script."""
-        playback = self._opened.playback
+        playback = self._playback
         if playback is None or playback.left is None:
             return
         yield line((f"{key_of('run')} ", "key"), ("runs the protocol from here.", "dim"))
@@ -214,15 +209,13 @@ class ScriptNarrator(Questions):
 
     @cached_property
     def _task(self) -> Task | None:
-        playback = self._opened.playback
-        if playback is None or playback.scenario.challenge is None:
+        if self._playback is None or self._playback.scenario.challenge is None:
             return None
-        return grading.Task(playback.file)
+        return grading.Task(self._playback.file)
 
     def _rule_lines(self) -> list[Line]:
         """Return a challenge's goal and its allowed moves."""
-        task = self._task
-        if task is None:
+        if (task := self._task) is None:
             return []
         goal = line(("goal ", "dim"), (make_visible(task.goal), "now"))
         rules = line(("allowed ", "dim"), task.means, (" · par ", "dim"), str(task.challenge.par))
@@ -258,7 +251,7 @@ class ScriptNarrator(Questions):
                 par if grade.moves > grade.par else "You made par.",
             ),
             self._rule_lines()[0],
-            *conclusion_lines(self._opened.playback.conclusion if self._opened.playback else ""),
+            *conclusion_lines(self._playback.conclusion if self._playback else ""),
             line(
                 *((f"{key_of('save')} ", "key"), "saves your solution, "),
                 *((f"{key_of('return')} ", "key"), "starts over, "),
@@ -297,21 +290,19 @@ class ScriptNarrator(Questions):
 
     @property
     def asking(self) -> bool:
-        """Whether the current step has a question."""
         return self._question()[0] is not None
 
     @property
     def passed(self) -> bool:
         """Whether the user has taken steps that follow neither the script nor a search's trace."""
-        playback = self._opened.playback
-        return self.walked is None and playback is not None and playback.passed
+        return self.walked is None and self._playback is not None and self._playback.passed
 
     def page(self) -> StoryPage:
         """Return what must be visible before the user continues."""
         if self.trail is not None and (walked := self.walked) is not None:
             first, *rest = trace_lines(self.trail.answer, walked)
             return StoryPage([], [first], rest)
-        playback = self._opened.playback
+        playback = self._playback
         if playback is None:
             return StoryPage([], [], [])
         if grade := self._grade:
@@ -342,7 +333,7 @@ class ScriptNarrator(Questions):
         """The keys that answer the open question or, at the end, continue the course."""
         if self.open:
             return answer_hint(self, key_of("next"))
-        playback = self._opened.playback
+        playback = self._playback
         over = playback is not None and playback.total > 0 and playback.over and not self.has_more
         over = (over or self.solved) and self.walked is None
         return next_part_hint(self._opened.following) if over else ""

@@ -114,7 +114,6 @@ class Questions(ABC):
 
     @property
     def question(self) -> Question | None:
-        """The current step's question, if any."""
         return None if self.concluded else self._question()[0]
 
     @property

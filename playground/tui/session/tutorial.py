@@ -51,18 +51,19 @@ def find_next_lesson(opened: OpenSession) -> CoursePlace | None:
 def narrator_for(opened: OpenSession) -> ScriptNarrator:
     """Return the narrator for a session: a tutorial's, if its scenario has exercises."""
     if opened.playback is not None and opened.playback.scenario.exercise:
-        return TutorialNarrator(opened, opened.playback)
+        return TutorialNarrator(opened)
     return ScriptNarrator(opened)
 
 
 class TutorialNarrator(ScriptNarrator):
     """A narrator that presents a scenario's exercises after its script."""
 
-    def __init__(self, opened: OpenSession, playback: Playback) -> None:
+    _playback: Playback
+
+    def __init__(self, opened: OpenSession) -> None:
         super().__init__(opened)
-        self._playback = playback
-        self._exercises = playback.scenario.exercise
-        self._read = sum(len(step.do) for step in playback.scenario.step)  # of the transcript
+        self._exercises = self._playback.scenario.exercise
+        self._read = sum(len(step.do) for step in self._playback.scenario.step)  # of the transcript
         self._completed = 0
         self._home = 0  # the step at which the current exercise began
 

@@ -41,7 +41,6 @@ WIDE_COLUMNS = 100
 """The width below which the bars are abbreviated."""
 
 SEPARATOR = "   "
-"""The gap between two hints."""
 
 GAP: Cell = ("  ", "")
 

@@ -16,7 +16,7 @@ from playground.text.elision import elide_line
 from playground.text.styled_text import Line, line, line_width, make_visible
 from playground.tui.widgets.large_pictures import LargePicture
 from playground.tui.widgets.lines import Lines
-from playground.tui.widgets.stage_panes import Plan, StagePanes
+from playground.tui.widgets.stage_panes import StagePanes
 from playground.tui.widgets.tiles import Tiles
 from playground.views.hues import Hues
 from playground.views.stage.scene import Look
@@ -75,7 +75,6 @@ class LanePane(Tiles):
         self.panes.stage.look = Look(selecting=False, numbered=True)
         self._heading, self._picture = Lines(id="name"), LargePicture(self.panes.picture)
         self._rule = Lines(id="rule")
-        self._plan: Plan = {}
 
     def compose(self) -> ComposeResult:
         yield from (self._heading, *self.panes.compose(), self._picture, self._rule)
@@ -111,10 +110,8 @@ class LanePane(Tiles):
         else:
             plan = {"name": heading} | self.panes.make_plan(area, limit - 1, requests=False)
         plan["rule"] = Region(columns + 1, 0, 1, rows)  # cropped off the last lane in a row
-        if plan != self._plan:
-            self._plan = plan
-            self._rule.show([line(("│", "wire"))] * rows)
-            self.place(plan)
+        self._rule.show([line(("│", "wire"))] * rows)
+        self.place(plan)
         self._picture.fit_to_size()
 
 
@@ -131,7 +128,6 @@ class Board(Tiles):
         self.alone = ""
         """What fills the board: "cluster" for the selected lane, or "picture" for all pictures."""
         self._table = Lines(id="table")
-        self.plan: Plan = {}
 
     def compose(self) -> ComposeResult:
         yield from (self._table, *self.lanes)
@@ -215,6 +211,4 @@ class Board(Tiles):
                 lane.show_name(name_lane(index, name, mark), summary, each)
                 lane.place_panes(each, height, usual, self.alone == "picture")
                 lane.panes.redraw()
-        if plan != self.plan:
-            self.plan = plan
-            self.place(plan)
+        self.place(plan)

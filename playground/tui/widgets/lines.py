@@ -145,7 +145,6 @@ class Lines(InstantScrollView):
 
     @property
     def rows(self) -> int:
-        """The number of visible lines."""
         return max(self.outer_size.height - self._above - self._edged, 0)
 
     @property
@@ -237,7 +236,6 @@ class Lines(InstantScrollView):
         return known
 
     def edge(self, upper: bool) -> Line:
-        """Return the upper or the lower edge of the frame."""
         room = self.columns
         text = self._title if upper else self._remark
         tag = "focus" if self.has_focus else "frame"

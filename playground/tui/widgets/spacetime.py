@@ -336,7 +336,6 @@ class SpaceTime(CursorLines):
             self.post_message(self.Travel(self._step_at(event)))
 
     def _step_at(self, event: events.MouseEvent) -> int:
-        """Return the step under the mouse on the bar."""
         column = max(0, min(event.x - 2, self._bar - 1))
         return step_at(column, len(self.step_log), self._bar)
 

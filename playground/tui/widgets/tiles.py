@@ -40,6 +40,8 @@ class Tiles(Backdrop):
 
     def place(self, regions: Mapping[str, Region]) -> None:
         """Give each child the region under its id, and hide those that have none."""
+        if regions == self._fixed.regions:
+            return
         self._fixed.regions = regions
         for child in self.children:
             child.display = child.id in regions
