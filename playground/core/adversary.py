@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from playground.core.errors import NotEnabled
+from playground.core.errors import MissingKey
 from playground.core.network import Envelope
 from playground.core.world import World
 from playground.protocol import Pid, Role
@@ -27,7 +27,7 @@ def as_forged(world: World, envelope: Envelope) -> Envelope:
         if isinstance(proof, Tagged):
             [reader] = proof.good
             recipient = f" for {reader}"
-        raise NotEnabled(
+        raise MissingKey(
             f"refused: {proof.by} never {'tagged' if recipient else 'signed'} {body}{recipient}, "
             "and you do not hold its key"
         )

@@ -17,6 +17,10 @@ class NotEnabled(CannotStep):
     """The action does not apply to this world."""
 
 
+class MissingKey(NotEnabled):
+    """A forgery needs a signature or a tag that the adversary cannot create."""
+
+
 class Obstacle(Record):
     """Why a message cannot be delivered now. `brief` is `summary` for a narrow pane."""
 

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from playground.catalog.program_names import is_program
 from playground.core import Envelope
+from playground.core.errors import MissingKey
 from playground.protocol import Pid
 from playground.protocol.roles import stack
 from playground.search.attacks.forger import INVENTED_VALUES, Forger, to_tree
@@ -51,12 +52,14 @@ class Attack(NamedTuple):
 
     trial     None if the attacker can't create the message
     obstacle  why the attack is impossible, or ""
+    lacks_key whether that is a key which the attacker does not hold
     """
 
     name: str
     draft: Draft
     trial: TriedStep | None = None
     obstacle: str = ""
+    lacks_key: bool = False
 
     @property
     def outcome(self) -> tuple[Any, ...]:
@@ -69,12 +72,14 @@ def try_attack(forger: Forger, name: str, draft: Draft) -> Attack:
     try:
         state, keys = forger.send(draft)
     except BadInput as error:
-        return Attack(name, draft, None, add_full_stop(error.sentence.removeprefix("refused: ")))
+        why = add_full_stop(error.sentence.removeprefix("refused: "))
+        return Attack(name, draft, None, why, lacks_key=isinstance(error.__cause__, MissingKey))
     if not keys:
         return Attack(name, draft, None, "The network would lose it.")
     trial, e = try_delivery(forger.session, state, keys[0]), state.flights[keys[0]].envelope
     if trial.step and trial.step.rejected and not e.genuine:
-        return Attack(name, draft, trial, f"{e.dst} would reject it: you lack {e.src}'s key.")
+        why = f"{e.dst} would reject it: you lack {e.src}'s key."
+        return Attack(name, draft, trial, why, lacks_key=True)
     return Attack(name, draft, trial, trial.obstacle)
 
 

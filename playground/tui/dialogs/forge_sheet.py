@@ -161,7 +161,7 @@ class ForgeSheet(Modal[None]):
         verb = f"Edit {forger.flight.name}" if forger.flight else "Forge"
         title = line((f" {verb} {draft.kind.__name__}", "title"), f"   {src} → {', '.join(dsts)}")
         notes, remark = describe_draft(forger, draft, columns, OUTCOME_ROWS)
-        if not forger.world.corrupt and "key" in self.attacks.chosen.obstacle:
+        if not forger.world.corrupt and self.attacks.chosen.lacks_key:
             remark = f"{key_of('corrupt')} corrupts a node, which gives you its keys"
         try:
             command = line((":", "dim"), (forger.spell(draft).replace("\n", "  :"), "code"))
