@@ -201,7 +201,7 @@ async def test_a_long_narration_has_only_its_start_in_large_letters() -> None:
 async def test_a_script_with_questions_does_not_begin_with_its_lesson() -> None:
     async with playing(size=SMALL) as d:
         await d.press("L")
-        assert lecture(d).read == "Dueling leaders"
+        assert lecture(d).query_one(Narration).text == "Dueling leaders"
 
 
 @on_screen
