@@ -41,7 +41,7 @@ from playground.catalog import catalog
 from playground.core import CannotStep, step
 from playground.fuzz.batches import fuzzer_for
 from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
-from playground.fuzz.finding import Reduction
+from playground.fuzz.finding import ProtocolReduction
 from playground.fuzz.planning import Scope
 from playground.model_checker.errors import SearchError, Stopped
 from playground.model_checker.walks.tally import Failure
@@ -218,7 +218,7 @@ def _shorten(bug: Planted, result: Result) -> Planted:
     )
     fuzzer = fuzzer_for(start, Scope(properties=(violated,)))
     with suppress(SearchError):
-        reduction = Reduction(start, fuzzer, Failure("safety", violated, actions))
+        reduction = ProtocolReduction(start, fuzzer, Failure("safety", violated, actions))
         with suppress(Stopped):
             deque(reduction.shrink(lambda: None))
         shorter = script_lines(reduction.confirm(minimal=False).session)

@@ -12,7 +12,7 @@ from time import monotonic
 
 from playground.catalog import catalog
 from playground.core import CannotStep
-from playground.fuzz.finding import Reduction, confirm_stall
+from playground.fuzz.finding import ProtocolReduction, confirm_stall
 from playground.fuzz.planning import Scope, make_plan
 from playground.fuzz.runs.fuzzer import FIRST_BATCH, LATER_BATCHES, Fuzzer
 from playground.model_checker.cluster.runner import REPORT_SECONDS, Tell
@@ -57,8 +57,8 @@ class ProtocolSampler:
         finally:
             tally.reach = self.fuzzer.meter.read()
 
-    def reduce(self, failure: Failure) -> Reduction:
-        return Reduction(self._session, self.fuzzer, failure)
+    def reduce(self, failure: Failure) -> ProtocolReduction:
+        return ProtocolReduction(self._session, self.fuzzer, failure)
 
 
 def pickle_job(session: Session, scope: Scope) -> bytes:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from itertools import groupby
+from itertools import groupby, starmap
 from operator import attrgetter
 from typing import Any
 
@@ -40,7 +40,8 @@ class Reached:
             yield Sentence("Values reached:")
         for role, ranges in roles[:MAX_ROLES]:
             shown = [*map(_format_range, ranges[:MAX_RANGES])]
-            shown += [f"and {len(ranges) - len(shown)} more"] * (len(ranges) > len(shown))
+            if hidden := ranges[MAX_RANGES:]:
+                shown.append(f"and {len(hidden)} more")
             yield Sentence(f"{role}: {', '.join(shown)}", indent=2)
         if others := [role for role, _ in roles[MAX_ROLES:]]:
             yield Sentence(f"and those of {join_words(others)}", indent=2)
@@ -83,9 +84,8 @@ def _sort_ranges(session: Session, reach: Reach) -> tuple[Range, ...]:
     roles = {type(part): None for node in session.world.nodes.values() for part in kinds(node)}
     places = {role.__name__: (at, role.names()) for at, role in enumerate(roles)}
 
-    def locate(each: Range) -> tuple[int, str, int, Range]:
+    def locate(name: str, each: Range) -> tuple[int, str, int, Range]:
         at, names = places.get(each.role, (len(places), ()))
-        name = each.variable.partition(".")[0].partition("[")[0]
         return at, each.role, names.index(name) if name in names else len(names), each
 
-    return tuple(sorted(reach.list_ranges(), key=locate))
+    return tuple(each for *_, each in sorted(starmap(locate, reach.list_ranges())))

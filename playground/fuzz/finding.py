@@ -11,7 +11,7 @@ from typing import Literal
 
 from playground.catalog.program_names import is_program
 from playground.core import Action, CannotStep, FaultAction, step
-from playground.fuzz.liveness import Line, run_live
+from playground.fuzz.liveness import LiveLine, run_live
 from playground.fuzz.runs.convergence import Stall
 from playground.fuzz.runs.fuzzer import Fuzzer, StallKind
 from playground.fuzz.runs.honest_run import find_honest_run
@@ -152,8 +152,8 @@ def confirm_stall(session: Session, stall: Stall) -> StallKind | None:
     return "dead_end" if is_dead_end(session.world, stall.goal) else "no_progress"
 
 
-class Reduction:
-    """A failure on its way to a counterexample: shrink it, then confirm it."""
+class ProtocolReduction:
+    """Shrinks a protocol's failure, and then confirms it."""
 
     def __init__(self, session: Session, fuzzer: Fuzzer, failure: Failure) -> None:
         self._session, self._fuzzer, self._failure = session, fuzzer, failure
@@ -208,9 +208,8 @@ class Reduction:
 
         shrinker = Shrinker(self._fuzzer, self._failure._replace(actions=whole), is_dead)
         searched = self._search_dead_end(stall)
-        if failing := (
-            searched and shrinker.find_failing_prefix(searched)
-        ) or shrinker.find_failing_prefix(whole):
+        failing = searched and shrinker.find_failing_prefix(searched)
+        if failing := failing or shrinker.find_failing_prefix(whole):
             for simpler in chain([failing], shrinker.shrink(failing)):
                 self._stalls.append(shrinker.stall)
                 yield len(simpler)
@@ -220,9 +219,8 @@ class Reduction:
         Shrinking rarely finds it, as it cannot replace the run's other inputs by the workload's.
         """
         plan = self._fuzzer.plan
-        if plan.start.rules.model.timing != "async" or any(
-            isinstance(a, FaultAction) for a in stall.faulty
-        ):
+        has_faults = any(isinstance(action, FaultAction) for action in stall.faulty)
+        if has_faults or plan.start.rules.model.timing != "async":
             return ()
         faults, bounds = Faults(extra=plan.inputs.workload), Bounds(SEARCH_STATES)
         with suppress(SearchError, CannotStep):
@@ -280,7 +278,7 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
         return None
     goal, world = stall.goal, session.world
     left = [o.breach for o in session.state.outside if o.breach.assumption in goal.needs]
-    dead_end, ending, sequel = is_dead_end(world, goal), live.lines, list[Line]()
+    dead_end, ending, sequel = is_dead_end(world, goal), live.lines, list[LiveLine]()
     if dead_end and is_dead_end(stopped.world, goal) and stopped.verdicts()[goal.name] in FAILURES:
         session, ending, sequel = stopped, [], ending
     why = f"no progress in {live.steps:,} steps after the faults stopped"
@@ -301,7 +299,7 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
     )
 
 
-def _number_lines(lines: Iterable[Line], first: int) -> Iterator[ScriptLine]:
+def _number_lines(lines: Iterable[LiveLine], first: int) -> Iterator[ScriptLine]:
     """Yield the lines of a live run that begins at this step, with the steps that each takes."""
     for command, sentence in lines:
         run = parse(command)

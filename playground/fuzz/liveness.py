@@ -21,7 +21,7 @@ OWED_PER_NODE = 3
 """The rounds of owed inputs, such as unlocks, per node after each round of requests."""
 
 
-class Line(NamedTuple):
+class LiveLine(NamedTuple):
     command: str
     sentence: str
 
@@ -29,17 +29,17 @@ class Line(NamedTuple):
 class LiveRun(NamedTuple):
     """A live run that missed its goal. `steps` counts the steps since the goal last held."""
 
-    lines: list[Line]
+    lines: list[LiveLine]
     steps: int
 
 
 def run_live(session: Session, stall: Stall) -> LiveRun | None:
     """Continue a session whose faults have stopped.  Return None if it reaches the goal."""
-    lines: list[Line] = []
+    lines: list[LiveLine] = []
 
     def say(command: str, sentence: str) -> None:
         session.say(command)
-        lines.append(Line(command, sentence))
+        lines.append(LiveLine(command, sentence))
 
     def settle() -> bool:
         steps, reached = _settle(session, stall.goal)
@@ -47,7 +47,7 @@ def run_live(session: Session, stall: Stall) -> LiveRun | None:
             outcome = "holds" if reached else "is not reached"
             goal = caption(stall.goal.name, stall.goal.label)
             sentence = f"The live schedule runs without faults, and {goal} {outcome}."
-            lines.append(Line(f"run live {steps}", sentence))
+            lines.append(LiveLine(f"run live {steps}", sentence))
         return reached
 
     def submit(asks: Iterable[Ask], what: str) -> None:

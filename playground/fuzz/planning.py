@@ -77,16 +77,7 @@ def make_plan(session: Session, scope: Scope) -> Plan:
     declared = vars(session.protocol.module).values()
     projections = tuple(each for each in declared if isinstance(each, Projection))
     start = _observe_also(start, world, [o for each in projections for o in each.sees])
-    made = Plan(
-        start,
-        properties,
-        inputs,
-        perfect,
-        traitors,
-        forgeries,
-        projections=projections,
-        reboots=scope.reboots,
-    )
+    made = Plan(start, properties, inputs, perfect, traitors, forgeries, projections, scope.reboots)
     return with_workload_goals(made) if scope.vary and not scope.properties else made
 
 
@@ -125,7 +116,6 @@ def _stability_property(goal: Property) -> Property:
 
 
 def list_fault_kinds(limits: Limits) -> list[str]:
-    """Name the kinds of fault that the model allows."""
     model = limits.model
     declared = limits if model.declares_crashes else Limits(replace(limits.plan, reboots=False))
     crashes = bool(declared.crashable)

@@ -132,14 +132,7 @@ class FuzzResult:
             )
         found = self.violation
         steps = found.counterexample.format_lines() if found.is_shown else found.timeline
-        return "\n".join(
-            [
-                self.violation.headline(),
-                self.violation.assessment(),
-                *steps,
-                *self.violation.hints(),
-            ]
-        )
+        return "\n".join([found.headline(), found.assessment(), *steps, *found.hints()])
 
     @property
     def unchecked(self) -> list[str]:
@@ -152,7 +145,9 @@ class FuzzResult:
             "step": effort.steps,
             "liveness check": effort.liveness_checks,
         }
-        work = join_words([f"{n:,} {noun}{'s' * (n != 1)}" for noun, n in counts.items()])
+        work = join_words(
+            [f"1 {noun}" if n == 1 else f"{n:,} {noun}s" for noun, n in counts.items()]
+        )
         workers = f" on {self.busy_workers} workers" if self.busy_workers > 1 else ""
         if self.at_once > 1:
             workers = f", up to {self.at_once} runs at once"

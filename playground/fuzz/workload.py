@@ -9,7 +9,7 @@ from string import ascii_uppercase
 from typing import Annotated, Any, Literal, get_args, get_origin
 
 from playground.core import Ask
-from playground.fuzz.runs.inputs import FreshValue, Inputs, Request, Template
+from playground.fuzz.runs.inputs import AskTemplate, FreshValue, Inputs, Template
 from playground.protocol import Input, Pid, Role
 from playground.protocol.detector import Oracle
 from playground.protocol.membership import NewView
@@ -30,28 +30,28 @@ def vary_workload(session: Session, workload: Sequence[Ask], examples: Sequence[
     examples = [ask for ask in examples if _is_request(type(ask.input))]
     domains = _Domains(session, [each for ask in examples for each in (ask.input, *ask.then)])
     nodes = {node.pid: node for node in session.nodes}
-    repeats: list[Request] = []
+    repeats: list[AskTemplate] = []
     for ask in examples:
         for pid in domains.peers(ask.pid):
-            request = Request(pid, tuple(domains.vary(i, pid) for i in (ask.input, *ask.then)))
+            request = AskTemplate(pid, tuple(domains.vary(i, pid) for i in (ask.input, *ask.then)))
             if request not in repeats:
                 repeats.append(request)
     others = [other for request in repeats if (other := _spread_over_keys(request)) != request]
     others += [other for request in repeats for other in _repeat_one_access(request)]
     for ask in examples:
         for template in _vary_operation(ask.input, [each.input for each in examples], domains):
-            others += [Request(pid, (template,)) for pid in domains.peers(ask.pid)]
+            others += [AskTemplate(pid, (template,)) for pid in domains.peers(ask.pid)]
     for pid, node in nodes.items():
         used = {t.kind for request in repeats if request.pid == pid for t in request.templates}
         for kind in node.handlers:
             if issubclass(kind, Input) and _is_request(kind) and kind not in used:
-                others += [Request(pid, (template,)) for template in domains.invent(kind, pid)]
+                others += [AskTemplate(pid, (template,)) for template in domains.invent(kind, pid)]
         if Call in used:
-            repeats += [Request(pid, (template,)) for template in _query_operations(node)]
+            repeats += [AskTemplate(pid, (template,)) for template in _query_operations(node)]
     return Inputs(tuple(workload), tuple(repeats), tuple(others))
 
 
-def _spread_over_keys(request: Request) -> Request:
+def _spread_over_keys(request: AskTemplate) -> AskTemplate:
     """Spread a request over more keys, which a store may place on other nodes."""
 
     def spread(template: Template) -> Template:
@@ -61,10 +61,10 @@ def _spread_over_keys(request: Request) -> Request:
                 return Template(template.kind, {**template.fields, "key": keys})
         return template
 
-    return Request(request.pid, tuple(map(spread, request.templates)))
+    return AskTemplate(request.pid, tuple(map(spread, request.templates)))
 
 
-def _repeat_one_access(request: Request) -> Iterator[Request]:
+def _repeat_one_access(request: AskTemplate) -> Iterator[AskTemplate]:
     """From a transaction that reads and writes, derive ones that only read or only write.
 
     Other sequences may have to keep their order, as a lock and its release do.
@@ -73,7 +73,7 @@ def _repeat_one_access(request: Request) -> Iterator[Request]:
     kinds = {access.kind.__name__ for access in accesses}
     if kinds == {"Read", "Write"} and len(accesses) < len(request.templates):
         for access in accesses:
-            yield Request(
+            yield AskTemplate(
                 request.pid, tuple(access if t in accesses else t for t in request.templates)
             )
 
@@ -106,8 +106,6 @@ def _query_operations(node: Role) -> Iterator[Template]:
 
 
 class _Domains:
-    """The values that fields of inputs may take."""
-
     def __init__(self, session: Session, examples: Sequence[Input]) -> None:
         self._roles = {node.pid: type(node) for node in session.nodes}
         self._examples = examples
@@ -129,10 +127,8 @@ class _Domains:
 
     def peers(self, pid: Pid) -> list[Pid]:
         """Return a node and the others of its role."""
-        return [
-            pid,
-            *(p for p, role in self._roles.items() if role is self._roles[pid] and p != pid),
-        ]
+        others = (p for p, role in self._roles.items() if role is self._roles[pid] and p != pid)
+        return [pid, *others]
 
     def list_like_sets(self, value: Any) -> list[frozenset[Pid]]:
         """For a set of nodes of one role, return some sets of as many nodes of that role."""

@@ -39,7 +39,6 @@ def describe_untried(
 
 
 def unchecked_assumptions(result: Result, symmetry: str) -> tuple[str, ...]:
-    """Return the unchecked assumptions under which the search merged states."""
     found = []
     if result.shifted:
         found.append("ranked numbers are only compared with each other")
@@ -82,11 +81,12 @@ def _describe_node_bounds(start: World, faults: Faults) -> Iterator[str]:
         yield _format_count(faults.recoveries, "recovery", "recoveries")
     if len(start.corrupt) < tolerated_traitors(start):
         yield _format_count(len(start.corrupt), "traitor")
-    if faults.forgeries != 0:
-        some = "forgeries" if faults.forgeries is None else _format_forgeries(faults.forgeries)
-        yield f"{some} from a fixed list"
+    if faults.forgeries is None:
+        yield "forgeries from a fixed list"
+    elif faults.forgeries:
+        yield f"{_format_count(faults.forgeries, 'forgery', 'forgeries')} from a fixed list"
     elif start.corrupt:
-        yield _format_forgeries(0)
+        yield "no forgeries"
 
 
 def _describe_link_bounds(
@@ -124,7 +124,3 @@ def _describe_time_bounds(start: World, faults: Faults) -> Iterator[str]:
         yield f"time steps of {text(faults.grain)}"
     else:
         yield "no events between deadlines (see --grain)"
-
-
-def _format_forgeries(number: int) -> str:
-    return _format_count(number, "forgery", "forgeries")

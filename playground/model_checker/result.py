@@ -99,6 +99,7 @@ class Violation:
     world: World
     minimal: Minimality = "shortest"
     outside: tuple[str, ...] = ()
+    is_dead_end: bool = False
 
     @classmethod
     def of(
@@ -279,9 +280,8 @@ def merge_results(before: Result | None, result: Result) -> Result:
         result.behaviour.effective |= before.behaviour.effective
         result.behaviour.forged |= before.behaviour.forged
         result.behaviour.collisions.merged |= before.behaviour.collisions.merged
-        result.behaviour.earlier = [*before.behaviour.earlier, before.behaviour][
-            :MAX_COVERAGE_SEARCHES
-        ]
+        earlier = [*before.behaviour.earlier, before.behaviour]
+        result.behaviour.earlier = earlier[:MAX_COVERAGE_SEARCHES]
     bounded = result.violation is None and "bounded" in (before.outcome, result.outcome)
     return replace(
         result,

@@ -64,12 +64,10 @@ def find_valence(
 def _no_other_decision(
     decisions: list[Observation[Any]], values: tuple[Any, ...], traitors: frozenset[Pid]
 ) -> Property:
-    return Property(
-        name="no other decision",
-        kind="always",
-        check=lambda system: _decided_values(system, decisions, traitors).issubset(values),
-        sees=tuple(decisions),
-    )
+    def check(system: System) -> bool:
+        return _decided_values(system, decisions, traitors).issubset(values)
+
+    return Property("no other decision", "always", check, sees=tuple(decisions))
 
 
 def _decided_values(

@@ -17,7 +17,6 @@ from playground.model_checker.errors import Raised, SearchError
 from playground.model_checker.exhaustive.coverage import find_unforged_kinds
 from playground.model_checker.faults import Faults
 from playground.model_checker.liveness.dead_ends import is_owed
-from playground.model_checker.liveness.goals import BLOCKED_VERDICT
 from playground.model_checker.result import Bounds, Progress, Result, Violation
 from playground.model_checker.valency import Valence, find_valence
 from playground.protocol import Property
@@ -85,7 +84,7 @@ def find_violation(
 
 
 def _is_owed_dead_end(found: SearchOutcome, missed: Violation) -> bool:
-    if not str(missed.verdict).startswith(BLOCKED_VERDICT):
+    if not missed.is_dead_end:
         return False
     left = {each.breach.assumption for each in found.session.state.outside}
     return not left & missed.property.needs and is_owed(

@@ -35,7 +35,7 @@ Progress = Callable[[Status], None]
 def fuzz_program(
     subject: Subject, budget: Budget, load: Load | None, progress: Progress
 ) -> FuzzResult:
-    """Raises BadInput."""
+    """Fuzz a program, and again in real time if virtual time is in doubt. Raises BadInput."""
     if budget.cluster:
         raise BadInput("programs only run on this machine; leave out --cluster")
     if (load or subject.real_time) and not _is_unused(subject.start.world):
@@ -66,7 +66,7 @@ def _is_doubtful(subject: Subject) -> bool:
 
 
 def _move_to_real_time(subject: Subject) -> Subject:
-    """Raises BadInput."""
+    """Return the same program in a new session in real time. Raises BadInput."""
     session, world = subject.session, subject.start.world
     if world.told(history) or not _is_unused(world):
         raise BadInput(
@@ -149,7 +149,7 @@ class _ProgramCampaign:
         self._result = replace(self._result, at_once=sampler.pool.busiest)
 
     def _run_full_test(self, load: Load) -> list[str]:
-        """Return the complaints about it."""
+        """Do the timed run that Maelstrom's options ask for, and return the complaints about it."""
         subject = self._subject
         subject.program.stop()
         load = replace(load, concurrency=load.concurrency or len(self._nodes))

@@ -17,8 +17,10 @@ MIN_REFUSALS = 50
 refuses four of five random compare-and-set requests."""
 
 
-class Checks:
-    """decided    in how many runs each property was checked
+class CheckCounts:
+    """Counts what the runs have checked.
+
+    decided    in how many runs each property was checked
     abandoned  in how many its check began and gave up; `reason` says why it last did
     """
 

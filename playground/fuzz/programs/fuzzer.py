@@ -5,23 +5,22 @@ from __future__ import annotations
 from collections.abc import Callable
 from random import Random
 
-from playground.core import Action, World
-from playground.fuzz.programs.strategy import Strategy
+from playground.core import World
+from playground.fuzz.programs.strategy import ProgramStrategy
 from playground.fuzz.programs.subject import Subject
 from playground.maelstrom.finishing import MAX_STEPS, finish
 from playground.maelstrom.node import Node
 from playground.maelstrom.run import SteppedRun, Violated
 from playground.maelstrom.settling import Abandoned
+from playground.model_checker.traces.replay import Actions
 from playground.protocol import Property
 from playground.values import Record
-
-Actions = tuple[Action, ...]
 
 SETTLING_SHARE = 0.15
 """The share of all steps that may go into settling, where only availability depends on it."""
 
 
-class Failure(Record):
+class ProgramFailure(Record):
     """A run that violates a property: during its actions, or in the `finish` after them.
 
     world     at the violation; None if these steps are an attempt that did not repeat it
@@ -36,15 +35,15 @@ class Failure(Record):
     settling: Actions = ()
 
 
-def describe_failure(run: SteppedRun, violated: Violated, length: int | None) -> Failure:
+def describe_failure(run: SteppedRun, violated: Violated, length: int | None) -> ProgramFailure:
     """`length` is the number of steps before `finish`, if that has begun."""
     broken, actions = violated.property, tuple(run.actions)
     why, settling = broken.why(broken(run.world)), () if length is None else actions[length:]
-    return Failure(broken, why, actions[:length], length is not None, run.world, settling)
+    return ProgramFailure(broken, why, actions[:length], length is not None, run.world, settling)
 
 
-class Fuzzer:
-    """`poll` is called often, and may raise to end the work."""
+class ProgramFuzzer:
+    """Makes one run after another. `poll` is called often, and may raise to end the work."""
 
     def __init__(self, subject: Subject) -> None:
         self._subject, self._start = subject, subject.start.world
@@ -57,7 +56,7 @@ class Fuzzer:
     def steps(self) -> int:
         return self._steps + (len(self._run.actions) if self._run else 0)
 
-    def attempt(self) -> Failure | None:
+    def attempt(self) -> ProgramFailure | None:
         """Try the next run.  Raises CannotStep."""
         subject = self._subject
         random = Random(f"{subject.seed} {self.runs}")
@@ -69,7 +68,7 @@ class Fuzzer:
         try:
             # The first runs are short, because a short failure shrinks fast.
             phases = random.randint(1 + (self.runs > 4), min(1 + self.runs // 2, 4))
-            Strategy(run, subject.workload, random, subject.asks).play(phases)
+            ProgramStrategy(run, subject.workload, random, subject.asks).play(phases)
             eventual = any(each.name == "converged" for each in subject.properties)
             if eventual or self._settling_steps <= SETTLING_SHARE * self.steps:
                 length = len(run.actions)

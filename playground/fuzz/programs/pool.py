@@ -24,7 +24,7 @@ class _Cancelled(Exception):
 
 
 class TrialPool:
-    """width  how many runs it may have at once; `busiest` is the most that it has had"""
+    """Runs up to `width` trials at once. `busiest` is the most that it has had."""
 
     def __init__(
         self, start: World, workload: Workload, properties: Sequence[Property], jobs: int
@@ -68,7 +68,9 @@ class TrialPool:
                     for done in wait(running, POLL_SECONDS, FIRST_COMPLETED).done:
                         self._earlier_steps += running.pop(done).steps
                         if not isinstance(done.exception(), _Cancelled):
-                            yield self._adapt(done.result())
+                            if done.result().abandoned:  # the machine may be overloaded
+                                self.width = max(self.width // 2, 1)
+                            yield done.result()
             finally:
                 closed.set()
                 self._earlier_steps, self._running = self.steps, {}
@@ -82,8 +84,3 @@ class TrialPool:
 
         trial = Trial(self._start, self._workload, self._properties, schedule, poll)
         return trial
-
-    def _adapt(self, outcome: TrialResult) -> TrialResult:
-        if outcome.abandoned:  # the machine may be overloaded
-            self.width = max(self.width // 2, 1)
-        return outcome

@@ -8,7 +8,7 @@ from contextlib import suppress
 from playground.core import Ask, Deliver, Drop, Duplicate, Fire
 from playground.core.choices import pending_options
 from playground.fuzz.finding import Finding
-from playground.fuzz.programs.fuzzer import Actions, Failure, describe_failure
+from playground.fuzz.programs.fuzzer import ProgramFailure, describe_failure
 from playground.fuzz.programs.step_shrinker import (
     apply_if_possible,
     find_most_similar,
@@ -22,6 +22,7 @@ from playground.maelstrom.run import SteppedRun, Violated
 from playground.maelstrom.services import Lag, StaleKv
 from playground.maelstrom.settling import Abandoned
 from playground.model_checker.errors import Stopped
+from playground.model_checker.traces.replay import Actions
 from playground.model_checker.walks.campaign import Poll
 from playground.search.counterexample import copy_session, replay_actions
 from playground.search.folding import ScriptLine
@@ -53,7 +54,9 @@ def limit_time(poll: Poll, clock: Callable[[], float], seconds: float) -> Poll:
 
 
 class ProgramReduction:
-    def __init__(self, subject: Subject, failure: Failure, clock: Callable[[], float]) -> None:
+    def __init__(
+        self, subject: Subject, failure: ProgramFailure, clock: Callable[[], float]
+    ) -> None:
         self._subject, self._failure, self._clock = subject, failure, clock
         self._doubt, self._has_stale_answers = "", False
 
@@ -67,7 +70,7 @@ class ProgramReduction:
                 self._repeat(actions, poll, lag)
 
     def _repeat(self, actions: Actions, poll: Poll, lag: int) -> None:
-        """A node's timers fire when its next message is due."""
+        """Replay the actions. A node's timers fire when its next message is due."""
         subject, length = self._subject, None
         run = SteppedRun(subject.start.world, [self._failure.property], poll)
         try:
@@ -114,7 +117,7 @@ class ProgramReduction:
         self._verify()
         session = copy_session(subject.start)
         replay_actions(session, failure.actions)
-        ending = [ScriptLine("finish", self._finish(session), FINISH_NARRATION)] * failure.finish
+        ending = ScriptLine("finish", self._finish(session), FINISH_NARRATION)
         name = failure.property.name
         broken = next((each for each in session.state.broken if each.property == name), None)
         if broken is None and not self._doubt:
@@ -128,7 +131,7 @@ class ProgramReduction:
             subject.session.state.step,
             minimal,
             session,
-            tuple(ending),
+            (ending,) if failure.finish else (),
             replayable=not subject.real_time,
             doubt=self._doubt,
         )

@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from math import inf
 
-from playground.fuzz.programs.fuzzer import Failure, Fuzzer
+from playground.fuzz.programs.fuzzer import ProgramFailure, ProgramFuzzer
 from playground.fuzz.programs.reduction import ProgramReduction
 from playground.fuzz.programs.subject import Subject
 from playground.model_checker.errors import Stopped
 from playground.model_checker.walks.campaign import Poll
-from playground.model_checker.walks.tally import Effort, Tally
-from playground.model_checker.walks.tally import Failure as RunFailure
+from playground.model_checker.walks.tally import Effort, Failure, Tally
 
 
 class ProgramSampler:
@@ -19,13 +18,13 @@ class ProgramSampler:
 
     def __init__(self, subject: Subject, clock: Callable[[], float]) -> None:
         self._subject, self._clock = subject, clock
-        self._failure: Failure | None = None
+        self._failure: ProgramFailure | None = None
 
     def count_steps(self, number: int) -> float:
         return inf
 
     def run_batch(self, number: int, tally: Tally, poll: Poll) -> None:
-        fuzzer = Fuzzer(self._subject)
+        fuzzer = ProgramFuzzer(self._subject)
 
         def count() -> None:
             tally.effort = Effort(fuzzer.runs, fuzzer.steps, fuzzer.settled)
@@ -46,8 +45,8 @@ class ProgramSampler:
         finally:
             count()
         self._failure = failure
-        tally.note(RunFailure("safety", failure.property.name, failure.actions))
+        tally.note(Failure("safety", failure.property.name, failure.actions))
 
-    def reduce(self, failure: RunFailure) -> ProgramReduction:
+    def reduce(self, failure: Failure) -> ProgramReduction:
         assert self._failure is not None
         return ProgramReduction(self._subject, self._failure, self._clock)

@@ -8,7 +8,7 @@ from contextlib import suppress
 from functools import partial
 
 from playground.core import Action, Ask, Deliver, Drop, Duplicate, Envelope, Fire, NotEnabled, World
-from playground.fuzz.programs.fuzzer import Actions, Failure, describe_failure
+from playground.fuzz.programs.fuzzer import ProgramFailure, describe_failure
 from playground.maelstrom.errors import CannotRun
 from playground.maelstrom.finishing import finish
 from playground.maelstrom.messages import ID_KEYS
@@ -17,12 +17,13 @@ from playground.maelstrom.run import SteppedRun, Violated
 from playground.maelstrom.settling import Abandoned
 from playground.maelstrom.workloads.base import Workload
 from playground.model_checker.traces.minimise import delta_debug
+from playground.model_checker.traces.replay import Actions
 from playground.model_checker.walks.campaign import Poll
 
 
 def shrink_steps(
-    start: World, workload: Workload, failure: Failure, poll: Poll
-) -> Iterator[Failure]:
+    start: World, workload: Workload, failure: ProgramFailure, poll: Poll
+) -> Iterator[ProgramFailure]:
     """Yield ever shorter failures of the same property."""
     best = failure
     tried: set[Actions] = set()
@@ -56,7 +57,7 @@ def shrink_steps(
 
 def _replay(
     run: SteppedRun, workload: Workload, actions: Sequence[Action], finishes: bool
-) -> Failure | None:
+) -> ProgramFailure | None:
     down, length = run.world.down, None
     try:
         for action in actions:

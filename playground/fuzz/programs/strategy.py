@@ -31,15 +31,11 @@ BURST_STEPS = 60
 """Deliveries in a row, at most."""
 
 
-class Strategy:
+class ProgramStrategy:
     """A run has phases.  Each has a partition, and a node that gets most requests and timeouts."""
 
     def __init__(
-        self,
-        run: SteppedRun,
-        workload: Workload,
-        random: Random,
-        asks: Sequence[Ask] | None,
+        self, run: SteppedRun, workload: Workload, random: Random, asks: Sequence[Ask] | None
     ) -> None:
         """`asks` replace the workload's random requests."""
         self._run, self._workload, self._random = run, workload, random
@@ -47,10 +43,11 @@ class Strategy:
         self._model = run.world.rules.model
         self._nodes = [node.pid for node in run.world.all(Node)]
         self._clients = {client.node: client.pid for client in reversed(run.world.all(Client))}
-        lossy, duplicating = (link in self._model.links for link in ("lossy", "duplicating"))
-        self._partitions = random.choice([0, 0.9, 0.9, 0.9]) * lossy
-        self._loss = random.choice([0, 0, 0, 0.1, 0.3]) * lossy
-        self._duplication = random.choice([0.1, 0.3]) * duplicating
+        partitions, loss = random.choice([0, 0.9, 0.9, 0.9]), random.choice([0, 0, 0, 0.1, 0.3])
+        duplication, links = random.choice([0.1, 0.3]), self._model.links
+        self._partitions = partitions if "lossy" in links else 0
+        self._loss = loss if "lossy" in links else 0
+        self._duplication = duplication if "duplicating" in links else 0
         self._delay = random.choice([0, 0.3, 0.3, 0.5])
         self._concurrency = random.choice([0, 0, 0.5, 0.9])
         self._isolated: set[Pid] = set()
@@ -58,7 +55,7 @@ class Strategy:
         self._sorted: set[Envelope] = set()  # messages whose fate has been drawn
 
     def play(self, phases: int) -> None:
-        """Raises Violated, and CannotStep."""
+        """Take the steps of this many phases. Raises Violated or CannotStep."""
         self._complete_setup()
         focus = ""
         for _ in range(phases):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from playground.catalog.program_file import ProgramFile
 from playground.fuzz.planning import Scope
-from playground.fuzz.programs.checks import Checks
+from playground.fuzz.programs.checks import CheckCounts
 from playground.maelstrom.node import Node
 from playground.session.session import Session
 from playground.text.errors import BadInput
@@ -25,7 +25,7 @@ class Subject:
         self.properties = named or session.properties
         self.asks = None if scope.vary else scope.asks
         self.real_time = start.world.all(Node)[0].real_time
-        self.checks = Checks(self.workload, self.properties)
+        self.checks = CheckCounts(self.workload, self.properties)
 
     def list_fault_kinds(self) -> tuple[str, ...]:
         model = self.start.world.rules.model

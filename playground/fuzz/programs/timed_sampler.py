@@ -9,7 +9,7 @@ from itertools import takewhile
 from math import inf
 
 from playground.fuzz.finding import Finding
-from playground.fuzz.programs.fuzzer import Failure
+from playground.fuzz.programs.fuzzer import ProgramFailure
 from playground.fuzz.programs.pool import TrialPool
 from playground.fuzz.programs.reduction import ProgramReduction, limit_time
 from playground.fuzz.programs.subject import Subject
@@ -19,8 +19,7 @@ from playground.maelstrom.timed.schedule import Schedule
 from playground.maelstrom.timed.trial import Trial, TrialResult
 from playground.model_checker.errors import Stopped
 from playground.model_checker.walks.campaign import Budget, Poll, Reason
-from playground.model_checker.walks.tally import Effort, Tally
-from playground.model_checker.walks.tally import Failure as RunFailure
+from playground.model_checker.walks.tally import Effort, Failure, Tally
 
 SHRINK_SECONDS, REPLAY_SECONDS, HURRIED_REPLAY_SECONDS = 60, 45, 3
 
@@ -70,10 +69,10 @@ class TimedSampler:
                 if outcome.has_settled or abandoned:
                     checks.count_ending(ops, abandoned, sees_storms=False)
                 if violation := outcome.violation:
-                    tally.note(RunFailure("safety", violation.property.name, outcome.actions))
+                    tally.note(Failure("safety", violation.property.name, outcome.actions))
                     return
 
-    def reduce(self, failure: RunFailure) -> _TimedReduction:
+    def reduce(self, failure: Failure) -> _TimedReduction:
         assert self.last is not None
         return _TimedReduction(self._subject, self.pool, self.last, self._budget.clock)
 
@@ -90,7 +89,7 @@ class _TimedReduction:
     def _prepare_steps(self) -> ProgramReduction:
         violation = self._outcome.violation
         assert violation is not None
-        found = Failure(violation.property, violation.why, (), violation.at is None)
+        found = ProgramFailure(violation.property, violation.why, (), violation.at is None)
         return ProgramReduction(self._subject, found, self._clock)
 
     def shrink(self, poll: Poll) -> Iterator[int]:

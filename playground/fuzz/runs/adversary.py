@@ -25,7 +25,7 @@ from playground.core import (
     SetClock,
     Tick,
 )
-from playground.fuzz.runs.inputs import Request
+from playground.fuzz.runs.inputs import AskTemplate
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.policy import Policy
 from playground.fuzz.runs.traitors import derive_forgery
@@ -97,7 +97,7 @@ class Adversary:
         self.rates = Rates()
         self.fresh = list(run.network)
         self.unasked = list(limits.plan.inputs.workload)
-        self.requests: Sequence[Request] = ()
+        self.requests: Sequence[AskTemplate] = ()
         self.quota = self.serial = self._nesting = 0
         self.strayed = False
         self.operation: type[Input] | None = None
@@ -150,7 +150,6 @@ class Adversary:
         )
 
     def choose(self, pid: Pid) -> None:
-        """Resolve a node's pending choices at random."""
         for _ in range(MAX_REPETITIONS):
             options = self.run.agenda(pid).options
             if not (options and self.attempt(self.random.choice(options))):
@@ -361,17 +360,22 @@ class Adversary:
     # ---- inputs
 
     def ask(
-        self, side: Sequence[Pid], candidates: int = 2, requests: Sequence[Request] | None = None
+        self,
+        side: Sequence[Pid],
+        candidates: int = 2,
+        requests: Sequence[AskTemplate] | None = None,
     ) -> None:
         """Give a node its next input, one of the workload, or a new one from `requests`."""
         run, requests = self.run, self.requests if requests is None else requests
         idle = [pid for pid in side if run.body(pid).program is None]
-        options: list[Ask | Request] = [ask for pid in side if (ask := run.next_input(pid))]
+        options: list[Ask | AskTemplate] = [ask for pid in side if (ask := run.next_input(pid))]
         options += [ask for ask in self.unasked if ask.pid in idle]
         if self.serial < self.quota and (not options or self.random.random() < 0.9):
             options += [request for request in requests if request.pid in idle]
         tried = self.random.sample(options, min(len(options), candidates))
-        asks = {self._invent(each) if isinstance(each, Request) else each: each for each in tried}
+        asks = {
+            self._invent(each) if isinstance(each, AskTemplate) else each: each for each in tried
+        }
         possible = [ask for ask in asks if ask and self.limits.allows(run, ask)]
         if possible:  # a leader sends more on a request than a node that only queues it
             ask = max(possible, key=lambda ask: len(run.reaction(ask.pid, ask).sent))
@@ -396,11 +400,11 @@ class Adversary:
                 self._submit(ask)
                 self.unasked = [other for other in self.unasked if other.pid != ask.pid]
 
-    def request(self, request: Request) -> None:
+    def request(self, request: AskTemplate) -> None:
         if ask := self._invent(request):
             self._submit(ask)
 
-    def _invent(self, request: Request) -> Ask | None:
+    def _invent(self, request: AskTemplate) -> Ask | None:
         """Make up an input.  Its class or its handler may refuse it with a ValueError."""
         try:
             ask = request.draw(self.random, self.serial)

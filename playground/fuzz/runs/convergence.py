@@ -49,12 +49,12 @@ from typing import NamedTuple
 
 from playground.core import Action, Ask, Crash, Deliver
 from playground.fuzz.runs.adversary import Adversary
-from playground.fuzz.runs.inputs import Request
+from playground.fuzz.runs.inputs import AskTemplate
 from playground.fuzz.runs.limits import Limits
 from playground.model_checker.liveness.dead_ends import list_excuses
 from playground.model_checker.walks.runner import Run
 from playground.model_checker.walks.safety import Check
-from playground.protocol import Input, Property
+from playground.protocol import Input, Pid, Property
 from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.protocol.membership import NewView
 from playground.protocol.properties import Excuse
@@ -165,24 +165,25 @@ def _excuses(run: Run) -> set[Excuse]:
     return list_excuses(run.log, run.runner.start.down, run.down, run.corrupt)
 
 
+def _find_suspected(run: Run) -> set[Pid]:
+    asked = (action.input for action in run.log if isinstance(action, Ask))
+    return {each.who for each in asked if isinstance(each, Accuse)}
+
+
 def _expects_progress(adversary: Adversary) -> bool:
     """Return whether progress is required. It is not if all clients are down, or if more nodes have
     crashed than may be down at once: the core cannot tell whether one is still recovering.
     """
-    inputs, run = adversary.limits.plan.inputs, adversary.run
-    limits = adversary.limits
-    crashed = {
-        action.pid for action in run.log if isinstance(action, Crash)
-    } | limits.plan.start.down
-    asked = (action.input for action in run.log if isinstance(action, Ask))
-    crashed |= {each.who for each in asked if isinstance(each, Accuse)}  # they may be excluded
-    if not limits.tolerates(crashed | run.corrupt):
+    limits, run, inputs = adversary.limits, adversary.run, adversary.limits.plan.inputs
+    crashed = {action.pid for action in run.log if isinstance(action, Crash)}
+    suspected = _find_suspected(run)  # they may be excluded
+    if not limits.tolerates(crashed | limits.plan.start.down | suspected | run.corrupt):
         return False
     clients = {ask.pid for ask in inputs.workload} | {request.pid for request in inputs.repeats}
     return not clients or not clients <= run.down
 
 
-def _new_requests(adversary: Adversary, stuck: bool, last: bool) -> list[Request]:
+def _new_requests(adversary: Adversary, stuck: bool, last: bool) -> list[AskTemplate]:
     """Return one request for a healthy system, and the whole workload for one that is stuck.
 
     A client that waits for an answer keeps waiting, as a new request would abandon the old one.
@@ -203,8 +204,7 @@ def _new_requests(adversary: Adversary, stuck: bool, last: bool) -> list[Request
 
 def _reports(run: Run, limits: Limits) -> Iterator[Ask]:
     """Yield the reports of accurate oracles."""
-    asked = (action.input for action in run.log if isinstance(action, Ask))
-    faulty = run.down | {each.who for each in asked if isinstance(each, Accuse)}
+    faulty = run.down | _find_suspected(run)
     for kind, takers in limits.takers.items():
         subjects = [pid for pid in limits.processes if pid in takers or pid in faulty]
         up = [pid for pid in takers if pid not in run.down]

@@ -158,7 +158,7 @@ class Fuzzer:
         if saved and kind == "liveness" and (saved.strayed or saved.twins):
             guide.release()
             saved = None
-        adversary = saved or Adversary(self._start_run(), self.limits, random)
+        adversary = saved or Adversary(Run(self.runner, self._checker), self.limits, random)
         try:
             if not saved and kind == "operated":
                 adversary.operation, adversary.unasked = random.choice(self._operations), []
@@ -188,9 +188,6 @@ class Fuzzer:
         except (Violated, Raised) as error:
             failure = _describe_failure(error, adversary.run)
             tally.note(self._replay_twins(adversary, failure) if adversary.twins else failure)
-
-    def _start_run(self) -> Run:
-        return Run(self.runner, self._checker)
 
     def _begin(self, adversary: Adversary, liveness: bool) -> None:
         """Choose the traitors, clock rates and inputs of a new run."""
@@ -269,7 +266,7 @@ class Fuzzer:
 
     def _replay_twins(self, adversary: Adversary, failure: Failure) -> Failure | None:
         """Return the failure, if any, of the same run with forgeries in place of twins."""
-        run = self._start_run()
+        run = Run(self.runner, self._checker)
         try:
             for action in translate_twins(adversary, failure.actions):
                 if self.limits.allows(run, action):

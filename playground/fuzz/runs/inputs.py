@@ -32,7 +32,7 @@ class Template(NamedTuple):
         return self.kind(**values)
 
 
-class Request(NamedTuple):
+class AskTemplate(NamedTuple):
     """Inputs for one node, each given when the previous one has been answered."""
 
     pid: Pid
@@ -54,8 +54,8 @@ class Inputs:
     """
 
     workload: tuple[Ask, ...]
-    repeats: tuple[Request, ...] = ()
-    others: tuple[Request, ...] = ()
+    repeats: tuple[AskTemplate, ...] = ()
+    others: tuple[AskTemplate, ...] = ()
 
     def is_exceeded_by(self, actions: Iterable[Action]) -> bool:
         """Return whether these actions include a request beyond the workload."""
@@ -91,7 +91,7 @@ class Inputs:
             return []
         return [Ask(r.pid, drawn) for r in self.repeats if r.templates == templates]
 
-    def select(self, random: Random) -> list[Request]:
+    def select(self, random: Random) -> list[AskTemplate]:
         """Choose the requests of one run.  Leaving kinds out lets the rest go deeper."""
         kinds: Collection[type[Input]] = ()
         if random.random() < 0.5:

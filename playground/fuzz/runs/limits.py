@@ -21,7 +21,6 @@ from playground.core import (
     Duplicate,
     Edit,
     Elapse,
-    Envelope,
     Fire,
     Forge,
     Heal,
@@ -130,7 +129,8 @@ class Limits:
             case Recover():
                 return self.model.recovery
             case Drop(e):
-                return self.may_lose(run, e)
+                unsent = self.model.timing == "rounds" and e.src in run.down
+                return "lossy" in self.model.links or e.src in run.corrupt or unsent
             case Duplicate(e):
                 return "duplicating" in self.model.links or e.src in run.corrupt
             case Forge(e):
@@ -146,10 +146,6 @@ class Limits:
             case Replay() | Edit() | Cut() | Heal():
                 return False
         assert_never(action)
-
-    def may_lose(self, run: Run, e: Envelope) -> bool:
-        unsent = self.model.timing == "rounds" and e.src in run.down
-        return "lossy" in self.model.links or e.src in run.corrupt or unsent
 
     def _may_crash(self, run: Run, pid: Pid) -> bool:
         # One crash point at a time: the notation cannot cut one step short at two nodes.

@@ -29,6 +29,6 @@ class Plan:
     perfect_detector: bool
     traitors: Mapping[Pid, Sequence[type[Role]]]
     forgeries: Callable[[frozenset[Pid]], Sequence[Envelope]]
-    workload_goals: frozenset[str] = frozenset()
     projections: tuple[Projection, ...] = ()
     reboots: bool = True
+    workload_goals: frozenset[str] = frozenset()

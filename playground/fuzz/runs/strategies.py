@@ -142,10 +142,8 @@ class Strategy:
         """Return how often to repeat a move. With clocks, a partition must outlast several
         heartbeats before anything expires.
         """
-        waits = self.run.now is not None and move in (
-            self.adversary.trigger_timeout,
-            self.adversary.suspect,
-        )
+        timeouts = self.adversary.trigger_timeout, self.adversary.suspect
+        waits = self.run.now is not None and move in timeouts
         return self.random.choice((1, 1, 3, 8)) if waits else 1
 
     def _repartition(self) -> None:

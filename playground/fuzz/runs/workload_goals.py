@@ -10,7 +10,7 @@ from random import Random
 
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.convergence import settle, stall
-from playground.fuzz.runs.inputs import Inputs, Request
+from playground.fuzz.runs.inputs import AskTemplate, Inputs
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Plan
 from playground.model_checker.errors import Raised
@@ -40,7 +40,7 @@ def with_workload_goals(plan: Plan) -> Plan:
     return replace(plan, properties=kept, workload_goals=names)
 
 
-def _misses_goal(runner: Runner, plan: Plan, name: str, first: Request | None) -> bool:
+def _misses_goal(runner: Runner, plan: Plan, name: str, first: AskTemplate | None) -> bool:
     """Return whether a fault-free run that starts with this request misses or loses the goal."""
     checker = Checker(runner.behaviour, [p for p in plan.properties if p.name == name])
     run, limits = Run(runner, checker), Limits(plan)

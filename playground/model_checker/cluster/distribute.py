@@ -88,8 +88,6 @@ def _walk_blocks(cluster: Cluster, properties: int, walks: int, seed: int) -> It
 
 
 class DistributedSearch:
-    """The searches of one request that are running on a cluster."""
-
     def __init__(
         self, cluster: Cluster, job: Job, sent: bytes, shares: list[Share], bounds: Bounds,
         progress: Callable[[Progress], None],
@@ -157,7 +155,6 @@ class DistributedSearch:
                 task.limit = min(task.limit, len(broken[1]))
 
     def _progress(self) -> Progress:
-        """Return the combined progress of all searches."""
         heard = self._heard.values()
         return Progress(
             states=sum(p.states for p in heard),

@@ -49,7 +49,6 @@ class Findings(NamedTuple):
     forged: set[type[Message]]
 
     def add_coverage(self, behaviour: Behaviour) -> None:
-        """Add the worker's coverage data to `behaviour`."""
         behaviour.effective |= self.effective
         behaviour.forged |= self.forged
         for question in self.questions:

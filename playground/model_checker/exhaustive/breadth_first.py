@@ -252,7 +252,6 @@ class Search:
             prover.give_up("it needs more memory")
 
     def estimate_bytes(self) -> int:
-        """Estimate the memory that the stored worlds use."""
         world = sys.getsizeof(next(reversed(self.seen)))
         worlds = sys.getsizeof(self.seen) + len(self.seen) * world + 8 * self.frontier
         return worlds + self.space.behaviour.bytes + self.space.bytes
@@ -267,7 +266,6 @@ class Search:
         return Violation.of(self.space.start, broken.property, trace, "shortest")
 
     def path(self, world: int) -> list[Move]:
-        """Return the moves from the initial world to this one."""
         return find_path(self.space, self.seen, world)
 
     def _unpermute_violation(self, symmetry: Symmetry, broken: PackedViolation) -> Violation:

@@ -47,7 +47,6 @@ class GoalSpace(DetectorSpace):
         return self.pack(world) - (1 << budget.at)
 
     def has_too_many_down(self, world: int) -> bool:
-        """Return whether more nodes are down at once than allowed."""
         if self._most_down >= len(self._counted):
             return False
         return sum(self._detector_state(i, world)[0] for i in self._counted) > self._most_down

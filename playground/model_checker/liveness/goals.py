@@ -76,11 +76,8 @@ def find_liveness_violation(
     result = search(SHALLOW_STATES)
     if result.violation is not None or result.stopped == "interrupt":
         return result
-    seconds = (
-        1.0
-        if bounds.seconds is None
-        else min(1.0, bounds.seconds / LIVELOCK_SHARE / TIME_EXTENSION)
-    )
+    limit = inf if bounds.seconds is None else bounds.seconds
+    seconds = min(1.0, limit / LIVELOCK_SHARE / TIME_EXTENSION)
     asked = next(initial_states(start, faults))
     try:
         cycle = None if only_owed else find_livelock(asked.world, goal, Bounds(seconds=seconds))
@@ -301,4 +298,4 @@ class _Search(Search):
     def _build_violation(self, broken: PackedViolation) -> Violation:
         found = super()._build_violation(broken)
         own = f"; {found.verdict}" if isinstance(found.verdict, Clash) else ""
-        return replace(found, verdict=Clash(BLOCKED_VERDICT + own))
+        return replace(found, verdict=Clash(BLOCKED_VERDICT + own), is_dead_end=True)

@@ -45,7 +45,7 @@ TIME_EXTENSION = 5
 
 
 class Lasso(NamedTuple):
-    """A lasso: a trace whose last `length` steps form a cycle."""
+    """A trace whose last `length` steps form a cycle."""
 
     trace: tuple[Action, ...]
     length: int
@@ -71,10 +71,8 @@ def find_livelock(
     for _ in range(walks):
         steps = len(best.trace) - 1 if best else bounds.depth or WALK_STEPS
         best = _walk(start, goal, random, steps) or best
-        spent = time.monotonic() - began
-        if bounds.seconds is not None and spent > bounds.seconds * (
-            TIME_EXTENSION if best is None else 1
-        ):
+        extension = TIME_EXTENSION if best is None else 1
+        if bounds.seconds is not None and time.monotonic() - began > bounds.seconds * extension:
             break
     if best is None:
         return None

@@ -86,10 +86,14 @@ class Body(NamedTuple):
 
     @property
     def options(self) -> tuple[Timer, ...]:
-        """The options of the node's pending choice."""
         if not _has_options(self.timers):
             return ()
         return tuple(sorted((t for t in self.timers if isinstance(t.bare, Choice)), key=repr))
+
+    def local_time(self, now: Instant | None) -> Instant:
+        if now is None or self.clock is None:
+            raise AttributeError(f"{self.role.pid} has no clock: timing is not timed")
+        return self.clock.shows(now)
 
     def due_time(self, timer: Timer) -> Instant:
         """Return the local time at which a timer is due."""
@@ -162,7 +166,6 @@ class Behaviour:
             self.body_id(i, body)
 
     def split(self, world: World) -> list[Body]:
-        """Split a world into the states of its nodes."""
         return [self._extract_body(world, pid) for pid in self.pids]
 
     @property
@@ -173,22 +176,16 @@ class Behaviour:
         """Return the nodes that are no longer worth caching, because they have had nearly as many
         distinct handler calls as the search has visited `states`.
         """
-        new = {
-            i
-            for i, calls in enumerate(self._calls)
-            if calls > CACHE_TRIAL_CALLS and 2 * calls > states
-        }
-        return frozenset(new - self._uncached)
+        most = max(CACHE_TRIAL_CALLS, states / 2)
+        return frozenset(i for i, calls in enumerate(self._calls) if calls > most) - self._uncached
 
     @property
     def bytes(self) -> int:
         """The estimated memory of the node states and their cached transitions."""
         held = 0
         for bodies, reactions in zip(self.bodies, self._reactions, strict=True):
-            held += (
-                len(bodies) * (INDEX_BYTES + _estimate_bytes(bodies[-1]))
-                + len(reactions) * REACTION_BYTES
-            )
+            held += len(bodies) * (INDEX_BYTES + _estimate_bytes(bodies[-1]))
+            held += len(reactions) * REACTION_BYTES
         return held
 
     def body_id(self, i: int, body: Body) -> int:
@@ -201,7 +198,6 @@ class Behaviour:
     def split_observations(
         self, ghosts: tuple[Any, ...], spoken: frozenset[Any]
     ) -> tuple[Facts, Traces]:
-        """Split the observations into sets of facts and ordered traces."""
         facts = (*(ghosts[k] for k in self._sets), spoken)
         return facts, tuple(ghosts[k] for k in self._traces)
 
@@ -235,9 +231,8 @@ class Behaviour:
         network = self._empty.put(action.envelope) if isinstance(action, Deliver) else None
         before = self.isolate_node(i, self.bodies[i][body], network, now)
         world = perform(replace_record(before, tampered=True), action).world
-        facts, traced = self.split_observations(
-            world.ghosts, world.spoken
-        )  # a preset crash still happens
+        # A preset crash still happens, and may be observed.
+        facts, traced = self.split_observations(world.ghosts, world.spoken)
         after = self.body_id(i, self._extract_body(world, self.pids[i]))
         return Reaction(after, facts if any(facts) else None, traced if any(traced) else (), (), 0)
 
@@ -476,7 +471,6 @@ def _describe_failure(failed: HandlerFailed, role: Role) -> str:
 
 
 def _event_of(action: Action) -> Event | None:
-    """Return the event that an action gives to a node."""
     if isinstance(action, Deliver):
         return action.envelope.message
     event: Event | None = getattr(action, "timer", getattr(action, "input", None))

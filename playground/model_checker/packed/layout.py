@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import fields
 from typing import Any
 
 from playground.core import Action, Ask, Crash, Forge, Recover, SetClock, World
@@ -14,13 +13,15 @@ from playground.model_checker.errors import unsupported_action
 from playground.model_checker.faults import Faults
 from playground.model_checker.packed.behaviour import Behaviour, Body
 from playground.model_checker.packed.fields import Facts, FactTable, Field
-from playground.model_checker.packed.history import Histories, HistoryNetwork
+from playground.model_checker.packed.history import HistoryNetwork
 from playground.model_checker.packed.networks import (
     BitAllocator,
+    Interned,
     MonotonicBag,
     Overflow,
     PackedBag,
     PackedFifo,
+    PlainNetwork,
     SetNetwork,
     Traces,
     Widths,
@@ -71,15 +72,14 @@ class Layout:
         width = widths.ghost if len(nothing) > 1 or self.signed else 0
         self.ghosts = [Field(bits, width) for _ in self.pids]
         self.all_ghosts = sum(field.mask for field in self.ghosts)
-        self.ghost = [FactTable(1 << width, nothing) for _ in self.pids]
+        self.ghost = [FactTable("ghost", width, nothing) for _ in self.pids]
         self._totals = _finite_budgets(faults)
         self.budgets = {name: Field(bits, n.bit_length()) for name, n in self._totals.items()}
         # Moves are cached per node, so the nodes that are down in a group need a shared counter.
         groups = binding_groups(start, faults.crashes)
         self.outages = [(group, Field(bits, len(group.members).bit_length())) for group in groups]
         self.now = Field(bits, widths.time if self.timed else 0)
-        self._moments: list[Instant] = []
-        self._time_indices: dict[Instant, int] = {}
+        self.moments = Interned[Instant]("time", widths.time)
         self.extras = [(a, self._owner(a), Field(bits, 1)) for a in faults.extra]
         self.traffic = -1 << bits.used  # the bits of all messages, including future ones
         self.network = self._make_network(bits, widths)
@@ -94,8 +94,8 @@ class Layout:
             own = self._facts_of(facts, self.pids[i])
             packed |= self.body_id(self.behaviour.body_id(i, body)) << self.bodies[i].at
             packed |= self.ghost[i].number(own) << self.ghosts[i].at
-        if isinstance(self.network, HistoryNetwork) and traced != self.behaviour.no_traces:
-            packed = self.network.history.extend_history(packed, traced)
+        if traced != self.behaviour.no_traces:
+            packed = self.with_events(packed, traced)
         for name, most in self._totals.items():
             packed |= most << self.budgets[name].at
         for group, count in self.outages:
@@ -103,13 +103,12 @@ class Layout:
         for _, _, bit in self.extras:
             packed |= bit.mask
         if world.time is not None:
-            packed |= self.time_index(world.time.now) << self.now.at
+            packed |= self.moments.number(world.time.now) << self.now.at
         return self.network.put(packed, world.network)
 
     def unpack(self, packed: int) -> World:
-        """Convert a packed world back to a World."""
         bodies = [self.body(i, packed) for i in range(len(self.pids))]
-        seen = [self.ghost[i].facts[self.ghosts[i].of(packed)] for i in range(len(self.pids))]
+        seen = [self.ghost[i].values[self.ghosts[i].of(packed)] for i in range(len(self.pids))]
         facts = tuple(frozenset[Any]().union(*parts) for parts in zip(*seen, strict=True))
         network: core.Network = type(self.start.network)()
         for envelope in self.network.contents(packed):
@@ -139,27 +138,16 @@ class Layout:
 
     def time(self, packed: int) -> Instant | None:
         """Return a world's real time, or None in an untimed model."""
-        return self._moments[self.now.of(packed)] if self.timed else None
-
-    def time_index(self, now: Instant) -> int:
-        """Intern a real time, and return its index."""
-        found = self._time_indices.get(now)
-        if found is None:
-            found = self._time_indices[now] = len(self._moments)
-            self._moments.append(now)
-            if found >= self.now.limit:
-                raise Overflow("time")
-        return found
+        return self.moments.values[self.now.of(packed)] if self.timed else None
 
     @property
     def history(self) -> int:
-        """The mask of the history field."""
         return self.network.history.mask if isinstance(self.network, HistoryNetwork) else 0
 
     @property
     def histories(self) -> list[Traces]:
         """All histories that have occurred in any world."""
-        return self.network.history.traced if isinstance(self.network, HistoryNetwork) else []
+        return self.network.history.values if isinstance(self.network, HistoryNetwork) else []
 
     def history_of(self, packed: int) -> Traces:
         """Return a world's history: the events of each observed trace."""
@@ -170,12 +158,7 @@ class Layout:
         if not news:
             return packed
         assert isinstance(self.network, HistoryNetwork)
-        return self.network.history.extend_history(packed, news)
-
-    @property
-    def owners(self) -> set[int]:
-        """The indices of the nodes that receive an input or forgery from `Faults.extra`."""
-        return {owner for _, owner, _ in self.extras}
+        return packed + self.network.history.append(news)[packed & self.network.history.mask]
 
     def members(self, role: type[Role]) -> list[int]:
         """Return the nodes that have this role, or may ever have a layer of it."""
@@ -189,7 +172,6 @@ class Layout:
         return found
 
     def is_choosing(self, packed: int) -> bool:
-        """Return whether any node has a pending choice."""
         return any(self.body(i, packed).options for i in range(len(self.pids)))
 
     def body(self, i: int, packed: int) -> Body:
@@ -201,14 +183,11 @@ class Layout:
         return number
 
     def _facts_of(self, facts: Facts, pid: Pid) -> Facts:
-        """Return the facts about one node."""
         seen = [frozenset(f for f in kind if f[0] == pid) for kind in facts[:-1]]
         return (*seen, frozenset(s for s in facts[-1] if s.by == pid))
 
-    def _make_network(
-        self, bits: BitAllocator, widths: Widths
-    ) -> PackedBag | MonotonicBag | PackedFifo | HistoryNetwork:
-        network: PackedBag | MonotonicBag | PackedFifo
+    def _make_network(self, bits: BitAllocator, widths: Widths) -> PlainNetwork | HistoryNetwork:
+        network: PlainNetwork
         if self.fifo:
             network = PackedFifo(self.pids, bits, widths.queue)
         elif self.copies:
@@ -219,7 +198,7 @@ class Layout:
             network = PackedBag(self.pids, bits, widths.copies)
         if not self.behaviour.traces:
             return network
-        return HistoryNetwork(network, Histories(bits, widths.history, self.behaviour.traces))
+        return HistoryNetwork(network, bits, widths.history, self.behaviour.traces)
 
     def _owner(self, action: Action) -> int:
         if isinstance(action, Forge):
@@ -230,7 +209,6 @@ class Layout:
 
 
 def _finite_budgets(faults: Faults) -> dict[str, int]:
-    """Return the budgets that are finite and nonzero."""
-    found = {f.name: getattr(faults, f.name) for f in fields(Faults) if f.name in BUDGETS}
+    found = {name: getattr(faults, name) for name in BUDGETS}
     found |= crash_budgets(faults.crashes)
     return {name: most for name, most in found.items() if most}

@@ -4,7 +4,7 @@ The ways to store the messages in flight:
 
     PackedBag     a counter per distinct message; delivery decrements it
     MonotonicBag  one bit per message, which stays set: the message can arrive any number of times
-    Once          one bit per message, which delivery clears: further copies are not counted
+    SetNetwork    one bit per message, which delivery clears: further copies are not counted
     PackedFifo    a field per link, which holds the index of its queue
 
 Each compiles a `Move` to the form that its own inner loop, `advance`, applies fastest.
@@ -13,13 +13,15 @@ Each compiles a `Move` to the form that its own inner loop, `advance`, applies f
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import Any, NamedTuple
+from functools import partial
+from typing import Any, Generic, NamedTuple, TypeVar
 
 from playground.core import Action, Envelope
 from playground.core.network import Link
 from playground.core.world import Rules
 from playground.protocol import Pid
 
+T = TypeVar("T")
 Steps = tuple[Any, ...]
 Traces = tuple[tuple[Any, ...], ...]
 
@@ -102,6 +104,52 @@ class BitAllocator:
         self.offsets += self.used
         self.used += width
         return self.used - width
+
+
+class Interned(Generic[T]):
+    """The values of the field `name` of `Widths`, numbered in order of discovery."""
+
+    def __init__(self, name: str, width: int, *first: T) -> None:
+        self.values = list(first)
+        self._name, self._width = name, width
+        self._numbers = {value: number for number, value in enumerate(first)}
+
+    def number(self, value: T) -> int:
+        found = self._numbers.get(value)
+        if found is None:
+            found = self._numbers[value] = len(self.values)
+            self.values.append(value)
+            if found >> self._width:
+                raise Overflow(self._name)
+        return found
+
+
+class SequenceField(Interned[T]):
+    """A field that holds a link's queue or the history. `extend` appends to one of its values."""
+
+    def __init__(
+        self, name: str, bits: BitAllocator, width: int, empty: T, extend: Callable[[T, Any], T]
+    ) -> None:
+        super().__init__(name, width, empty)
+        self.at = bits.field(width)
+        self.mask = (1 << width) - 1 << self.at
+        self._extend = extend
+        self._appends: dict[object, Memo] = {}
+
+    def of(self, world: int) -> T:
+        return self.values[(world & self.mask) >> self.at]
+
+    def append(self, news: object) -> Memo:
+        """Return a cache that maps this field of a world to the number that must be added to the
+        world to append `news`.
+        """
+        found = self._appends.get(news)
+        if found is None:
+            found = self._appends[news] = Memo(partial(self._delta, news))
+        return found
+
+    def _delta(self, news: object, field: int) -> int:
+        return (self.number(self._extend(self.values[field >> self.at], news)) << self.at) - field
 
 
 class _Slot(NamedTuple):
@@ -265,50 +313,10 @@ class SetNetwork(MonotonicBag):
         return -self._slot(envelope).one
 
 
-class _AppendCache(dict[int, int]):
-    """A cache of the delta that appends one message to a link, by the link's current value."""
-
-    def __init__(self, link: _Queues, envelope: Envelope) -> None:
-        self._link = link
-        self._envelope = envelope
-
-    def __missing__(self, field: int) -> int:
-        link = self._link
-        queue = (*link.queues[field >> link.at], self._envelope)
-        delta = self[field] = (link.number(queue) << link.at) - field
-        return delta
-
-
-class _Queues:
-    """The interned queues of one link."""
-
-    def __init__(self, at: int, width: int) -> None:
-        self.at = at
-        self.mask = (1 << width) - 1 << at
-        self.queues: list[tuple[Envelope, ...]] = [()]
-        self.appends: dict[Envelope, _AppendCache] = {}
-        self._width = width
-        self._numbers: dict[tuple[Envelope, ...], int] = {(): 0}
-
-    def number(self, queue: tuple[Envelope, ...]) -> int:
-        found = self._numbers.get(queue)
-        if found is None:
-            found = self._numbers[queue] = len(self.queues)
-            self.queues.append(queue)
-            if found >> self._width:
-                raise Overflow("queue")
-        return found
-
-    def append(self, envelope: Envelope) -> _AppendCache:
-        found = self.appends.get(envelope)
-        if found is None:
-            found = self.appends[envelope] = _AppendCache(self, envelope)
-        return found
+_Queues = SequenceField[tuple[Envelope, ...]]
 
 
 class PackedFifo:
-    """A network with one FIFO queue per link."""
-
     guard = 0
 
     def __init__(self, pids: Sequence[Pid], bits: BitAllocator, width: int) -> None:
@@ -321,14 +329,14 @@ class PackedFifo:
 
     def heads(self, i: int, world: int) -> Iterator[Envelope]:
         for link in self._of[i]:
-            if queue := link.queues[(world & link.mask) >> link.at]:
+            if queue := link.of(world):
                 yield queue[0]
 
     def take(self, envelope: Envelope, world: int) -> int:
         """Remove the oldest copy, as the core does."""
         link = self._link(envelope)
         number = (world & link.mask) >> link.at
-        queue = list(link.queues[number])
+        queue = list(link.values[number])
         queue.remove(envelope)
         return (link.number(tuple(queue)) - number) << link.at
 
@@ -346,7 +354,7 @@ class PackedFifo:
 
     def contents(self, world: int) -> Iterator[Envelope]:
         for link in self._links.values():
-            yield from link.queues[(world & link.mask) >> link.at]
+            yield from link.of(world)
 
     def advance(self, worlds: Iterable[int], table: Table, seen: ParentMap, new: list[int]) -> int:
         count = 0
@@ -364,14 +372,14 @@ class PackedFifo:
         return count
 
     def has_equal_messages(self, world: int) -> bool:
-        queues = (link.queues[(world & link.mask) >> link.at] for link in self._links.values())
+        queues = (link.of(world) for link in self._links.values())
         return any(len(queue) > 1 and len(set(queue)) < len(queue) for queue in queues)
 
     def sent_by(self, pid: Pid) -> int:
         """Return the mask of the links on which a node sends."""
         return sum(link.mask for ends, link in self._links.items() if ends[0] == pid)
 
-    def _appends(self, sent: Iterable[Envelope]) -> tuple[tuple[int, _AppendCache], ...]:
+    def _appends(self, sent: Iterable[Envelope]) -> tuple[tuple[int, Memo], ...]:
         return tuple((self._link(e).mask, self._link(e).append(e)) for e in sent)
 
     def _link(self, envelope: Envelope) -> _Queues:
@@ -379,7 +387,11 @@ class PackedFifo:
         link = self._links.get(ends)
         if link is None:
             i = self._index[envelope.dst]
-            link = self._links[ends] = _Queues(self._bits.field(self._width), self._width)
+            link = SequenceField("queue", self._bits, self._width, (), lambda old, e: (*old, e))
+            self._links[ends] = link
             self._of[i].append(link)
             self.inbox[i] |= link.mask
         return link
+
+
+PlainNetwork = PackedBag | PackedFifo

@@ -104,9 +104,7 @@ class Space(Layout):
         self._own = [
             self.bodies[i].mask
             | self.ghosts[i].mask
-            | (
-                self.all_ghosts if any(f.needs for f in self._forgeries_to[i]) else 0
-            )  # for signatures
+            | (self.all_ghosts if any(f.needs for f in self._forgeries_to[i]) else 0)  # signatures
             | everywhere
             | self.now.mask
             | sum(f.mask for _, owner, f in self.extras if owner == i)
@@ -118,9 +116,7 @@ class Space(Layout):
         self._groups = self._single_node_groups()
         clocks = self.timed and not self.start.rules.model.delay
         self._everywhere = StepCache(self._common_steps, remember=clocks)
-        bodies = sum(
-            body.mask for body in self.bodies
-        )  # with the time, these fix the next deadline
+        bodies = sum(body.mask for body in self.bodies)  # with the time, they fix the next deadline
         self._everywhere.mask = bodies | self.now.mask if clocks else -1
 
     def table(self) -> Table:
@@ -155,7 +151,6 @@ class Space(Layout):
         return bits if self.capacity is None else bits | self.network.sent_by(self.pids[i])
 
     def forget(self) -> None:
-        """Clear the transition caches."""
         for situations in (*self.situations, self._everywhere):
             situations.clear()
         self._parts.clear()
@@ -172,11 +167,8 @@ class Space(Layout):
     @property
     def remembered(self) -> int:
         """The number of cache entries."""
-        return (
-            len(self._everywhere)
-            + len(self._parts)
-            + sum(len(situations) for _, situations in self._groups)
-        )
+        grouped = sum(len(situations) for _, situations in self._groups)
+        return len(self._everywhere) + len(self._parts) + grouped
 
     @property
     def bytes(self) -> int:
@@ -191,7 +183,6 @@ class Space(Layout):
         return (masks + cached * self.bits.used // 2) // BITS_PER_BYTE
 
     def moves(self, world: int) -> Iterator[Move]:
-        """Yield all moves that are enabled in a world."""
         for i in range(len(self.pids)):
             yield from self.local_moves(i, world & self.mask(i))
         yield from self.common_moves(world)
@@ -258,7 +249,6 @@ class Space(Layout):
         return (m for m in moves if self._fits_capacity(self.pids[i], there, m))
 
     def _fits_capacity(self, pid: Pid, there: list[Envelope], move: Move) -> bool:
-        """Return whether the messages of a move fit on the node's links."""
         sent = [e for e in move.sent if e.src == pid]
         return not describe_overflow(there, sent, self.capacity or 0)
 
@@ -302,8 +292,7 @@ class Space(Layout):
         now = self.time(bits)
         if now is None:
             return sorted(body.timers, key=repr)
-        assert body.clock is not None
-        local = body.clock.shows(now)
+        local = body.local_time(now)
         return sorted((timer for timer, when in body.due if when <= local), key=repr)
 
     def _drift_moves(self, i: int, bits: int, number: int, body: Body) -> Iterator[Move]:
@@ -376,7 +365,9 @@ class Space(Layout):
         bodies = (self.behaviour.bodies[i][number] for number in numbers)
         was, now = (body.down or body.crash_point is not None for body in bodies)
         units = (1 << count.at for group, count in self.outages if self.pids[i] in group.members)
-        return (now - was) * sum(units)
+        if now == was:
+            return 0
+        return sum(units) if now else -sum(units)
 
     def _has_room(self, i: int, bits: int) -> bool:
         """Return whether the model's groups allow node `i` to go down."""
@@ -498,8 +489,7 @@ class Space(Layout):
             yield from self.spans.moves(world)
 
     def _sent_signatures(self, world: int) -> frozenset[Signed]:
-        """Return all signatures that have been sent."""
-        parts = [g.facts[at.of(world)][-1] for g, at in zip(self.ghost, self.ghosts, strict=True)]
+        parts = [g.values[at.of(world)][-1] for g, at in zip(self.ghost, self.ghosts, strict=True)]
         return frozenset[Signed]().union(*parts)
 
     def tick_moves(self, i: int, bits: int) -> Iterator[Move]:
@@ -514,7 +504,7 @@ class Space(Layout):
         return self._local_move(i, bits, self.bodies[i].of(bits), Tick(), 0)
 
     def _can_receive(self, i: int, bits: int, e: Envelope) -> bool:
-        body = self.behaviour.bodies[i][self.bodies[i].of(bits)]
+        body = self.body(i, bits)
         return not (body.down or body.options or (e.src, e.dst) in self.start.cuts)
 
     def _has_budget(self, bits: int, budget: str) -> bool:

@@ -51,7 +51,7 @@ class TimeSteps:
         whens = self._timer_deadlines(world, now)
         if self._delay is None:
             return min((when - now for when in whens if when > now), default=None)
-        due = [max(when, now) for when in whens] + self._message_deadlines(world)
+        due = [max(when, now) for when in whens] + self._message_deadlines(world, self._delay)
         return min((when - now for when in due if when >= now), default=None)
 
     def _timer_deadlines(self, world: int, now: Instant) -> list[Instant]:
@@ -67,21 +67,12 @@ class TimeSteps:
                 self._whens[i, number] = whens
             found += [when for when in whens if when is not None]
             if None in whens:  # the clock is stopped, so a due timer stays due
-                found += self._overdue_timers(i, number, now)
+                local = bodies[number].local_time(now)
+                found += [now for _, when in bodies[number].due if when <= local]
         return found
 
-    def _overdue_timers(self, i: int, number: int, now: Instant) -> list[Instant]:
-        body = self._layout.behaviour.bodies[i][number]
-        assert body.clock is not None
-        local = body.clock.shows(now)
-        return [now for _, when in body.due if when <= local]
-
-    def _message_deadlines(self, world: int) -> list[Instant]:
-        """Return the delivery deadline of each message in flight."""
-        delay, down = self._delay, self._crashed_nodes(world)
-        if delay is None:
-            return []
-        flying = self._layout.network.contents(world)
+    def _message_deadlines(self, world: int, delay: Instant) -> list[Instant]:
+        flying, down = self._layout.network.contents(world), self._crashed_nodes(world)
         return [e.at + delay for e in flying if e.at is not None and e.dst not in down]
 
     def _crashed_nodes(self, world: int) -> set[Pid]:
@@ -97,5 +88,5 @@ class TimeSteps:
             for e in list(layout.network.contents(world)):
                 if e.dst in down and e.at is not None and e.at < old:
                     rest += layout.network.take(e, rest)
-        later = layout.time_index(now + by) - layout.now.of(world) << layout.now.at
+        later = layout.moments.number(now + by) - layout.now.of(world) << layout.now.at
         return Move((Elapse(by),), later + rest - world)

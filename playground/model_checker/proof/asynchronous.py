@@ -53,7 +53,7 @@ class AsyncRegions(Regions):
             free = self._free_messages(region) & ~sent
             if not free:
                 self.check_region(shared, region)
-            heappop(self._queue)  # only now, as there may have been a Pause
+            heappop(self._queue)  # only now, as the slice may have expired
             self._waiting.remove(key)
             if not all(closure.states for closure in region):
                 continue  # together the nodes would exceed the fault budgets
@@ -161,7 +161,7 @@ class AsyncRegions(Regions):
         whens = [when for when in map(self._due, self.nodes, sets) if when is not None]
         if whens and (until is None or min(whens) <= until):
             sent, shared, _ = key
-            later = space.time_index(min(whens)) - space.now.of(shared) << space.now.at
+            later = space.moments.number(min(whens)) - space.now.of(shared) << space.now.at
             past = self._pasts.setdefault(key, len(self._pasts) + 1)
             each = zip(self.nodes, sets, strict=True)
             aged = [node.intern(state + later for state in states) for node, states in each]

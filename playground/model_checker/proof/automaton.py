@@ -10,7 +10,7 @@ from playground.core import Action, Crash, Envelope
 from playground.model_checker.errors import UnsupportedModel
 from playground.model_checker.packed.networks import Move, Traces
 from playground.model_checker.packed.space import Space
-from playground.model_checker.proof.effort import CALL_COST, STATE_COST, Effort
+from playground.model_checker.proof.effort import CALL_COST, STATE_COST, ProofEffort
 from playground.model_checker.proof.messages import Messages
 from playground.protocol import Signed
 
@@ -67,7 +67,7 @@ class Automaton:
     held  the total size of its interned sets
     """
 
-    def __init__(self, space: Space, i: int, messages: Messages, effort: Effort) -> None:
+    def __init__(self, space: Space, i: int, messages: Messages, effort: ProofEffort) -> None:
         self.i = i
         self.pid = space.pids[i]
         self.held = 0
@@ -106,7 +106,7 @@ class Automaton:
                     yield state, edge.after
 
     def signatures(self, states: Iterable[int]) -> frozenset[Signed]:
-        field, facts = self._space.ghosts[self.i], self._space.ghost[self.i].facts
+        field, facts = self._space.ghosts[self.i], self._space.ghost[self.i].values
         numbers = {field.of(state) for state in states} if self._space.signed else ()
         return frozenset[Signed]().union(*(facts[number][-1] for number in numbers))
 
@@ -128,12 +128,9 @@ class Automaton:
         self._effort.spend(CALL_COST * (space.behaviour.calls - calls) + STATE_COST * lookups)
 
     def _arrival_edges(self, state: int, bit: int, envelope: Envelope) -> Iterator[Move]:
-        arrive = (
-            self._space.forged_arrival_moves
-            if bit & self._messages.forged
-            else self._space.arrival_moves
-        )
-        return arrive(self.i, state, envelope)
+        if bit & self._messages.forged:
+            return self._space.forged_arrival_moves(self.i, state, envelope)
+        return self._space.arrival_moves(self.i, state, envelope)
 
     def _require_termination(self, state: int, bit: int, envelope: Envelope) -> None:
         """Raise UnsupportedModel if duplicates of this message would keep the proof from

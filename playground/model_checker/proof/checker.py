@@ -12,12 +12,12 @@ from playground.model_checker.packed.identity import Numbering
 from playground.model_checker.packed.space import Space
 from playground.model_checker.proof.automaton import Automaton, Closure, States
 from playground.model_checker.proof.budgets import Budgets, SpentBudgets
-from playground.model_checker.proof.effort import CALL_COST, STATE_COST, Effort
+from playground.model_checker.proof.effort import CALL_COST, STATE_COST, ProofEffort
 from playground.model_checker.properties.read_sets import ReadSet
 from playground.protocol import Property
 
 
-class Projection(NamedTuple):
+class Representative(NamedTuple):
     """Representative states of a node before and after a step, as far as a property can distinguish
     them. Both are equal if the node takes no step.
     """
@@ -27,7 +27,7 @@ class Projection(NamedTuple):
     spent: SpentBudgets
 
 
-Projections = frozenset[Projection]
+Representatives = frozenset[Representative]
 Steps = frozenset[tuple[int, int]]
 
 
@@ -44,7 +44,7 @@ class RegionChecker:
         space: Space,
         nodes: Sequence[Automaton],
         budgets: Budgets,
-        effort: Effort,
+        effort: ProofEffort,
     ) -> None:
         self.property = p
         self._space = space
@@ -89,7 +89,7 @@ class RegionChecker:
         self._examples = [cache(partial(self._representative, node.i)) for node in self._nodes]
         self._first_alike = dict[int, int]()
         self._classes = Numbering()
-        self._interned = dict[Projections, Projections]()
+        self._interned = dict[Representatives, Representatives]()
         self._still = cache(self._project_states)
         self._moving = cache(self._project_steps)
         self._done = set[object]()
@@ -107,34 +107,33 @@ class RegionChecker:
             self._done.add(kind)
         return False
 
-    def _project_states(self, node: Automaton, states: States) -> Projections:
+    def _project_states(self, node: Automaton, states: States) -> Representatives:
         return self._project(node.i, ((state, state) for state in states))
 
-    def _project_steps(self, node: Automaton, closure: Closure) -> Projections:
+    def _project_steps(self, node: Automaton, closure: Closure) -> Representatives:
         """Return the node's steps that the property can observe."""
         example = self._examples[node.i]
         steps = [step for step in node.steps(closure) if example(step[0]) != example(step[1])]
         return self._project(node.i, steps)
 
-    def _project(self, i: int, steps: Iterable[tuple[int, int]]) -> Projections:
+    def _project(self, i: int, steps: Iterable[tuple[int, int]]) -> Representatives:
         example = self._examples[i]
         alike = defaultdict[tuple[int, int], list[int]](list)
         for before, after in steps:
             alike[example(before), example(after)].append(after)
         looks = frozenset(
-            Projection(*step, self._budgets.min_spending(ends)) for step, ends in alike.items()
+            Representative(*step, self._budgets.min_spending(ends)) for step, ends in alike.items()
         )
         return self._interned.setdefault(looks, looks)
 
     def _representative(self, i: int, state: int) -> int:
-        """Return the representative of the state's equivalence class."""
         space, reads = self._space, self._reads
-        facts = space.ghost[i].facts[space.ghosts[i].of(state)]
+        facts = space.ghost[i].values[space.ghosts[i].of(state)]
         seen = i, reads.project(space.body(i, state)), reads.facts(facts)
         own = state & (space.bodies[i].mask | space.ghosts[i].mask)
         return self._first_alike.setdefault(self._classes.number(seen), own)
 
-    def _check_combinations(self, shared: int, looks: Sequence[Projections]) -> bool:
+    def _check_combinations(self, shared: int, looks: Sequence[Representatives]) -> bool:
         for before, after in self._combinations(looks):
             kind = shared & self._shared, before, after
             if kind not in self._passed:
@@ -144,7 +143,7 @@ class RegionChecker:
                 self._effort.spend(CALL_COST)
         return False
 
-    def _combinations(self, looks: Sequence[Projections]) -> Iterator[tuple[int, int]]:
+    def _combinations(self, looks: Sequence[Representatives]) -> Iterator[tuple[int, int]]:
         """Yield each combination of one class per node that fits within the fault budgets."""
         todo = [(0, 0, 0, self._budgets.nothing)]
         while todo:

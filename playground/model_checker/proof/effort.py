@@ -17,7 +17,7 @@ class SliceExpired(Exception):
     """The prover has used up its time slice. Its results stay cached for the next one."""
 
 
-class Effort:
+class ProofEffort:
     """A counter of the prover's work, with the limit for the current time slice."""
 
     def __init__(self) -> None:

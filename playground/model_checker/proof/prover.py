@@ -12,7 +12,7 @@ from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.packed.networks import Widths
 from playground.model_checker.packed.space import Space
 from playground.model_checker.proof.asynchronous import AsyncRegions
-from playground.model_checker.proof.effort import CALL_COST, Effort, SliceExpired
+from playground.model_checker.proof.effort import CALL_COST, ProofEffort, SliceExpired
 from playground.model_checker.proof.regions import Regions
 from playground.model_checker.proof.rounds import RoundRegions
 from playground.model_checker.properties.checks import find_vacuous
@@ -44,7 +44,7 @@ class Prover:
         self.proved = False
         self.obstacle = ""
         self._properties = properties
-        self._effort = Effort()
+        self._effort = ProofEffort()
         self._regions: Regions | None = None
 
     @property

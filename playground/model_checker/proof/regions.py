@@ -12,7 +12,7 @@ from playground.model_checker.packed.space import Space
 from playground.model_checker.proof.automaton import Automaton, Closure
 from playground.model_checker.proof.budgets import Budgets
 from playground.model_checker.proof.checker import RegionChecker
-from playground.model_checker.proof.effort import REGION_COST, Effort
+from playground.model_checker.proof.effort import REGION_COST, ProofEffort
 from playground.model_checker.proof.messages import Messages
 from playground.protocol import Property
 
@@ -33,7 +33,7 @@ class Regions(ABC):
         space: Space,
         properties: Iterable[Property],
         forgeries: Iterable[Forgery],
-        effort: Effort,
+        effort: ProofEffort,
     ) -> None:
         self.space = space
         self.effort = effort
@@ -64,9 +64,7 @@ class Regions(ABC):
 
     def check_region(self, shared: int, region: Sequence[Closure]) -> None:
         self.effort.spend(REGION_COST)
-        for checker in [
-            checker for checker in self.checkers if checker.has_witness(shared, region)
-        ]:
+        for checker in [each for each in self.checkers if each.has_witness(shared, region)]:
             if checker.property.kind != "eventually":
                 self.give_up(checker.property)
             self.checkers.remove(checker)

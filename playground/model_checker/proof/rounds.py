@@ -39,15 +39,14 @@ class RoundRegions(Regions):
             sent, history, sets = self._queue[0]
             region = self._close_region(sent, sets)
             self.check_region(history, region)
+            ticks = [self._ticks[closure] for closure in region]
             for checker in self.checkers:
-                if checker.has_witness_in_tick(
-                    history, [self._ticks[closure] for closure in region]
-                ):
+                if checker.has_witness_in_tick(history, ticks):
                     self.give_up(checker.property)
             for exits in product(*(closure.exits for closure in region)):
                 self._add(self._next_round(history, exits))
                 self.effort.spend(STATE_COST)
-            self._queue.popleft()  # only now, as there may have been a Pause
+            self._queue.popleft()  # only now, as the slice may have expired
 
     def _close_region(self, sent: int, sets: Sequence[States]) -> list[Closure]:
         heard = sent | self.messages.forgeable_bits(

@@ -46,28 +46,21 @@ class Checks:
     """
 
     def __init__(
-        self,
-        space: Space,
-        properties: Iterable[Property],
-        images: Callable[[int], list[int]] = lambda _: [],
+        self, space: Space, properties: Sequence[Property], images: Callable[[int], list[int]]
     ) -> None:
-        properties = tuple(properties)
         self._images = images
         self.space = space
         self.reached: set[str] = set()
         self._always = _Group(p for p in properties if p.kind == "always")
         self._goals = _Group(p for p in properties if p.kind == "eventually")
         self._between = _Group(p for p in properties if p.kind == "between")
-        self._verdicts = {
-            id(p): VerdictCache(p, space) for p in properties
-        }  # names need not be unique
+        self._verdicts = {id(p): VerdictCache(p, space) for p in properties}  # names may repeat
         self._done_steps: set[tuple[int, int]] = set()
         self._changes = [StepCache(self._changes_of(i)) for i in range(len(space.pids))]
         for p in self._between.members:
             self._evaluate_step(p, space.first, space.first)
 
     def check_worlds(self, worlds: Sequence[int]) -> PackedViolation | None:
-        """Return the first violation in these worlds, if any."""
         broken = self._check_group(self._always, worlds)
         if self._goals.members:
             self._check_group(self._goals, worlds)
@@ -81,7 +74,6 @@ class Checks:
         return True
 
     def check_steps(self, worlds: Sequence[int]) -> PackedViolation | None:
-        """Return the first violation by a step from these worlds, if any."""
         if not self._between.members:
             return None
         done = self._done_steps
@@ -220,4 +212,4 @@ def _observed_values(space: Space, observation: Observation[F]) -> Iterator[Coll
     k = space.behaviour.observation_index(observation)
     if isinstance(observation, Trace):
         return (traced[k] for traced in space.histories)
-    return (facts[k] for ghost in space.ghost for facts in ghost.facts)
+    return (facts[k] for ghost in space.ghost for facts in ghost.values)

@@ -38,7 +38,6 @@ class ReadSet:
         ]
 
     def facts(self, facts: Facts) -> Facts:
-        """Return the observed facts that the property reads."""
         return tuple(facts[k] for k in self._sets)
 
     def project(self, body: Body) -> tuple[Any, ...]:
@@ -95,9 +94,8 @@ class VerdictCache:
                 self.version += 1
                 self._reset_cache()
                 key = self._key(worlds)
-            if (
-                verdict or self._property.kind == "eventually"
-            ):  # `find_unknown` must not skip violations
+            # A violation is not cached, because `find_unknown` must not skip it.
+            if verdict or self._property.kind == "eventually":
                 self._known[key] = verdict
         return verdict
 
@@ -131,7 +129,7 @@ class VerdictCache:
 
     def _project(self, i: int, bits: int) -> int:
         space, reads = self._space, self._reads
-        facts = space.ghost[i].facts[space.ghosts[i].of(bits)]
+        facts = space.ghost[i].values[space.ghosts[i].of(bits)]
         return self._looks.number((reads.project(space.body(i, bits)), reads.facts(facts)))
 
     def _key(self, worlds: tuple[int, ...]) -> tuple[int, ...]:

@@ -40,7 +40,6 @@ class _ReadLog:
 
     @contextmanager
     def record_in(self, fields: set[Field]) -> Iterator[set[Field]]:
-        """Record reads in `fields` for the duration of the block."""
         before, self.fields = self.fields, fields
         try:
             yield fields
@@ -98,10 +97,7 @@ class View(SystemView):
         space = self._space
         i = space.pids.index(pid)
         self.read |= space.now.mask | space.bodies[i].mask
-        now, clock = space.time(self._world), space.body(i, self._world).clock
-        if now is None or clock is None:
-            raise AttributeError(f"{pid} has no clock: timing is not timed")
-        return clock.shows(now)
+        return space.body(i, self._world).local_time(space.time(self._world))
 
     def recorded(self, observation: Observation[Any]) -> Any:
         granted(observation, self._sees)
@@ -114,7 +110,7 @@ class View(SystemView):
         parts, rest = [], self._world & space.all_ghosts
         while rest:  # in a large cluster, most nodes have no facts
             i = bisect_left(space.ghosts, rest.bit_length(), key=lambda field: field.at) - 1
-            parts.append(space.ghost[i].facts[rest >> space.ghosts[i].at][k])
+            parts.append(space.ghost[i].values[rest >> space.ghosts[i].at][k])
             rest &= ~space.ghosts[i].mask
         return frozenset().union(*parts)
 

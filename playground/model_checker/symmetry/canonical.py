@@ -14,7 +14,7 @@ from functools import partial
 from itertools import combinations, pairwise, permutations
 
 from playground.core import Action, Crash, Forge, World
-from playground.core.crash_bounds import role_members as nodes_of
+from playground.core.crash_bounds import role_members
 from playground.model_checker.errors import AsymmetricNodes, CoreMismatch, SearchError
 from playground.model_checker.packed.history import HistoryNetwork
 from playground.model_checker.packed.networks import Memo, Move, PackedBag, ParentMap, Table
@@ -33,7 +33,7 @@ from playground.values import text
 
 def symmetric_nodes(start: World, role: str) -> tuple[Pid, ...]:
     """Return the nodes of a named role. Raises SearchError if there are fewer than two."""
-    found = nodes_of(start, role)
+    found = role_members(start, role)
     if len(found) < 2:
         roles = sorted({type(node).__name__ for node in start.nodes.values()})
         raise SearchError(
@@ -65,7 +65,8 @@ def why_inapplicable(space: Space) -> str:
 
 
 def clients(space: Space) -> set[Pid]:
-    return {space.pids[i] for i in space.owners} | space.start.programs.keys()
+    """Return the nodes that receive an input, or a forgery from `Faults.extra`."""
+    return {space.pids[owner] for _, owner, _ in space.extras} | space.start.programs.keys()
 
 
 class Symmetry:
@@ -100,7 +101,6 @@ class Symmetry:
         self._check_commutation(space.first)
 
     def canonical(self, world: int) -> int:
-        """Return the representative of the world's symmetry class."""
         if self._fresh != self._network.kinds:
             self._refresh()
         order = self._canonical_order(world)
@@ -118,7 +118,6 @@ class Symmetry:
         return iter(())
 
     def stop_caching(self, node: int) -> None:
-        """Stop caching a node's steps; see `Space.stop_caching`."""
         self.space.stop_caching(node)
 
     def _other_orders(self) -> list[tuple[Pid, ...]]:
@@ -238,7 +237,6 @@ class Symmetry:
         return tuple([self._group[k] for k in sorted(self._places, key=looks.__getitem__)])
 
     def _signature_index(self, pid: Pid, bits: int) -> int:
-        """Return the interned index of a node's signature."""
         return self._numbers.setdefault(self._signature(pid, bits), len(self._numbers))
 
     def _signature(self, pid: Pid, bits: int) -> str:
@@ -246,22 +244,12 @@ class Symmetry:
         space, i = self.space, self.space.pids.index(pid)
         names = dict.fromkeys(self._group, "\x00other") | {pid: "\x00this"}
         body = space.body(i, bits)
-        seen = space.ghost[i].facts[space.ghosts[i].of(bits)]
-        messages = sorted(
-            text(
-                (
-                    rename_value(e.src, names),
-                    rename_value(e.dst, names),
-                    rename_value(e.message, names),
-                )
-            )
-            for e in self._network.contents(bits)
-        )
+        seen = space.ghost[i].values[space.ghosts[i].of(bits)]
+        envelopes = ((e.src, e.dst, e.message) for e in self._network.contents(bits))
+        messages = sorted(text(rename_value(each, names)) for each in envelopes)
         fields = tuple(value for _, value, _ in variables(body.role, hidden=True))
-        state = (
-            text(rename_value(fields, names)),
-            sorted(map(text, rename_value(body.timers, names))),
-        )
+        timers = sorted(map(text, rename_value(body.timers, names)))
+        state = text(rename_value(fields, names)), timers
         facts = [sorted(text(rename_value(f, names)) for f in kind) for kind in seen]
         times = body.clock, sorted(map(text, rename_value(body.due, names)))
         return repr((state, body.down, body.crash_point, times, facts, messages))
@@ -270,7 +258,7 @@ class Symmetry:
         """Rename the members so that the k-th in `order` gets the k-th name."""
         parts = self._moved.get(order)
         if parts is None:
-            names = self._name_map(order)
+            names = dict(zip(order, self._group, strict=True))
             parts = self._moved[order] = [
                 *(Memo(partial(self._rename_node, i, names)) for i in range(len(self.space.pids))),
                 Memo(partial(self._rename_history, names)),
@@ -280,15 +268,12 @@ class Symmetry:
             result += part[world & mask]
         return result
 
-    def _name_map(self, order: tuple[Pid, ...]) -> Names:
-        return dict(zip(order, self._group, strict=True))
-
     def _rename_node(self, i: int, names: Names, bits: int) -> int:
         """Return the renamed bits of one node's state, facts and inbox."""
         space = self.space
         j = space.pids.index(names.get(space.pids[i], space.pids[i]))
         body = rename_body(space.body(i, bits), space.behaviour.bodies[j][0].role, names)
-        seen = space.ghost[i].facts[space.ghosts[i].of(bits)]
+        seen = space.ghost[i].values[space.ghosts[i].of(bits)]
         facts = tuple(frozenset(rename_value(f, names) for f in kind) for kind in seen)
         part = space.body_id(space.behaviour.body_id(j, body)) << space.bodies[j].at
         part += space.ghost[j].number(facts) << space.ghosts[j].at

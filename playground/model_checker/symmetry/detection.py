@@ -90,7 +90,6 @@ class DetectedSymmetry(Symmetry):
     def _commutes(
         self, names: Names, i: int, body: int, action: Action, now: Instant | None
     ) -> bool:
-        """Return whether a transition commutes with this renaming."""
         behaviour, pids = self.space.behaviour, self.space.pids
         j = pids.index(names.get(pids[i], pids[i]))
 

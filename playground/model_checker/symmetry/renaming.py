@@ -52,14 +52,11 @@ def rename_envelope(e: Envelope, names: Names) -> Envelope:
 
 
 def rename_value(value: Any, names: Names) -> Any:
-    """Replace node names throughout a value."""
     match value:
         case str():
             return names.get(value, value)
-        case tuple():
-            return tuple.__new__(
-                type(value), [rename_value(v, names) for v in value]
-            )  # named ones too
+        case tuple():  # named ones too
+            return tuple.__new__(type(value), [rename_value(v, names) for v in value])
         case frozenset():
             return frozenset(rename_value(v, names) for v in value)
         case Map():

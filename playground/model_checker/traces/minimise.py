@@ -221,7 +221,6 @@ def _is_timeout(action: Action) -> bool:
 
 
 def list_violated_assumptions(start: World, actions: Iterable[Action]) -> set[Assumption]:
-    """Return the assumptions that a trace violates."""
     world, left = start, set[Assumption]()
     for action in actions:
         after = perform(world, action)

@@ -68,7 +68,7 @@ def route_of(envelope: Envelope) -> tuple[object, ...]:
     return envelope.src, envelope.dst, type(envelope.message), envelope.path
 
 
-class Replayed(NamedTuple):
+class ReplayResult(NamedTuple):
     """The actions taken up to the failure, or None without one.
 
     exact  an exact replay would have taken the same steps
@@ -83,7 +83,7 @@ def replay(
     actions: Iterable[Action],
     tolerance: Tolerance = "exact",
     forged_for: Collection[Pid] = (),
-) -> Replayed:
+) -> ReplayResult:
     """Replay a trace. `forged_for` are the nodes in whose name its original forged messages."""
     exact = tolerance != "repair"
     try:
@@ -104,7 +104,7 @@ def replay(
             _deliver_all(attempt, MAX_ADDED_STEPS)
     except Ended as ended:
         found = ended.actions
-    return Replayed(found, exact)
+    return ReplayResult(found, exact)
 
 
 def _redirect(attempt: Attempt, action: Action) -> Action | None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from functools import reduce
 
 from playground.core import Action, Deliver, Duplicate, Envelope, World, step
 from playground.model_checker.errors import CoreMismatch, Raised
@@ -20,14 +21,9 @@ def trace_back(
             for _ in space.moves(world):
                 pass
         except Raised as again:
-            raised.actions = trace_to_failure(space, way(world), again)
+            *before, failing = actions_of(space, [*way(world), Move(again.moment, 0)])
+            raised.actions = (*reorder(space.start, before), failing)
             return
-
-
-def trace_to_failure(space: Space, moves: Sequence[Move], raised: Raised) -> tuple[Action, ...]:
-    """Return the trace of these moves, followed by the step in which the handler raised."""
-    whole = actions_of(space, [*moves, Move(raised.moment, 0)])
-    return (*reorder(space.start, whole[:-1]), whole[-1])
 
 
 def find_path(space: Space, seen: ParentMap, world: int) -> list[Move]:
@@ -47,7 +43,6 @@ def find_move(space: Space, before: int, after: int) -> Move:
 
 
 def actions_of(space: Space, moves: Sequence[Move]) -> tuple[Action, ...]:
-    """Return the core actions that these moves consist of."""
     actions = tuple(action for move in moves for action in move.actions)
     return insert_duplicates(space.start, actions) if space.copies else actions
 
@@ -68,7 +63,5 @@ def _missing_envelope(start: World, actions: Sequence[Action]) -> Envelope | Non
     last = actions[-1]
     if not isinstance(last, Deliver):
         return None
-    world = start
-    for action in actions[:-1]:
-        world = step(world, action)
+    world = reduce(step, actions[:-1], start)
     return None if world.network.count(last.envelope) else last.envelope

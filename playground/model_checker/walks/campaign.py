@@ -52,7 +52,7 @@ class Batch(NamedTuple):
 
 
 class Reduction(Protocol[R_co]):
-    """A failure on its way to a counterexample."""
+    """Shrinks a failure, and then confirms it as a counterexample."""
 
     def shrink(self, poll: Poll) -> Iterator[int]:
         """Yield the length of the failing run whenever it changes. Stopped ends this early."""

@@ -60,8 +60,10 @@ class Reach(NamedTuple):
             _widen(extremes, quantity, both)
         return Reach(self.unrun & other.unrun, extremes)
 
-    def list_ranges(self) -> Iterator[Range]:
-        """Yield the ranges. A tuple counts either as a record or as a sequence, never as both."""
+    def list_ranges(self) -> Iterator[tuple[str, Range]]:
+        """Yield the ranges, each after the name of the variable that it is a part of. A tuple
+        counts either as a record or as a sequence, never as both.
+        """
         records = {
             (q.role, q.path)
             for q, (least, greatest) in self.extremes.items()
@@ -71,7 +73,7 @@ class Reach(NamedTuple):
             tuples = {(role, path[:at]) for at, step in enumerate(path) if type(step) is int}
             if measure != "width" and (role, path) not in records and tuples <= records:
                 steps = (f"[{step}]" if type(step) is int else f".{step}" for step in path)
-                yield Range(role, "".join(steps)[1:], measure, *extremes)
+                yield str(path[0]), Range(role, "".join(steps)[1:], measure, *extremes)
 
 
 class Meter:

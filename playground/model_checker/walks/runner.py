@@ -133,9 +133,9 @@ class Run:
     stride   invariants are checked after this many steps that changed something
     """
 
-    def __init__(self, runner: Runner, checker: Checker, stride: int = 1) -> None:
+    def __init__(self, runner: Runner, checker: Checker) -> None:
         start = runner.start
-        self.runner, self.checker, self.stride = runner, checker, stride
+        self.runner, self.checker, self.stride = runner, checker, 1
         self.model, self.pids = start.rules.model, start.rules.pids
         self.bodies = [0] * len(self.pids)
         self.network = list(start.network)

@@ -204,10 +204,7 @@ class _View(SystemView):
         behaviour, now = self._check.behaviour, self._state.now
         i = behaviour.pids.index(pid)
         self._check.watch([i])
-        clock = behaviour.bodies[i][self._state.bodies[i]].clock
-        if now is None or clock is None:
-            raise AttributeError(f"{pid} has no clock: timing is not timed")
-        return clock.shows(now)
+        return behaviour.bodies[i][self._state.bodies[i]].local_time(now)
 
     def recorded(self, observation: Observation[Any]) -> Any:
         granted(observation, self._check.property.sees)

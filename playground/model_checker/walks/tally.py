@@ -22,8 +22,6 @@ class Failure(NamedTuple):
 
 @dataclass
 class Effort:
-    """Counts of the runs, steps and liveness checks done."""
-
     runs: int = 0
     steps: int = 0
     liveness_checks: int = 0

@@ -88,10 +88,8 @@ class UniformStrategy:
             moves += self._forgeries_to
         moves += self._node_moves()
         if run.model.timing == "rounds":
-            moves += [
-                (Tick(), NO_BUDGET),
-                *((Drop(e), NO_BUDGET) for e in run.network if e.src in run.down),
-            ]
+            moves.append((Tick(), NO_BUDGET))
+            moves += [(Drop(e), NO_BUDGET) for e in run.network if e.src in run.down]
         moves += self._time_moves()
         return moves
 

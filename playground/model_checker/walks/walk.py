@@ -126,12 +126,9 @@ class _Walker:
         self._runner.poll = poll_within_memory
         for each in self.numbers:
             run, random = Run(self._runner, self._checker), Random(f"{self.seed} {each}")
+            strategy = UniformStrategy(run, self.faults, random, self.exact, self.copies)
             try:
-                self._take(
-                    run,
-                    UniformStrategy(run, self.faults, random, self.exact, self.copies),
-                    tally.effort,
-                )
+                self._take(run, strategy, tally.effort)
             except Violated as violated:
                 self._broken = violated.property
                 tally.note(Failure("safety", violated.property.name, tuple(run.log)))

@@ -50,7 +50,6 @@ class Cells:
         self._columns: dict[Column, Abstraction] = {}
 
     def follow(self, run: Run) -> None:
-        """Turn to another run."""
         self._table, self._colouring, self._columns = {}, None, {}
         self._columns = self._read_columns(run)
 
@@ -82,7 +81,6 @@ class Cells:
         return cells + [(self._steps, kind) for kind in dict.fromkeys(kinds)]
 
     def retire(self, grid: Grid) -> None:
-        """Stop using a projection."""
         for grids in self._grids.values():
             grids.pop(grid, None)
 

@@ -64,10 +64,7 @@ class _RunView(SystemView):
         return self._run.corrupt
 
     def local_time(self, pid: Pid) -> Instant:
-        clock, now = self._run.body(pid).clock, self._run.now
-        if now is None or clock is None:
-            raise AttributeError(f"{pid} has no clock: timing is not timed")
-        return clock.shows(now)
+        return self._run.body(pid).local_time(self._run.now)
 
     def recorded(self, observation: Observation[Any]) -> Any:
         granted(observation, self._sees)
