@@ -297,7 +297,8 @@ class ProtocolFile:
         for name, argument in given.items():
             if name not in self.parameters:
                 known = [*self.parameters, *(["bug"] if self.bugs else [])]
-                raise BadInput(describe_unknown(f"setup argument of {self.name}", name, known))
+                unknown = describe_unknown(f"setup argument of {self.name}", name, known)
+                raise BadInput(unknown, keys=("setup", name))
             if hints.get(name) is not Layers:
                 given[name] = self._convert_argument(name, argument, hints.get(name))
         return given
@@ -335,7 +336,9 @@ class ProtocolFile:
         try:
             return convert_argument(given, kind)
         except BadInput as error:
-            raise BadInput(f"setup argument {name}: {error.sentence}") from None
+            raise BadInput(
+                f"setup argument {name}: {error.sentence}", keys=("setup", name)
+            ) from None
 
     def _load_layers(self, layers: Layers | str) -> Below:
         """Load a protocol that supplies layers to this one."""

@@ -119,7 +119,7 @@ def _to_model_value(name: str, given: Any) -> Any:
     try:
         return parse_fraction(str(given))
     except BadInput as error:
-        raise BadInput(f"model.{name}: {error}") from None
+        raise BadInput(f"model.{name}: {error}", keys=("model", name)) from None
 
 
 class Challenge(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):

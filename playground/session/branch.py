@@ -49,9 +49,7 @@ class Branch:
         return branch
 
     def parts(self, first: int, last: int) -> Iterator[tuple[Branch, slice]]:
-        """Yield the branches and slices that store the steps after `first` up to `last`, latest
-        first.
-        """
+        """Yield the slices that store the steps after `first` up to `last`, latest first."""
         while first < last:
             owner = self.owner(last)
             begin = max(first, owner.fork)
@@ -93,7 +91,6 @@ class Branch:
     def cut(self, step: int) -> bool:
         """Check whether any link is cut after this step."""
         for branch, last in self.chain(step):
-            changed = [since for since in branch.cuts if since <= last]
-            if changed:
+            if changed := [since for since in branch.cuts if since <= last]:
                 return branch.cuts[changed[-1]]
         return False

@@ -14,6 +14,9 @@ from playground.session.events import StepRecord
 
 Order = Literal["self", "past", "future", "concurrent", "none"]
 
+Steps = Mapping[int, tuple[StepRecord, int | None]]
+"""Consecutive steps, each with its record and the step that sent its message, or None."""
+
 GLOBAL_ACTIONS = ("tick", "advance")
 """Actions that all nodes take at once. They carry no information between nodes."""
 
@@ -25,14 +28,11 @@ def involved_nodes(event: StepRecord, pids: tuple[Pid, ...]) -> tuple[Pid, ...]:
     return (event.pid,) if event.pid else ()
 
 
-def causal_orders(
-    events: Mapping[int, tuple[StepRecord, int | None]], here: int, pids: tuple[Pid, ...]
-) -> dict[int, Order]:
+def causal_orders(events: Steps, here: int, pids: tuple[Pid, ...]) -> dict[int, Order]:
     """Classify each of these consecutive steps relative to step `here`, which is one of them.
 
-    `events` maps each step to its record and the step that sent its message, or None. Steps that no
-    node took, such as a partition, are unordered ("none"). A causal chain between two steps lies
-    between them, so steps outside the range are not needed.
+    Steps that no node took, such as a partition, are unordered ("none"). A causal chain between two
+    steps lies between them, so steps outside the range are not needed.
     """
     found: dict[int, Order] = {}
     for n, (event, cause) in events.items():
@@ -44,16 +44,9 @@ def causal_orders(
     return found
 
 
-def _mark_past(
-    events: Mapping[int, tuple[StepRecord, int | None]],
-    steps: range,
-    found: dict[int, Order],
-    pids: tuple[Pid, ...],
-) -> None:
-    """Mark the causal past, walking backwards. `lanes` holds the nodes whose earlier steps are in
-    it.
-    """
-    lanes: set[Pid] = set(involved_nodes(events[steps[0]][0], pids))
+def _mark_past(events: Steps, steps: range, found: dict[int, Order], pids: tuple[Pid, ...]) -> None:
+    """Mark the causal past, walking backwards."""
+    lanes = set(involved_nodes(events[steps[0]][0], pids))  # nodes whose earlier steps are in it
     senders: dict[int, set[Pid]] = {steps[0]: set()}
     for n in steps:
         event, cause = events[n]
@@ -67,15 +60,10 @@ def _mark_past(
 
 
 def _mark_future(
-    events: Mapping[int, tuple[StepRecord, int | None]],
-    steps: range,
-    found: dict[int, Order],
-    pids: tuple[Pid, ...],
+    events: Steps, steps: range, found: dict[int, Order], pids: tuple[Pid, ...]
 ) -> None:
-    """Mark the causal future, walking forwards. `lanes` holds the nodes whose later steps are in
-    it.
-    """
-    lanes: set[Pid] = set(involved_nodes(events[steps[0]][0], pids))
+    """Mark the causal future, walking forwards."""
+    lanes = set(involved_nodes(events[steps[0]][0], pids))  # nodes whose later steps are in it
     later: dict[int, set[Pid]] = {}  # by step, the senders in the causal future
     for n in steps:
         event, cause = events[n]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal, TypeVar, assert_never
 
 from playground.core import (
     Ask,
@@ -77,8 +77,8 @@ class VariableChange(Record):
     @property
     def news(self) -> str:
         """The difference, as in "gets {a2} and loses {a1}"; "" if full values are clearer."""
-        news = [f"gets {self.came}"] * bool(self.came) + [f"loses {self.went}"] * bool(self.went)
-        return " and ".join(news)
+        parts = ("gets", self.came), ("loses", self.went)
+        return " and ".join(f"{verb} {entries}" for verb, entries in parts if entries)
 
 
 class StepRecord(Record):
@@ -166,10 +166,6 @@ class StepRecord(Record):
         ]
         return f"sends {' '.join(names)}"
 
-    @property
-    def fields(self) -> dict[str, Any]:
-        return {n: getattr(self.what, n) for n in self.what.names()} if self.what else {}
-
 
 def step_record(before: State, action: SessionAction, result: Transition) -> StepRecord:
     """Build the record of the step that an action took from the state `before`."""
@@ -181,17 +177,19 @@ def step_record(before: State, action: SessionAction, result: Transition) -> Ste
         for e in h.effects
         if isinstance(e, Emit) and not isinstance(action, CrashInStep)  # already reported
     ]
+    command, broken = spell(before, action), _last_entries(after.broken, after.step)
     mishap, detail = _find_mishap(before, action, result)
     return StepRecord(
         n=after.step,
-        command=spell(before, action),
+        action=command.split()[0],
+        command=command,
         done=action,
         changes=tuple(_variable_changes(before, after)),
         sent=tuple(new),
         told=tuple(outputs),
         outside=tuple(o.breach.what for o in _last_entries(after.outside, after.step)),
-        broken=tuple((b.property, b.why) for b in _last_entries(after.broken, after.step)),
-        captions=tuple(b.caption for b in _last_entries(after.broken, after.step)),
+        broken=tuple((b.property, b.why) for b in broken),
+        captions=tuple(b.caption for b in broken),
         mishap=mishap,
         detail=detail,
         **_action_fields(before, action, result),
@@ -233,15 +231,13 @@ def spell(before: State, action: SessionAction) -> str:
             return str(c.CrashCommand(pid, after))
         case Recover(pid, amnesia):
             return str(c.RecoverCommand(pid, amnesia))
+        case Cut(links) if len(links) == 1:
+            return f"cut {link_text(*min(links))}"
         case Cut(links):
-            return "cut " + spell_partition(links)
+            return f"cut {groups_text(*partition_sides(links))}"
         case Corrupt(pid, strategy):
-            role = type(before.world.nodes[pid])
-            if (
-                strategy
-                and strategy._ignores
-                and find_unsilenced_base(strategy) is find_unsilenced_base(role)
-            ):
+            role, base = type(before.world.nodes[pid]), find_unsilenced_base
+            if strategy and strategy._ignores and base(strategy) is base(role):
                 to = naturally(strategy._ignores - role._ignores) or naturally(strategy._ignores)
                 return str(c.CorruptCommand(pid, "silent", to=tuple(to)))
             return str(c.CorruptCommand(pid, to_snake_case(strategy.__name__) if strategy else ""))
@@ -251,20 +247,10 @@ def spell(before: State, action: SessionAction) -> str:
             return f"advance {text(by)}"
         case SetClock(pid, rate, offset, strobe):
             return str(c.ClockCommand(pid, rate, offset, strobe))
-        case Heal(None):
-            return "heal"
         case Heal(links):
-            [(src, dst)] = links or {("", "")}
-            return f"heal {link_text(src, dst)}"
-    raise TypeError(action)
-
-
-def spell_partition(links: frozenset[Link]) -> str:
-    """Format cut links as one link, or as the sides of a partition."""
-    if len(links) == 1:
-        [(src, dst)] = links
-        return link_text(src, dst)
-    return groups_text(*partition_sides(links))
+            return f"heal {link_text(*min(links))}" if links else "heal"
+        case _:
+            assert_never(action)
 
 
 def partition_sides(links: frozenset[Link]) -> tuple[tuple[Pid, ...], ...]:
@@ -286,9 +272,8 @@ def _spell_fields(event: ProtocolEvent, old: ProtocolEvent | None = None) -> str
 
 def _action_fields(before: State, action: SessionAction, result: Transition) -> dict[str, Any]:
     if isinstance(action, CrashInStep):
-        return {"action": "crash", "pid": action.pid}
-    verb = spell(before, action).split()[0]
-    about: dict[str, Any] = {"action": verb}
+        return {"pid": action.pid}
+    about: dict[str, Any] = {}
     flight: InFlightMessage | None = None
     if isinstance(action, MessageAction | EditInFlight):
         flight = before.flights.get(action.key)
@@ -309,8 +294,10 @@ def _action_fields(before: State, action: SessionAction, result: Transition) -> 
         case None if flight:
             e = flight.envelope
             about |= {"src": e.src, "dst": e.dst, "what": e.message}
-        case _:
+        case Cut() | Heal() | Tick() | Elapse() | None:
             pass
+        case _:
+            assert_never(result.action)
     if flight:
         about["id"] = flight.name
     if isinstance(result.action, Deliver):

@@ -15,7 +15,7 @@ from playground.core import Crash, NotEnabled
 from playground.core.monitor import Monitor
 from playground.protocol import Pid
 from playground.session.branch import ALL_NODES, NO_NODE, Branch
-from playground.session.checkpoint import Checkpoint, pack
+from playground.session.checkpoint import pack
 from playground.session.schedule import Schedule
 from playground.session.state import State
 from playground.session.transitions import (
@@ -29,7 +29,6 @@ from playground.session.transitions import (
 from playground.values import pause_gc
 
 MAX_CACHED_STATES = 4096
-"""The maximum number of cached states."""
 
 RESTORED_STATES = 128
 """The minimum number of states cached after a seek, so that undo is immediate."""
@@ -89,7 +88,8 @@ class History:
         step = self.step + 1
         result = self._apply(step, self.state, action)
         if self._extend(action, result) and self._is_checkpoint_due(step, result.state.flights):
-            self._store_checkpoint(step, pack(result.state))
+            self.branch.checkpoints[step] = pack(result.state)
+            self._spaced, self._due = step, step + self._spacing
         self._set_current(step, result.state)
         return result
 
@@ -132,10 +132,8 @@ class History:
         return self.state
 
     def undo(self, steps: int = 1) -> State:
-        if steps > self.step:
-            raise NotEnabled(
-                f"only {self.step} can be undone" if self.step else "there is nothing to undo"
-            )
+        if steps > (done := self.step):
+            raise NotEnabled(f"only {done} can be undone" if done else "there is nothing to undo")
         return self.go(self.step - steps)
 
     def redo(self, steps: int = 1) -> State:
@@ -211,9 +209,7 @@ class History:
         return self._cache.get(step)
 
     def walk(self, first: int, last: int) -> Iterator[tuple[int, Transition]]:
-        """Replay steps `first` to `last` of the current branch, yielding each number and
-        transition.
-        """
+        """Replay steps `first` to `last` of the current branch, and yield each with its number."""
         return self._replay_steps(first - 1, self.at(first - 1), last)
 
     def skim(self, first: int, last: int) -> Iterator[tuple[int, Transition]]:
@@ -281,13 +277,9 @@ class History:
             if self.action(self.step + 1) == action:
                 return False
             owner = self.branch.owner(self.step)
-            for other in self.branches:
+            for other in (branch for branch in self.branches if branch.tip > self.step):
                 related = other is owner or (other.parent is owner and other.fork == self.step)
-                if (
-                    related
-                    and other.tip > self.step
-                    and self._action_of(other, self.step + 1) == action
-                ):
+                if related and self._action_of(other, self.step + 1) == action:
                     self._switch_to(other)
                     return False
             self.branches.append(Branch(len(self.branches) + 1, owner, self.step))
@@ -324,7 +316,6 @@ class History:
         return self.decode(owner.codes[step - owner.fork - 1])
 
     def decode(self, code: int) -> SessionAction:
-        """Return the action that a code stands for."""
         if code < 0:
             return self._interned[-1 - code]
         return MessageAction(VERBS[code % len(VERBS)], self.key(code))
@@ -348,15 +339,10 @@ class History:
         self._cache.pop(step - self._recent, None)
 
     def _is_checkpoint_due(self, step: int, flights: Sized) -> bool:
-        """Check whether a checkpoint is due."""
         if step >= self._due:
             far = min(SPACING_PER_MESSAGE * len(flights), self._spaced // 2)
             self._due = self._spaced + max(self._spacing, far)
         return step >= self._due
-
-    def _store_checkpoint(self, step: int, checkpoint: Checkpoint) -> None:
-        self.branch.checkpoints[step] = checkpoint
-        self._spaced, self._due = step, step + self._spacing
 
     def _nearest_state(self, step: int) -> tuple[int, State]:
         """Return the latest known step and state up to `step`: a checkpoint or the current one."""
@@ -372,11 +358,8 @@ class History:
     def _restore(self, step: int) -> None:
         """Cache the state of `step` and those just before it, because an undo often follows."""
         near, state = self._nearest_state(step)
-        if step - near > RESTORED_STATES:
-            near, state = (
-                step - RESTORED_STATES,
-                self._replay_to(near, state, step - RESTORED_STATES),
-            )
+        if near < (first := step - RESTORED_STATES):
+            near, state = first, self._replay_to(near, state, first)
         if near not in self._cache:
             self._cache = {near: state}
         for i, result in self._replay_steps(near, state, step):
@@ -384,5 +367,4 @@ class History:
 
 
 def _entries_until(step: int, kept: Mapping[int, T]) -> dict[int, T]:
-    """Return the entries for the steps up to `step`."""
     return {s: what for s, what in kept.items() if s <= step}

@@ -18,8 +18,8 @@ Three exceptions keep one kind of action from shutting out the others:
   and reports go first, and a timer fires after every BACKLOG_PER_TIMEOUT old messages per node.
   This applies only to asynchronous models without FIFO links, and only while a timer is set.
 - *Endless traffic.* Whenever the causal depth of the next message is a multiple of MAX_BUSY_DELAYS
-times the
-  number of nodes, reports go first, and so do timers that were started that many delays earlier.
+  times the number of nodes, reports go first, and so do timers that were started that many delays
+  earlier.
 - *Stopped time.* With clocks, a timer that is due again and again at one instant gives way to the
   next deadline.
 
@@ -107,12 +107,8 @@ class LiveSchedule:
                 None if self._enough(state) else _choose_idle_action(state)
             )
         if isinstance(action, MessageAction) and _is_backlog(state, action.key):
-            action = (
-                _deliver_recent(state)
-                or self.report(state)
-                or _fire_during_backlog(state)
-                or action
-            )
+            newer = _deliver_recent(state) or self.report(state)
+            action = newer or _fire_during_backlog(state) or action
         if isinstance(action, MessageAction):
             depth, limit = state.flights[action.key].depth, MAX_BUSY_DELAYS * len(state.world.nodes)
             if depth and depth % limit == 0:
@@ -164,11 +160,8 @@ def _choose_idle_action(state: State) -> SessionAction | None:
     if state.world.rules.model.timing == "async":
         return _fire_earliest(state, enabled_timers(state))
     action = idle_action(state)
-    if (
-        isinstance(action, Fire)
-        and _stops_time(state, action)
-        and (by := time_until_due(state.world))
-    ):
+    is_stuck = isinstance(action, Fire) and _stops_time(state, action)
+    if is_stuck and (by := time_until_due(state.world)):
         return Elapse(by)
     over = isinstance(action, Tick) and not state.world.timers
     return None if over and step(state.world, Tick()) == state.world else action
@@ -210,11 +203,8 @@ def _fire_during_backlog(state: State) -> Fire | None:
     The threshold is BACKLOG_PER_TIMEOUT messages per node. Below it, return None.
     """
     share = (state.step - state.clock.step) - (state.keys - state.clock.keys)
-    return (
-        _fire_earliest(state, enabled_timers(state))
-        if share >= BACKLOG_PER_TIMEOUT * len(state.world.nodes)
-        else None
-    )
+    is_due = share >= BACKLOG_PER_TIMEOUT * len(state.world.nodes)
+    return _fire_earliest(state, enabled_timers(state)) if is_due else None
 
 
 def _fire_starved(state: State, depth: int) -> Fire | None:
@@ -223,9 +213,8 @@ def _fire_starved(state: State, depth: int) -> Fire | None:
     This keeps endless message traffic from postponing a timer forever.
     """
     running = state.clock.running
-    return _fire_earliest(
-        state, [t for t in enabled_timers(state) if t in running and running[t].depth <= depth]
-    )
+    old = [t for t in enabled_timers(state) if t in running and running[t].depth <= depth]
+    return _fire_earliest(state, old)
 
 
 def _fire_earliest(state: State, timers: Sequence[tuple[Pid, Timer]]) -> Fire | None:

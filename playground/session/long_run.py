@@ -21,7 +21,6 @@ Slices = Generator[int, None, T]
 """A generator that yields the amount of work done so far and returns its result."""
 
 MIN_SLICE_STEPS = 16
-"""The minimum number of steps in a slice of a run."""
 
 SLICE_SECONDS = 0.01
 """The target duration of a slice, in seconds."""
@@ -159,5 +158,4 @@ def execute_all(
 
 
 def estimate_steps(command: c.Command) -> int:
-    """Estimate the number of steps that a command takes."""
     return command.steps if isinstance(command, c.RunCommand) else 1

@@ -113,7 +113,6 @@ def report_topic(ask: Ask) -> Topic | None:
 
 
 def update_reports(reports: Reports, action: Action) -> Reports:
-    """Return the oracle reports after an action."""
     if isinstance(action, Ask) and (about := report_topic(action)):
         return reports.set(about, action.input)
     if isinstance(action, Recover):

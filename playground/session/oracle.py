@@ -23,7 +23,6 @@ def scenes(history: History) -> Iterator[Scene]:
 
 
 def _initial_scene(history: History) -> Scene:
-    """Return the detectors' initial outputs."""
     first = history.at(0).world
     leaders = tuple((d.pid, Leader(d.leader)) for d in first.all(Detector) if d.leader)
     pids = frozenset(first.rules.pids)

@@ -104,7 +104,6 @@ def _knows_decisions(bases: tuple[type, ...]) -> bool:
 
 
 def record_input(requests: Requests, new: ClientRequest) -> Requests:
-    """Return the request list with a new request added."""
     kept = [*requests]
     replaces = is_one_at_a_time(new.input) and new.ignored is None
     for index, old in enumerate(requests if replaces else ()):
@@ -118,11 +117,10 @@ def record_input(requests: Requests, new: ClientRequest) -> Requests:
 def record_output(requests: Requests, pid: Pid, output: Output) -> Requests:
     """Record an output with the requests that it answers."""
     rule = reply_rule(output)
-    found = (
-        _match_by_rule(requests, pid, output, rule)
-        if rule
-        else _match_by_default(requests, pid, output)
-    )
+    if rule:
+        found = _match_by_rule(requests, pid, output, rule)
+    else:
+        found = _match_by_default(requests, pid, output)
     if not found:
         return requests
     updated = [*requests]
@@ -131,7 +129,8 @@ def record_output(requests: Requests, pid: Pid, output: Output) -> Requests:
     for index in found:
         request = requests[index]
         request = replace(request, shared=True) if shared and request.pending else request
-        updated[index] = _add_reply(request, pid, output)
+        first = output if request.reply is None else request.reply
+        updated[index] = replace(request, reply=first, replies=request.replies.set(pid, output))
     return tuple(updated)
 
 
@@ -198,8 +197,3 @@ def _match_by_default(requests: Requests, pid: Pid, output: Output) -> list[int]
 
     waiting = [i for i, request in enumerate(requests) if request.pid == pid and request.pending]
     return [max(waiting, key=likelihood)] if waiting else []
-
-
-def _add_reply(request: ClientRequest, pid: Pid, output: Output) -> ClientRequest:
-    first = output if request.reply is None else request.reply
-    return replace(request, reply=first, replies=request.replies.set(pid, output))

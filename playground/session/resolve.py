@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import Any, TypeVar
+from itertools import permutations, product
+from typing import Any, TypeVar, assert_never
 
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.silence import make_silent_to
@@ -69,6 +70,8 @@ class Resolver:
         """Raise BadInput for an error that does not depend on the state: an unknown node, event or
         field, or a value of the wrong type.
         """
+        if isinstance(command, c.ScheduleCommand | c.NavigationCommand | c.BookmarkCommand):
+            return
         match command:
             case c.MessageCommand(_, which):
                 self._selected_kinds(which)
@@ -81,14 +84,18 @@ class Resolver:
                 self._check_nodes(pid)
             case c.CutCommand():
                 self.cut(command)
-            case c.HealCommand(links) if links:
-                self._links(*links)
+            case c.HealCommand(links):
+                self._links(*links or ((), ()))
             case c.CrashCommand(pid) | c.RecoverCommand(pid) | c.ClockCommand(pid):
                 self._check_nodes(pid)
             case c.CorruptCommand(pid, to=to):
                 self._check_nodes(pid, *to)
-            case _:
+            case c.EditCommand() | c.ReplayCommand() | c.OracleCommand():
+                pass  # these are checked when they run
+            case c.TickCommand() | c.AdvanceCommand():
                 pass
+            case _:
+                assert_never(command)
 
     def _check_nodes(self, *names: str) -> None:
         for name in names:
@@ -128,16 +135,14 @@ class Resolver:
         if selector.id:
             flight = state.flight(selector.id)
             if flight is None:
-                raise BadInput(
-                    f"{selector.id} is not in flight; {_list_flights(state.in_flight())}"
-                )
+                raise BadInput(f"{selector.id} is not in flight; {_list_flights(state)}")
             return [flight]
         wanted = self._selected_kinds(selector)
         found = [f for f in state.in_flight() if self._matches(f.envelope, selector, wanted)]
         if not found:
-            raise BadInput(f"no {selector} is in flight; {_list_flights(state.in_flight())}")
+            raise BadInput(f"no {selector} is in flight; {_list_flights(state)}")
         if not selector.wild and len({_identify(f.envelope, wanted) for f in found}) > 1:
-            raise BadInput(f"{selector} matches {_list_alternatives(found)}; name one by its id")
+            raise BadInput(f"{selector} matches {_join_flights(found, ' or ')}; name one by its id")
         return found if selector.wild else found[:1]
 
     def means(self, selector: c.Selector, envelope: Envelope) -> bool:
@@ -163,9 +168,8 @@ class Resolver:
         """Return one forgery for each link."""
         message = self.build(Message, command.kind, command.fields)
         links = self._links(command.srcs, command.dsts)
-        path = tuple(
-            notation.parse_value(step, Any, self._protocol.classes) for step in command.layer
-        )
+        classes = self._protocol.classes
+        path = tuple(notation.parse_value(step, Any, classes) for step in command.layer)
         for dst in command.dsts:
             _require_layer(self._first[self.node(dst)], path)
         return [Forge(Envelope(src, dst, message, path=path)) for src, dst in links]
@@ -196,13 +200,10 @@ class Resolver:
         return found
 
     def fire(self, state: State, command: c.FireCommand) -> list[Fire]:
-        """Return the matching timers of one node or all. A prefix, as in `omega.Beat`, selects a
-        layer.
-        """
+        """Return the matching timers of one node or all. `omega.Beat` selects a layer's timer."""
         path, _, name = command.timer.rpartition(".")
         wanted = self.event_patterns(_event_base(command), name, command.fields)
-        if command.pid != ANY_NODE:
-            self.node(command.pid)
+        self._check_nodes(command.pid)
         found = [
             Fire(pid, timer)
             for pid, timer in sorted(state.world.timers, key=repr)
@@ -223,14 +224,12 @@ class Resolver:
         """Return one action for a partition, or one for each link that the command names."""
         if command.links:
             return [CutLinks(frozenset({link})) for link in self._network_links(command.links)]
-        for group in command.groups:
-            for name in group:
-                self.node(name)
-        members = [name for group in command.groups for name in group]
+        members = [self.node(name) for group in command.groups for name in group]
         twice = sorted({name for name in members if members.count(name) > 1})
         if twice:
             raise BadInput(f"{twice[0]} can't be on both sides of a partition")
-        return [CutLinks(_links_between(command.groups))]
+        sides = permutations(command.groups, 2)
+        return [CutLinks(frozenset(link for pair in sides for link in product(*pair)))]
 
     def heal(self, state: State, command: c.HealCommand) -> list[Heal]:
         if command.links is None:
@@ -257,9 +256,7 @@ class Resolver:
         return [self._corrupt(state, pid, command.strategy) for pid in found]
 
     def _corrupt(self, state: State, pid: Pid, strategy: str, to: Sequence[Pid] = ()) -> Corrupt:
-        """Corrupt a node with a strategy. It stays silent towards the nodes that it already
-        ignores.
-        """
+        """Give a node a strategy. It stays silent towards the nodes that it already ignores."""
         if not strategy:
             return Corrupt(pid)
         role: Any = type(state.world.nodes[pid])
@@ -320,33 +317,15 @@ def _matches_fields(event: Event, wanted: EventPatterns) -> bool:
     return fields is not None and all(getattr(event, n) == value for n, value in fields.items())
 
 
-def _links_between(groups: tuple[tuple[Pid, ...], ...]) -> frozenset[Link]:
-    return frozenset(
-        (a, b)
-        for here in groups
-        for there in groups
-        if here is not there
-        for a in here
-        for b in there
-    )
-
-
-def _list_flights(flights: Sequence[InFlightMessage]) -> str:
-    if not flights:
+def _list_flights(state: State) -> str:
+    if not (flights := state.in_flight()):
         return "nothing is in flight"
-    more = len(flights) - MAX_LISTED
-    shown = ", ".join(_describe_flight(f) for f in flights[:MAX_LISTED])
-    return f"there {'is' if len(flights) == 1 else 'are'} {shown}" + (
-        f" and {more} more" if more > 0 else ""
-    )
+    more = f" and {len(flights) - MAX_LISTED} more" if len(flights) > MAX_LISTED else ""
+    return f"there {'is' if len(flights) == 1 else 'are'} {_join_flights(flights, ', ')}{more}"
 
 
-def _list_alternatives(flights: Iterable[InFlightMessage]) -> str:
-    return " or ".join(_describe_flight(f) for f in list(flights)[:MAX_LISTED])
-
-
-def _describe_flight(flight: InFlightMessage) -> str:
-    return f"{flight.name} {flight.envelope}"
+def _join_flights(flights: Sequence[InFlightMessage], separator: str) -> str:
+    return separator.join(f"{f.name} {f.envelope}" for f in flights[:MAX_LISTED])
 
 
 def _event_base(command: c.FireCommand) -> type[Timer]:

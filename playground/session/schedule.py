@@ -46,8 +46,7 @@ class Schedule(Protocol):
 
 
 class FairSchedule:
-    """Delivers the oldest deliverable message. If there is none, fires the least recently fired
-    timer.
+    """Delivers the oldest deliverable message, or else fires the least recently fired timer.
 
     A node's pending choice comes first, and is determined by the seed and the step number.
     """
@@ -153,7 +152,6 @@ class FaultSource:
         self._bits(64 * lots)
 
     def draw_node_fault(self, state: State) -> SessionAction | None:
-        """Draw a crash or a recovery, or None."""
         odds, world = self.odds, state.world
         if not odds.crashes or self.draw() > 0.1:
             return None
@@ -199,22 +197,19 @@ class FaultSource:
         return MessageAction("deliver", key)
 
 
-class FaultySchedule:
+class FaultySchedule(Record):
     """Wraps a schedule and injects random faults."""
 
-    def __init__(self, schedule: Schedule, source: FaultSource) -> None:
-        self._schedule = schedule
-        self._source = source
+    schedule: Schedule
+    source: FaultSource
 
     def next(self, state: State) -> SessionAction | None:
-        if fault := self._source.draw_node_fault(state):
+        if fault := self.source.draw_node_fault(state):
             return fault
-        action = self._schedule.next(state)
-        return (
-            self._source.draw_message_fate(state, action.key)
-            if isinstance(action, MessageAction)
-            else action
-        )
+        action = self.schedule.next(state)
+        if isinstance(action, MessageAction):
+            return self.source.draw_message_fate(state, action.key)
+        return action
 
 
 STUCK_KEY = -1

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect_left
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
-from typing import Any
+from typing import Any, assert_never
 
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.program_names import is_program
@@ -34,12 +35,7 @@ from playground.session.events import StepRecord, step_record
 from playground.session.history import History
 from playground.session.live import LiveSchedule, SteadyStateDetector
 from playground.session.resolve import Resolver
-from playground.session.schedule import (
-    FairSchedule,
-    RandomSchedule,
-    Schedule,
-    why_not_deliverable,
-)
+from playground.session.schedule import FairSchedule, RandomSchedule, Schedule, why_not_deliverable
 from playground.session.state import InFlightMessage, State
 from playground.session.transcript import Entry, make_entry
 from playground.session.transitions import (
@@ -96,9 +92,7 @@ class Session:
         self._resolver = Resolver(self.protocol, world)
         self.seed = 0  # for the choices that the fair schedule makes for nodes
         self._verdicts: tuple[State, dict[str, Status]] | None = None
-        self._last_run: tuple[Schedule, State] | None = (
-            None  # the last schedule, and where it stopped
-        )
+        self._last_run: tuple[Schedule, State] | None = None  # a schedule and where it stopped
         self.transcript: list[Entry] = []
         self.listeners: list[Callable[[str], None]] = []  # called with each executed command
 
@@ -136,7 +130,7 @@ class Session:
             self.history.roll_back(mark)
             raise
         self.tell(command)
-        moved = isinstance(command, c.UndoCommand | c.RedoCommand | c.GoToCommand)
+        moved = isinstance(command, c.NavigationCommand)
         return range(0) if moved else range(mark.step + 1, self.history.step + 1)
 
     def tell(self, command: c.Command) -> None:
@@ -144,9 +138,7 @@ class Session:
         for branch in self.history.branches[1:]:
             if not branch.begun:
                 branch.begun = self._first_command(branch, command)
-        if not isinstance(
-            command, c.UndoCommand | c.RedoCommand | c.GoToCommand | c.BookmarkCommand
-        ):
+        if not isinstance(command, c.NavigationCommand | c.BookmarkCommand):
             self.history.branch.ends.append(self.history.step)
         self.transcript.append(make_entry(self.history, command))
         for listener in self.listeners:
@@ -158,10 +150,8 @@ class Session:
 
     def _first_command(self, branch: Branch, command: c.Command) -> str:
         """Return a branch's first command. For `step` and `run`, that is the action they chose."""
-        if (
-            not isinstance(command, c.StepCommand | c.RunCommand)
-            or self.history.branch is not branch
-        ):
+        is_scheduled = isinstance(command, c.StepCommand | c.RunCommand)
+        if not is_scheduled or self.history.branch is not branch:
             return str(command)
         first = branch.fork + 1
         return next((event.command for event in self.past(range(first, first + 1))), str(command))
@@ -257,6 +247,10 @@ class Session:
 
     def _resolve(self, command: c.Command) -> Iterable[SessionAction]:
         state = self.state
+        if isinstance(
+            command, c.MessageCommand | c.ScheduleCommand | c.NavigationCommand | c.BookmarkCommand
+        ):
+            raise BadInput(f"{command} is not supported here")
         match command:
             case c.EditCommand():
                 return [self.resolver.edit(state, command)]
@@ -279,14 +273,14 @@ class Session:
             case c.HealCommand():
                 return self.resolver.heal(state, command)
             case c.CorruptCommand():
-                return [*self.resolver.corrupt(state, command)]
+                return self.resolver.corrupt(state, command)
             case c.TickCommand():
                 return [Tick()]
             case c.AdvanceCommand(by):
                 return [Elapse(by)]
             case c.ClockCommand():
                 return self.resolver.clock(command)
-        raise BadInput(f"{command} is not supported here")
+        assert_never(command)
 
     def _apply_to_messages(self, verb: Verb, which: c.Selector) -> None:
         """Apply a verb to the selected messages. A wildcard skips those it does not apply to."""
@@ -296,7 +290,6 @@ class Session:
                 self._apply_to_messages(verb, replace(which, src=src, dsts=(dst,), more_srcs=()))
             return
         found = self.resolver.flights(self.state, which)
-        why: str | None = None
         done = False
         for flight in found:
             why = self._why_inapplicable(verb, flight, which.wild)
@@ -322,12 +315,10 @@ class Session:
         return None
 
     def _crash(self, pid: str, after: int | None) -> SessionAction:
-        """Return a crash. With `after`, it interrupts the last step if `pid` took it, else its
-        next.
-        """
-        if after is None:
-            return Crash(pid)
-        return CrashInStep(pid, after) if self.just_ran(pid) else Crash(pid, after)
+        """With `after`, interrupt the last step if `pid` took it, and otherwise its next step."""
+        if after is not None and self.just_ran(pid):
+            return CrashInStep(pid, after)
+        return Crash(pid, after)
 
     def just_ran(self, pid: str) -> bool:
         """Check whether a crash of this node can still interrupt the last step."""
@@ -341,14 +332,9 @@ class Session:
         if not 1 <= number <= self.state.numbers:
             known = f"; choose from m1 to m{self.state.numbers}" if self.state.numbers else ""
             raise BadInput(f"no message {name} has been sent yet{known}")
-        low, high = 0, self.state.step
-        while low < high:
-            middle = (low + high) // 2
-            if self.history.at(middle).numbers >= number:
-                high = middle
-            else:
-                low = middle + 1
-        sent = self.history.at(low).flight(f"m{number}")
+        at = self.history.at
+        step = bisect_left(range(self.state.step), number, key=lambda n: at(n).numbers)
+        sent = at(step).flight(f"m{number}")
         if sent is None:
             raise BadInput(f"{name} was lost when it was sent, so it can't be replayed")
         if to in ("", sent.envelope.dst):
@@ -383,7 +369,6 @@ class Session:
         return done
 
     def schedule(self, run: c.RunCommand) -> Schedule:
-        """Return the schedule that a command names."""
         match run.policy:
             case "live":
                 return self._reuse_schedule(LiveSchedule(self.properties, self.seed))
@@ -393,7 +378,8 @@ class Session:
                 if is_program(self.protocol.name):
                     raise BadInput("a program is too slow for the bivalent schedule; use run live")
                 return BivalentSchedule()
-        return FairSchedule()
+            case "fifo":
+                return FairSchedule()
 
     def _reuse_schedule(self, new: FairSchedule | LiveSchedule) -> Schedule:
         """Return the previous schedule if it equals `new` and stopped at this state, or else `new`.

@@ -186,7 +186,7 @@ def run(plan: Plan, seed: int = 0) -> RunResult:
         session.say(line)
     try:
         if plan.random:
-            session.run(_Enough(session, _schedule(plan, seed)), STEPS)
+            session.run(_UntilSettled(session, _schedule(plan, seed)), STEPS)
         if plan.policy == "live":
             session.settle()
         else:
@@ -196,15 +196,13 @@ def run(plan: Plan, seed: int = 0) -> RunResult:
     except MeasureFailed as error:
         raise BadInput(f"in the run with seed {seed}: {error}") from error
     except (BadInput, CannotStep) as error:
-        raise BadInput(
-            f"in the run with seed {seed}, at step {session.state.step + 1}: {error}"
-        ) from error
-    broken = session.state.broken
+        where = f"in the run with seed {seed}, at step {session.state.step + 1}"
+        raise BadInput(f"{where}: {error}") from error
     return RunResult(
         seed,
         session.verdicts(),
         cost(session.state),
-        [_violation(session, seed, b) for b in broken],
+        [_violation(session, seed, broken) for broken in session.state.broken],
         _time(session) | measured,
         tuple(list_unanswered(session.state)),
     )
@@ -242,7 +240,7 @@ def repeat_workload(session: Session) -> list[str]:
     return lines
 
 
-class _Enough:
+class _UntilSettled:
     """Runs a schedule until all goals are reached, and then for as many steps again, because late
     messages may still cause a violation.
     """
@@ -266,11 +264,9 @@ class _Enough:
 def _schedule(plan: Plan, seed: int) -> Schedule:
     if plan.policy == "random":
         return RandomSchedule(seed, plan.odds)
-    if plan.policy == "live":
-        return FaultySchedule(
-            LiveSchedule(plan.protocol.properties, seed), FaultSource(seed, plan.odds)
-        )
-    return FaultySchedule(FairSchedule(seed), FaultSource(seed, plan.odds))
+    live = plan.policy == "live"
+    schedule = LiveSchedule(plan.protocol.properties, seed) if live else FairSchedule(seed)
+    return FaultySchedule(schedule, FaultSource(seed, plan.odds))
 
 
 def _violation(session: Session, seed: int, broken: BrokenProperty) -> BrokenInRun:
@@ -280,14 +276,7 @@ def _violation(session: Session, seed: int, broken: BrokenProperty) -> BrokenInR
     session.history.go(broken.step)
     trace = script_lines(session)
     session.history.go(state.step)
-    return BrokenInRun(
-        seed=seed,
-        property=p.name,
-        why=broken.why,
-        blame=blame(state, p, broken),
-        outside=outside,
-        trace=trace,
-    )
+    return BrokenInRun(seed, p.name, broken.why, blame(state, p, broken), outside, trace)
 
 
 def _counts(cost: Mapping[str, Any]) -> dict[str, int]:

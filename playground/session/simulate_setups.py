@@ -23,20 +23,15 @@ def variations(plan: Plan, vary: str) -> dict[str, Plan]:
     name = name.strip()
     if name in plan.setup:
         raise BadInput(f"{name} is given to both --set and --vary; choose one")
-    values = (
-        split_items(given)
-        if given.strip()
-        else ([] if equals else _all_values(plan.protocol, name))
-    )
+    values = split_items(given) if given.strip() else []
+    if not equals:
+        values = _all_values(plan.protocol, name)
     if not values:
         raise BadInput(f"--vary {name} needs values, as in --vary {name}=3,5")
-    none = {"none"} if name == "bug" else set()
-    return {
-        f"{name}={value}": plan
-        if value in none
-        else replace(plan, setup={**plan.setup, name: value})
-        for value in values
-    }
+    plans = {f"{name}={v}": replace(plan, setup={**plan.setup, name: v}) for v in values}
+    if "bug=none" in plans:
+        plans["bug=none"] = plan
+    return plans
 
 
 def _all_values(protocol: ProtocolFile, name: str) -> list[str]:

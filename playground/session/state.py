@@ -6,14 +6,13 @@ immutable, so undo, branches and previews are as cheap as in the core.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from itertools import chain
 from typing import Any, Literal
 
 from playground.core import Envelope, World
 from playground.core.assumptions import Breach
 from playground.core.persistent import PersistentMap
-from playground.protocol import Decision, Output, Pid, Timer
+from playground.protocol import Output, Pid, Timer
 from playground.session.nominal import NominalClock, Reports
 from playground.session.requests import Requests
 from playground.values import Record
@@ -55,12 +54,12 @@ class InFlightMessage(Record):
 
     @property
     def order(self) -> int:
-        """Orders the messages of a link as they arrive."""
+        """A sort key that orders the messages of a link as they arrive."""
         return self.key if self.place is None else self.place
 
     @property
     def name(self) -> str:
-        return f"m{self.number}{chr(39) * self.primes}"
+        return f"m{self.number}" + "'" * self.primes
 
 
 class Outside(Record):
@@ -142,27 +141,16 @@ def cost(state: State) -> dict[str, Any]:
     """
     decisions = list(state.decisions.values())
     total = sum(state.sent.values())
-    writes = _sort_by_name(state.writes)
+    writes = dict(sorted(state.writes.items()))
+    deepest = max((d.delays for d in state.depths.values()), default=0)
     per = max(state.asks, 1)
     return {
-        "messages": _sort_by_name(state.sent),
+        "messages": dict(sorted(state.sent.items())),
         "total": total,
-        "delays": max((d.depth for d in decisions), default=_max_depth(state)),
+        "delays": max((d.depth for d in decisions), default=deepest),
         "first_decision": min((d.depth for d in decisions), default=None),
         "stable_writes": sum(writes.values()),
         "stable_writes_by_node": writes,
         "write_delays": max((d.writes for d in decisions), default=None),
         "per_decision": {"messages": total / per, "stable_writes": sum(writes.values()) / per},
     }
-
-
-def _max_depth(state: State) -> int:
-    return max((d.delays for d in state.depths.values()), default=0)
-
-
-def _sort_by_name(counts: Mapping[str, int]) -> dict[str, int]:
-    return dict(sorted(counts.items()))
-
-
-def is_decision(output: Output) -> bool:
-    return isinstance(output, Decision)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Any, Literal
+from typing import assert_never, get_args
 
 from playground.core import (
     Action,
@@ -32,7 +32,7 @@ from playground.core.crash_bounds import note_reboot
 from playground.core.monitor import Monitor
 from playground.core.step import Step, perform
 from playground.core.world import World
-from playground.protocol import Choice, Message, Pid, Property, Verdict
+from playground.protocol import Choice, Decision, Message, Pid, Property, Verdict
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit, Send, Write
 from playground.protocol.observations import NodeStep
@@ -52,13 +52,12 @@ from playground.session.state import (
     OutputRecord,
     Outside,
     State,
-    is_decision,
 )
+from playground.text.commands import Verb as Verb
 from playground.text.property_names import caption
 from playground.values import Record, naturally, replace
 
-Verb = Literal["deliver", "drop", "duplicate", "hold", "release"]
-VERBS: tuple[Verb, ...] = Verb.__args__  # type: ignore[attr-defined]
+VERBS: tuple[Verb, ...] = get_args(Verb)
 
 
 class MessageAction(Record):
@@ -136,23 +135,15 @@ def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -
     for envelope in sorted(world.network, key=lambda e: (place[e.src], place[e.dst])):
         access = world.rules.accesses(envelope)
         state = _put_in_flight(state, envelope, Depth(int(not access), 0))
-        if access:
-            continue
-        kind = type(envelope.message).__name__
-        state = replace(state, sent=state.sent.set(kind, state.sent.get(kind, 0) + 1))
-    goals = state.goals
-    broken = []
-    for p, verdict in monitor.first(world):
-        if p.kind == "eventually":
-            goals = goals.set(p.name, 0) if verdict else goals
-        elif not verdict:
-            broken.append(BrokenProperty(0, p.name, p.why(verdict), caption(p.name, p.label)))
+        if not access:
+            kind = type(envelope.message).__name__
+            state = replace(state, sent=state.sent.set(kind, state.sent.get(kind, 0) + 1))
+    state = record_verdicts(state, monitor.first(world))
     excess = find_excess_faults(world)  # a node may be Byzantine from the start
-    outside = (Outside(0, excess),) if excess else ()
-    return replace(state, goals=goals, broken=tuple(broken), outside=outside)
+    return replace(state, outside=(Outside(0, excess),) if excess else ())
 
 
-def advance(state: State, requested: Any, monitor: Monitor) -> Transition:
+def advance(state: State, requested: SessionAction | Action, monitor: Monitor) -> Transition:
     """Apply an action and return the transition. Raises NotEnabled or HandlerFailed."""
     flight: InFlightMessage | None = None
     match requested:
@@ -174,14 +165,15 @@ def advance(state: State, requested: Any, monitor: Monitor) -> Transition:
             action = Edit(flight.envelope, message, _count_copies_ahead(state, flight))
         case ReplayMessage(_, envelope, to):
             action = Replay(envelope) if to is None else Forge(envelope)
-        case _:
+        case CrashInStep():
+            raise TypeError("only a History can interrupt the last step")
+        case _:  # mypy objects if a session's own action has no case above
             action = requested
     step = perform(state.world, action)
     after = _record_step(state, requested, action, flight, step)
     after = _update_clock(state, action, step, after)
     after = record_verdicts(after, monitor.next(state.world, step))
-    found = find_breaches(state.world, action, step, state.rebooted)
-    if found:
+    if found := find_breaches(state.world, action, step, state.rebooted):
         news = tuple(Outside(after.step, breach) for breach in found)
         after = replace(after, outside=state.outside + news)
     return Transition(after, action, step)
@@ -218,7 +210,7 @@ def _find_flight(state: State, key: int) -> InFlightMessage:
 
 
 def _record_step(
-    state: State, requested: Any, action: Action, flight: InFlightMessage | None, step: Step
+    state: State, requested: object, action: Action, flight: InFlightMessage | None, step: Step
 ) -> State:
     """Update message ids, origins, requests and costs after a step."""
     flights, base = state.flights, ZERO_DEPTH
@@ -234,9 +226,8 @@ def _record_step(
             place = flight.order if state.world.rules.model.fifo else None
             after = _put_in_flight(after, step.sent[0], base, "edited", flight.name, place)
         case Replay() | Forge() if isinstance(requested, ReplayMessage):
-            after = _put_in_flight(
-                after, step.sent[0], Depth(1, 0), "replay", f"m{requested.number}"
-            )
+            source = f"m{requested.number}"
+            after = _put_in_flight(after, step.sent[0], Depth(1, 0), "replay", source)
         case Forge():
             after = _put_in_flight(after, step.sent[0], Depth(1, 0), "forged")
         case Ask(_, asked) if not isinstance(asked, Oracle):  # an oracle report is not a request
@@ -252,8 +243,12 @@ def _record_step(
             base = Depth(state.ticks, 0)
         case Fire(pid, timer):
             after = replace(after, fired=after.fired.set((pid, timer), after.step))
-        case _:
+        case Duplicate() | Edit() | Replay() | Ask():  # those that the guards above exclude
             pass
+        case Crash() | Cut() | Corrupt() | Elapse() | SetClock():
+            pass
+        case _:
+            assert_never(action)
     if step.discarded:
         after = replace(after, discards=state.discards + 1)
     swallowed: list[Envelope] = []
@@ -292,12 +287,9 @@ def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envel
                 if swallowed and envelope in swallowed:
                     swallowed.remove(envelope)
                     continue
-                flights = flights.set(
-                    keys,
-                    InFlightMessage(
-                        keys, numbers, 0, envelope, state.step, delays + (not access), written
-                    ),
-                )
+                depth = delays if access else delays + 1
+                flight = InFlightMessage(keys, numbers, 0, envelope, state.step, depth, written)
+                flights = flights.set(keys, flight)
                 keys += 1
             elif isinstance(effect, Write):
                 written += 1
@@ -306,7 +298,7 @@ def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envel
                 news = OutputRecord(effect.output, state.step, delays, written)
                 told = told.set(pid, news)
                 requests = record_output(requests, pid, effect.output)
-                if is_decision(news.output):
+                if isinstance(news.output, Decision):
                     latest = latest.set(pid, news)
                     decisions = decisions if pid in decisions else decisions.set(pid, news)
         if delays != own.delays or written != own.writes:
@@ -338,31 +330,17 @@ def _put_in_flight(
     place: int | None = None,
 ) -> State:
     """Put a message in flight under a new id."""
-    number = state.numbers + 1
-    flight = InFlightMessage(
-        state.keys, number, 0, envelope, state.step, depth.delays, depth.writes
-    )
+    key, number = state.keys, state.numbers + 1
+    flight = InFlightMessage(key, number, 0, envelope, state.step, depth.delays, depth.writes)
     flight = replace(flight, made=made, source=source, place=place)
-    return replace(
-        state, flights=state.flights.set(state.keys, flight), keys=state.keys + 1, numbers=number
-    )
+    return replace(state, flights=state.flights.set(key, flight), keys=key + 1, numbers=number)
 
 
 def _put_duplicate(state: State, flight: InFlightMessage) -> State:
     """Put a duplicate of a message in flight, under an id such as m12'."""
-    primes = 1 + max(
-        (f.primes for f in state.flights.values() if f.number == flight.number), default=0
-    )
-    copy = replace(
-        flight,
-        key=state.keys,
-        primes=primes,
-        step=state.step,
-        made="copy",
-        source=flight.name,
-        held=False,
-        place=None,
-    )
+    primes = 1 + max(f.primes for f in state.flights.values() if f.number == flight.number)
+    copy = replace(flight, key=state.keys, primes=primes, step=state.step)
+    copy = replace(copy, made="copy", source=flight.name, held=False, place=None)
     return replace(state, flights=state.flights.set(state.keys, copy), keys=state.keys + 1)
 
 
@@ -385,9 +363,8 @@ def record_verdicts(state: State, verdicts: Iterable[tuple[Property, Verdict]]) 
     for p, verdict in verdicts:
         if p.kind == "eventually":
             state = _record_goal(state, p, bool(verdict))
-        elif not verdict and all(b.property != p.name for b in state.broken):
-            news = BrokenProperty(state.step, p.name, p.why(verdict), caption(p.name, p.label))
-            state = replace(state, broken=(*state.broken, news))
+        elif not verdict:
+            state = _record_violation(state, p, p.why(verdict))
     return state
 
 
@@ -399,8 +376,11 @@ def _record_goal(state: State, p: Property, holds: bool) -> State:
         return state
     if not p.lasting:
         return replace(state, goals=state.goals.delete(p.name))
+    return _record_violation(state, p, f"it was reached at step {since} but no longer holds")
+
+
+def _record_violation(state: State, p: Property, why: str) -> State:
     if any(b.property == p.name for b in state.broken):
         return state
-    why = f"it was reached at step {since} but no longer holds"
     news = BrokenProperty(state.step, p.name, why, caption(p.name, p.label))
     return replace(state, broken=(*state.broken, news))

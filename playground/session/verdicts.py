@@ -19,7 +19,7 @@ from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Se
 from typing import Any, Literal, NamedTuple, TypeVar
 
 from playground import protocol
-from playground.core import Ask, CannotStep, Elapse, Fire, Tick, World
+from playground.core import Ask, CannotStep, Elapse, Fire, RepairAction, Tick, World
 from playground.core.assumptions import Breach, describe_breaches, name_breaches
 from playground.core.client_programs import required_inputs
 from playground.core.monitor import Monitor
@@ -40,6 +40,7 @@ from playground.session.transitions import (
     Transition,
     advance,
     is_choice,
+    is_fault,
 )
 from playground.text.english import capitalise, join_words
 
@@ -94,37 +95,19 @@ def verdicts(
 ) -> Computation[dict[str, Status]]:
     """Compute the verdict of each property on the run so far."""
     state = history.state
-    broken = {b.property for b in state.broken}
-    settled = {*state.goals, *broken}
-    unreached = [p for p in properties if p.kind == "eventually" and p.name not in settled]
-    if not state.step:  # there has been no input yet
-        return {
-            p.name: "violated" if p.name in broken else _initial_status(p, state)
-            for p in properties
-        }
-    future = (yield from look_ahead(state, properties)) if unreached else None
-    livelocked = yield from livelocked_goals(
-        history, {p.name for p in unreached}, future.goals if future else ()
-    )
+    words = quick_verdicts(state, properties)
+    unreached = [p for p in properties if words[p.name] == "open"]
+    if not (state.step and unreached):  # at step 0 there has been no input yet
+        return words
+    future = yield from look_ahead(state, properties)
+    livelocked = yield from livelocked_goals(history, {p.name for p in unreached}, future.goals)
     waiting: set[str] = set()
-    if future is not None and future.period is not None:
+    if future.period is not None:
         missed = tuple(p for p in unreached if p.name not in future.goals)
         requests = (yield from unsubmitted_requests(history, workload)) if missed else []
         waiting = yield from _reached_with_inputs(future.state, missed, requests)
-    words: dict[str, Status] = {}
-    for p in properties:
-        if p.name in broken:
-            words[p.name] = "violated"
-        elif p.kind != "eventually":
-            words[p.name] = "holds"
-        elif p.name in state.goals:
-            words[p.name] = "reached"
-        elif p.name in waiting:
-            words[p.name] = "open"
-        else:
-            assert future is not None
-            words[p.name] = future.goal_status(p, p.name in livelocked)
-    return words
+    stuck = (p for p in unreached if p.name not in waiting)
+    return words | {p.name: future.goal_status(p, p.name in livelocked) for p in stuck}
 
 
 def quick_verdicts(state: State, properties: Iterable[Property]) -> dict[str, Status]:
@@ -167,12 +150,6 @@ def _reached_with_inputs(
     return reached
 
 
-def _initial_status(p: Property, state: State) -> Status:
-    if p.kind != "eventually":
-        return "holds"
-    return "reached" if p.name in state.goals else "open"
-
-
 class Blame(NamedTuple):
     """The cause of a property's violation.
 
@@ -211,16 +188,15 @@ class Blame(NamedTuple):
         return "not a bug: this model does not promise it"
 
     def sentence(self) -> str:
-        despite = self.despite and join_words(self.despite)
+        despite = join_words(self.despite)
         beyond = f" It is promised even beyond the model, with {despite}." if despite else ""
         return f"{capitalise(self.clause())}.{beyond}"
 
 
 def is_guaranteed(model: Model, p: Property) -> bool:
     """Check whether the model guarantees a property in runs that respect its assumptions."""
-    return p.name not in model.gives_up and (
-        p.kind == "eventually" or all(map(model.makes, p.needs))
-    )
+    is_founded = p.kind == "eventually" or all(map(model.makes, p.needs))
+    return is_founded and p.name not in model.gives_up
 
 
 def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
@@ -299,9 +275,8 @@ class FairRun:
             self._progress = state.asks, len(self._rounds)
         self._seen[form] = len(self._rounds), state.world
         self._rounds.append(form)
-        stalled = (
-            state.world.time is None and len(self._rounds) - self._progress[1] > MAX_TIMEOUT_ROUNDS
-        )
+        idle_rounds = len(self._rounds) - self._progress[1]
+        stalled = state.world.time is None and idle_rounds > MAX_TIMEOUT_ROUNDS
         self.storm = stalled and state.clock.hinted
         # A forgery can block a slot forever while retries add new slots, so no state repeats.
         return self.storm or (stalled and state.world.tampered and isinstance(timer, Fire))
@@ -396,8 +371,6 @@ def livelocked_goals(
     no node, such as a heartbeat, does not count against `reachable` goals. Nor does one of new
     requests that only passes over another node's pending request.
     """
-    if not goals:
-        return set()
     memory = min(CYCLE_SEARCH_STEPS, CYCLE_SEARCH_MESSAGES // (len(history.state.flights) + 1))
     first = max(0, history.step - memory)
     world = history.at(first).world
@@ -450,8 +423,4 @@ def _walk_states(history: History, first: int) -> Iterator[tuple[int, State]]:
 
 def is_progress(action: SessionAction) -> bool:
     """Check whether an action is ordinary progress, rather than a fault or a random choice."""
-    if is_choice(action):
-        return False
-    if isinstance(action, MessageAction):
-        return action.verb not in ("drop", "duplicate")
-    return isinstance(action, Fire | Tick | Elapse | Ask)
+    return not (is_choice(action) or is_fault(action) or isinstance(action, RepairAction))

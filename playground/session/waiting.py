@@ -21,6 +21,8 @@ from playground.values import naturally
 Remedy = Literal["run live 100", "release", "heal", "recover", "drop", "undo", "ask"]
 """A command that lets an idle run continue."""
 
+Key = Callable[[Remedy], str]
+
 MAX_LISTED_NAMES = 3
 """The number of names to list before counting the rest."""
 
@@ -94,55 +96,45 @@ def _explain_unanswered(request: ClientRequest, world: World) -> str:
     return f"{request.pid} started another request" if request.abandoned else ""
 
 
-def why_idle(
-    state: State, properties: Iterable[Property], key: Callable[[Remedy], str] = str
-) -> str:
+def why_idle(state: State, properties: Iterable[Property], key: Key = str) -> str:
     """Describe what the nodes wait for. The screen passes `key` to name keys, not commands."""
-    reasons = list(_obstacles(state, properties))[:2] or [_explain_unobstructed(state)]
-    return "; ".join(text.replace("`?`", f"`{key(remedy)}`") for text, remedy in reasons)
+    reasons = list(_obstacles(state, properties, key))[:2]
+    return "; ".join(reasons) or _explain_unobstructed(state, key)
 
 
-def _obstacles(state: State, properties: Iterable[Property]) -> Iterator[tuple[str, Remedy]]:
+def _obstacles(state: State, properties: Iterable[Property], key: Key) -> Iterator[str]:
     world, flights = state.world, state.in_flight()
     if LiveSchedule(properties).report(state):
-        yield "the nodes are waiting for their failure detector: `?` lets it report", "run live 100"
+        command = key("run live 100")
+        yield f"the nodes are waiting for their failure detector: `{command}` lets it report"
     if held := [f for f in flights if f.held]:
-        yield f"{_describe_waiting(held)}, which is held: `?` releases it", "release"
+        yield f"{_describe_waiting(held)}, which is held: `{key('release')}` releases it"
     flights = [f for f in flights if f.envelope.dst not in world.down]
     if cut := [f for f in flights if (f.envelope.src, f.envelope.dst) in world.cuts]:
-        yield f"{_describe_waiting(cut)} across the partition: `?` heals it", "heal"
+        yield f"{_describe_waiting(cut)} across the partition: `{key('heal')}` heals it"
     if flights and not (held or cut or world.down):
-        yield (
-            f"{_describe_waiting(flights)}, but the links ahead are full: `?` drops a message",
-            "drop",
-        )
+        waiting = _describe_waiting(flights)
+        yield f"{waiting}, but the links ahead are full: `{key('drop')}` drops a message"
 
 
-def _explain_unobstructed(state: State) -> tuple[str, Remedy]:
+def _explain_unobstructed(state: State, key: Key) -> str:
     """Explain why a run is idle although no message to a running node is blocked."""
-    world = state.world
+    world, ask = state.world, f"`{key('ask')}`"
     if due := required_inputs(world):
-        kinds = _format_names({type(ask.input).__name__ for ask in due})
-        return (
-            f"{_format_subject({ask.pid for ask in due})} waiting for {kinds}: `?` submits it",
-            "ask",
-        )
+        kinds = _format_names({type(each.input).__name__ for each in due})
+        subject = _format_subject({each.pid for each in due})
+        return f"{subject} waiting for {kinds}: {ask} submits it"
     clients = {r.pid for r in state.requests if r.pending and can_be_answered(r, world)}
     clients -= world.down
     inputs = _accepted_inputs(state)
-    unanswered = (
-        f"{_format_subject(clients)} waiting for a result" if clients else "the nodes are idle"
-    )
+    idle = f"{_format_subject(clients)} waiting for a result" if clients else "the nodes are idle"
     if world.down and (clients or not inputs):
-        return (
-            f"{unanswered}, and {_format_subject(world.down)} down: `?` recovers a node",
-            "recover",
-        )
+        return f"{idle}, and {_format_subject(world.down)} down: `{key('recover')}` recovers a node"
     if not inputs:
-        return "the run is over: `?` takes a step back", "undo"
+        return f"the run is over: `{key('undo')}` takes a step back"
     if clients:
-        return f"{unanswered}, and nothing will be resent: `?` gives a node another input", "ask"
-    return f"the nodes are waiting for a request ({_format_names(inputs)}): `?` submits one", "ask"
+        return f"{idle}, and nothing will be resent: {ask} gives a node another input"
+    return f"the nodes are waiting for a request ({_format_names(inputs)}): {ask} submits one"
 
 
 def _accepted_inputs(state: State) -> set[str]:

@@ -46,14 +46,10 @@ class Selector(Record):
         return f"{self.kind} {links_text(self.srcs, self.dsts)}" + _print_fields(self.fields)
 
 
-class Command(Record):
-    """The base class of all commands in the notation."""
-
-
 Verb = Literal["deliver", "drop", "duplicate", "hold", "release"]
 
 
-class MessageCommand(Command):
+class MessageCommand(Record):
     verb: Verb
     which: Selector
 
@@ -61,7 +57,7 @@ class MessageCommand(Command):
         return f"{self.verb} {self.which}"
 
 
-class EditCommand(Command):
+class EditCommand(Record):
     which: Selector
     fields: Fields
 
@@ -69,7 +65,7 @@ class EditCommand(Command):
         return f"edit {self.which.id}{_print_fields(self.fields)}"
 
 
-class ForgeCommand(Command):
+class ForgeCommand(Record):
     """Forges a message. `layer` is the path to the receiving layer, or () for the first that
     handles it.
     """
@@ -90,7 +86,7 @@ class ForgeCommand(Command):
         return f"forge {kind} {links_text(self.srcs, self.dsts)}{_print_fields(self.fields)}"
 
 
-class ReplayCommand(Command):
+class ReplayCommand(Record):
     """Sends a past message again, to the node `to`, or to its original receiver if that is ""."""
 
     id: str
@@ -100,7 +96,7 @@ class ReplayCommand(Command):
         return f"replay {self.id}" + (f" to={name_text(self.to)}" if self.to else "")
 
 
-class FireCommand(Command):
+class FireCommand(Record):
     pid: str
     timer: str
     fields: Fields = ()
@@ -116,7 +112,7 @@ class ChooseCommand(FireCommand):
         return f"choose {name_text(self.pid)} {self.timer}{_print_fields(self.fields)}"
 
 
-class AskCommand(Command):
+class AskCommand(Record):
     """Submits an input. Each input in `then` follows once the previous one is answered."""
 
     pid: str
@@ -126,12 +122,11 @@ class AskCommand(Command):
 
     def __str__(self) -> str:
         every = ((self.input, self.fields), *self.then)
-        return f"ask {name_text(self.pid)} " + " then ".join(
-            f"{i}{_print_fields(f)}" for i, f in every
-        )
+        inputs = " then ".join(name + _print_fields(fields) for name, fields in every)
+        return f"ask {name_text(self.pid)} {inputs}"
 
 
-class CrashCommand(Command):
+class CrashCommand(Record):
     pid: str
     after: int | None = None
 
@@ -140,7 +135,7 @@ class CrashCommand(Command):
         return f"crash {name_text(self.pid)}{after}"
 
 
-class RecoverCommand(Command):
+class RecoverCommand(Record):
     pid: str
     amnesia: bool = False
 
@@ -148,7 +143,7 @@ class RecoverCommand(Command):
         return f"recover {name_text(self.pid)}" + (" amnesia" if self.amnesia else "")
 
 
-class CutCommand(Command):
+class CutCommand(Record):
     """Partitions the network into groups, or blocks directed links."""
 
     groups: tuple[tuple[str, ...], ...] = ()
@@ -160,14 +155,14 @@ class CutCommand(Command):
         return f"cut {groups_text(*self.groups)}"
 
 
-class HealCommand(Command):
+class HealCommand(Record):
     links: Links | None = None
 
     def __str__(self) -> str:
         return f"heal {links_text(*self.links)}" if self.links else "heal"
 
 
-class StepCommand(Command):
+class StepCommand(Record):
     """Takes the next step of the fair schedule."""
 
     def __str__(self) -> str:
@@ -177,7 +172,7 @@ class StepCommand(Command):
 Policy = Literal["fifo", "live", "random", "bivalent"]
 
 
-class RunCommand(Command):
+class RunCommand(Record):
     policy: Policy
     steps: int
     seed: int | None = None
@@ -187,11 +182,11 @@ class RunCommand(Command):
         return self.steps > MAX_INSTANT_STEPS
 
     def __str__(self) -> str:
-        seed = "" if self.seed is None else f"seed {self.seed} "
-        return f"{seed}{'' if seed else 'run '}{self.policy} {self.steps}"
+        start = "run" if self.seed is None else f"seed {self.seed}"
+        return f"{start} {self.policy} {self.steps}"
 
 
-class CorruptCommand(Command):
+class CorruptCommand(Record):
     """Makes a node Byzantine: the user holds its keys, and it runs normally or follows a strategy.
 
     alike  a constant and its value, to corrupt all nodes that have it
@@ -209,7 +204,7 @@ class CorruptCommand(Command):
         return f"corrupt {who} {self.strategy} {to}".rstrip()
 
 
-class AdvanceCommand(Command):
+class AdvanceCommand(Record):
     """Advances real time."""
 
     by: Instant
@@ -218,7 +213,7 @@ class AdvanceCommand(Command):
         return f"advance {text(self.by)}"
 
 
-class ClockCommand(Command):
+class ClockCommand(Record):
     """Changes the rate or offset of one clock or all clocks, or resets them to real time."""
 
     pid: str
@@ -235,7 +230,7 @@ class ClockCommand(Command):
 OracleVerb = Literal["suspect", "trust", "leader"]
 
 
-class OracleCommand(Command):
+class OracleCommand(Record):
     """Sets the failure detector's output at one process or at all."""
 
     verb: OracleVerb
@@ -246,33 +241,33 @@ class OracleCommand(Command):
         return f"{self.verb} {name_text(self.pid)} {name_text(self.who)}"
 
 
-class TickCommand(Command):
+class TickCommand(Record):
     """Ends the current round and starts the next."""
 
     def __str__(self) -> str:
         return "tick"
 
 
-class FinishCommand(Command):
+class FinishCommand(Record):
     def __str__(self) -> str:
         return "finish"
 
 
-class UndoCommand(Command):
+class UndoCommand(Record):
     steps: int = 1
 
     def __str__(self) -> str:
         return "undo" if self.steps == 1 else f"undo {self.steps}"
 
 
-class RedoCommand(Command):
+class RedoCommand(Record):
     steps: int = 1
 
     def __str__(self) -> str:
         return "redo" if self.steps == 1 else f"redo {self.steps}"
 
 
-class GoToCommand(Command):
+class GoToCommand(Record):
     """Moves to a numbered step of the current branch, or to a bookmark."""
 
     where: str
@@ -281,11 +276,32 @@ class GoToCommand(Command):
         return f"goto {self.where}"
 
 
-class BookmarkCommand(Command):
+class BookmarkCommand(Record):
     name: str
 
     def __str__(self) -> str:
         return f"bookmark {self.name}"
+
+
+NetworkCommand = (
+    MessageCommand | EditCommand | ForgeCommand | ReplayCommand | CutCommand | HealCommand
+)
+NodeCommand = (
+    FireCommand | AskCommand | OracleCommand | CrashCommand | RecoverCommand | CorruptCommand
+)
+TimeCommand = TickCommand | AdvanceCommand | ClockCommand
+ScheduleCommand = StepCommand | RunCommand | FinishCommand
+NavigationCommand = UndoCommand | RedoCommand | GoToCommand
+
+Command = (
+    NetworkCommand
+    | NodeCommand
+    | TimeCommand
+    | ScheduleCommand
+    | NavigationCommand
+    | BookmarkCommand
+)
+"""A new command joins this union. mypy then lists the places that must handle it."""
 
 
 def _print_fields(fields: Fields) -> str:

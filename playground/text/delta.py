@@ -90,8 +90,8 @@ def _are_short(was: Any, now: Any) -> bool:
 
 def _diff_entries(was: Any, now: Any) -> tuple[Any, Any] | None:
     """Return the added and removed entries, or None unless both are related collections."""
-    added: Any = None
-    removed: Any = None
+    added: Any
+    removed: Any
     match was, now:
         case Map(), Map():
             added = Map({k: v for k, v in now.items() if k not in was or was[k] != v})

@@ -49,7 +49,7 @@ def elide(label: str, columns: int) -> str:
     parts = label.split(SEPARATOR)
     for count in range(min(len(parts), columns), 0, -1):
         for separator in (SEPARATOR, ", "):
-            kept = separator.join(parts[:count]) + " …" * (count < len(parts))
+            kept = separator.join(parts[:count]) + (" …" if count < len(parts) else "")
             if width(kept) <= columns:
                 return kept
     return plain_text(elide_line(((label, ""),), columns))
@@ -80,11 +80,11 @@ def fit_entry(listing: Listing, index: int, columns: int, was: str = "") -> str:
     for count in range(min(len(items), max(columns, 0) // 2 + 1), 0, -1):
         start = max(index - count + 1, 0)
         before, after = earlier + start, later + len(items) - start - count
-        parts = [f"+{before}"] * bool(before) + items[start : start + count]
-        inner = listing.separator.join(parts + [f"+{after}"] * bool(after))
+        head, tail = ([f"+{number}"] if number else [] for number in (before, after))
+        inner = listing.separator.join([*head, *items[start : start + count], *tail])
         if width(shown := f"{listing.brackets[:1]}{inner}{listing.brackets[1:]}") <= columns:
             return shown
-    others = " …" * (listing.total > 1)
+    others = " …" if listing.total > 1 else ""
     if width(items[index] + others) <= columns:
         return items[index] + others
     key = "".join(_KEY.findall(items[index]))

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from pathlib import Path, PurePath
 from typing import NamedTuple
 
 MAX_LISTED_CHOICES = 20
-"""The maximum number of names to list in an error."""
 
 
 class Place(NamedTuple):
@@ -22,12 +21,16 @@ class Place(NamedTuple):
 
 
 class BadInput(Exception):
-    """Invalid input from a user or a file. The message is one sentence, shown to the user."""
+    """Invalid input from a user or a file. The message is one sentence, shown to the user.
 
-    def __init__(self, sentence: str, place: Place | None = None) -> None:
+    `keys` lead to the value at fault in a scenario, for code that does not know the file.
+    """
+
+    def __init__(self, sentence: str, place: Place | None = None, keys: Sequence[str] = ()) -> None:
         super().__init__(f"{place}: {sentence}" if place else sentence)
         self.sentence = sentence
         self.place = place
+        self.keys = keys
 
     @property
     def brief(self) -> str:
@@ -54,15 +57,17 @@ def describe_unknown(what: str, name: str, known: Iterable[str]) -> str:
     if near:
         hint = f"did you mean {near}?"
     elif names:
-        more = (
-            f" and {len(names) - MAX_LISTED_CHOICES} more"
-            if len(names) > MAX_LISTED_CHOICES
-            else ""
-        )
+        rest = len(names) - MAX_LISTED_CHOICES
+        more = f" and {rest} more" if rest > 0 else ""
         hint = f"choose from {', '.join(names[:MAX_LISTED_CHOICES])}{more}"
     else:
         hint = "there are none"
     return f"unknown {what} {name!r}; {hint}"
+
+
+def suggest_choice(name: str, choices: Sequence[str]) -> str:
+    near = nearest_name(name, choices)
+    return f"did you mean {near}?" if near else f"choose from {', '.join(choices)}"
 
 
 def describe_unlisted(what: str, name: str, known: Iterable[str], ending: str = "") -> str:

@@ -11,7 +11,7 @@ from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin
 import msgspec
 import tomli
 
-from playground.text.errors import BadInput, Place, nearest_name
+from playground.text.errors import BadInput, Place, suggest_choice
 from playground.text.numbers import MAX_LENGTH
 from playground.text.places import locate
 
@@ -66,43 +66,30 @@ def locate_key(source: str, path: Path, *keys: str | int) -> Place:
     return Place(str(path), *(locate(source, keys) or (None, None)))
 
 
-def _validation_error(
-    message: str, source: str, path: Path, kind: type[msgspec.Struct]
-) -> BadInput:
+def _validation_error(message: str, source: str, path: Path, kind: type[S]) -> BadInput:
     """Turn a msgspec validation message into a BadInput with a location."""
     sentence, _, where = message.partition(" - at `")
     keys = _split_path(where.rstrip("`"))
     if unknown := re.fullmatch(r"Object contains unknown field `(.*)`", sentence):
         name = unknown.group(1)
-        sentence = f"unknown key {name!r}; {_suggest_key(name, _field_names(_type_at(kind, keys)))}"
+        known = getattr(_type_at(kind, keys), "__struct_fields__", ())
+        sentence = f"unknown key {name!r}; {suggest_choice(name, known)}"
         keys = [*keys, name]
     elif missing := re.fullmatch(r"Object missing required field `(.*)`", sentence):
         sentence = f"the key {missing.group(1)!r} is missing"
     elif value := re.fullmatch(r"Invalid enum value '(.*)'", sentence):
         choices = [str(c) for c in get_args(_type_at(kind, keys))]
-        sentence = (
-            f"{value.group(1)!r} is not allowed here; {_suggest_key(value.group(1), choices)}"
-        )
+        sentence = f"{value[1]!r} is not allowed here; {suggest_choice(value[1], choices)}"
     else:
         name = ".".join(str(k) for k in keys) or "the file"
         sentence = f"{name}: {_lower_first(sentence).replace('`', '')}"
     return BadInput(sentence, Place(str(path), *(locate(source, keys) or (1, 1))))
 
 
-def _suggest_key(found: str, possible: list[str]) -> str:
-    near = nearest_name(found, possible)
-    return f"did you mean {near}?" if near else f"choose from {', '.join(possible)}"
-
-
 def _split_path(where: str) -> list[str | int]:
     """Split a path such as `$.step[2].do` into ["step", 2, "do"]."""
-    keys: list[str | int] = []
-    for name, index in re.findall(r"\.([^.\[]+)|\[(\d+|\.\.\.)\]", where):
-        if name:
-            keys.append(name)
-        elif index.isdigit():
-            keys.append(int(index))
-    return keys
+    steps = re.findall(r"\.([^.\[]+)|\[(\d+|\.\.\.)\]", where)
+    return [name or int(index) for name, index in steps if index != "..."]
 
 
 def _type_at(kind: Any, keys: list[str | int]) -> Any:
@@ -124,11 +111,6 @@ def _unwrap_type(kind: Any) -> Any:
         arms = [_unwrap_type(a) for a in get_args(kind) if a is not type(None)]
         return next((a for a in arms if get_origin(a) is Literal), arms[0])
     return kind
-
-
-def _field_names(kind: Any) -> list[str]:
-    is_struct = isinstance(kind, type) and issubclass(kind, msgspec.Struct)
-    return list(kind.__struct_fields__) if is_struct else []
 
 
 def _lower_first(sentence: str) -> str:

@@ -4,41 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-from typing import cast
+from typing import cast, get_args
 
 from playground.protocol import Instant
-from playground.text.commands import (
-    AdvanceCommand,
-    AskCommand,
-    BookmarkCommand,
-    ChooseCommand,
-    ClockCommand,
-    Command,
-    CorruptCommand,
-    CrashCommand,
-    CutCommand,
-    EditCommand,
-    Fields,
-    FinishCommand,
-    FireCommand,
-    ForgeCommand,
-    GoToCommand,
-    HealCommand,
-    Links,
-    MessageCommand,
-    OracleCommand,
-    OracleVerb,
-    Policy,
-    RecoverCommand,
-    RedoCommand,
-    ReplayCommand,
-    RunCommand,
-    Selector,
-    StepCommand,
-    TickCommand,
-    UndoCommand,
-    Verb,
-)
+from playground.text import commands as c
+from playground.text.commands import Command, Fields, Links, Selector
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.notation import ANY_NODE, NAME_PATTERN, Reader, Tree, parse_name, split_at_word
 from playground.text.numbers import parse_fraction
@@ -102,12 +72,11 @@ _FORGE_HINT = "expected a kind, sender and receiver, as in forge Accept p1>a2 n=
 
 def _parse_kind_and_link(rest: str, wanted: str = _SELECTOR_HINT) -> tuple[str, Links, str]:
     kind = _KIND.match(rest)
-    link = _LINK.match(rest, kind.end()) if kind else None
-    if kind and link is None and (blank := re.match(r"\s+", rest[kind.end() :])):
-        link = _LINK.match(rest, kind.end() + blank.end())
+    after = rest[kind.end() :].lstrip() if kind else ""
+    link = _LINK.match(after)
     if kind is None or link is None:
         raise BadInput(wanted)
-    return kind.group(), (_parse_names(link[1]), _parse_names(link[2])), rest[link.end() :]
+    return kind.group(), (_parse_names(link[1]), _parse_names(link[2])), after[link.end() :]
 
 
 def _parse_links(rest: str) -> Links | None:
@@ -135,8 +104,8 @@ def _parse_selector(rest: str) -> Selector:
     return Selector("", kind, srcs[0], dsts, _parse_fields(fields), srcs[1:])
 
 
-def _message_parser(verb: Verb) -> Callable[[str], Command]:
-    return lambda rest: MessageCommand(verb, _parse_selector(rest))
+def _message_parser(verb: c.Verb) -> Callable[[str], Command]:
+    return lambda rest: c.MessageCommand(verb, _parse_selector(rest))
 
 
 def _parse_edit(rest: str) -> Command:
@@ -144,7 +113,7 @@ def _parse_edit(rest: str) -> Command:
     fields = _parse_fields(rest[match.end() :]) if match else ()
     if match is None or not fields:
         raise BadInput("expected a message id and new field values, as in edit m12 n=(9,p2)")
-    return EditCommand(Selector(id=match.group()), fields)
+    return c.EditCommand(Selector(id=match.group()), fields)
 
 
 def _parse_forge(rest: str) -> Command:
@@ -155,14 +124,14 @@ def _parse_forge(rest: str) -> Command:
     kind, (srcs, dsts), fields = _parse_kind_and_link(rest, _FORGE_HINT)
     if kind == "*" or ANY_NODE in (*srcs, *dsts):
         raise BadInput("* is not allowed in a forgery; name its kind, sender and receivers")
-    return ForgeCommand(kind, srcs[0], dsts, _parse_fields(fields), tuple(layer), srcs[1:])
+    return c.ForgeCommand(kind, srcs[0], dsts, _parse_fields(fields), tuple(layer), srcs[1:])
 
 
 def _parse_replay(rest: str) -> Command:
     match = re.fullmatch(rf"({_ID.pattern})(?:\s+to\s*=\s*({NAME_PATTERN}))?", rest)
     if match is None:
         raise BadInput("expected a message id and an optional receiver, as in replay m3 to=p2")
-    return ReplayCommand(match.group(1), parse_name(match.group(2) or ""))
+    return c.ReplayCommand(match.group(1), parse_name(match.group(2) or ""))
 
 
 def _parse_node_event(rest: str, example: str) -> tuple[str, str, Fields]:
@@ -174,38 +143,38 @@ def _parse_node_event(rest: str, example: str) -> tuple[str, str, Fields]:
 
 
 def _parse_fire(rest: str) -> Command:
-    return FireCommand(*_parse_node_event(rest, "fire p1 Retry"))
+    return c.FireCommand(*_parse_node_event(rest, "fire p1 Retry"))
 
 
 def _parse_choose(rest: str) -> Command:
-    return ChooseCommand(*_parse_node_event(rest, "choose p1 Coin side=heads"))
+    return c.ChooseCommand(*_parse_node_event(rest, "choose p1 Coin side=heads"))
 
 
 def _parse_ask(rest: str) -> Command:
     first, *later = split_at_word(rest, "then")
     who, what, fields = _parse_node_event(first, "ask p1 Propose value=A")
     then = (_parse_node_event(f"* {each}", "ask p1 Get then Put value=A") for each in later)
-    return AskCommand(who, what, fields, tuple((name, given) for _, name, given in then))
+    return c.AskCommand(who, what, fields, tuple((name, given) for _, name, given in then))
 
 
 def _parse_crash(rest: str) -> Command:
     match = re.fullmatch(rf"({NAME_PATTERN})(?:\s+after\s*=\s*(\d+))?", rest)
     if match is None:
         raise BadInput("name a node, and optionally after how many effects: crash a1 after=1")
-    return CrashCommand(parse_name(match.group(1)), int(match.group(2)) if match.group(2) else None)
+    return c.CrashCommand(parse_name(match[1]), int(match[2]) if match[2] else None)
 
 
 def _parse_recover(rest: str) -> Command:
     match = re.fullmatch(rf"({NAME_PATTERN})(\s+(?:--)?amnesia)?", rest)
     if match is None:
         raise BadInput("name a node, and add amnesia if its disk is lost: recover a1 amnesia")
-    return RecoverCommand(parse_name(match.group(1)), bool(match.group(2)))
+    return c.RecoverCommand(parse_name(match.group(1)), bool(match.group(2)))
 
 
 def _parse_corrupt(rest: str) -> Command:
     """Parse `corrupt` for one node, or for all nodes with a given constant, such as a version."""
     if same := re.fullmatch(r"(\w+)=(\S+)(?:\s+(\w+))?", rest):
-        return CorruptCommand(ANY_NODE, same.group(3) or "", (same.group(1), same.group(2)))
+        return c.CorruptCommand(ANY_NODE, same.group(3) or "", (same.group(1), same.group(2)))
     to = rf"\s+to\s*=\s*({_NAMES})"
     match = re.fullmatch(rf"({NAME_PATTERN})(?:\s+(\w+))?(?:{to})?", rest)
     if match is None:
@@ -213,15 +182,15 @@ def _parse_corrupt(rest: str) -> Command:
     who, strategy, deaf = match.groups()
     if deaf and strategy != "silent":
         raise BadInput("to= needs the strategy silent, as in corrupt a3 silent to=p1")
-    return CorruptCommand(parse_name(who), strategy or "", to=_parse_names(deaf or ""))
+    return c.CorruptCommand(parse_name(who), strategy or "", to=_parse_names(deaf or ""))
 
 
-def _oracle_parser(verb: OracleVerb) -> Callable[[str], Command]:
+def _oracle_parser(verb: c.OracleVerb) -> Callable[[str], Command]:
     def read(rest: str) -> Command:
         match = re.fullmatch(rf"(\*|{NAME_PATTERN})\s+({NAME_PATTERN})", rest)
         if match is None:
             raise BadInput(f"name the observer and the observed node: {verb} p1 p2, or {verb} * p2")
-        return OracleCommand(verb, *map(parse_name, match.groups()))
+        return c.OracleCommand(verb, *map(parse_name, match.groups()))
 
     return read
 
@@ -234,10 +203,9 @@ def _parse_number(word: str | None) -> Instant | None:
 
 
 def _parse_advance(rest: str) -> Command:
-    by = _parse_number(rest) if re.fullmatch(_NUMBER, rest) else None
-    if by is None:
+    if not re.fullmatch(_NUMBER, rest):
         raise BadInput("expected a duration, as in advance 10")
-    return AdvanceCommand(by)
+    return c.AdvanceCommand(parse_fraction(rest))
 
 
 def _parse_clock(rest: str) -> Command:
@@ -248,7 +216,7 @@ def _parse_clock(rest: str) -> Command:
     if match is None or not any(match.groups()[1:]):
         raise BadInput("name a node and a setting: clock p1 rate=0.5, offset=2 or strobe")
     who, rate, offset, strobe = match.groups()
-    return ClockCommand(parse_name(who), _parse_number(rate), _parse_number(offset), bool(strobe))
+    return c.ClockCommand(parse_name(who), _parse_number(rate), _parse_number(offset), bool(strobe))
 
 
 _GROUP = rf"\{{\s*({_NAMES})\s*\}}"
@@ -256,22 +224,20 @@ _GROUP = rf"\{{\s*({_NAMES})\s*\}}"
 
 def _parse_cut(rest: str) -> Command:
     if links := _parse_links(rest):
-        return CutCommand(links=links)
+        return c.CutCommand(links=links)
     if not re.fullmatch(rf"{_GROUP}(?:\s*\|\s*{_GROUP})*", rest):
         raise BadInput("expected groups or a link, as in cut {p1,a1} | {a2,a3} or cut p1>a2")
     groups = tuple(_parse_names(group) for group in re.findall(_GROUP, rest))
     if len(groups) < 2:
         raise BadInput("a partition needs two groups, as in cut {p1,a1} | {a2,a3}")
-    return CutCommand(groups)
+    return c.CutCommand(groups)
 
 
 def _parse_heal(rest: str) -> Command:
-    if not rest:
-        return HealCommand()
     links = _parse_links(rest)
-    if links is None:
+    if rest and links is None:
         raise BadInput("heal takes no argument or links, as in heal p1>a2 or heal a1,a2>p1")
-    return HealCommand(links)
+    return c.HealCommand(links)
 
 
 def _parse_run(rest: str) -> Command:
@@ -280,15 +246,15 @@ def _parse_run(rest: str) -> Command:
         raise BadInput(
             "give a schedule and a number of steps, as in run fifo 20 or seed 7 random 100"
         )
-    policy = cast(Policy, match.group(1))
-    return RunCommand(policy, int(match.group(2)), 0 if policy == "random" else None)
+    policy = cast(c.Policy, match.group(1))
+    return c.RunCommand(policy, int(match.group(2)), 0 if policy == "random" else None)
 
 
 def _parse_seed(rest: str) -> Command:
     match = re.fullmatch(r"(\d+)\s+random\s+(\d+)", rest)
     if match is None:
         raise BadInput("give a seed and a number of steps, as in seed 7 random 100")
-    return RunCommand("random", int(match.group(2)), int(match.group(1)))
+    return c.RunCommand("random", int(match.group(2)), int(match.group(1)))
 
 
 def _bare_parser(command: Callable[[], Command]) -> Callable[[str], Command]:
@@ -319,8 +285,8 @@ def _name_parser(command: Callable[[str], Command], example: str) -> Callable[[s
 
 
 _PARSERS: dict[str, Callable[[str], Command]] = {
-    **{verb: _message_parser(verb) for verb in Verb.__args__},  # type: ignore[attr-defined]
-    **{verb: _oracle_parser(verb) for verb in OracleVerb.__args__},  # type: ignore[attr-defined]
+    **{verb: _message_parser(verb) for verb in get_args(c.Verb)},
+    **{verb: _oracle_parser(verb) for verb in get_args(c.OracleVerb)},
     "edit": _parse_edit,
     "forge": _parse_forge,
     "replay": _parse_replay,
@@ -332,17 +298,17 @@ _PARSERS: dict[str, Callable[[str], Command]] = {
     "corrupt": _parse_corrupt,
     "cut": _parse_cut,
     "heal": _parse_heal,
-    "step": _bare_parser(StepCommand),
-    "tick": _bare_parser(TickCommand),
+    "step": _bare_parser(c.StepCommand),
+    "tick": _bare_parser(c.TickCommand),
     "advance": _parse_advance,
     "clock": _parse_clock,
     "run": _parse_run,
     "seed": _parse_seed,
-    "finish": _bare_parser(FinishCommand),
-    "undo": _count_parser(UndoCommand),
-    "redo": _count_parser(RedoCommand),
-    "goto": _name_parser(GoToCommand, "goto 12"),
-    "bookmark": _name_parser(BookmarkCommand, "bookmark start"),
+    "finish": _bare_parser(c.FinishCommand),
+    "undo": _count_parser(c.UndoCommand),
+    "redo": _count_parser(c.RedoCommand),
+    "goto": _name_parser(c.GoToCommand, "goto 12"),
+    "bookmark": _name_parser(c.BookmarkCommand, "bookmark start"),
 }
 
 _VERB_SYNONYMS = {

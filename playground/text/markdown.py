@@ -7,7 +7,6 @@ start-up a third slower.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from itertools import pairwise
 
 from playground.text.styled_text import Line, line, make_visible, style_prose
@@ -22,10 +21,7 @@ _FENCE = ("```", "~~~")
 
 def parse_paragraphs(text: str) -> list[Line]:
     """Return a line for each paragraph, heading, list item and row of fenced code."""
-    return [*_parse_lines(text)]
-
-
-def _parse_lines(text: str) -> Iterator[Line]:
+    lines: list[Line] = []
     code = False
     part: list[str] = []
     for row, after in pairwise([*text.splitlines(), ""]):
@@ -33,15 +29,18 @@ def _parse_lines(text: str) -> Iterator[Line]:
         if bare.startswith(_FENCE):
             code = not code
         elif code:
-            yield line((make_visible(row), "code"))
+            lines.append(line((make_visible(row), "code")))
         elif heading := _HEADING.fullmatch(bare):
-            yield line(*((words, tag or "strong") for words, tag in style_prose(heading.group(1))))
+            lines.append(
+                line(*((words, tag or "strong") for words, tag in style_prose(heading[1])))
+            )
         elif bare:
             part.append(bare)
             broken = row.endswith(("  ", "\\"))
             if broken or _ends_paragraph(after.strip(), item=_ITEM.match(part[0]) is not None):
-                yield style_prose(_join_rows(part))
+                lines.append(style_prose(_join_rows(part)))
                 part = []
+    return lines
 
 
 def _join_rows(rows: list[str]) -> str:

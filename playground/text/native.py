@@ -7,7 +7,7 @@ from fractions import Fraction
 from types import FunctionType
 from typing import Any
 
-from playground.protocol import Event, Map
+from playground.protocol import Event
 from playground.values import text
 
 
@@ -26,7 +26,7 @@ def to_json(value: Any) -> Any:
             return [to_json(v) for v in value]
         case frozenset():
             return [to_json(v) for v in sorted(value, key=_sort_key)]
-        case Map() | Mapping():
+        case Mapping():
             return {k if isinstance(k, str) else text(k): to_json(v) for k, v in value.items()}
         case FunctionType():  # its repr has a memory address
             return value.__name__
@@ -37,7 +37,6 @@ def to_json(value: Any) -> Any:
 
 
 def json_fields(event: Event) -> dict[str, Any]:
-    """Convert the fields of a message, timer, input or output to JSON types."""
     return {name: to_json(getattr(event, name)) for name in event.names()}
 
 

@@ -252,18 +252,15 @@ def conform(tree: Tree, kind: Any, known: Classes = Map()) -> Any:
             return frozenset(conform(i, member, known) for i in items)
         case BracketedItems("{", items) if origin is Map or kind is Map:
             return _conform_map(tree, items, args or (Any, Any), known)
-        case BracketedItems("(", items, "") if names := getattr(
-            kind, "_fields", None
-        ):  # a NamedTuple
+        case BracketedItems("(", items, "") if hasattr(kind, "_fields"):  # a NamedTuple
             hints = _get_type_hints(kind, include_extras=True)
-            parts = tuple(hints.get(name, Any) for name in names)
+            parts = tuple(hints.get(name, Any) for name in kind._fields)
             return kind(*_conform_tuple(tree, items, parts, known))
         case BracketedItems("(", items, name) if name:
             return _conform_record(tree, name, items, kind, known)
         case BareWord(word) if has_fields(kind):
-            if kind in _TYPE_NAMES or not (
-                issubclass(kind, Event) or word in {*known, kind.__name__}
-            ):
+            is_named = issubclass(kind, Event) or word in {*known, kind.__name__}
+            if kind in _TYPE_NAMES or not is_named:
                 raise TypeMismatch(f"{tree} is not {describe_type(kind)}")
             return _conform_record(tree, word, (), kind, known)
         case BareWord() | QuotedString() if isinstance(kind, type) and issubclass(kind, Enum):
@@ -280,9 +277,7 @@ def _tree_text(tree: BareWord | QuotedString) -> str:
 
 
 def _conform_union(tree: Tree, kinds: tuple[Any, ...], known: Classes) -> Any:
-    """Convert to the first matching type of a union. Strings match almost anything, so try them
-    last.
-    """
+    """Convert to the first type that matches. Strings match almost anything, so they come last."""
     mismatches = []
     for kind in sorted(kinds, key=lambda k: (k is not NoneType, k is str or _is_str(k))):
         try:
@@ -359,16 +354,15 @@ def _conform_record(
 
 
 def _conform_enum(tree: BareWord | QuotedString, kind: type[Enum]) -> Enum:
+    word = _tree_text(tree)
     for member in kind:
-        if _tree_text(tree) in (member.name, *([member.value] if isinstance(member, str) else [])):
+        if word in (member.name, *([member.value] if isinstance(member, str) else [])):
             return member
     if issubclass(kind, Flag):
-        names = [] if _tree_text(tree) == "0" else _tree_text(tree).split("|")
+        names = [] if word == "0" else word.split("|")
         with suppress(KeyError):
             return reduce(or_, (kind[name] for name in names), kind(0))
-    raise TypeMismatch(
-        describe_unknown(kind.__name__, _tree_text(tree), [member.name for member in kind])
-    )
+    raise TypeMismatch(describe_unknown(kind.__name__, word, [member.name for member in kind]))
 
 
 def _conform_atom(tree: BareWord | QuotedString, kind: Any) -> Any:
@@ -404,20 +398,16 @@ def _guess_value(tree: Tree, known: Classes) -> Any:
             return string
         case BareWord(word):
             for kind in (NoneType, bool, int, float):
-                try:
-                    return _conform_atom(BareWord(word), kind)
-                except TypeMismatch:
-                    continue
+                with suppress(TypeMismatch):
+                    return _conform_atom(tree, kind)
             return word
         case BracketedItems("(", items, ""):
             return tuple(_guess_value(i, known) for i in items)
         case BracketedItems("(", items, name):
             return _conform_record(tree, name, items, Any, known)
-        case BracketedItems("{", items) if any(
-            isinstance(i, BracketedItems) and i.bracket == ":" for i in items
-        ):
-            return _conform_map(tree, items, (Any, Any), known)
         case BracketedItems("{", items):
+            if any(isinstance(i, BracketedItems) and i.bracket == ":" for i in items):
+                return _conform_map(tree, items, (Any, Any), known)
             return frozenset(_guess_value(i, known) for i in items)
     raise TypeMismatch(f"{tree} is not a valid value")
 

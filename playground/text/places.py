@@ -23,8 +23,7 @@ def locate(source: str, path: Sequence[str | int]) -> tuple[int, int] | None:
 
     Fall back to the closest enclosing key, or None if there is none.
     """
-    places = _index_offsets(source)
-    wanted = tuple(path)
+    places, wanted = _TomlScanner(source).read_document(), tuple(path)
     while wanted and wanted not in places:
         wanted = wanted[:-1]
     if not wanted:
@@ -33,14 +32,7 @@ def locate(source: str, path: Sequence[str | int]) -> tuple[int, int] | None:
     return source.count("\n", 0, at) + 1, at - source.rfind("\n", 0, at)
 
 
-def _index_offsets(source: str) -> dict[Path, int]:
-    """Return the offset of every key and item in the text."""
-    walker = _Walker(source)
-    walker.read_document()
-    return walker.places
-
-
-class _Walker:
+class _TomlScanner:
     def __init__(self, source: str) -> None:
         self.tokens = [
             (match.lastgroup or "", match.group(), match.start())
@@ -51,7 +43,8 @@ class _Walker:
         self.places: dict[Path, int] = {}
         self.counts: dict[Path, int] = {}
 
-    def read_document(self) -> None:
+    def read_document(self) -> dict[Path, int]:
+        """Return the offset of every key and item in the text."""
         table: Path = ()
         while self.at < len(self.tokens):
             if self._is_at("\n"):
@@ -60,6 +53,7 @@ class _Walker:
                 table = self._read_header()
             else:
                 self._read_pair(table)
+        return self.places
 
     def _is_at(self, mark: str) -> bool:
         return self.at < len(self.tokens) and self.tokens[self.at][:2] == ("mark", mark)

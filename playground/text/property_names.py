@@ -69,7 +69,6 @@ def full_title(name: str, label: str) -> str:
 
 
 def full_titles(properties: Iterable[Property]) -> dict[str, str]:
-    """Return the `full_title` of each property by name."""
     return {p.name: full_title(p.name, p.label) for p in properties}
 
 

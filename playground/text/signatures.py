@@ -63,10 +63,9 @@ def _body_text(body: Record) -> str:
     """
     values = [*(parts_of(body) or {}).values()]
     place = [*takewhile(lambda value: type(value) is int, values)]
-    words = [".".join(map(str, place))] * bool(place)
-    for value in values[len(place) :]:
-        if not isinstance(value, Signed):
-            words.append(str(len(value)) if _is_proof(value) else format_short(_abridge(value)))
+    words = [".".join(map(str, place))] if place else []
+    rest = (value for value in values[len(place) :] if not isinstance(value, Signed))
+    words += [str(len(each)) if _is_proof(each) else format_short(_abridge(each)) for each in rest]
     return " ".join([getattr(body, "label", type(body).__name__), *words])
 
 

@@ -92,9 +92,7 @@ def _control_symbol(char: str) -> str:
 
 def width(string: str) -> int:
     """Return the width of printable text in terminal columns."""
-    if string.isascii():
-        return len(string)
-    return _width(string)
+    return len(string) if string.isascii() else _width(string)
 
 
 @lru_cache(maxsize=10_000)
@@ -161,7 +159,6 @@ def justify(left: Line, right: Line, columns: int) -> Line:
 
 
 def clip_line(cells: Line, columns: int) -> Line:
-    """Truncate a line to `columns`."""
     if line_width(cells) <= columns:
         return cells
     kept: list[Cell] = []

@@ -204,7 +204,6 @@ TERMS = {
 }
 
 TERM_OF_FORM = {form: word for word, term in TERMS.items() for form in (word, *term.forms.split())}
-"""Maps each form of a word to its glossary term."""
 
 EVERYDAY_WORDS = {"open", "outside", "violated", "fair"}
 """Terms that are not linked in narration, where they usually have their everyday meaning."""
@@ -235,5 +234,4 @@ def link_terms(paragraphs: Iterable[Line]) -> list[Line]:
 
 
 def linked_terms(lines: Iterable[Line]) -> list[str]:
-    """Return the terms that are linked in these lines."""
     return [term_of(text) for each in lines for text, tag in each if tag.startswith(LINK_PREFIX)]

@@ -16,7 +16,7 @@ from playground.why.known_bug import Decisive
 from playground.why.lost_state import LostState
 from playground.why.replay import Rerun
 from playground.why.replies import Replies
-from playground.why.run import Move, Run
+from playground.why.run import Move, RecordedRun
 from playground.why.waits import Wait
 from playground.why.wording import USUAL_STYLE, Row, Style, describe_causes, describe_verdict
 
@@ -46,7 +46,7 @@ class Explanation:
     failed: Property
     verdict: Status
     step: int
-    run: Run
+    run: RecordedRun
     others: tuple[str, ...] = ()
     message: str = ""
     blame: Blame | None = None

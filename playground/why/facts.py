@@ -21,7 +21,7 @@ from playground.protocol.properties import Unchecked
 from playground.protocol.roles import stack
 from playground.session.long_run import Slices
 from playground.values import replace
-from playground.why.run import Run
+from playground.why.run import RecordedRun
 from playground.why.subsets import shrink
 
 Kind = Literal["field", "observation", "message", "down", "clock"]
@@ -79,7 +79,7 @@ def list_changes(before: World, after: World) -> Iterator[tuple[Variable, Any, A
                     yield Variable(pid, path, name), old, new
 
 
-def find_facts(run: Run, violated: Property) -> Slices[list[Fact]]:
+def find_facts(run: RecordedRun, violated: Property) -> Slices[list[Fact]]:
     """Return the clashing facts at the end of a run, in the order of their steps."""
     probe = _Probe(run, violated)
     facts: list[Fact] = []
@@ -95,7 +95,7 @@ def find_facts(run: Run, violated: Property) -> Slices[list[Fact]]:
 class _Probe:
     """The violating state, or pair of states, with everything undone that was found irrelevant."""
 
-    def __init__(self, run: Run, violated: Property) -> None:
+    def __init__(self, run: RecordedRun, violated: Property) -> None:
         self._property = violated
         self.paired = violated.kind != "always"  # a goal is violated by holding and then not
         last = run.last.world
@@ -138,7 +138,9 @@ class _Probe:
         return needed
 
 
-def _find_observed(run: Run, probe: _Probe, observation: Observation[Any]) -> Slices[list[Fact]]:
+def _find_observed(
+    run: RecordedRun, probe: _Probe, observation: Observation[Any]
+) -> Slices[list[Fact]]:
     at = run.first.world.rules.observed.index(observation)
     last = run.last.world.ghosts[at]
     if not isinstance(last, tuple | frozenset):  # a user's observation may keep anything
@@ -174,7 +176,7 @@ def _number(recorded: Any) -> Iterator[tuple[Any, int]]:
         yield entry, seen[entry]
 
 
-def _date_entries(run: Run, at: int) -> dict[tuple[Any, int], int]:
+def _date_entries(run: RecordedRun, at: int) -> dict[tuple[Any, int], int]:
     """Return the step at which each entry of an observation was recorded."""
     steps = dict.fromkeys(_number(run.first.world.ghosts[at]), 0)
     for step, before, after in run.worlds():
@@ -184,7 +186,9 @@ def _date_entries(run: Run, at: int) -> dict[tuple[Any, int], int]:
     return steps
 
 
-def _find_messages(run: Run, probe: _Probe, observation: Observation[Any]) -> Slices[list[Fact]]:
+def _find_messages(
+    run: RecordedRun, probe: _Probe, observation: Observation[Any]
+) -> Slices[list[Fact]]:
     flights = [f for f in run.last.in_flight() if isinstance(f.envelope.message, observation.kind)]
 
     def keep(kept: list[int]) -> Undo:
@@ -206,7 +210,7 @@ def _remove_envelopes(world: World, envelopes: list[Envelope]) -> World:
     return replace(world, network=network)
 
 
-def _find_fields(run: Run, probe: _Probe) -> Slices[list[Fact]]:
+def _find_fields(run: RecordedRun, probe: _Probe) -> Slices[list[Fact]]:
     """Return the relevant fields. The least recently changed are undone first."""
     histories: dict[Variable, list[Assignment]] = defaultdict(list)
     for step, before, after in run.worlds():
@@ -249,7 +253,7 @@ def _find_assignments(
     return [history[low]]
 
 
-def _find_crashes(run: Run, probe: _Probe) -> Iterator[Fact]:
+def _find_crashes(run: RecordedRun, probe: _Probe) -> Iterator[Fact]:
     since = {pid: step for step, before, after in run.worlds() for pid in after.down - before.down}
     for pid in sorted(run.last.world.down):
 
@@ -263,7 +267,7 @@ def _find_crashes(run: Run, probe: _Probe) -> Iterator[Fact]:
             probe.apply(undo)
 
 
-def _find_clocks(run: Run, probe: _Probe) -> Iterator[Fact]:
+def _find_clocks(run: RecordedRun, probe: _Probe) -> Iterator[Fact]:
     """Yield the clocks whose last change is relevant."""
     for pid in run.first.world.rules.pids if run.first.world.time else ():
         changes = [

@@ -36,7 +36,7 @@ from playground.session.transitions import (
     advance,
 )
 from playground.why.replay import Change, Owed, Replayer, combine
-from playground.why.run import Move, Origin, Run
+from playground.why.run import Move, Origin, RecordedRun
 from playground.why.subsets import shrink
 
 Kind = Literal[
@@ -68,7 +68,7 @@ class Fault(NamedTuple):
     undo: Change
 
 
-def list_faults(run: Run) -> list[Fault]:
+def list_faults(run: RecordedRun) -> list[Fault]:
     """Return the faults of a run. Timeouts are not among them, because nearly every run needs its
     timeouts.
     """
@@ -108,7 +108,7 @@ def undo_for(fault: Fault, pids: tuple[str, ...]) -> Change:
     return Change(steppers=smaller, owed=fault.undo.owed)
 
 
-def _classify(run: Run, index: int, move: Move) -> Iterator[tuple[Kind, Change]]:
+def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, Change]]:
     omit = Change(frozenset({index}))
     mistimed = any(breach.assumption in ORDER_ASSUMPTIONS for breach in move.breaches)
     match move.action:
@@ -153,14 +153,14 @@ def _is_false_suspicion(asked: Input, move: Move) -> bool:
     return isinstance(asked, Accuse) and asked.who not in move.before.world.down
 
 
-def _list_overtaken(run: Run, move: Move) -> frozenset[Origin]:
+def _list_overtaken(run: RecordedRun, move: Move) -> frozenset[Origin]:
     """Return the messages that were ahead of a delivered one on its link."""
     assert move.flight is not None and move.message is not None
     ahead = (run.origins[f.key] for f in move.before.in_flight() if f.order < move.flight.order)
     return frozenset(origin for origin in ahead if origin.route[:2] == move.message.route[:2])
 
 
-def _undo_crash(run: Run, index: int, pid: str) -> Iterator[tuple[Kind, Change]]:
+def _undo_crash(run: RecordedRun, index: int, pid: str) -> Iterator[tuple[Kind, Change]]:
     down = _find_move(run, index, lambda move: pid in move.after.world.down)
     if down == len(run.moves):  # a crash point that was never reached
         return
@@ -186,7 +186,7 @@ def _is_report_about(pid: str, move: Move) -> bool:
     return False
 
 
-def _undo_cut(run: Run, index: int, links: frozenset[tuple[str, str]]) -> Change:
+def _undo_cut(run: RecordedRun, index: int, links: frozenset[tuple[str, str]]) -> Change:
     healed = _find_move(
         run, index, lambda move: isinstance(move.action, Heal) and not links & move.after.world.cuts
     )
@@ -197,13 +197,13 @@ def _undo_cut(run: Run, index: int, links: frozenset[tuple[str, str]]) -> Change
     return Change(frozenset({index}), owed=(Owed(index, is_missed, early=True),))
 
 
-def _is_new(run: Run, includes: Callable[[Origin], bool]) -> Callable[[Origin], bool]:
+def _is_new(run: RecordedRun, includes: Callable[[Origin], bool]) -> Callable[[Origin], bool]:
     """Restrict a condition to the messages that the original run did not send."""
     known = frozenset(run.origins.values())
     return lambda origin: includes(origin) and origin not in known
 
 
-def _find_move(run: Run, first: int, wanted: Callable[[Move], bool]) -> int:
+def _find_move(run: RecordedRun, first: int, wanted: Callable[[Move], bool]) -> int:
     """Return the index of the first such move from `first` on, or the length of the run."""
     moves = run.moves
     return next((i for i in range(first, len(moves)) if wanted(moves[i])), len(moves))

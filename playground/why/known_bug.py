@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, Literal, NamedTuple
 
-from playground.core import CannotStep, World
+from playground.core import CannotStep
 from playground.core.monitor import Monitor
 from playground.protocol import Map, Role
 from playground.protocol.execution import with_fields, with_strategy
@@ -20,7 +20,7 @@ from playground.session.transitions import SessionAction, Transition, advance
 from playground.values import replace
 from playground.why.replay import Change, Replayer, Taken, combine
 from playground.why.rules import Rule, find_rule
-from playground.why.run import START, UNWATCHED, Run
+from playground.why.run import START, UNWATCHED, RecordedRun
 from playground.why.subsets import find_remedies
 
 
@@ -95,7 +95,13 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
         continuation = (yield from replayer.replay(Change())).steps
         if later := next(filter(twins.compare, continuation), None):
             steps[end], changes[end] = later, Change(at_end=twins.correct)
-    indices, together = yield from _find_corrections(replayer, changes)
+    options = list(changes)
+
+    def suffices(kept: list[int]) -> Slices[bool]:
+        return replayer.is_remedy(combine(changes[options[i]] for i in kept))
+
+    remedies, together = yield from find_remedies(len(options), suffices)
+    indices = [options[i] for i in remedies]
     found = Decisive(bug.name, (), "all" if together else "any")
     if not indices:
         correct = yield from replayer.replay(Change(first=correct_start))
@@ -112,19 +118,6 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
     )
 
 
-def _find_corrections(
-    replayer: Replayer, changes: dict[int, Change]
-) -> Slices[tuple[list[int], bool]]:
-    """Return the moves to correct, and whether they must be corrected together."""
-    options = list(changes)
-
-    def suffices(kept: list[int]) -> Slices[bool]:
-        return (yield from replayer.is_remedy(combine(changes[options[i]] for i in kept)))
-
-    found, together = yield from find_remedies(len(options), suffices)
-    return [options[i] for i in found], together
-
-
 def _find_last_switch(replayer: Replayer, twins: _Twins) -> Slices[int]:
     """Return a move from which on the correct code avoids the failure, but not from the next one.
 
@@ -138,7 +131,7 @@ def _find_last_switch(replayer: Replayer, twins: _Twins) -> Slices[int]:
     return low
 
 
-def _number_step(run: Run, index: int, rule: Rule | None) -> int:
+def _number_step(run: RecordedRun, index: int, rule: Rule | None) -> int:
     """Return the step of a move. If a field is lost in the middle of it, that is the crash."""
     if index in (START, len(run.moves)):
         return 0 if index == START else run.last.step + 1
@@ -156,9 +149,8 @@ def _run_again(session: Session, replayer: Replayer, taken: Taken | None) -> Non
 
 
 def _convert(state: State, old: type[Role], new: type[Role]) -> State:
-    world: World = state.world
-    nodes = Map((pid, _convert_role(node, old, new)) for pid, node in world.nodes.items())
-    return replace(state, world=replace(world, nodes=nodes))
+    nodes = Map((pid, _convert_role(node, old, new)) for pid, node in state.world.nodes.items())
+    return replace(state, world=replace(state.world, nodes=nodes))
 
 
 def _convert_role(node: Role, old: type[Role], new: type[Role]) -> Role:

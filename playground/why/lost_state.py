@@ -16,7 +16,7 @@ from playground.values import replace
 from playground.why.facts import Variable, list_changes
 from playground.why.faults import Fault
 from playground.why.replay import Change, Replayer
-from playground.why.run import UNWATCHED, Move, Run
+from playground.why.run import UNWATCHED, Move, RecordedRun
 from playground.why.subsets import find_remedies
 
 Values = list[tuple[Variable, Any]]
@@ -51,7 +51,7 @@ def find_lost_state(replayer: Replayer, fault: Fault) -> Slices[LostState | None
     return LostState(fault.move.step, pid, fields, together) if kept else None
 
 
-def _list_losses(run: Run, fault: Fault) -> Iterator[tuple[Pid, int, Values]]:
+def _list_losses(run: RecordedRun, fault: Fault) -> Iterator[tuple[Pid, int, Values]]:
     """Yield the node, the move at which it loses state and the lost values, if it ever recovers."""
     assert isinstance(fault.move.action, Crash | Recover)
     pid = fault.move.action.pid

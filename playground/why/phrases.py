@@ -74,8 +74,7 @@ def name_nodes(pids: Iterable[str]) -> str:
 
 
 def format_value(value: Any) -> str:
-    whole = event_text(value) if isinstance(value, Event) else format_compact(value)
-    return _shorten(whole)
+    return _shorten(event_text(value) if isinstance(value, Event) else format_compact(value))
 
 
 def _shorten(whole: str) -> str:
@@ -130,7 +129,7 @@ def _describe_event(event: Any) -> str:
 
 def describe_cause(move: Move, pid: str) -> str:
     """Name the event on which a node acted in a move."""
-    crashing = ", then it crashes" * (pid in move.after.world.down - move.before.world.down)
+    crashing = ", then it crashes" if pid in move.after.world.down - move.before.world.down else ""
     match move.result.action:
         case Deliver(envelope):
             return f"on {type(envelope.message).__name__} from {envelope.src}{crashing}"
@@ -143,7 +142,7 @@ def describe_cause(move: Move, pid: str) -> str:
         case Crash():
             return "as it crashes"
         case Recover(_, amnesia):
-            return "as it recovers" + " without its disk" * amnesia
+            return "as it recovers without its disk" if amnesia else "as it recovers"
     return f"as {describe_move(move)}"
 
 
@@ -156,9 +155,9 @@ def describe_move(move: Move) -> str:
         case Fire(pid, timer):
             return f"{pid} handles {format_value(timer.bare)}"
         case Crash(pid, after):
-            return f"{pid} crashes" + " in the middle of a step" * (after is not None)
+            return f"{pid} crashes" if after is None else f"{pid} crashes in the middle of a step"
         case Recover(pid, amnesia):
-            return f"{pid} recovers" + " without its disk" * amnesia
+            return f"{pid} recovers without its disk" if amnesia else f"{pid} recovers"
         case Tick():
             return "the round ends"
         case Heal():
@@ -224,23 +223,18 @@ def describe_faults(faults: Sequence[Fault]) -> str:
         what = format_value(message) if alike else type(message).__name__
         return f"{what} from {src} to {name_nodes(e.dst for e in envelopes)} {MESSAGE_FAULTS[kind]}"
     if kind == "detector":
-        return _describe_wrong_input(move)
-    command = spell(move.before, move.action)
-    _, _, arguments = command.partition(" ")
+        match move.action:
+            case Ask(pid, Accuse(who=who)) if who not in move.before.world.down:
+                return f"{pid} wrongly suspects {who}"
+        return f"{describe_move(move)}, which the model excludes"
+    _, _, arguments = spell(move.before, move.action).partition(" ")
     pid, _, strategy = arguments.partition(" ")
     breaches = join_words([breach.noun for breach in move.breaches])
     return {
-        "corrupt": f"{pid} turns traitor" + f" ({strategy})" * bool(strategy),
+        "corrupt": f"{pid} turns traitor ({strategy})" if strategy else f"{pid} turns traitor",
         "partition": f"the network is cut: {arguments}",
         "timing": f"the run has {breaches}",
     }.get(kind) or describe_move(move)
-
-
-def _describe_wrong_input(move: Move) -> str:
-    match move.action:
-        case Ask(pid, Accuse(who=who)) if who not in move.before.world.down:
-            return f"{pid} wrongly suspects {who}"
-    return f"{describe_move(move)}, which the model excludes"
 
 
 def compare_results(
@@ -260,9 +254,10 @@ def compare_results(
     for effects, verb in ((done[0] - done[1], "{}s"), (done[1] - done[0], "does not {}")):
         receivers: dict[tuple[str, str, str], list[str]] = {}
         for pid, action, what, dst in effects:
-            receivers.setdefault((pid, action, what), []).extend([dst] * bool(dst))
+            receivers.setdefault((pid, action, what), []).extend([dst] if dst else [])
         for (pid, action, what), pids in receivers.items():
-            yield f"{pid} {verb.format(action)} {what}" + f" to {name_nodes(pids)}" * bool(pids)
+            to = f" to {name_nodes(pids)}" if pids else ""
+            yield f"{pid} {verb.format(action)} {what}{to}"
     yield from (f"{pid}.{name} {change}" for (pid, name), change in changes.items())
 
 

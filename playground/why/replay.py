@@ -32,7 +32,7 @@ from playground.session.transitions import (
 )
 from playground.session.verdicts import look_ahead
 from playground.values import replace
-from playground.why.run import START, Move, Origin, Route, Run, list_origins
+from playground.why.run import START, Move, Origin, RecordedRun, Route, list_origins
 
 MAX_REPLAYED_STEPS = 40_000
 """The number of steps that all replays for one explanation may take."""
@@ -121,7 +121,7 @@ class Rerun(NamedTuple):
 class Replayer:
     """Replays one run for one property, within a budget of steps."""
 
-    def __init__(self, run: Run, failed: Property, blocked: bool) -> None:
+    def __init__(self, run: RecordedRun, failed: Property, blocked: bool) -> None:
         self.run, self.property, self.blocked = run, failed, blocked
         self.spent = 0
         self.monitor = Monitor([failed], run.first.world.rules.observed)
@@ -202,10 +202,8 @@ class _Replay:
         # For each condition, how much of `_sent` it has seen, and the included messages that wait.
         self._waiting: dict[Callable[[Origin], bool], tuple[int, list[Origin]]] = {}
         self._register((key, origins[key]) for key in sorted(state.flights))
-        self.state = self._check_first(replace(state, broken=(), goals=type(state.goals)()))
-
-    def _check_first(self, state: State) -> State:
-        return record_verdicts(state, self._replayer.monitor.first(state.world))
+        unchecked = replace(state, broken=(), goals=type(state.goals)())
+        self.state = record_verdicts(unchecked, replayer.monitor.first(state.world))
 
     def _register(self, messages: Iterable[tuple[int, Origin]]) -> None:
         for key, origin in messages:

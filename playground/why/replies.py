@@ -7,7 +7,7 @@ from typing import NamedTuple
 from playground.core import Ask, Envelope, Fire, Forge, Replay
 from playground.protocol import Output
 from playground.why.facts import Fact
-from playground.why.run import Run, trace_causes
+from playground.why.run import RecordedRun, trace_causes
 
 
 class Replies(NamedTuple):
@@ -18,7 +18,7 @@ class Replies(NamedTuple):
     finished: bool
 
 
-def find_replies(run: Run, facts: list[Fact]) -> list[Replies]:
+def find_replies(run: RecordedRun, facts: list[Fact]) -> list[Replies]:
     """Return the messages of each operation whose request is among the facts."""
     moves, found = run.moves, []
     causes = trace_causes(moves)
@@ -35,8 +35,10 @@ def find_replies(run: Run, facts: list[Fact]) -> list[Replies]:
             involved = {ask.pid, *(e.dst for e in heard if e.src == ask.pid)}
             is_retry = cause > first and isinstance(origin, Fire) and origin.pid in involved
             is_fake = isinstance(origin, Forge | Replay) and envelope and envelope.dst == ask.pid
-            if envelope and (cause == first or is_retry or is_fake):
-                heard += [envelope] * each.result.step.has_effect(each.before.world, envelope.dst)
+            is_part = cause == first or is_retry or is_fake
+            step, before = each.result.step, each.before.world
+            if envelope and is_part and step.has_effect(before, envelope.dst):
+                heard.append(envelope)
         if ends:
             found.append(Replies(ends[0], _list_answers(heard, ask.pid), True))
         elif any(r.pending and (r.pid, r.input) == (ask.pid, ask.input) for r in run.last.requests):

@@ -79,7 +79,7 @@ class Move(NamedTuple):
         return None
 
 
-class Run(NamedTuple):
+class RecordedRun(NamedTuple):
     """The moves up to some step, and the origin of every message by its key."""
 
     first: State
@@ -120,10 +120,9 @@ def trace_causes(steps: Sequence[Move | Taken]) -> list[int]:
     return causes
 
 
-def read_run(session: Session, last: int) -> Slices[Run]:
-    """Return the session's run up to step `last`."""
+def read_run(session: Session, last: int) -> Slices[RecordedRun]:
     state = session.history.at(0)
-    run = Run(state, [], dict(list_origins(START, 0, state)))
+    run = RecordedRun(state, [], dict(list_origins(START, 0, state)))
     for index, (step, action) in enumerate(_order_actions(session, last)):
         yield 0
         result = advance(state, action, UNWATCHED)

@@ -257,7 +257,7 @@ def _describe_other_steps(bug: Decisive, last: int) -> str:
     conjunction = "and" if bug.needs == "all" else "or"
     steps = [step for step in bug.steps[1:] if step <= last]
     places = [f"at {name_steps(steps, conjunction)}"] if steps else []
-    places += ["after this run"] * (bug.steps[-1] > last)
+    places += ["after this run"] if bug.steps[-1] > last else []
     return f" ({conjunction} {f', {conjunction} '.join(places)})" if places else ""
 
 
@@ -306,7 +306,7 @@ def _describe_stall(found: Explanation, stalled: Rerun) -> Iterator[Row]:
 
 def _describe_senders(wait: Wait) -> str:
     """Say which senders would do. If that is unknown, name none, since "and" could be false."""
-    enough = wait.enough or [wait.senders] * (len(wait.senders) == 1)
+    enough = wait.enough or ([wait.senders] if len(wait.senders) == 1 else [])
     senders, sizes = naturally({pid for each in enough for pid in each}), {*map(len, enough)}
     if len(enough) > 1 and [comb(len(senders), size) for size in sizes] == [len(enough)]:
         if sizes == {1}:
@@ -334,6 +334,6 @@ def _name_sent(steps: Sequence[Move | Taken]) -> str:
 
 def _describe_node(state: State, pid: str) -> Row:
     view = node_view(pid, None, state)
-    parts = ["down" * (not view.up), view.status, *(f"{row.name} {row.now}" for row in view.rows)]
+    parts = ["" if view.up else "down", view.status, *(f"{r.name} {r.now}" for r in view.rows)]
     summary = elide(SEPARATOR.join(filter(None, parts)), STATE_COLUMNS)
     return _cite(None, (f"{pid}: ", "name"), summary)

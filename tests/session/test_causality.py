@@ -97,10 +97,12 @@ def test_one_step_comes_after_another_just_when_its_vector_clock_is_greater(
     orders = chronicle.orders(here, range(1, len(chronicle) + 1))
     mine = chronicle.clock(here)
     assert mine is not None
+    assert len(orders) == len(chronicle) > 1
     for n, order in orders.items():
         event, theirs = chronicle[n].event, chronicle.clock(n)
         assert theirs is not None
         if n == here or not involved_nodes(event, session.world.rules.pids):
+            assert (order == "self") == (n == here)
             continue
         assert event.action not in GLOBAL_ACTIONS
         below = all(a <= b for a, b in zip(theirs, mine, strict=True))

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum
-from typing import Annotated, Any, Literal, NamedTuple
+from typing import Annotated, Any, Literal, NamedTuple, get_args
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from playground.protocol import Map, Message, Pid, Record
+from playground.text import commands
 from playground.text import commands as c
+from playground.text.command_help import NOTATION_HELP
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.notation import (
@@ -221,11 +224,14 @@ def test_every_printed_tree_reads_back_as_itself(tree: Tree) -> None:
 
 @given(st.text())
 def test_any_line_is_a_command_or_bad_input(line: str) -> None:
-    try:
+    command = None
+    with suppress(BadInput):
         command = parse(line)
-    except BadInput:
-        return
-    assert parse(str(command)) == command
+    assert command is None or parse(str(command)) == command
+
+
+def test_every_kind_of_command_has_a_parser_and_an_example() -> None:
+    assert {type(parse(example)) for example, _ in NOTATION_HELP} >= {*get_args(commands.Command)}
 
 
 CONTRACT = """\

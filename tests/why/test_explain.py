@@ -54,8 +54,11 @@ def test_every_failure_of_a_lesson_is_explained_truthfully(name):
     found = explain(session)
     assert bool(found and not found.ended) == (not FAILURES.isdisjoint(session.verdicts().values()))
     assert session.state is before
-    if found is None:
-        return
+    if found is not None:
+        assert_truthful(session, found)
+
+
+def assert_truthful(session, found):
     assert not found.limit and len(found.lines) <= 26
     assert json.loads(json.dumps(found.to_json()))["step"] == found.step
     assert all(0 < step <= found.step for step in found.steps)
@@ -66,15 +69,18 @@ def test_every_failure_of_a_lesson_is_explained_truthfully(name):
         assert session.verdicts()[found.failed.name] == found.verdict
     elif "bug" in session.setup and found.escapes is None:
         assert found.bug.steps and found.bug.rule
-    if found.verdict != "violated":
-        return
+    if found.verdict == "violated":
+        assert_facts_are_true(session, found)
+        assert_violated_with_only_the_needed_faults(session, found)
+
+
+def assert_facts_are_true(session, found):
     assert found.facts
     for fact in (f for f in found.facts if f.kind == "field"):
         # A crash that interrupts a step is numbered after it.
         steps = range(fact.step, min(fact.step + 1, found.step) + 1)
         nodes = [session.history.at(step).world.nodes[fact.pid] for step in steps]
         assert any((fact.name, fact.value) == v[:2] for node in nodes for v in variables(node))
-    assert_violated_with_only_the_needed_faults(session, found)
 
 
 def assert_violated_with_only_the_needed_faults(session, found):

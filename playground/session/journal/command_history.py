@@ -10,11 +10,9 @@ from playground.folders import state_folder
 from playground.text.styled_text import make_visible
 
 MAX_LINES = 500
-"""The maximum number of lines in the history."""
 
 
 def path() -> Path:
-    """Return the path of the history file, in the user's state folder."""
     return state_folder() / "typed.txt"
 
 

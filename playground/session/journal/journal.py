@@ -107,8 +107,7 @@ class Journal:
         """Make this the newest journal, which `--resume` continues."""
         others = self.path.parent.glob("*.journal")
         if self._file is not None and any(other > self.path for other in others):
-            os.close(self._file)  # Windows does not rename an open file
-            self._file = None
+            self._release()  # Windows does not rename an open file
             with suppress(OSError):
                 self.path = self.path.rename(self.path.with_name(_new_name()))
             self._open()
@@ -122,9 +121,8 @@ class Journal:
 
     def close(self) -> None:
         """Close the journal, and delete it if it has no commands of its own."""
-        if self._file is not None:
-            os.close(self._file)
-            self._file = None
+        if self.writing:
+            self._release()
             with suppress(OSError):  # another process may have deleted it
                 if self.path.read_bytes().count(b"\n") <= self._least:
                     self.path.unlink()
@@ -137,9 +135,6 @@ class Journal:
             if not try_lock(self._file):
                 raise OSError(0, "another session is using it")
         except OSError as error:
-            if self._file is not None:
-                os.close(self._file)
-                self._file = None
             self._give_up(error)
             return False
         return True
@@ -151,8 +146,6 @@ class Journal:
             if self.path.is_file():
                 os.ftruncate(self._file, self.path.read_bytes().rfind(b"\n") + 1)
         except OSError as error:
-            os.close(self._file)
-            self._file = None
             self._give_up(error)
 
     def _write(self, line: str) -> None:
@@ -163,14 +156,17 @@ class Journal:
             if os.write(self._file, data) < len(data):
                 raise OSError(0, "no space is left")
         except OSError as error:
-            os.close(self._file)
-            self._file = None
             self._give_up(error)
 
+    def _release(self) -> None:
+        if self._file is not None:
+            os.close(self._file)
+            self._file = None
+
     def _give_up(self, error: OSError) -> None:
-        self.problem = (
-            f"the journal {self.path} can't be written ({error.strerror}); play continues"
-        )
+        self._release()
+        reason = error.strerror
+        self.problem = f"the journal {self.path} can't be written ({reason}); play continues"
 
 
 def _new_name() -> str:
@@ -251,7 +247,6 @@ def _refuse(_: int, error: BadInput) -> None:
 
 
 def _restore_position(playback: Playback | None, line: str) -> None:
-    """Restore the position in the script from a journal line."""
     place = re.fullmatch(r"([0-9]{1,9}) ([0-9]{1,9})", line.removeprefix(SCRIPT_PREFIX))
     if place is None:
         raise BadInput(f"{line!r} is not a valid journal line")

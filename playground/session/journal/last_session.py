@@ -26,7 +26,6 @@ DAMAGED_BYTES = re.compile("[\udc80-\udcff]")
 
 
 def folder() -> Path:
-    """Return the folder of journals, in the user's data folder."""
     return data_folder() / "journals"
 
 
@@ -49,13 +48,10 @@ def find_all(where: Path | None = None) -> Iterator[LastSession]:
     for path in sorted((where or folder()).glob("*.journal"), reverse=True):
         try:
             about, lines = read(path)
-            steps = len(
-                [line for line in lines if not line.startswith((SCRIPT_PREFIX, JOIN_PREFIX))]
-            )
+            steps = sum(not line.startswith((SCRIPT_PREFIX, JOIN_PREFIX)) for line in lines)
             title = about["title"]
-            setup = (
-                "" if about.get("scenario") else ", ".join(format_settings(about.get("setup", {})))
-            )
+            settings = {} if about.get("scenario") else about.get("setup", {})
+            setup = ", ".join(format_settings(settings))
         except (OSError, ValueError, KeyError, AttributeError):
             continue
         if steps and not is_alive(path):

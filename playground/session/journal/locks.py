@@ -28,9 +28,7 @@ else:
 
 
 def try_lock(file: int, shared: bool = False) -> bool:
-    """Try to lock a file, and return False if another session holds it. Without lock support,
-    succeed.
-    """
+    """Lock a file, or return False if another session holds it. Succeed if there are no locks."""
     try:
         _lock(file, shared)
     except OSError as error:

@@ -56,7 +56,6 @@ class MappedPosition(NamedTuple):
 
 
 def moves_of(session: Session, playback: Playback | None) -> list[PastMove]:
-    """Group the commands of a session into moves."""
     entries, line = session.transcript, session.history.branch
     positions = [Position(line.owner(0), 0), *(entry.end for entry in entries)]
     moves: list[PastMove] = []
@@ -227,9 +226,8 @@ class ReloadedSession:
             name = _find_counterpart(command, command.which.id, message, candidates)
             return replace(command, which=c.Selector(id=name))
         if message is not None and isinstance(command, c.ReplayCommand):
-            candidates = (
-                f for f in self._sent_messages() if command.to or f.envelope.dst == message.dst
-            )
+            sent = self._sent_messages()
+            candidates = (f for f in sent if command.to or f.envelope.dst == message.dst)
             return replace(command, id=_find_counterpart(command, command.id, message, candidates))
         return command
 
@@ -256,13 +254,9 @@ def _find_counterpart(
 ) -> str:
     """Return the id of the candidate most similar to the old message. Raises BadInput."""
     kind, content = type(old.message).__name__, text(old.message)
-    alike = [
-        f
-        for f in candidates
-        if (f.envelope.src, type(f.envelope.message).__name__) == (old.src, kind)
-    ]
+    sent = (f for f in candidates if f.envelope.src == old.src)
+    alike = [f for f in sent if type(f.envelope.message).__name__ == kind]
     if not alike:
         raise BadInput(f"{command}: there is no {kind} from {old.src} to {old.dst} any more")
-    return min(
-        alike, key=lambda f: (text(f.envelope.message) != content, f.name != name, f.key)
-    ).name
+    best = min(alike, key=lambda f: (text(f.envelope.message) != content, f.name != name, f.key))
+    return best.name

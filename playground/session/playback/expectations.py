@@ -33,7 +33,7 @@ from playground.session.resolve import NothingMatches
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import Status, bugs
-from playground.text.errors import BadInput, describe_unknown, nearest_name
+from playground.text.errors import BadInput, describe_unknown, nearest_name, suggest_choice
 from playground.text.grammar import parse
 from playground.text.property_names import find_property, full_title, full_titles
 from playground.values import Record, text
@@ -67,7 +67,7 @@ class Expectation(Record):
 
     @property
     def subject(self) -> str:
-        """The key for display. That of a property follows its label."""
+        """The key for display, preceded by the label if it names a property."""
         return full_title(self.what, self.label)
 
 
@@ -105,7 +105,8 @@ def compare(session: Session, step: int, what: str, expected: Any) -> list[Expec
     """Compare an expectation with the current state. Raises BadInput if it is invalid."""
     check(session, what, expected)
     if what == "in_flight":
-        return _compare_counts(session, step, what, expected, _count_in_flight(session))
+        kinds = Counter(type(f.envelope.message).__name__ for f in session.state.in_flight())
+        return _compare_counts(session, step, what, expected, kinds)
     if what == "messages":
         return _compare_counts(session, step, what, expected, cost(session.state)["messages"])
     if what == "outside":
@@ -182,9 +183,7 @@ def _find_property(session: Session, name: str) -> Property:
 
 def _require_one_of(what: str, expected: Any, words: tuple[str, ...]) -> None:
     if expected not in words:
-        near = nearest_name(str(expected), words)
-        hint = f"did you mean {near}?" if near else f"choose from {', '.join(words)}"
-        raise BadInput(f"{what} can't be {text(expected)}; {hint}")
+        raise BadInput(f"{what} can't be {text(expected)}; {suggest_choice(str(expected), words)}")
 
 
 def _require_count(what: str, expected: Any) -> None:
@@ -210,11 +209,9 @@ def _check_assumption(entry: str) -> None:
 
 
 def _parse_field(session: Session, what: str, expected: Any) -> FieldCondition:
-    """Parse an expectation about a node's field."""
     pid, field = split_field_name(session, what) or ("", "")
-    return parse_comparison(
-        session, pid, field, expected if isinstance(expected, str) else text(expected)
-    )
+    line = expected if isinstance(expected, str) else text(expected)
+    return parse_comparison(session, pid, field, line)
 
 
 def _compare_field(session: Session, step: int, what: str, expected: Any) -> Expectation:
@@ -222,10 +219,6 @@ def _compare_field(session: Session, step: int, what: str, expected: Any) -> Exp
     wanted, got = comparison.wanted, comparison.current_value(session.state)
     show = str if comparison.name == "output" else text
     return Expectation(step, what, show(wanted), show(got), comparison.holds(session.state))
-
-
-def _count_in_flight(session: Session) -> Counter[str]:
-    return Counter(type(f.envelope.message).__name__ for f in session.state.in_flight())
 
 
 def _compare_counts(
@@ -255,7 +248,6 @@ def _compare_outside(session: Session, step: int, expected: list[str]) -> Expect
 
 
 def _check_refused(session: Session, step: int, line: str) -> Expectation:
-    """Check that a line of the notation is refused in the current state."""
     try:
         why = session.refusal(line)
     except NothingMatches as error:
@@ -264,7 +256,6 @@ def _check_refused(session: Session, step: int, line: str) -> Expectation:
 
 
 def _compare_detector(session: Session, step: int, expected: list[str]) -> Expectation:
-    """Compare the detector classes that fit the outputs so far."""
     got = classes(scenes(session.history))
     ok = set(got) == set(expected)
     return Expectation(step, "detector", _join_entries(expected), _join_entries(list(got)), ok)

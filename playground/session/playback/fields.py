@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from contextlib import suppress
 from string import digits
 from types import NoneType, UnionType
 from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
@@ -44,7 +45,6 @@ class FieldCondition(NamedTuple):
         return text(last.output if last else None)
 
     def holds(self, state: State) -> bool:
-        """Check whether the field has the expected value."""
         now = self.current_value(state)
         return bool(now == self.wanted or (self.printed is not None and now == self.printed))
 
@@ -72,9 +72,8 @@ def parse_comparison(session: Session, pid: Pid, field: str, line: str) -> Field
     node = session.world.nodes[pid]
     found = _locate_field(node, field)
     if found is None and field == "output":
-        return FieldCondition(
-            pid, (), field, line, of_node=False, printed=_normalise_output(session, line)
-        )
+        printed = _normalise_output(session, line)
+        return FieldCondition(pid, (), field, line, of_node=False, printed=printed)
     if found is None and field == "clock" and session.world.time:
         local_time = _parse_value(f"{pid}.clock", line, Instant, session)
         return FieldCondition(pid, (), field, local_time, Instant, of_node=False)
@@ -83,9 +82,8 @@ def parse_comparison(session: Session, pid: Pid, field: str, line: str) -> Field
         raise BadInput(describe_unknown(f"field of {pid}", field, [*known, "output"]))
     path, name = found
     kind = fields_of(type(part_of(node, path)))[name]
-    return FieldCondition(
-        pid, path, name, _parse_value(f"{pid}.{field}", line, kind, session), kind
-    )
+    wanted = _parse_value(f"{pid}.{field}", line, kind, session)
+    return FieldCondition(pid, path, name, wanted, kind)
 
 
 def _normalise_output(session: Session, line: str) -> str | None:
@@ -125,7 +123,6 @@ def check_output_name(session: Session, comparison: FieldCondition) -> None:
 
 
 def _find_pids(held: Any, kind: Any) -> Iterator[Pid]:
-    """Yield the node names in a value."""
     args = get_args(kind)
     match get_origin(kind):
         case origin if origin is Annotated:
@@ -148,9 +145,7 @@ def _find_pids(held: Any, kind: Any) -> Iterator[Pid]:
 
 
 def _locate_field(node: Role, field: str) -> tuple[Path, str] | None:
-    """Return the path to the layer that has a field, and the field's name. The layer need not exist
-    yet.
-    """
+    """Return the path to a field's layer, which need not exist yet, and the field's name."""
     if field in node.names():
         return (), field
     for path, rest in _split_layer_path(node, *field.split(".")):
@@ -171,7 +166,5 @@ def _split_layer_path(node: Role, name: str, *rest: str) -> Iterator[tuple[Path,
         return
     kind = get_args(fields_of(type(node))[name])[0]
     for n in range(1, len(rest)):
-        try:
+        with suppress(BadInput):
             yield (name, parse_value(".".join(rest[:n]), kind)), ".".join(rest[n:])
-        except BadInput:
-            continue

@@ -27,9 +27,6 @@ def outline(protocol: ProtocolFile, setup: Mapping[str, Any] = Map()) -> Scenari
         protocol=protocol.name,
         lesson=protocol.title,
         setup=session.setup,
-        step=[
-            *asked,
-            ScenarioStep(say="The fair schedule runs to the end.", do=["finish"]),
-        ],
+        step=[*asked, ScenarioStep(say="The fair schedule runs to the end.", do=["finish"])],
         end={**session.verdicts(), "outside": name_broken_assumptions(session)},
     )

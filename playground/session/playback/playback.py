@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from functools import cached_property
 from itertools import takewhile
 from typing import Any, NamedTuple
@@ -11,7 +11,7 @@ from warnings import warn_explicit
 
 from playground.catalog import catalog
 from playground.catalog.parts import Numbering, Until, check_parts
-from playground.catalog.scenario import Question, Scenario, ScenarioFile, ScenarioStep
+from playground.catalog.scenario import Scenario, ScenarioFile, ScenarioStep
 from playground.core import CannotStep
 from playground.core.errors import nondeterminism_message
 from playground.session.branch import Branch
@@ -82,10 +82,8 @@ class Playback:
         self.seed = seed
         self._marks: list[_Mark] = []
         self._outdated: dict[int, list[str]] = {}  # the warnings of each step's expectations
-        try:
+        with self._locate_errors("protocol"):
             protocol = catalog.load(self.scenario.protocol, file.path.parent, again)
-        except BadInput as error:
-            raise error.at(file.place("protocol")) from None
         try:
             nodes = protocol.setup(self.scenario.setup)
             model = self.scenario.model.over(protocol, nodes)
@@ -241,9 +239,7 @@ class Playback:
         return number, steps
 
     def _warn_if_nondeterministic(self, number: int, taken: range) -> None:
-        """Warn if replaying these steps gives another result, which would break undo, saving and
-        seeds.
-        """
+        """Warn if these steps replay differently, which breaks undo, saving and seeds."""
         history = self.session.history
         if not 0 < len(taken) <= MAX_RECHECKED_STEPS:
             return
@@ -299,9 +295,7 @@ class Playback:
             self._marks[number:] = [here]
 
     def _make_mark(self, first: int) -> _Mark:
-        """Return a mark for a script step that began after step `first` and ends at the current
-        step.
-        """
+        """Return a mark for a script step that began after step `first` and ends here."""
         history = self.session.history
         return _Mark(history.branch.owner(history.step), history.step, first)
 
@@ -312,9 +306,7 @@ class Playback:
             yield self.next()
 
     def end(self) -> list[Expectation]:
-        """Check the scenario's final expectations, and that there is no bug that it does not
-        expect.
-        """
+        """Check the scenario's final expectations, and that there is no unexpected bug."""
         return [*self._compare_table(0, self.scenario.end, "end"), *self.surprises()]
 
     def surprises(self) -> list[Expectation]:
@@ -324,7 +316,7 @@ class Playback:
     def warnings(self) -> list[str]:
         """Describe outdated expectations, and the bugs other than the expected violations."""
         edited = self.scenario.program_hash not in ("", self.session.protocol.program_hash())
-        notes = ["the program has been edited since this scenario was saved"] * edited
+        notes = ["the program has been edited since this scenario was saved"] if edited else []
         outdated = dict.fromkeys(each for step in self._outdated.values() for each in step)
         notes += describe_unknown_exemptions(self.session)
         return [*further_violations(self.session, self._tables), *outdated, *notes]
@@ -348,22 +340,16 @@ class Playback:
     def _locate_expectation(self, what: str, *keys: str | int) -> Place:
         """Return the location of an expectation, whether or not its key is quoted."""
         place = self.file.place(*keys, what)
-        return (
-            place if place != self.file.place(*keys) else self.file.place(*keys, *what.split("."))
-        )
+        is_quoted = place != self.file.place(*keys)
+        return place if is_quoted else self.file.place(*keys, *what.split("."))
 
     def _parse_step(self, number: int, step: ScenarioStep) -> list[c.Command]:
         parsed = []
         for i, line in enumerate(step.do):
-            try:
+            with self._locate_errors("step", number, "do", i):
                 command = parse(line)
-            except BadInput as error:
-                raise error.at(self.file.place("step", number, "do", i)) from None
-            if (
-                isinstance(command, c.RunCommand)
-                and command.policy == "random"
-                and self.seed is not None
-            ):
+            is_random = isinstance(command, c.RunCommand) and command.policy == "random"
+            if is_random and self.seed is not None:
                 command = replace(command, seed=self.seed)
             parsed.append(command)
         return parsed
@@ -372,23 +358,23 @@ class Playback:
         """Validate every name in the script, including steps that a run will not reach."""
         for number, step in enumerate(self.scenario.step):
             for i, command in enumerate(self._commands[number]):
-                try:
+                with self._locate_errors("step", number, "do", i):
                     session.resolver.check(command)
-                except BadInput as error:
-                    raise error.at(self.file.place("step", number, "do", i)) from None
             self._check_expected(session, step.expect, "step", number, "expect")
             if step.ask and step.ask.answer not in step.ask.choices:
                 place = self.file.place("step", number, "ask", "answer")
                 raise BadInput(f"the answer {step.ask.answer!r} is not one of the choices", place)
-            self._check_proof(session, number, step.ask)
+            if step.ask and step.ask.proof:
+                with self._locate_errors("step", number, "ask", "proof"):
+                    session.resolver.check(parse(step.ask.proof))
         self._check_expected(session, self.scenario.end, "end")
 
-    def _check_proof(self, session: Session, number: int, asked: Question | None) -> None:
-        if asked is not None and asked.proof:
-            try:
-                session.resolver.check(parse(asked.proof))
-            except BadInput as error:
-                raise error.at(self.file.place("step", number, "ask", "proof")) from None
+    @contextmanager
+    def _locate_errors(self, *keys: str | int) -> Iterator[None]:
+        try:
+            yield
+        except BadInput as error:
+            raise error.at(self.file.place(*keys)) from None
 
     @cached_property
     def _byzantine(self) -> set[str]:
@@ -408,9 +394,6 @@ class Playback:
                 raise error.at(self._locate_expectation(what, *keys)) from None
 
     def _setup_place(self, error: BadInput) -> Place:
-        if error.sentence.startswith("model."):
-            return self.file.place(*error.sentence.partition(":")[0].split("."))
-        for name in self.scenario.setup:
-            if f"{name!r}" in error.sentence or f"argument {name}:" in error.sentence:
-                return self.file.place("setup", name)
-        return self.file.place("setup")
+        # A protocol's own error may quote the argument that it refuses.
+        quoted = [name for name in self.scenario.setup if repr(name) in error.sentence]
+        return self.file.place(*error.keys or ("setup", *quoted[:1]))

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from playground.core import Envelope
-from playground.protocol import Message
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.text import commands as c
@@ -21,8 +19,6 @@ def find_proof_step(session: Session, wanted: str, before: int) -> int | None:
 
 def _matches_command(session: Session, event: StepRecord, command: c.Command) -> bool:
     if isinstance(command, c.MessageCommand) and not command.which.id:
-        if event.action != command.verb or not isinstance(event.what, Message):
-            return False
-        envelope = Envelope(event.src or "", event.dst or "", event.what)
-        return session.resolver.means(command.which, envelope)
+        envelope = event.envelope if event.action == command.verb else None
+        return envelope is not None and session.resolver.means(command.which, envelope)
     return event.command == str(command) or event.command.startswith(f"{command} ")

@@ -223,8 +223,7 @@ def _spell_action(session: Session, before: State, action: SessionAction) -> str
     flight = before.flights[action.key]
     src, dst, message = flight.envelope.src, flight.envelope.dst, flight.envelope.message
     selector = Selector(kind=type(message).__name__, src=src, dsts=(dst,))
-    try:
-        meant = session.resolver.flights(before, selector)
-    except BadInput:
-        return spell(before, action)
-    return f"{action.verb} {selector}" if meant[0].key == action.key else spell(before, action)
+    with suppress(BadInput):
+        if session.resolver.flights(before, selector)[0].key == action.key:
+            return f"{action.verb} {selector}"
+    return spell(before, action)
