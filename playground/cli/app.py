@@ -152,11 +152,8 @@ class CommandGroup(TyperGroup):
         if args[0] == "version":
             raise BadInput("unknown command 'version'; try playground --version")
         near = nearest_name(args[0], [name for name, c in self.commands.items() if not c.hidden])
-        if (
-            near
-            and "/" not in args[0]
-            and (args[0].lower() in (near, f"{near}s") or not is_recognised(args[0]))
-        ):
+        is_same = args[0].lower() in (near, f"{near}s")
+        if near and "/" not in args[0] and (is_same or not is_recognised(args[0])):
             raise BadInput(f"unknown command {args[0]!r}; did you mean {near}?")
         return "open", self.commands["open"], args
 

@@ -123,6 +123,4 @@ def _validate_syntax(name: str) -> None:
 
 def schema() -> None:
     """Print the JSON schema of scenario files, for editors."""
-    from playground.catalog.scenario import schema
-
-    print_json(schema())
+    print_json(scenario.schema())

@@ -29,6 +29,7 @@ MAX_LANE_COLUMNS = 26
 """The widest that the column of lane names gets. A longer name shifts the rest of its own line."""
 
 GOAL_STYLES = {"reached": "good", "open": "dim"}
+ANSWERS = {True: "yes", False: "no", None: "-"}
 
 
 class ComparisonPrinter:
@@ -149,11 +150,8 @@ def _describe_sides(partition_status: PartitionStatus, named: bool) -> Iterator[
     differently.
     """
     for status in partition_status.judge_sides():
-        wrong = [
-            c.who
-            for c in partition_status.clients
-            if c.side == status.side and c.consistent is False
-        ]
+        clients = (c for c in partition_status.clients if c.side == status.side)
+        wrong = [c.who for c in clients if c.consistent is False]
         whom = f" ({join_words(wrong)})" if wrong and named else ""
         cut = len(partition_status.sides) > 1
         who = f"side {status.side + 1}" if cut and not named else status.who
@@ -168,16 +166,9 @@ def _print_phases(rows: list[ComparisonRow]) -> None:
     for name in rows[0].views if rows else ():
         past = phases(row.views[name].partition_status for row in rows)
         if len(past) > 1:
-            cells = [
-                f"{_format_yes_no(status.available)}, {_format_yes_no(status.consistent)}"
-                for _, status in past
-            ]
-            agreed = _format_yes_no(rows[-1].views[name].partition_status.agreed)
+            cells = [f"{ANSWERS[s.available]}, {ANSWERS[s.consistent]}" for _, s in past]
+            agreed = ANSWERS[rows[-1].views[name].partition_status.agreed]
             tables.setdefault(tuple(n for n, _ in past), []).append([name, *cells, agreed])
     for labels, lanes in tables.items():
         print()
         print_table(["Available, consistent?", *labels, "last reads agree?"], lanes)
-
-
-def _format_yes_no(holds: bool | None) -> str:
-    return {True: "yes", False: "no", None: "-"}[holds]

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import os
 import sys
 from contextlib import AbstractContextManager
 
 from playground import consent
-from playground.cli.out import escape_controls
+from playground.cli.out import escape_controls, is_in_browser
 from playground.cli.table import COMMANDS
 from playground.text.errors import BadInput
 
@@ -35,7 +34,7 @@ def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
         if flagged:
             raise BadInput(f"{never}; leave out {consent.FLAG}")
         return consent.set_policy(advice=f"{never}, but play and fuzz do")
-    if os.environ.get("TEXTUAL_DRIVER", "").endswith(":WebDriver"):
+    if is_in_browser():
         return consent.set_policy(advice="a session in a browser never starts one")
     return consent.set_policy(flagged, _ask_consent, f"if you trust it, add {consent.FLAG}")
 

@@ -8,7 +8,6 @@ import typer
 
 from playground.catalog import courses
 from playground.cli import names, opening
-from playground.cli.course_text import print_course
 from playground.cli.options import Verbose, argument
 from playground.cli.out import print_table
 
@@ -30,6 +29,8 @@ def command(
         _list_courses()
         return 0
     if text or verbose or not opening.has_terminal():
+        from playground.cli.course_text import print_course
+
         return print_course(name, verbose)
     return opening.open_screen(str(courses.find(name)))
 

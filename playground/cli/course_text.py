@@ -3,24 +3,19 @@
 from __future__ import annotations
 
 import shlex
-from typing import TYPE_CHECKING
 
 from playground.catalog import comparisons, courses
+from playground.catalog.course import CourseFile, load
 from playground.cli.out import print_text
 from playground.text.english import add_full_stop, format_count
 from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import plain_text
-
-if TYPE_CHECKING:
-    from playground.catalog.course import CourseFile
 
 COMMAND_WIDTH = 46
 
 
 def print_course(name: str, verbose: bool = False) -> int:
     """Print a whole course as plain text and return the exit status. Raises BadInput."""
-    from playground.catalog.course import load
-
     file = load(courses.find(name))
     if file.is_index:
         _print_index(file)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import sys
 from collections.abc import Callable
@@ -15,7 +16,7 @@ import typer
 from playground.catalog import comparisons, courses
 from playground.catalog.parts import Until
 from playground.cli import names
-from playground.cli.compare import open_comparison
+from playground.cli.compare import comparison_json, open_comparison
 from playground.cli.options import UntilOption, argument, complete_among, option
 from playground.cli.out import is_terminal, print_error, print_text
 from playground.cli.play import open_playback, scenario_json
@@ -50,10 +51,6 @@ class ExportSubject:
             pass
         return playback
 
-    @property
-    def title(self) -> str:
-        return self.playback.scenario.title
-
     @cached_property
     def lanes(self) -> SideBySide:
         """The comparison, played up to `until` or to its end."""
@@ -70,21 +67,15 @@ class ExportSubject:
 
 def as_json(wanted: ExportSubject) -> str:
     """Return the JSON that `playground play --json` or `compare --json` prints."""
-    import json
-
-    from playground.cli import compare
-
     if wanted.compared:
-        found = compare.comparison_json(wanted.name, open_comparison(wanted.name), wanted.until)
+        found = comparison_json(wanted.name, open_comparison(wanted.name), wanted.until)
     else:
         found = scenario_json(wanted.name, wanted.until)
     return json.dumps(found, indent=2) + "\n"
 
 
 def as_text(wanted: ExportSubject) -> str:
-    """Return the space-time diagram as text. A comparison gets one per protocol and a verdict
-    table.
-    """
+    """Return the space-time diagram as text; for a comparison, one per lane and the verdicts."""
     from playground.formats.export.drawing import as_text
     from playground.text.styled_text import make_visible
 
@@ -120,7 +111,7 @@ def as_mermaid(wanted: ExportSubject) -> str:
     """Return a Mermaid sequence diagram, for GitHub and wikis."""
     from playground.formats.export.mermaid import as_mermaid
 
-    return as_mermaid(wanted.playback.session, wanted.title)
+    return as_mermaid(wanted.playback.session, wanted.playback.scenario.title)
 
 
 def as_shiviz(wanted: ExportSubject) -> str:
@@ -141,7 +132,7 @@ def as_itf(wanted: ExportSubject) -> str:
     """Return all states in ITF, the trace format of Apalache and Quint."""
     from playground.formats.export.states import as_itf
 
-    return as_itf(wanted.playback.session, wanted.title)
+    return as_itf(wanted.playback.session, wanted.playback.scenario.title)
 
 
 def as_tla(wanted: ExportSubject) -> str:
@@ -151,10 +142,7 @@ def as_tla(wanted: ExportSubject) -> str:
     stem = (wanted.output or Path(wanted.name)).stem
     name = re.sub(r"\W", "_", stem, flags=re.ASCII)
     if wanted.output and name != stem:
-        print_error(
-            f"TLA+ needs the file name to match the module; rename it to {name}.tla",
-            0,
-        )
+        print_error(f"TLA+ needs the file name to match the module; rename it to {name}.tla", 0)
     return as_tla(wanted.playback.session, name)
 
 

@@ -199,7 +199,9 @@ def _print_result(result: FuzzResult, save: Path | None, verbose: bool) -> None:
         how = f", {'' if found.minimal else 'partly '}shrunk and confirmed by replay"
         with redirect_stdout(sys.stderr):
             run = found.counterexample
-        print_counterexample(f"Counterexample{how * (not found.doubt)}", run, verbose)
+        print_counterexample(
+            "Counterexample" if found.doubt else f"Counterexample{how}", run, verbose
+        )
     elif found.timeline:
         print_text()
         print_text("The faults and operations of the run that failed:", "bold")
@@ -208,5 +210,5 @@ def _print_result(result: FuzzResult, save: Path | None, verbose: bool) -> None:
     if save and not found.is_shown:
         print_text()
         print_text(f"Saved as {save}, with the steps of that replay, which may not show the bug.")
-        return
-    shared.print_saved(save)
+    else:
+        shared.print_saved(save)

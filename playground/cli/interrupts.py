@@ -18,11 +18,8 @@ def report_interrupt(interrupt: KeyboardInterrupt) -> dict[str, Any]:
     """Return the JSON of an interrupted command. A failure stands, but a pass is not certain."""
     found = interrupt.report if isinstance(interrupt, PartialResult) else {}
     verdict = found.get("verdict", "pass")
-    return {
-        **found,
-        "verdict": "interrupted" if verdict == "pass" else verdict,
-        "stopped": "interrupt",
-    }
+    verdict = "interrupted" if verdict == "pass" else verdict
+    return {**found, "verdict": verdict, "stopped": "interrupt"}
 
 
 def report_exception(error: Exception, trace: Sequence[str] | None = None) -> dict[str, Any]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
+from time import perf_counter
 from typing import Annotated
 
 import typer
@@ -10,7 +11,7 @@ import typer
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, argument, complete_among, option
 from playground.cli.out import print_json
-from playground.text.errors import BadInput
+from playground.text.errors import BadInput, describe_unknown
 
 MODELS = (
     "register",
@@ -111,17 +112,14 @@ def command(
     If it is not, the shortest failing prefix is drawn. Exits with 0 if it is linearizable, with 1
     if not, with 2 on an invalid file, and with 3 if the time limit is reached.
     """
-    from time import perf_counter
-
     from playground.cli.lincheck_json import report
     from playground.cli.lincheck_text import print_result
     from playground.formats.jepsen.hints import find_hints
     from playground.formats.jepsen.loading import load
     from playground.protocol.consistency.errors import BadHistory
-    from playground.protocol.consistency.guarantees import check_guarantee as judge
+    from playground.protocol.consistency.guarantees import check_guarantee
     from playground.protocol.consistency.history import CheckResult
     from playground.protocol.consistency.linear import InterruptedRefutation
-    from playground.text.errors import describe_unknown
 
     if not time > 0:  # also rejects nan
         raise BadInput("--time needs a number of seconds above 0")
@@ -131,7 +129,7 @@ def command(
     result, notes = CheckResult(None, "the check was interrupted"), []
     began, seconds, interrupted = perf_counter(), 0.0, False
     try:
-        result = judge(guarantee, recording.operations, recording.obj, time)
+        result = check_guarantee(guarantee, recording.operations, recording.obj, time)
         seconds = perf_counter() - began
         notes = find_hints(recording, result, max(time - seconds, 0.1))
     except BadHistory as bad:

@@ -8,7 +8,7 @@ from playground.formats.jepsen.loading import Recording
 from playground.protocol.consistency.guarantees import GUARANTEES
 from playground.protocol.consistency.history import CheckResult
 from playground.protocol.consistency.linear import LinearizabilityResult
-from playground.text.english import format_count
+from playground.text.english import capitalise, format_count
 from playground.views.intervals import draw_operations, select_operations
 
 MAX_DRAWN_OPERATIONS = 24
@@ -29,10 +29,10 @@ def print_result(
         late = f"there was {result.clash}; allow more with --time S"
         print_text(f"Unknown: {late if result.exhausted else result.clash}.", "warn")
     elif result.holds:
-        print_text(f"{meaning[:1].upper()}{meaning[1:]} ({seconds:.2f} seconds).", "good")
+        print_text(f"{capitalise(meaning)} ({seconds:.2f} seconds).", "good")
     else:
         print_text(f"Not {meaning} ({seconds:.2f} seconds).", "bad")
-        print_text(f"{result.clash[:1].upper()}{result.clash[1:]}.")
+        print_text(f"{capitalise(result.clash)}.")
         if isinstance(result, LinearizabilityResult):
             _describe_prefix(recording, result)
     for hint in hints:

@@ -7,7 +7,7 @@ from typing import Annotated
 
 import typer
 
-from playground.catalog import entries
+from playground.catalog import entries, resolver
 from playground.catalog.entries import Entry
 from playground.cli.options import JSON, argument
 from playground.cli.out import print_json, print_text
@@ -35,7 +35,9 @@ def command(words: Filter = None, unfold: All = False, as_json: JSON = False) ->
         print_json(_report(found))
         return
     if not found:
-        _refuse_empty(installed, query)
+        near = resolver.suggest(query, installed)
+        hint = f"did you mean {near}?" if near else "playground list --all shows everything"
+        raise BadInput(f"nothing fits {query!r}; {hint}")
     rows = [*_arrange(found, installed, unfold or bool(query))]
     width = max(indent + len(entry.name) for entry, indent, _ in rows)
     family = ""
@@ -57,14 +59,6 @@ def _select(installed: list[Entry], query: str) -> list[Entry]:
     found = search(installed, query)
     strong = [match for match in found if match.rank <= Rank.SUMMARY_PHRASE]
     return [match.entry for match in strong or found]
-
-
-def _refuse_empty(installed: list[Entry], query: str) -> None:
-    from playground.catalog.resolver import suggest
-
-    near = suggest(query, installed)
-    hint = f"did you mean {near}?" if near else "playground list --all shows everything"
-    raise BadInput(f"nothing fits {query!r}; {hint}")
 
 
 def _arrange(

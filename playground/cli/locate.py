@@ -23,25 +23,18 @@ def command(
     Without an argument, print all four. The paths need not exist yet.
     """
     if what is None:
-        print_table(("name", "path"), [(place, str(_locate_path(place))) for place in PLACES])
+        print_table(("name", "path"), [(name, str(path)) for name, path in _locate_paths().items()])
     elif what in PLACES:
-        print(_locate_path(what))
+        print(_locate_paths()[what])
     else:
         raise BadInput(describe_unknown("place", what, PLACES))
 
 
-def _locate_path(what: str) -> Path:
+def _locate_paths() -> dict[str, Path]:
     from platformdirs import user_log_path
 
     from playground.config import config_path, themes_path
     from playground.folders import data_folder
 
-    match what:
-        case "config":
-            return config_path()
-        case "themes":
-            return themes_path()
-        case "data":
-            return data_folder()
-        case _:
-            return user_log_path("playground", appauthor=False)
+    log = user_log_path("playground", appauthor=False)
+    return dict(zip(PLACES, (config_path(), themes_path(), data_folder(), log), strict=True))

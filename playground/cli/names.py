@@ -51,10 +51,8 @@ def complete_file(incomplete: str) -> list[Completion]:
 def _match_prefix(incomplete: str, titles: Mapping[str, str]) -> list[Completion]:
     """Return the full names with this prefix or, if there are none, the short names."""
     full = [(name, title) for name, title in titles.items() if name.startswith(incomplete)]
-    if full:
-        return full
     short = [(name.split("/")[-1], title) for name, title in titles.items()]
-    return [(name, title) for name, title in short if name.startswith(incomplete)]
+    return full or [(name, title) for name, title in short if name.startswith(incomplete)]
 
 
 def _complete_path(incomplete: str, ending: str) -> Iterable[Completion]:

@@ -25,7 +25,7 @@ def describe_expectation(e: Expectation) -> str:
 def print_expectation(out: StyledPrinter, e: Expectation, verbose: bool, lane: str = "") -> None:
     """Print an expectation. In a trace, an unmet one is marked like a violation."""
     mark = " " if verbose or e.ok else VIOLATION_MARK
-    sentence = f"{lane}: " * bool(lane) + describe_expectation(e)
+    sentence = f"{lane}: {describe_expectation(e)}" if lane else describe_expectation(e)
     out.print_line(line((f"{mark} {sentence}", "" if e.ok else "bad")), hang=4)
 
 

@@ -42,27 +42,30 @@ def command(
         raise BadInput("--of is for scenarios only")
     if kind == "programs":
         _copy_programs(Path(name))
-        return
-    path = _new_file_path(name, ".py" if kind == "protocol" else ".toml")
-    if kind == "protocol":
-        sources = _generate_protocol(path)
-        with _create_all(sources):
-            for file, source in sources.items():
-                write_text(source, file)
-        print_text(f"Created {path} and its test {path.with_name(f'test_{path.name}')}. Try these:")
-        print_text(f"playground explain {_format_path(path)}", indent=2)
-        print_text(
-            f"playground simulate {_format_path(path)} --runs 100 --schedule random --loss 0.2",
-            indent=2,
-        )
-        print_text(f"playground fuzz {_format_path(path)} --steps 2000", indent=2)
-        print_text(f"python -m pytest {path.with_name(f'test_{path.name}')}", indent=2)
+    elif kind == "protocol":
+        _create_protocol(_new_file_path(name, ".py"))
     else:
+        path = _new_file_path(name, ".toml")
         with _create_all([path]):
             _write_scenario(path, of)
         print_text(f"Created {path}, a scenario of {of}. Try these:")
         print_text(f"playground play {_format_path(path)}", indent=2)
         print_text(f"playground {_format_path(path)}", indent=2)
+
+
+def _create_protocol(path: Path) -> None:
+    """Write the template protocol and its test, renamed after the file."""
+    test, typed = path.with_name(f"test_{path.name}"), _format_path(path)
+    words = {"Echo": path.stem.replace("_", " ").capitalize(), "echo": path.stem}
+    with _create_all([path, test]):
+        for file, template in ((path, "echo.py"), (test, "test_echo.py")):
+            source = (SCAFFOLD / template).read_text("utf-8")
+            write_text(re.sub(r"\b[Ee]cho\b", lambda m: words[m[0]], source), file)
+    print_text(f"Created {path} and its test {test}. Try these:")
+    print_text(f"playground explain {typed}", indent=2)
+    print_text(f"playground simulate {typed} --runs 100 --schedule random --loss 0.2", indent=2)
+    print_text(f"playground fuzz {typed} --steps 2000", indent=2)
+    print_text(f"python -m pytest {test}", indent=2)
 
 
 def _copy_programs(folder: Path) -> None:
@@ -103,19 +106,6 @@ def _check_module_name(path: Path) -> None:
 def _format_path(path: Path) -> str:
     """Format a path so that it can't be mistaken for the name of a bundled protocol or scenario."""
     return str(path) if path.is_absolute() or path.parts[0] == ".." else f"./{path}"
-
-
-def _generate_protocol(path: Path) -> dict[Path, str]:
-    """Return the sources of the template protocol and its test, by path."""
-    title = path.stem.replace("_", " ").capitalize()
-    texts = {path: "echo.py", path.with_name(f"test_{path.name}"): "test_echo.py"}
-    words = {"Echo": title, "echo": path.stem}
-    return {
-        target: re.sub(
-            r"\b[Ee]cho\b", lambda m: words[m[0]], (SCAFFOLD / source).read_text("utf-8")
-        )
-        for target, source in texts.items()
-    }
 
 
 def _write_scenario(path: Path, protocol: str) -> None:

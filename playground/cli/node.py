@@ -56,7 +56,7 @@ def resolve_program(
     program = _narrow_folder(program, workload)
     consent.allow(Path(program), arguments)
     name = program_name(workload, program, arguments)
-    return name, [*sets, *[f"nodes={nodes}"] * (nodes is not None)]
+    return name, sets if nodes is None else [*sets, f"nodes={nodes}"]
 
 
 def _narrow_folder(program: str, workload: str) -> str:

@@ -13,7 +13,7 @@ from typing import Any, Literal
 from playground.catalog import comparisons, courses, resolver, scenarios
 from playground.catalog.entries import KINDS
 from playground.catalog.parts import Until
-from playground.cli.out import is_dumb_terminal, print_warning
+from playground.cli.out import is_dumb_terminal, is_in_browser, print_warning
 from playground.cli.resolving import resolve_name
 from playground.cli.table import COMMANDS, COMPLETION_VARIABLE
 from playground.text.errors import BadInput
@@ -60,9 +60,7 @@ def open_screen(
         if name is not None:
             name = resolve_name(name, ("protocol",) if setup and not _is_exact(name) else KINDS)
     except resolver.AmbiguousName as ambiguous:
-        in_menu = all(
-            entry.kind != "protocol" or "/" in entry.name for entry in ambiguous.candidates
-        )
+        in_menu = all(each.kind != "protocol" or "/" in each.name for each in ambiguous.candidates)
         if setup or until is not None or not in_menu or not has_terminal():
             raise
         from playground.tui.launch import run
@@ -75,9 +73,9 @@ def open_screen(
             raise BadInput("a session can only be resumed on a terminal")
         if sys.stdout.isatty() and sys.stderr.isatty():
             # The user is at a terminal and probably expected the screen.
-            sys.stderr.write(
-                f"playground: {_explain_no_terminal()}, so the run is printed as plain text.\n"
-            )
+            dumb = "this terminal can't move the cursor"
+            why = dumb if sys.stdin.isatty() else "stdin is not a terminal"
+            sys.stderr.write(f"playground: {why}, so the run is printed as plain text.\n")
         return _play_as_text(DEFAULT_SCENARIO if name is None else name, until, setup or {})
     from playground.tui.launch import run
 
@@ -101,20 +99,8 @@ def _check_setup(name: str, setup: dict[str, Any]) -> None:
 
 def has_terminal() -> bool:
     """Check for a terminal or browser that can show the screen. Textual draws on stderr."""
-    if os.environ.get("TEXTUAL_DRIVER", "").endswith(":WebDriver"):
-        return True
-    return not is_dumb_terminal() and all(
-        each.isatty() for each in (sys.stdin, sys.stdout, sys.stderr)
-    )
-
-
-def _explain_no_terminal() -> str:
-    """Return the reason why the screen can't be shown."""
-    return (
-        "stdin is not a terminal"
-        if not sys.stdin.isatty()
-        else "this terminal can't move the cursor"
-    )
+    streams = sys.stdin, sys.stdout, sys.stderr
+    return is_in_browser() or (not is_dumb_terminal() and all(each.isatty() for each in streams))
 
 
 def _play_as_text(name: str, until: Until | None, setup: dict[str, Any]) -> int:
@@ -126,12 +112,12 @@ def _play_as_text(name: str, until: Until | None, setup: dict[str, Any]) -> int:
         from playground.cli import compare
 
         return compare.command([name], until=until)
-    if until is not None and not scenarios.exists(name):
-        raise BadInput("--until needs a terminal or a scenario")
     if scenarios.exists(name):
         from playground.cli.play import open_playback, print_playback
 
         return print_playback(open_playback(name), until=until)
+    if until is not None:
+        raise BadInput("--until needs a terminal or a scenario")
     from playground.catalog.catalog import load
     from playground.catalog.scenario import dump, parse
     from playground.cli.play_text import PlaybackPrinter

@@ -62,17 +62,18 @@ def _print_several(
     for name in names:
         if not scenarios.exists(name):  # a mistyped name is refused before anything is played
             open_playback(name)
-    failed: list[tuple[str, str]] = []
-    unplayable: list[tuple[str, str]] = []
+    failed: list[str] = []
+    unplayable: list[str] = []
     for name in names:
         try:
             printer = PlaybackPrinter(open_playback(name, seed), speed, verbose)
             if printer.play(until):
-                failed.append((name, count_expectations(printer.compared)[0]))
+                failed.append(f"{name}: {count_expectations(printer.compared)[0]}")
         except BadInput as bad:
             sys.stdout.flush()
             print_error(str(bad), 2)
-            unplayable.append((name, shorten(str(bad), MAX_ERROR_LENGTH)))
+            why = shorten(str(bad), MAX_ERROR_LENGTH)
+            unplayable.append(why if bad.place and bad.place.file == name else f"{name}: {why}")
         print()
     print_summary(len(names), failed, unplayable)
     return 2 if unplayable else int(bool(failed))
@@ -132,11 +133,10 @@ def open_playback(name: str, seed: int | None = None) -> Playback:
         raise BadInput(f"{name} is a comparison; try playground compare {name}")
     if courses.exists(name):
         raise BadInput(f"{name} is a course; try playground course {name}")
-    if name.lower().endswith(".py") and not Path(name).is_file():
+    is_python = name.lower().endswith(".py")
+    if is_python and not Path(name).is_file():
         raise BadInput(f"there is no file {name}")
-    if not scenarios.exists(name) and (
-        name.lower().endswith(".py") or protocol_index.is_known(name)
-    ):
+    if not scenarios.exists(name) and (is_python or protocol_index.is_known(name)):
         hint = f"try playground simulate {name}, or playground new scenario NAME --of {name}"
         raise BadInput(f"{name} is a protocol, not a scenario; {hint}")
     playback = Playback(load(scenarios.find(name)), seed)

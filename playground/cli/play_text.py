@@ -63,10 +63,8 @@ class PlaybackPrinter:
             for played in playback.play(numbering.until(printed)):
                 self._print_step(played)
                 self.compared += played.expectations
-            if playback.over:
-                print_conclusion(
-                    self._out, "" if playback.scenario.challenge else playback.conclusion
-                )
+            if playback.over and not playback.scenario.challenge:
+                print_conclusion(self._out, playback.conclusion)
             self._print_state()
             unprinted = [e for played in playback.play(until) for e in played.expectations]
             if playback.done > printed:
@@ -105,9 +103,8 @@ class PlaybackPrinter:
         bare = repeats and all(e.ok for e in played.expectations)
         if not (bare and self._in_saved_run):
             print()
-            heading = f"Step {self._playback.place}."
-            if bare:
-                heading = f"From step {self._playback.place}:"
+            place = self._playback.place
+            heading = f"From step {place}:" if bare else f"Step {place}."
             self._out.print_prose("" if repeats else played.step.say, heading, "bold")
         self._in_saved_run = bare
 
@@ -135,7 +132,7 @@ class PlaybackPrinter:
         plainly = self._verbose or self._out.in_ascii or not columns
         for row in picture_lines(self._playback.session, (columns or PIPE_COLUMNS) - 2, plainly):
             cells = line(plain_text(row).rstrip()) if plainly else self._out.hues.paint(row)
-            self._out.print_row(line("  " * bool(cells), *cells))
+            self._out.print_row(line("  ", *cells) if cells else ())
 
     def _summarize(self) -> Iterator[tuple[str, str]]:
         """Yield sentences on the verdicts, requests, assumptions and cost, each with its style."""
@@ -173,22 +170,22 @@ def _spell_why_command(playback: Playback) -> str:
     words = ["playground why", quote(path.stem if installed else str(path))]
     if playback.done < playback.total:
         words.append(f"--until {playback.numbering.until(playback.done)}")
-    words += [f"--seed {playback.seed}"] * (playback.seed is not None)
+    if playback.seed is not None:
+        words.append(f"--seed {playback.seed}")
     return " ".join(words)
 
 
-def print_summary(
-    total: int, failed: list[tuple[str, str]], unplayable: list[tuple[str, str]]
-) -> None:
-    """Print how many scenarios passed, and each of the others by its name and the reason."""
+def print_summary(total: int, failed: list[str], unplayable: list[str]) -> None:
+    """Print how many scenarios passed, and the sentence on each of the others."""
     out = StyledPrinter()
     if not (failed or unplayable):
         out.print_sentence(f"All {total} scenarios passed.", "good")
         return
     counts = [f"{total - len(failed) - len(unplayable)} of {total} scenarios passed"]
-    counts += [f"{len(failed)} failed"] * bool(failed)
-    counts += [f"{len(unplayable)} could not be played"] * bool(unplayable)
+    if failed:
+        counts.append(f"{len(failed)} failed")
+    if unplayable:
+        counts.append(f"{len(unplayable)} could not be played")
     out.print_sentence(f"{', '.join(counts)}:", "bad")
-    for name, why in (*failed, *unplayable):
-        sentence = why if why.startswith(f"{name}:") else f"{name}: {why}"
+    for sentence in (*failed, *unplayable):
         out.print_sentence(f"{VIOLATION_MARK} {make_visible(sentence)}", "bad")

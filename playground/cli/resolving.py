@@ -29,12 +29,10 @@ def resolve_name(name: str, kinds: Collection[str] = KINDS) -> str:
 def resolve_arguments(command: str, argument: str, values: dict[str, Any]) -> None:
     """Resolve the names among a command's values in place. `argument` is its first argument."""
     kinds, given = COMMANDS[command].accepts, values[argument]
+    if command == "fuzz" and (values["workload"] or values["bin_"] or values["nodes"] is not None):
+        return  # the target is a program
     if command == "compare":
         _resolve_comparison(values, argument)
-    elif command == "fuzz" and (
-        values["workload"] or values["bin_"] or values["nodes"] is not None
-    ):
-        pass  # the target is a program
     elif command == "export" and values["to"] == "slides":
         values[argument] = resolve_name(given, (*kinds, "course"))
     elif isinstance(given, list | tuple):

@@ -62,10 +62,8 @@ def command(
     if session.world.time is None and (given["grain"] or given["horizon"]):
         raise BadInput(f"{target}: this model has no clocks; leave out --horizon and --grain")
     try:
-        with (
-            shared.progress_line(_format_progress) as progress,
-            redirect_stdout(sys.stderr),
-        ):  # keep a protocol's print() calls out of the report
+        # The redirection keeps a protocol's print() calls out of the report.
+        with shared.progress_line(_format_progress) as progress, redirect_stdout(sys.stderr):
             found = run_search(session, options, progress, spent)
     except FailingRun as failing:
         return shared.print_exception(failing, save, verbose, as_json)

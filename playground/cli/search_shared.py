@@ -37,13 +37,15 @@ def check_options(time: float, save: Path | None, force: bool) -> None:
 
     if time != time:
         raise BadInput("--time should be a number of seconds, not nan")
-    if save is not None and save.suffix.lower() not in (".toml", ".py"):
+    if save is None:
+        return
+    if save.suffix.lower() not in (".toml", ".py"):
         raise BadInput(f"--save takes a .toml or .py file, not {save}")
-    if save is not None and not save.absolute().parent.is_dir():
+    if not save.absolute().parent.is_dir():
         raise BadInput(f"{save} can't be written: there is no folder {save.parent}")
-    if save is not None and (save.is_dir() or not os.access(save.absolute().parent, os.W_OK)):
+    if save.is_dir() or not os.access(save.absolute().parent, os.W_OK):
         raise BadInput(f"{save} can't be written; choose another file")
-    if save is not None and not force:
+    if not force:
         refuse_overwrite(save, is_saved_run, "a run saved by a search")
 
 
@@ -107,12 +109,11 @@ def _with_auth(session: Session, given: str) -> Model:
     from playground.protocol.model import AUTHS
 
     model = session.world.rules.model
-    known = next((auth for auth in AUTHS if auth == given), None)
-    if known is None:
+    if given not in AUTHS:
         raise BadInput(f"--auth should be one of {', '.join(AUTHS)}, not {given!r}")
-    worse = AUTHS.index(known) < AUTHS.index(model.auth)
+    worse = AUTHS.index(given) < AUTHS.index(model.auth)
     lost = tuple(p.name for p in session.properties if worse and "auth" in p.needs)
-    return replace(model, auth=known, gives_up=(*model.gives_up, *lost))
+    return replace(model, auth=given, gives_up=(*model.gives_up, *lost))
 
 
 @contextmanager

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, Annotated, Any
 
@@ -18,8 +18,6 @@ from playground.text.errors import BadInput, describe_unknown
 from playground.text.numbers import parse_by_role
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from playground.session.simulate import Policy, RunResult, Summary
 
 SCHEDULES: tuple[Policy, ...] = ("fifo", "live", "random", "rounds")
@@ -92,9 +90,10 @@ def command(
     for name, odd in (("loss", loss), ("duplicate", duplicate)):
         if not 0 <= odd <= 1:  # also rejects nan
             raise BadInput(f"--{name} should be a probability from 0 to 1, not {odd}")
-    policy = _parse_policy(schedule)
+    if schedule not in SCHEDULES:
+        raise BadInput(describe_unknown("schedule", schedule, SCHEDULES))
     odds = Odds(loss, duplicate, parse_by_role("--crash", crash))
-    plan = Plan(load(protocol), parse_settings(set_ or []), tuple(ask or ()), policy, odds)
+    plan = Plan(load(protocol), parse_settings(set_ or []), tuple(ask or ()), schedule, odds)
     plans = variations(plan, vary)
     outcomes: dict[str, list[RunResult]] = {name: [] for name in plans}
     total, drawn = runs * len(plans), histogram or ()
@@ -126,13 +125,6 @@ def _report(summaries: Mapping[str, Summary], vary: str, drawn: Sequence[str]) -
         "vary": vary,
         "setups": {name: summary.report(drawn) for name, summary in summaries.items()},
     }
-
-
-def _parse_policy(name: str) -> Policy:
-    for policy in SCHEDULES:
-        if name == policy:
-            return policy
-    raise BadInput(describe_unknown("schedule", name, SCHEDULES))
 
 
 @contextmanager

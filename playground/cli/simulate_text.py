@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 
 from playground.cli.out import describe_cost, print_table, print_text
-from playground.core.crash_bounds import crash_budgets
 from playground.protocol.measures import Number
 from playground.session.session import Session
 from playground.session.simulate import BrokenInRun, Plan, Summary
@@ -33,27 +32,21 @@ def print_summaries(
         _print_side_by_side(plan, summaries)
     for name in drawn:
         print_text()
-        _draw_histogram(
-            name, {setup: summary.numbers(name) for setup, summary in summaries.items()}
-        )
+        _draw_histogram(name, {setup: each.numbers(name) for setup, each in summaries.items()})
 
 
 def _print_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
     first = next(iter(summaries.values()))
     fewer = [name for name, s in summaries.items() if len(s.outcomes) < len(first.outcomes)]
     cut = f"; one run fewer for {join_words(fewer)}" if fewer else ""  # after Ctrl-C
-    print_text(
-        f"{plan.protocol.name}, {_describe_runs(plan, first)}, for each set-up{cut}.", "bold"
-    )
+    print_text(f"{_describe_runs(plan, first)}, for each set-up{cut}.", "bold")
     print_text()
     verdicts = [summary.verdicts() for summary in summaries.values()]
-    print_table(
-        ["property", *summaries],
-        [
-            [_property_title(first, name), *(_format_counts(each[name]) for each in verdicts)]
-            for name in verdicts[0]
-        ],
-    )
+    rows = [
+        [_property_title(first, name), *(_format_counts(each[name]) for each in verdicts)]
+        for name in verdicts[0]
+    ]
+    print_table(["property", *summaries], rows)
     print_text()
     names = dict.fromkeys([*first.outcomes[0].measures, "messages", "delays", "disk_writes"])
     rows = [
@@ -65,7 +58,7 @@ def _print_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
         for name in dict.fromkeys(v.property for v in summary.violations):
             print_text()
             print_text(f"With {setup}:", "bold")
-            _print_frequency(summary, [v for v in summary.violations if v.property == name])
+            _print_frequency(summary, name)
 
 
 def _property_title(summary: Summary, name: str) -> str:
@@ -102,11 +95,8 @@ def _draw_histogram(name: str, series: Mapping[str, Sequence[Number]]) -> None:
     digits = len(str(longest))
     rows = []
     for bar in bars:
-        value = (
-            _format_number(bar.low)
-            if bar.high is None
-            else f"{_format_number(bar.low)} to <{_format_number(bar.high)}"
-        )
+        low = _format_number(bar.low)
+        value = low if bar.high is None else f"{low} to <{_format_number(bar.high)}"
         drawn = ("█" * -(-count * width // longest) for count in bar.counts)
         cells = (f"{n:>{digits}} {b}" for n, b in zip(bar.counts, drawn, strict=True))
         rows.append([value, *cells])
@@ -114,7 +104,7 @@ def _draw_histogram(name: str, series: Mapping[str, Sequence[Number]]) -> None:
 
 
 def _print_summary(plan: Plan, summary: Summary, verbose: bool) -> None:
-    print_text(f"{plan.protocol.name}, {_describe_runs(plan, summary)}.", "bold")
+    print_text(f"{_describe_runs(plan, summary)}.", "bold")
     print_text()
     _print_verdicts(summary)
     _print_unanswered(summary)
@@ -123,7 +113,7 @@ def _print_summary(plan: Plan, summary: Summary, verbose: bool) -> None:
     _print_measures(summary)
     for name in dict.fromkeys(v.property for v in summary.violations):
         print_text()
-        first = _print_frequency(summary, [v for v in summary.violations if v.property == name])
+        first = _print_frequency(summary, name)
         print_text(first.blame.sentence(), indent=2, hang=2)
         _print_counterexample(plan, first.trace, verbose)
     if summary.violations and not summary.bug:
@@ -132,18 +122,14 @@ def _print_summary(plan: Plan, summary: Summary, verbose: bool) -> None:
 
 
 def _print_verdicts(summary: Summary) -> None:
-    verdicts = {
-        _property_title(summary, name): counts for name, counts in summary.verdicts().items()
-    }
+    verdicts = {_property_title(summary, name): each for name, each in summary.verdicts().items()}
     if not verdicts:
         print_text("The protocol has no properties to check.", "warn")
         return
     if len(summary.outcomes) == 1:
         print_table(["property", "verdict"], [[name, *counts] for name, counts in verdicts.items()])
         return
-    words = sorted(
-        {word for counts in verdicts.values() for word in counts}, key=VERDICT_ORDER.index
-    )
+    words = sorted({word for each in verdicts.values() for word in each}, key=VERDICT_ORDER.index)
     rows = [[name, *(str(counts.get(w, 0)) for w in words)] for name, counts in verdicts.items()]
     print_table(["property", *words], rows)
 
@@ -163,15 +149,17 @@ def _print_unanswered(summary: Summary, heading: str = "") -> None:
 
 
 def _describe_runs(plan: Plan, summary: Summary) -> str:
-    """Describe the runs, as in "1000 runs with seeds 0 to 999, random schedule, loss 0.1"."""
+    """Describe the runs, as in "ring, 100 runs with seeds 0 to 99, random schedule, loss 0.1"."""
     runs, first = len(summary.outcomes), summary.seed
     odds: dict[str, float] = {"loss": plan.odds.loss, "duplicate": plan.odds.duplicate}
-    for name, most in crash_budgets(plan.odds.crashes).items():
-        odds[name.replace("crashes", "crash")] = most
+    if isinstance(crashes := plan.odds.crashes, int):
+        odds["crash"] = crashes
+    else:
+        odds |= {f"crash of {role}": most for role, most in crashes.items()}
     faults = [f"{name} {value:g}" for name, value in odds.items() if value]
     seeds = f"with seed {first}" if runs == 1 else f"with seeds {first} to {first + runs - 1}"
-    counted = "1 run" if runs == 1 else f"{runs} runs"
-    return ", ".join([f"{counted} {seeds}", f"{plan.policy} schedule", *faults])
+    counted = f"{format_count(runs, 'run')} {seeds}"
+    return ", ".join([plan.protocol.name, counted, f"{plan.policy} schedule", *faults])
 
 
 def _print_measures(summary: Summary) -> None:
@@ -180,9 +168,8 @@ def _print_measures(summary: Summary) -> None:
         return
     print_text()
     if all(len(numbers) <= 1 for numbers in measures.values()):
-        print_table(
-            ["measure", "value"], [[name, _format_spread(n)] for name, n in measures.items()]
-        )
+        rows = [[name, _format_spread(numbers)] for name, numbers in measures.items()]
+        print_table(["measure", "value"], rows)
     else:
         found = {name: spread(numbers) or {} for name, numbers in measures.items()}
         rows = [
@@ -211,7 +198,8 @@ def _print_counterexample(plan: Plan, commands: Sequence[str], verbose: bool) ->
         for command in commands:
             print_text(command, indent=4, hang=2)
         return
-    from playground.cli.trace_text import print_steps
+    from playground.cli.styled_out import StyledPrinter
+    from playground.cli.trace_text import TracePrinter
 
     session = Session(plan.protocol, plan.setup)
     for command in commands:
@@ -220,16 +208,17 @@ def _print_counterexample(plan: Plan, commands: Sequence[str], verbose: bool) ->
     if earlier := len(steps[:-MAX_TRACED_STEPS]):
         left_out = f"After {format_count(earlier, 'event')} (--verbose lists every command):"
         print_text(left_out, "dim", indent=2)
-    print_steps(session, steps[-MAX_TRACED_STEPS:])
+    TracePrinter(session, StyledPrinter(), verbose=False).print_steps(steps[-MAX_TRACED_STEPS:])
 
 
-def _print_frequency(summary: Summary, violations: list[BrokenInRun]) -> BrokenInRun:
+def _print_frequency(summary: Summary, name: str) -> BrokenInRun:
     """Print how often a property was violated, and return one violation as an example.
 
     The example is the first violation within the model's assumptions, if there is one.
     """
+    violations = [v for v in summary.violations if v.property == name]
     first = min(violations, key=lambda v: not v.blame.bug)
-    runs, title = len(summary.outcomes), _property_title(summary, first.property)
+    runs, title = len(summary.outcomes), _property_title(summary, name)
     if runs > 1:
         bugs = sum(v.blame.bug for v in violations)
         often = f"{title} was violated in {len(violations)} of {runs} runs"

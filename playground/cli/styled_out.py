@@ -50,10 +50,10 @@ class StyledPrinter:
     def print_prose(self, markdown: str, heading: str = "", style: str = "") -> None:
         """Print Markdown in `style`, with a heading at the start of its first paragraph."""
         head = line((heading, "heading"))
-        for paragraph in parse_paragraphs(markdown) or [()] * bool(heading):
+        for paragraph in parse_paragraphs(markdown) or ([()] if heading else []):
             painted = self.hues.paint(paragraph, prose=True)
             cells = ((text, style if tag in ("", "strong") else tag) for text, tag in painted)
-            self.print_line(line(*head, " " * bool(head and paragraph), *cells))
+            self.print_line(line(*head, " " if head and paragraph else "", *cells))
             head = ()
 
     def print_facts(self, margin: Line, facts: Sequence[Line], hang: int) -> None:

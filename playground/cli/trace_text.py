@@ -12,11 +12,6 @@ from playground.views.event_trace import EventTrace
 from playground.views.narration import narrate
 
 
-def print_steps(session: Session, steps: range, verbose: bool = False) -> None:
-    """Print these steps of the session's current branch, under the session's own numbers."""
-    TracePrinter(session, StyledPrinter(), verbose).print_steps(steps)
-
-
 class TracePrinter:
     """Prints steps at `speed` events per second, or without pauses if that is None."""
 

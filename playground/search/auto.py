@@ -220,12 +220,11 @@ class _Series:
         options, world = replace(self.options, **values), self.session.world
         if world.down and world.rules.model.recovery and "recoveries" not in options.given:
             options = replace(options, recoveries=total_crashes(options.crashes) + len(world.down))
-        bounds = options.bounds
+        limited = replace(options, proof_work=limit and PROOF_WORK * limit)
         if limit:
-            bounds = replace(bounds, states=min(limit, bounds.states or limit))
-        if until is not None and bounds.seconds:
-            bounds = replace(bounds, seconds=bounds.seconds * min(1, until))
-        limited = replace(options, bounds=bounds, proof_work=limit and PROOF_WORK * limit)
+            limited = limited.limit_states(limit)
+        if until is not None and options.bounds.seconds:
+            limited = limited.with_bounds(seconds=options.bounds.seconds * min(1, until))
         self.searches += 1
         spent = monotonic() - self.began
         found = find_violation(self.session, limited, self.progress, spent)

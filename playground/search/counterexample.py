@@ -7,21 +7,15 @@ from copy import copy
 
 from playground.core import (
     Action,
-    Ask,
-    Corrupt,
     Crash,
     Cut,
     Deliver,
     Drop,
     Duplicate,
-    Elapse,
+    Edit,
     Envelope,
-    Fire,
-    Forge,
-    Heal,
     Recover,
-    SetClock,
-    Tick,
+    Replay,
     World,
 )
 from playground.core import step as core_step
@@ -120,11 +114,9 @@ def spell_action(session: Session, action: Action) -> str:
     match action:
         case Deliver(e) | Drop(e) | Duplicate(e):
             return f"{type(action).__name__.lower()} {_find_flight(session, e).name}"
-        case Ask() | Fire() | Crash() | Recover() | Forge() | Tick():
-            return spell(session.state, action)
-        case Corrupt() | Cut() | Heal() | Elapse() | SetClock():
-            return spell(session.state, action)
-    raise BadInput(f"a session can't replay {text(action)}")
+        case Replay() | Edit():
+            raise BadInput(f"a session can't replay {text(action)}")
+    return spell(session.state, action)  # mypy checks that the other kinds are session actions
 
 
 def _find_flight(session: Session, envelope: Envelope) -> InFlightMessage:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import cache, partial
 from time import monotonic
@@ -13,11 +13,13 @@ from playground.core import Action, Ask, Corrupt, Forge, HandlerFailed, NotEnabl
 from playground.core.crash_bounds import total_crashes
 from playground.model_checker.alarm import Alarm
 from playground.model_checker.driver import Driver, Finding, Start
-from playground.model_checker.errors import Raised, SearchError
+from playground.model_checker.errors import Raised, SearchError, Stopped
 from playground.model_checker.exhaustive.coverage import find_unforged_kinds
 from playground.model_checker.faults import Faults
 from playground.model_checker.liveness.dead_ends import is_owed
-from playground.model_checker.result import Bounds, Progress, Result, Violation
+from playground.model_checker.result import Bounds, Minimality, Progress, Result, Violation
+from playground.model_checker.traces.minimise import shrink_trace
+from playground.model_checker.traces.simplify import cost_of
 from playground.model_checker.valency import Valence, find_valence
 from playground.protocol import Property
 from playground.protocol.observations import NodeStep
@@ -27,7 +29,6 @@ from playground.search.failing_run import FailingRun
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome, is_large
 from playground.search.second_pass import search_in_two_passes
-from playground.search.shrink_traitors import shrink_traitors
 from playground.search.traitors import has_listed_forgeries, select_forgeries, traitor_sets
 from playground.session.session import Session
 from playground.session.verdicts import Blame, blame, is_guaranteed
@@ -57,7 +58,7 @@ def find_violation(
     exception in a property, and FailingRun for an exception in a handler.
     """
     _refuse_programs(session)
-    properties = _select_properties(session, options)
+    properties = options.select_properties(session)
     if options.properties and all(p.kind == "eventually" for p in properties):
         _refuse_for_goals(options)
     named, model = bool(options.properties), session.world.rules.model
@@ -65,31 +66,43 @@ def find_violation(
     def is_required(p: Property) -> bool:
         return (named and not options.only_owed) or is_guaranteed(model, p)
 
-    with _open_driver(session, properties, deduct_time(options, spent), progress) as driver:
+    with _open_driver(session, properties, options.deduct_time(spent), progress) as driver:
         found = _search_within_limits(
-            session,
-            driver,
-            lambda d: d.verify(properties, named, is_required, options.only_owed),
+            session, driver, lambda d: d.verify(properties, named, is_required, options.only_owed)
         )
     if options.walks and not options.first:
-        found = shrink_traitors(session.world, found)
-    outcome, behaviour = (
-        replace(_build_outcome(session, found), options=options),
-        found.result.behaviour,
-    )
+        found = _shrink_traitors(session.world, found)
+    outcome, behaviour = _build_outcome(session, options, found), found.result.behaviour
     if (missed := found.result.violation) and _is_owed_dead_end(outcome, missed):
         outcome = replace(outcome, blame=Blame(True))
     unforged = find_unforged_kinds(behaviour) if outcome.forging and behaviour else ()
     return replace(outcome, unforged=unforged)
 
 
+def _shrink_traitors(start: World, found: Finding) -> Finding:
+    """Shrink a walk together with the corruptions that precede it, which it took as given."""
+    result, corruptions = found
+    broken = result.violation
+    if broken is None or not corruptions or broken.minimal != "1-minimal":
+        return found
+    whole = simplest = (*corruptions, *broken.trace)
+    minimal: Minimality = "long"
+    with suppress(KeyboardInterrupt, Stopped):
+        for simpler in shrink_trace(start, whole, broken.property):
+            simplest = simpler
+        minimal = "1-minimal"
+    if cost_of(simplest) >= cost_of(whole):
+        return found
+    shrunk = Violation.of(start, broken.property, simplest, minimal)
+    return Finding(replace(result, violation=shrunk, start=start), ())
+
+
 def _is_owed_dead_end(found: SearchOutcome, missed: Violation) -> bool:
     if not missed.is_dead_end:
         return False
     left = {each.breach.assumption for each in found.session.state.outside}
-    return not left & missed.property.needs and is_owed(
-        found.result.start, missed, found.options.asks
-    )
+    start, asks = found.result.start, found.options.asks
+    return not left & missed.property.needs and is_owed(start, missed, asks)
 
 
 def find_path(
@@ -111,7 +124,7 @@ def find_path(
     )
     with _open_driver(session, (never,), options, progress) as driver:
         found = _search_within_limits(session, driver, lambda d: d.check_safety((never,)))
-    return replace(_build_outcome(session, found), options=options)
+    return _build_outcome(session, options, found)
 
 
 def compute_valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
@@ -125,13 +138,11 @@ def compute_valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
     known = not session.world.corrupt or has_listed_forgeries(session)
     if session.world.corrupt and known:
         extra += map(Forge, select_forgeries(session))
+    world = session.world
+    if Forge in map(type, extra):
+        world = replace_record(world, tampered=True)
+    bounds = BYZANTINE_BOUNDS if world.corrupt else VALENCE_BOUNDS
     try:
-        bounds = BYZANTINE_BOUNDS if session.world.corrupt else VALENCE_BOUNDS
-        world = (
-            replace_record(session.world, tampered=True)
-            if Forge in map(type, extra)
-            else session.world
-        )
         found = find_valence(world, Faults(timers=1, extra=tuple(extra)), bounds)
         return found._replace(complete=found.complete and known)
     except (SearchError, HandlerFailed) as error:
@@ -141,12 +152,6 @@ def compute_valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
 def _refuse_programs(session: Session) -> None:
     if is_program(session.protocol.name):
         raise BadInput("a program is too slow for an exhaustive search; use fuzz")
-
-
-def _select_properties(session: Session, options: SearchOptions) -> tuple[Property, ...]:
-    if not options.properties:
-        return session.properties
-    return tuple(session.protocol.property(name) for name in options.properties)
 
 
 @contextmanager
@@ -193,21 +198,6 @@ def _search_within_limits(
     if alarm.cause and result.stopped == "interrupt":
         result = replace(result, stopped=alarm.cause)
     return Finding(driver.review(result), prefix)
-
-
-def _build_outcome(session: Session, found: Finding) -> SearchOutcome:
-    result, prefix = found
-    if result.violation is None:
-        return SearchOutcome(session, result)
-    return _replay_outcome(session, result, result.violation, (*prefix, *result.violation.trace))
-
-
-def deduct_time(options: SearchOptions, spent: float) -> SearchOptions:
-    """Return the options with `spent` seconds deducted from the time limit."""
-    seconds = options.bounds.seconds
-    if seconds is None or not spent:
-        return options
-    return replace(options, bounds=replace(options.bounds, seconds=max(0.0, seconds - spent)))
 
 
 @contextmanager
@@ -258,16 +248,17 @@ def _refuse_for_goals(options: SearchOptions) -> None:
             raise BadInput(f"{name} can't show that a goal is unreachable; leave it out for goals")
 
 
-def _replay_outcome(
-    session: Session, result: Result, broken: Violation, actions: tuple[Action, ...]
-) -> SearchOutcome:
+def _build_outcome(session: Session, options: SearchOptions, found: Finding) -> SearchOutcome:
     """Replay a counterexample in the session to describe it, then return to the current step."""
-    here = session.state.step
+    result, prefix = found
+    if (broken := result.violation) is None:
+        return SearchOutcome(session, result, options=options)
+    here, actions = session.state.step, (*prefix, *broken.trace)
     steps = replay_actions(session, actions)
     outside = tuple(session.outside())
     state, p = session.state, broken.property
     blamed = [blame(state, p, b) for b in state.broken if b.property == p.name]
-    found = SearchOutcome(
+    outcome = SearchOutcome(
         session,
         result,
         actions,
@@ -275,9 +266,10 @@ def _replay_outcome(
         tuple(narrate_steps(session, steps)),
         outside,
         blamed[0] if blamed else Blame.of(False, [o.breach for o in state.outside]),
+        options=options,
     )
     session.history.go(here)
-    return found
+    return outcome
 
 
 def _build_faults(

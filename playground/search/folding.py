@@ -130,7 +130,8 @@ class Counterexample:
         broken = (f"This violates {name}: {why}." for name, why in step.broken)
         # The input with which `finish` makes a client's last request final is only bookkeeping.
         gives_up = step.broken and step.kind == "GiveUp" and is_program(self.session.protocol.name)
-        return " ".join([*[describe_action(step)] * (not gives_up), *outputs, *broken])
+        action = [] if gives_up else [describe_action(step)]
+        return " ".join([*action, *outputs, *broken])
 
     def list_parts(self, unfold: bool = False) -> Iterator[range | ScriptLine]:
         """Yield what a reader is shown: stretches of single steps, and folds. A command of the
@@ -354,6 +355,6 @@ def _list_events(steps: Sequence[StepRecord]) -> Iterator[str]:
         yield f"{format_count(total, noun)} {'arrives' if total == 1 else 'arrive'}{named}"
     for verb, noun, does in (("fire", "timer", "fire"), ("tick", "round", "begin")):
         if count := verbs[verb]:
-            yield f"{format_count(count, noun)} {does}{'s' * (count == 1)}"
+            yield f"{format_count(count, noun)} {does}{'s' if count == 1 else ''}"
     if verbs["advance"]:
         yield "time passes"

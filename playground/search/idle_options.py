@@ -12,28 +12,23 @@ from playground.session.session import Session
 def list_idle_options(session: Session, options: SearchOptions, result: Result) -> dict[str, str]:
     """Return the reason for each given option that has no effect."""
     world, timed = session.world, session.world.time is not None
-    checked = [*map(session.protocol.property, options.properties)] or session.properties
+    checked = options.select_properties(session)
     goals = [p for p in checked if p.kind == "eventually"]
     only_goals = bool(goals) and len(goals) == len(checked)
     has_goals = bool(goals) and (only_goals or options.auto or bool(options.properties))
-    has_crashes = options.auto or total_crashes(options.crashes) or world.down
+    crashes = total_crashes(options.crashes)
+    has_crashes = options.auto or crashes or world.down
+    no_timers = options.timers and result.complete and not sets_timers(result)
+    all_stay_up = crashes and not crashable_nodes(world, options.crashes)
     reasons = [
         ("timers", timed, "with clocks, timers fire when they are due"),
         ("timers", only_goals, "for a goal, timers may fire any number of times"),
-        (
-            "timers",
-            options.timers and result.complete and not sets_timers(result),
-            "no timer is set",
-        ),
+        ("timers", no_timers, "no timer is set"),
         ("reports", only_goals, "for a goal, a failure detector always reports"),
         ("exact", only_goals, "the search for a goal omits no step in any case"),
         ("symmetry", only_goals, "the search for a goal tells all nodes apart"),
         ("cluster", only_goals, "a goal is searched on this machine"),
-        (
-            "crashes",
-            total_crashes(options.crashes) and not crashable_nodes(world, options.crashes),
-            "the model's groups keep every node up",
-        ),
+        ("crashes", all_stay_up, "the model's groups keep every node up"),
         ("recoveries", options.recoveries and not has_crashes, "no node crashes"),
         (
             "drops",

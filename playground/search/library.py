@@ -93,11 +93,11 @@ def search(
     with suppress(BadInput):  # setting up reports it
         if isinstance(start, ModuleType):
             _ImportedProtocol(start.__name__, start).find_mask(setup).warn()
+    options = SearchOptions(bounds=bounds, exact=exact, symmetry=symmetry, walks=walks, seed=seed)
+    if copies:
+        options = replace(options, duplicates=None, given=frozenset(["duplicates"]))
     if auto:
-        options = SearchOptions(
-            duplicates=None if copies else 0, bounds=bounds, exact=exact, symmetry=symmetry,
-            walks=walks, cluster=cluster, auto=True, given=frozenset(["duplicates"] * copies),
-        )  # fmt: skip
+        options = replace(options, cluster=cluster, auto=True)
         return _raise_bounds(start, properties, faults or Faults(), options, setup, asks, progress)
     faults = Faults(timers=SearchOptions.timers) if faults is None else faults
     named, liveness = properties is not None, False
@@ -121,10 +121,6 @@ def search(
         world, liveness = start, not walks and all(p.kind == "eventually" for p in checked)
     extra = tuple(start_client(*ask) for ask in asks or ())
     first = Start(world, replace(faults, extra=(*faults.extra, *extra)))
-    options = SearchOptions(
-        duplicates=None if copies else 0, bounds=bounds, exact=exact, symmetry=symmetry,
-        walks=walks, seed=seed,
-    )  # fmt: skip
     local = options.make_driver(lambda: [first], progress)
     with _use_cluster(cluster, local, [start] if isinstance(start, ModuleType) else []) as driver:
         model = world.rules.model
@@ -132,12 +128,11 @@ def search(
         def ask(asked: Driver) -> Finding:
             return asked.verify(checked, liveness, lambda p: named or is_guaranteed(model, p))
 
-        result = (
-            driver.retry_past_failures(ask)
-            if forging is None
-            else search_in_two_passes(forging, driver, ask)
-        ).result
-        result = driver.review(result)
+        if forging is None:
+            found = driver.retry_past_failures(ask)
+        else:
+            found = search_in_two_passes(forging, driver, ask)
+        result = driver.review(found.result)
     if result.stopped == "cluster":
         covered = f"no violation in the {result.states:,} states until then"
         raise SearchError("; ".join((*result.cluster_problems, covered)))
@@ -155,9 +150,7 @@ def _raise_bounds(
     protocol, named = _ImportedProtocol(start.__name__, start), tuple(properties or ())
     if foreign := [p.name for p in named if p not in protocol.properties]:
         raise SearchError(f"auto checks only the module's own properties; add {foreign[0]} to it")
-    changed = {
-        name: value for name, value in vars(faults).items() if value != getattr(Faults, name)
-    }
+    changed = {name: each for name, each in vars(faults).items() if each != getattr(Faults, name)}
     if other := {"crash_points", "extra", "forgeable"}.intersection(changed):
         raise SearchError(f"auto can't be combined with Faults.{min(other)}; leave it out")
     given = {"horizon" if name == "until" else name: value for name, value in changed.items()}

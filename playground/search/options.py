@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from playground.core import Action, Ask
@@ -11,7 +11,8 @@ from playground.core.crash_bounds import Crashes
 from playground.model_checker.driver import Driver, Start
 from playground.model_checker.faults import TIME_HORIZON
 from playground.model_checker.result import Bounds, Progress
-from playground.protocol import Instant, Map, Pid
+from playground.protocol import Instant, Map, Pid, Property
+from playground.session.session import Session
 
 
 @dataclass(frozen=True)
@@ -60,6 +61,20 @@ class SearchOptions:
         states, depth, seconds, megabytes = map(rest.pop, ("states", "depth", "time", "memory"))
         bounds = Bounds(states, depth, seconds, megabytes and megabytes * 1_000_000)
         return cls(bounds=bounds, **rest, **fields)
+
+    def select_properties(self, session: Session) -> tuple[Property, ...]:
+        return tuple(map(session.protocol.property, self.properties)) or session.properties
+
+    def with_bounds(self, **changes: Any) -> SearchOptions:
+        return replace(self, bounds=replace(self.bounds, **changes))
+
+    def limit_states(self, most: int) -> SearchOptions:
+        return self.with_bounds(states=min(most, self.bounds.states or most))
+
+    def deduct_time(self, spent: float) -> SearchOptions:
+        if self.bounds.seconds is None or not spent:
+            return self
+        return self.with_bounds(seconds=max(0.0, self.bounds.seconds - spent))
 
     def make_driver(
         self, starts: Callable[[], Iterable[Start]], progress: Callable[[Progress], None]

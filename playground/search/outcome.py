@@ -103,6 +103,7 @@ class SearchOutcome:
         """Return the output of `playground search --json`."""
         result, broken = self.result, self.result.violation
         idle = list_idle_options(self.session, self.options, result)
+        unpromised = [_violation_json(each) for each in self.given_up]
         return {
             "verdict": result.outcome,
             "states": result.states,
@@ -134,11 +135,7 @@ class SearchOutcome:
             **({"cluster_problems": [*result.cluster_problems]} if result.cluster_problems else {}),
             **({"cycle": result.cycle} if result.cycle else {}),
             **({"never_forged": list(self.unforged)} if self.forging else {}),
-            **(
-                {"not_promised": [_violation_json(v) for v in self.given_up]}
-                if self.given_up
-                else {}
-            ),
+            **({"not_promised": unpromised} if unpromised else {}),
         }
 
 

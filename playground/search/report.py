@@ -165,7 +165,6 @@ def valence(found: Valence) -> str:
 
 
 def progress_text(p: Progress) -> str:
-    """Format the progress of a search."""
     rate = f"{p.rate / 1000:,.0f}k" if p.rate >= 10_000 else f"{p.rate:,.0f}"
     return f"{p.states:,} states · {rate}/s · depth {p.depth} · {p.frontier:,} queued"
 

@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from time import monotonic
@@ -30,7 +30,7 @@ from playground.protocol import Input, Instant, Map, Pid, Property
 from playground.protocol.roles import stack
 from playground.protocol.showpieces import Showpiece
 from playground.search.auto import run_search
-from playground.search.find import convert_errors, deduct_time, find_path
+from playground.search.find import convert_errors, find_path
 from playground.search.option_table import SCREEN_OPTIONS, screen_defaults
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome
@@ -74,7 +74,8 @@ class SearchRequest:
     def __str__(self) -> str:
         given = [(name, self.given[name]) for name in SCREEN_OPTIONS if name in self.given]
         limits = [f"{name}={format_limit(number)}" for name, number in (*self.overridden, *given)]
-        return " ".join(filter(None, [self.verb, self.what, "--auto" * self.auto, *limits]))
+        auto = "--auto" if self.auto else ""
+        return " ".join(filter(None, [self.verb, self.what, auto, *limits]))
 
     def describe_repeats(self) -> Iterator[str]:
         """Yield a warning for each bound that was typed more than once."""
@@ -99,9 +100,7 @@ def read(session: Session, line: str, stored: bool = False) -> SearchRequest:
         limits = list(dict(reversed(limits)).items())
     last = {name: index for index, (name, _) in enumerate(limits)}
     overridden = tuple(limit for index, limit in enumerate(limits) if index < last[limit[0]])
-    request = SearchRequest(
-        next(v for v in VERBS if v == verb), what, Map(limits), overridden, auto
-    )
+    request = SearchRequest(verb, what, Map(limits), overridden, auto)
     _check(session, request)
     return request
 
@@ -164,14 +163,14 @@ def _search_with_inputs_first(
     instructive. If this search fails, search again with inputs allowed at any time.
     """
     wanted, began = goal(session, request), monotonic()
-    here = find_path(session, wanted, replace(options, bounds=replace(options.bounds, depth=0)))
+    here = find_path(session, wanted, options.with_bounds(depth=0))
     if here.result.violation is not None:
         return here
     asked = replace(options, first=(*options.first, *_effective_inputs(session, options)), asks=())
     found = find_path(session, wanted, _via_waypoint(session, request, asked, progress), progress)
     if found.result.violation is not None or not found.result.complete:
         return found
-    left = deduct_time(options, monotonic() - began)
+    left = options.deduct_time(monotonic() - began)
     return find_path(session, wanted, _via_waypoint(session, request, left, progress), progress)
 
 
@@ -200,16 +199,13 @@ def _via_waypoint(
     Return the options unchanged if the showpiece already holds, or if that condition is not reached
     within WAYPOINT_STATES states.
     """
-    piece, bounds = session.protocol.showpieces[request.what], options.bounds
+    piece = session.protocol.showpieces[request.what]
     if (via := piece.via) is None:
         return options
-    here = replace(options, bounds=replace(bounds, depth=0))
+    here = options.with_bounds(depth=0)
     if find_path(session, goal(session, request), here).result.violation is not None:
         return options
-    soon = replace(
-        options,
-        bounds=replace(bounds, states=min(WAYPOINT_STATES, bounds.states or WAYPOINT_STATES)),
-    )
+    soon = options.limit_states(WAYPOINT_STATES)
     before = Property(via.__name__, "always", lambda system: bool(via(system)), sees=piece.sees)
     found = find_path(session, before, soon, progress)
     if found.result.violation is None:
@@ -226,11 +222,7 @@ def goal(session: Session, request: SearchRequest) -> Property:
         return read_condition(session, request.what).goal()
     piece = session.protocol.showpieces[request.what]
     return Property(
-        piece.name,
-        "always",
-        lambda system: bool(piece.check(system)),
-        sees=piece.sees,
-        doc=piece.about,
+        piece.name, "always", lambda s: bool(piece.check(s)), sees=piece.sees, doc=piece.about
     )
 
 
@@ -245,10 +237,7 @@ def _make_options(session: Session, request: SearchRequest, asks: Sequence[Ask])
         piece = session.protocol.showpieces[request.what]
         first += _opening_actions(session, piece)
         usual_asks = piece.asks or session.protocol.workload(session.nodes)
-        asks = [
-            *asks,
-            *(start_client(*each) for each in usual_asks if _accepts(session, *each[:2])),
-        ]
+        asks = [*asks, *(start_client(*a) for a in usual_asks if _accepts(session, *a[:2]))]
     values: dict[str, Any] = {SCREEN_OPTIONS[name].name: value for name, value in limits.items()}
     if values.get("horizon") is not None:
         values["horizon"] = Instant(values["horizon"])
@@ -315,32 +304,25 @@ def parse_limit(name: str, given: str) -> int | None:
 
 
 def format_limit(number: int | None) -> str:
-    """Format the value of a bound."""
     return "any" if number is None else str(number)
 
 
 def _check(session: Session, request: SearchRequest) -> None:
-    _check_what(session, request)
-    known = default_limits(session, request)
-    for name in request.given:
-        if name not in known:
-            raise BadInput(
-                describe_unknown("bound", name, [n for n in SCREEN_OPTIONS if n in known])
-            )
-
-
-def _check_what(session: Session, request: SearchRequest) -> None:
     match request.verb:
         case "search" | "fuzz":
             for name in request.what.split():
                 session.protocol.property(name)
         case "reach":
-            if request.what not in goals(session):
-                raise BadInput(describe_unknown("goal", request.what, goals(session)))
+            _require_known("goal", request.what, goals(session))
         case "show":
-            if request.what not in session.protocol.showpieces:
-                raise BadInput(
-                    describe_unknown("showpiece", request.what, session.protocol.showpieces)
-                )
+            _require_known("showpiece", request.what, session.protocol.showpieces)
         case "way":
             goal(session, request)
+    known = default_limits(session, request)
+    for name in request.given:
+        _require_known("bound", name, [each for each in SCREEN_OPTIONS if each in known])
+
+
+def _require_known(what: str, name: str, known: Collection[str]) -> None:
+    if name not in known:
+        raise BadInput(describe_unknown(what, name, known))

@@ -40,14 +40,12 @@ def as_test(found: SearchOutcome, path: Path) -> str:
     """Return the source of a test that fails while this run violates the property. Raises BadInput
     if there is no run, or if its scenario overrides the model.
     """
-    broken = found.result.violation
-    if broken is None:
-        raise BadInput("the search found no run to save")
+    trace, broken = found.counterexample.unfold(), found.result.violation
+    assert broken is not None
     name = broken.property.name
     claim = NO_BUG_ASSERTION if found.bug else HOLDS_ASSERTION
     if broken.property.kind == "eventually":
         claim = _REACHABLE_ASSERTION
-    trace = found.counterexample.unfold()
     return regression_test(found.session, trace, name, broken.why(), claim, path, "search")
 
 
@@ -85,9 +83,7 @@ def is_saved_run(source: str) -> bool:
 
 
 def save_counterexample(found: SearchOutcome, path: Path) -> None:
-    """Save the counterexample: as a test if `path` is a .py file, or else as a scenario. Raises
-    BadInput.
-    """
+    """Save the counterexample as a test (.py) or else as a scenario. Raises BadInput."""
     if path.suffix.lower() == ".py":
         write_text(as_test(found, path), path)
     else:

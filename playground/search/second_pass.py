@@ -75,10 +75,8 @@ def _states_per_start(starts: list[Start], given: int | None) -> int:
 
 def _add_derived_forgeries(session: Session, start: Start) -> Start | None:
     faults = start.faults
-    more = (
-        unlisted_forgeries(session, start.world.corrupt, faults.forgeable)
-        if faults.forgeries != 0
-        else ()
-    )
+    if faults.forgeries == 0:
+        return None
+    more = unlisted_forgeries(session, start.world.corrupt, faults.forgeable)
     wider = replace(faults, forgeable=faults.forgeable + more)
     return start._replace(faults=wider) if more else None

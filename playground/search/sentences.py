@@ -40,8 +40,7 @@ class Sentence(NamedTuple):
 def describe_scope(found: SearchOutcome) -> str:
     """Describe the bounds, as in "all runs with at most 1 timer and at most 2 crashes"."""
     options = found.options
-    checked = [*map(found.session.protocol.property, options.properties)]
-    kinds = {p.kind for p in checked or found.session.properties}
+    kinds = {p.kind for p in options.select_properties(found.session)}
     timing = found.session.world.rules.model.timing
     corrupt = options.corrupt
     budgets = {
@@ -55,8 +54,10 @@ def describe_scope(found: SearchOutcome) -> str:
     }
     parts = [_describe_budget(name, most) for name, most in budgets.items() if most != 0]
     parts += [f"traitor {pid}" for pid in corrupt] if isinstance(corrupt, tuple) else []
-    for name, most in crash_bounds.crash_budgets(options.crashes).items():
-        parts += [_describe_budget("crash", most) + name.removeprefix("crashes")] if most else []
+    if not isinstance(crashes := options.crashes, int):
+        parts += [f"{_describe_budget('crash', n)} of {role}" for role, n in crashes.items() if n]
+    elif crashes:
+        parts.append(_describe_budget("crash", crashes))
     if timing == "timed":
         horizon = options.horizon
         units = f"at most {horizon} time unit{'s' * (horizon != 1)}"

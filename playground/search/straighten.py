@@ -71,9 +71,8 @@ def _split(actions: Actions, in_rounds: bool) -> Iterator[Actions]:
     """
 
     def is_movable(i: int) -> bool:
-        if any(
-            isinstance(a, Crash) and a.after is not None for a in actions[max(i - 1, 0) : i + 1]
-        ):
+        near = actions[max(i - 1, 0) : i + 1]
+        if any(isinstance(action, Crash) and action.after is not None for action in near):
             return False
         return not isinstance(actions[i], Tick) if in_rounds else isinstance(actions[i], Deliver)
 
@@ -170,9 +169,9 @@ class _Padder:
 
 def _next_delivery(fair: FairSchedule, state: State) -> Deliver | None:
     action = fair.pending(state)
-    return (
-        Deliver(state.flights[action.key].envelope) if isinstance(action, MessageAction) else None
-    )
+    if not isinstance(action, MessageAction):
+        return None
+    return Deliver(state.flights[action.key].envelope)
 
 
 def _take_all(state: State, actions: Iterable[Action]) -> State:

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import chain, combinations, islice, product
-from typing import Any
 
 from playground.core import Corrupt, Envelope
 from playground.core.crash_bounds import reliable_nodes
@@ -26,15 +25,13 @@ def traitor_sets(
     forged.
     """
     world = session.world
-    sets: Iterable[tuple[Pid, ...]] = ()
+    sets: Iterable[tuple[Pid, ...]]
     if isinstance(corrupt, int):
         reliable = reliable_nodes(world)
         processes = [pid for pid in world.rules.pids if pid not in reliable]
         sets = _corruption_sets(session, processes, corrupt)
     elif isinstance(corrupt, Map):
-        each = [
-            _corruption_sets(session, nodes_of(world, role), most) for role, most in corrupt.items()
-        ]
+        each = [_corruption_sets(session, nodes_of(world, role), n) for role, n in corrupt.items()]
         sets = (tuple(chain(*parts)) for parts in product(*each))
     else:
         sets = [corrupt]
@@ -69,30 +66,25 @@ def select_forgeries(session: Session, traitors: tuple[Corrupt, ...] = ()) -> tu
     """Return the protocol's listed forgeries, restricted to the Byzantine senders if there are any.
     If that leaves none, derive them from honest runs.
     """
-    offer = getattr(session.protocol.module, "forgeries", None)
     names = {traitor.pid for traitor in traitors} | session.world.corrupt
-    if offer is None:
-        return tuple(derive_forgeries(session, names))
-    offered = list_forgeries(session, offer)
-    return tuple(e for e in offered if not names or e.src in names) or tuple(
-        derive_forgeries(session, names)
-    )
+    listed = tuple(e for e in list_forgeries(session) if not names or e.src in names)
+    return listed or tuple(derive_forgeries(session, names))
 
 
 def unlisted_forgeries(
     session: Session, corrupt: Collection[Pid], listed: Iterable[Envelope]
 ) -> tuple[Envelope, ...]:
     """Return the forgeries derived from honest runs that the protocol does not list itself."""
+    if not has_listed_forgeries(session):
+        return ()
     known = set(listed)
-    return (
-        tuple(e for e in derive_forgeries(session, corrupt) if e not in known)
-        if has_listed_forgeries(session)
-        else ()
-    )
+    return tuple(e for e in derive_forgeries(session, corrupt) if e not in known)
 
 
-def list_forgeries(session: Session, offer: Callable[..., Any]) -> list[Envelope]:
+def list_forgeries(session: Session) -> list[Envelope]:
     """Return the protocol's listed forgeries. Raises BadInput for an invalid or endless list."""
+    if (offer := getattr(session.protocol.module, "forgeries", None)) is None:
+        return []
     name, found = session.protocol.name, list[Envelope]()
     try:
         made = list(islice(offer(session.nodes), MAX_FORGERIES + 1))

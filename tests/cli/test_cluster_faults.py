@@ -189,12 +189,12 @@ def test_a_command_ends_and_names_the_part_that_failed(
     cause = "scheduler" if part == "scheduler" else "worker"
     if moment == "before" and part != "one":
         assert cause in ran.err and len(ran.err.splitlines()) == 1
-        return
-    report = ran.json
-    assert report["stopped"] == ("seconds" if part == "one" else "cluster")
-    assert report["steps" if command == "fuzz" else "states"] > 1 and not report.get("complete")
-    if (moment, fault) != ("before", "SIGKILL"):  # that worker was never part of the cluster
-        assert report["cluster_problems"][0].startswith(f"the {cause} ")
+    else:
+        report = ran.json
+        assert report["stopped"] == ("seconds" if part == "one" else "cluster")
+        assert report["steps" if command == "fuzz" else "states"] > 1 and not report.get("complete")
+        if (moment, fault) != ("before", "SIGKILL"):  # that worker was never part of the cluster
+            assert report["cluster_problems"][0].startswith(f"the {cause} ")
 
 
 @pytest.mark.slow

@@ -9,13 +9,18 @@ import pytest
 from playground.catalog.catalog import load, names
 from playground.protocol import Message, attack, name_fields
 from playground.search.attacks.forger import Forger
-from playground.search.attacks.ready import Attack, describe_attack, find_attacks
+from playground.search.attacks.ready import MAX_TRIALS, Attack, describe_attack, search_attacks
 from playground.search.attacks.rows import Draft
+from playground.session.long_run import LongTask
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text.styled_text import plain_text
 from playground.views.effect import describe_effect
 from tests.helpers import played
+
+
+def find_attacks(forger, like):
+    return LongTask("attacks", MAX_TRIALS, search_attacks(forger, like)).finish()
 
 
 def attacks_on(session: Session, kind: str = "", edit: bool = False) -> tuple[Forger, list[Attack]]:

@@ -39,9 +39,8 @@ def as_mermaid(session: Session, title: str) -> str:
     ]
     for n in range(1, session.state.step + 1):
         lines += _event_lines(log[n].event, names)
-    head = (
-        f"---\ntitle: {json.dumps(make_visible(title), ensure_ascii=False)}\n---\nsequenceDiagram\n"
-    )
+    quoted = json.dumps(make_visible(title), ensure_ascii=False)
+    head = f"---\ntitle: {quoted}\n---\nsequenceDiagram\n"
     return head + "".join(f"    {line}\n" for line in lines)
 
 

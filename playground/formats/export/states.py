@@ -44,9 +44,7 @@ class Fields(dict[str, Any]):
 
 
 def _with_identifiers(parts: Mapping[str, Any], *taken: str) -> Iterator[tuple[str, Any]]:
-    """Yield the items of `parts` with each name converted to a valid TLA+ identifier that is not in
-    `taken`.
-    """
+    """Yield the items of `parts` under valid TLA+ identifiers that are not `taken`."""
     names = assign_identifiers(parts, lambda name: name in taken or _RESERVED_WORDS.fullmatch(name))
     return ((names[name], value) for name, value in parts.items())
 
@@ -85,9 +83,9 @@ def _format_states(
         size += len(flying)
         if size > MAX_EXPORT_SIZE:
             raise BadInput(
-                f"this trace exceeds {MAX_EXPORT_SIZE // 1_000_000} MB at event "
-                f"{state.step:,}, as each "
-                "state lists all messages in flight; export a part with --until, or use --to json"
+                f"this trace exceeds {MAX_EXPORT_SIZE // 1_000_000} MB at event {state.step:,}, as "
+                "each state lists all messages in flight; export a part with --until, or use "
+                "--to json"
             )
         yield _state_fields(action, state, session.world.rules.pids), flying
 

@@ -34,9 +34,6 @@ class SetModel(HistoryModel):
         """The empty set, shared so that all sets of a history use the same bit encoding."""
         return GrowingSet()
 
-    def argument(self, entry: Entry) -> Hashable:
-        return None if entry.f == "read" else entry.value
-
     def result(self, entry: Entry, op: Operation) -> Any:
         if entry.f != "read" or (entry.value is None and not self.strict):
             return UNKNOWN
@@ -85,9 +82,6 @@ class QueueModel(HistoryModel):
 
     def start(self, init: Hashable) -> FifoQueue:
         return FifoQueue(_parse_list(init))
-
-    def argument(self, entry: Entry) -> Hashable:
-        return None if entry.f == "dequeue" else entry.value
 
     def result(self, entry: Entry, op: Operation) -> Any:
         return entry.value if entry.f == "dequeue" else UNKNOWN

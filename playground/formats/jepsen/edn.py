@@ -71,16 +71,17 @@ class Element(NamedTuple):
     parts: tuple[Element, ...] | None = None
 
 
-def read(source: Source, begin: int = 0, end: int | None = None) -> list[Element]:
-    """Parse all forms in a range of the source. Raises BadInput with the position."""
-    return _Reader(source).read(begin, len(source.text) if end is None else end)
+def read(source: Source, begin: int = 0) -> list[Element]:
+    """Parse all forms from an offset on. Raises BadInput with the position."""
+    return _Reader(source).read(begin, len(source.text))[0]
 
 
 def read_first_form(source: Source, begin: int, end: int) -> tuple[Hashable, int]:
     """Parse the first form in a range, and return its value (or None) and its end offset. The
     remaining text is ignored. Raises BadInput with the position.
     """
-    return _Reader(source).read_first(begin, end)
+    found, at = _Reader(source).read(begin, end, only_first=True)
+    return (found[0].value if found else None), at
 
 
 _TOKEN = re.compile(
@@ -126,25 +127,26 @@ class _Frame:
     at: int
     forms: list[Element]
 
+    @property
+    def name(self) -> str:
+        return _COLLECTION_NAMES.get(self.sign, f"form {self.sign}")
+
 
 class _Reader:
     def __init__(self, source: Source) -> None:
-        self.source = source
+        self.source, self.error_at = source, source.error_at
         self.frames = [_Frame("", 0, [])]
         self.words: dict[str, Hashable] = {}
 
-    def read(self, at: int, end: int) -> list[Element]:
-        while at < end:
-            at = self._read_token(at, end)
-        self._require_closed()
-        return self.frames[0].forms
-
-    def read_first(self, at: int, end: int) -> tuple[Hashable, int]:
+    def read(self, at: int, end: int, only_first: bool = False) -> tuple[list[Element], int]:
+        """Return the forms in a range, and the offset at which they end."""
         found = self.frames[0].forms
-        while at < end and not found:
+        while at < end and not (only_first and found):
             at = self._read_token(at, end)
-        self._require_closed()
-        return (found[0].value if found else None), at
+        if len(self.frames) > 1:
+            frame = self.frames[-1]
+            raise self.error_at(f"the {frame.name} that begins here is never closed", frame.at)
+        return found, at
 
     def _read_token(self, at: int, end: int) -> int:
         """Consume one token and return its end offset."""
@@ -157,7 +159,7 @@ class _Reader:
             if found not in self.words:
                 self.words[found] = self._parse_word(found, at)
             self._add(Element(self.words[found], at))
-        elif kind == "open" or kind in ("skip", "tag"):
+        elif kind in ("open", "skip", "tag"):
             self._open(found, at)
         elif kind == "close":
             self._close(found, at)
@@ -165,32 +167,21 @@ class _Reader:
             self._add(Element(self._parse_atom(kind, found, at), at))
         return token.end()
 
-    def _require_closed(self) -> None:
-        if len(self.frames) > 1:
-            frame = self.frames[-1]
-            raise self.source.error_at(
-                f"the {self._frame_name(frame)} that begins here is never closed", frame.at
-            )
-
     def _open(self, sign: str, at: int) -> None:
         if len(self.frames) > MAX_DEPTH:
-            raise self.source.error_at(f"forms are nested more than {MAX_DEPTH} deep", at)
+            raise self.error_at(f"forms are nested more than {MAX_DEPTH} deep", at)
         self.frames.append(_Frame(sign, at, []))
 
     def _close(self, sign: str, at: int) -> None:
         frame = self.frames.pop()
         wanted = _CLOSING_BRACKETS.get(frame.sign)
         if wanted is None and self.frames:
-            raise self.source.error_at(f"{frame.sign} needs a form after it, not {sign}", frame.at)
+            raise self.error_at(f"{frame.sign} needs a form after it, not {sign}", frame.at)
         if wanted is None:
-            raise self.source.error_at(f"this {sign} has no opening bracket", at)
+            raise self.error_at(f"this {sign} has no opening bracket", at)
         if sign != wanted:
-            raise self.source.error_at(
-                f"found {sign}, "
-                f"but the {self._frame_name(frame)} of line {self.source.line(frame.at)} "
-                f"ends with {wanted}",
-                at,
-            )
+            opened = f"the {frame.name} of line {self.source.line(frame.at)}"
+            raise self.error_at(f"found {sign}, but {opened} ends with {wanted}", at)
         parts = tuple(frame.forms) if frame.sign in "[(" else None
         self._add(Element(self._build_collection(frame), frame.at, parts))
 
@@ -211,9 +202,7 @@ class _Reader:
                 return frozenset(values)
             case "{":
                 if len(values) % 2:
-                    raise self.source.error_at(
-                        "this map has a key without a value", frame.forms[-1].at
-                    )
+                    raise self.error_at("this map has a key without a value", frame.forms[-1].at)
                 self._require_distinct(frame.forms[::2], "map")
                 return Map(zip(values[::2], values[1::2], strict=True))
         return tuple(values)
@@ -222,9 +211,7 @@ class _Reader:
         seen: set[Hashable] = set()
         for form in forms:
             if form.value in seen:
-                raise self.source.error_at(
-                    f"{text(form.value)} occurs twice in this {where}", form.at
-                )
+                raise self.error_at(f"{text(form.value)} occurs twice in this {where}", form.at)
             seen.add(form.value)
 
     def _apply_tag(self, frame: _Frame, form: Element) -> Hashable:
@@ -232,7 +219,7 @@ class _Reader:
         if not name.startswith(":"):
             return TaggedValue(name, value)
         if not isinstance(value, Map):
-            raise self.source.error_at(f"#{name} needs a map after it", frame.at)
+            raise self.error_at(f"#{name} needs a map after it", frame.at)
         return Map((_add_namespace(name[1:], key), held) for key, held in value.items())
 
     def _parse_atom(self, kind: str, found: str, at: int) -> Hashable:
@@ -242,7 +229,7 @@ class _Reader:
             case "char":
                 return self._parse_character(found[1:], at)
         if found not in ("##NaN", "##Inf", "##-Inf"):
-            raise self.source.error_at(f"{found} is not a number", at)
+            raise self.error_at(f"{found} is not a number", at)
         return Symbol(found)
 
     def _parse_word(self, word: str, at: int) -> Hashable:
@@ -267,7 +254,7 @@ class _Reader:
                 return Decimal(found[1]) if found[2] else float(found[1])
         except (ValueError, ArithmeticError):  # thousands of digits, or a huge exponent
             pass
-        raise self.source.error_at(f"{_clip(word)} is not a number", at)
+        raise self.error_at(f"{_clip(word)} is not a number", at)
 
     def _parse_string(self, quoted: str, at: int) -> str:
         def meant(escape: re.Match[str]) -> str:
@@ -275,7 +262,7 @@ class _Reader:
             if len(sign) == 5:
                 return chr(int(sign[1:], 16))
             if sign not in _ESCAPES:
-                raise self.source.error_at(
+                raise self.error_at(
                     f"\\{sign} is not a valid escape in a string", at + escape.start()
                 )
             return _ESCAPES[sign]
@@ -290,20 +277,16 @@ class _Reader:
             return name
         if re.fullmatch(r"u[0-9a-fA-F]{4}", name):
             return chr(int(name[1:], 16))
-        raise self.source.error_at(f"\\{_clip(name)} is not a valid character", at)
+        raise self.error_at(f"\\{_clip(name)} is not a valid character", at)
 
     def _token_error(self, at: int) -> BadInput:
         while self.source.text[at].isspace() or self.source.text[at] == ",":
             at += 1
         if self.source.text[at] == '"':
-            return self.source.error_at("the string that begins here is never closed", at)
+            return self.error_at("the string that begins here is never closed", at)
         word = re.compile(r"[^\s,()\[\]{}\";]*").match(self.source.text, at)
         found = word.group() if word and word.group() else self.source.text[at]
-        return self.source.error_at(f"{json.dumps(_clip(found))} is not valid EDN", at)
-
-    @staticmethod
-    def _frame_name(frame: _Frame) -> str:
-        return _COLLECTION_NAMES.get(frame.sign, f"form {frame.sign}")
+        return self.error_at(f"{json.dumps(_clip(found))} is not valid EDN", at)
 
 
 def _add_namespace(space: str, key: Hashable) -> Hashable:

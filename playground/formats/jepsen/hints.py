@@ -12,7 +12,7 @@ from typing import Any
 from playground.formats.jepsen.edn import format_edn
 from playground.formats.jepsen.loading import Recording
 from playground.protocol.consistency.errors import BadHistory
-from playground.protocol.consistency.history import CheckResult, Operation, format_process, until
+from playground.protocol.consistency.history import CheckResult, format_process, until
 from playground.protocol.consistency.linear import LinearizabilityResult, linearizable
 from playground.protocol.consistency.objects import Sequential
 from playground.text.english import format_count
@@ -42,9 +42,8 @@ def _suggest_repairs(recording: Recording, result: CheckResult, seconds: float) 
         return []
     seconds = min(seconds, HINT_SECONDS)
     try:
-        found = [*_hint_at_failed(recording, result, seconds)] or [
-            *_suggest_initial_state(recording, result, seconds)
-        ]
+        found = [*_hint_at_failed(recording, result, seconds)]
+        found = found or [*_suggest_initial_state(recording, result, seconds)]
     except BadHistory:  # too large to be checked again
         found = []
     if recording.untimely:
@@ -67,7 +66,9 @@ def _hint_at_failed(
     failed = {(op.process, op.invoked): op for op in known if op.outcome == "fail"}
     if not failed:
         return
-    doubtful = [_make_indeterminate(op) if op.outcome == "fail" else op for op in known]
+    doubtful = [
+        replace(op, outcome="info", responded=None) if op.outcome == "fail" else op for op in known
+    ]
     order = linearizable(doubtful, recording.obj.at(clash.key), seconds).order
     for op in order:
         if wrong := failed.get((op.process, op.invoked)):
@@ -77,10 +78,6 @@ def _hint_at_failed(
                 "if it took effect. Record an unknown outcome, such as a timeout, as :info."
             )
             return
-
-
-def _make_indeterminate(op: Operation) -> Operation:
-    return replace(op, outcome="info", responded=None)
 
 
 def _suggest_initial_state(

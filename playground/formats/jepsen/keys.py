@@ -40,11 +40,8 @@ def _suggests_key(entry: Entry) -> bool:
 
 
 def _has_key(entry: Entry) -> bool:
-    return (
-        entry.value is None
-        or _count_parts(entry) == 2
-        or (entry.f == "cas" and _count_parts(entry) == 3)
-    )
+    parts = _count_parts(entry)
+    return entry.value is None or parts == 2 or (entry.f == "cas" and parts == 3)
 
 
 def _split_entry(entry: Entry) -> Entry:

@@ -86,8 +86,7 @@ def load(
     found = split_keys(found) if chosen.keyed else found
     reader = chosen(found, init, strict)
     order, entries, positions = order_entries(found, source, coarse=notation == "log")
-    reading = _PairingPass(source, reader, order, porcupine)
-    operations = reading.pair_all(entries, positions)
+    operations = _PairingPass(source, reader, order, porcupine).pair_all(entries, positions)
     line_at = dict(zip(positions, (source.line(entry.at) for entry in entries), strict=True))
     lines = tuple(line_at[i] for i in range(len(entries)))
     guessed = model is None
@@ -167,11 +166,9 @@ class _PairingPass:
             except BadInput as bad:
                 raise bad.at(self.source.place(entry.at)) from None
             except BadHistory as bad:
-                raise BadInput(self._mention_order(str(bad)), self.source.place(entry.at)) from None
+                order = "" if self.order == "lines" else f", in the order of :{self.order}"
+                raise self.source.error_at(f"{bad}{order}", entry.at) from None
         return tuple(sorted(self.recorder.history(), key=lambda op: op.invoked))
-
-    def _mention_order(self, sentence: str) -> str:
-        return sentence if self.order == "lines" else f"{sentence}, in the order of :{self.order}"
 
     def _add_entry(self, entry: Entry, position: int) -> None:
         who = entry.process
@@ -205,9 +202,8 @@ class _PairingPass:
         if entry.f != op.f:
             raise self._mismatch_error(entry, entry.f, op.f)
         if entry.key not in (None, op.key):
-            raise self._mismatch_error(
-                entry, f"key {format_value(entry.key)}", f"key {format_value(op.key)}"
-            )
+            answered, called = format_value(entry.key), format_value(op.key)
+            raise self._mismatch_error(entry, f"key {answered}", f"key {called}")
         return op
 
     def _merge_argument(self, entry: Entry, op: Operation) -> None:
@@ -219,9 +215,8 @@ class _PairingPass:
         if value is not None and op.value is None:
             self.recorder.amend(op.process, value)
         elif value not in (None, op.value):
-            raise self._mismatch_error(
-                entry, f"{op.f} {format_value(value)}", f"{op.f} {format_value(op.value)}"
-            )
+            answered, called = format_value(value), format_value(op.value)
+            raise self._mismatch_error(entry, f"{op.f} {answered}", f"{op.f} {called}")
 
     def _mismatch_error(self, entry: Entry, answered: str, called: str) -> BadHistory:
         line = self.source.line(self.since[entry.process].at)

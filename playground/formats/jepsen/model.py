@@ -53,7 +53,7 @@ class HistoryModel:
 
     def argument(self, entry: Entry) -> Hashable:
         """Return the argument in an invocation or response, or None if it has none."""
-        return entry.value
+        return None if entry.f in ("read", "dequeue") else entry.value
 
     def result(self, entry: Entry, op: Operation) -> Any:
         """Return the result in an `:ok` entry."""
@@ -75,6 +75,6 @@ def parse_initial_state(words: str) -> Hashable:
     if len(forms) != 1:
         raise BadInput(f"--init needs one value, such as 0, nil or {{:x 0}}, not {words!r}")
     value = forms[0].value
-    return (
-        value.name if isinstance(value, Symbol) and value.name not in ("true", "false") else value
-    )
+    if isinstance(value, Symbol) and value.name not in ("true", "false"):
+        return value.name
+    return value

@@ -56,9 +56,8 @@ def load_model(path: str) -> type[HistoryModel]:
         calls = tuple(call.replace("_", "-") for call in functions)
 
         def start(self, init: Hashable) -> Sequential[Any]:
-            first = (
-                module.initial if init is None and not self._starts_with_nil() else to_python(init)
-            )
+            is_default = init is None and not self._starts_with_nil()
+            first = module.initial if is_default else to_python(init)
             return UserObject(first, module, functions, passed)
 
         def _starts_with_nil(self) -> bool:
@@ -84,9 +83,8 @@ def load_model(path: str) -> type[HistoryModel]:
             """The names of the operations that are treated as returning a result: `read`, `get`,
             and any operation that has an `:ok` response with a value.
             """
-            return {"read", "get"} | {
-                e.f for e in self.entries if e.type == "ok" and e.value is not None
-            }
+            answered = (e.f for e in self.entries if e.type == "ok" and e.value is not None)
+            return {"read", "get", *answered}
 
     return OwnModel
 

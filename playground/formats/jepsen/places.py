@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from bisect import bisect_right
 from dataclasses import dataclass
 from functools import cached_property
@@ -19,11 +20,7 @@ class Source:
     @cached_property
     def _lines(self) -> list[int]:
         """The offset at which each line begins."""
-        begins, at = [0], self.text.find("\n")
-        while at >= 0:
-            begins.append(at + 1)
-            at = self.text.find("\n", at + 1)
-        return begins
+        return [0, *(end.end() for end in re.finditer("\n", self.text))]
 
     def line(self, at: int) -> int:
         return bisect_right(self._lines, at)

@@ -25,9 +25,6 @@ class RegisterModel(HistoryModel):
     def start(self, init: Hashable) -> Register:
         return Register(init)
 
-    def argument(self, entry: Entry) -> Hashable:
-        return None if entry.f == "read" else entry.value
-
     def result(self, entry: Entry, op: Operation) -> Any:
         if entry.f == "read" and (entry.value is not None or self._may_hold_nil(op.key)):
             return entry.value

@@ -91,6 +91,5 @@ def _parse_time(time: Hashable) -> Moment | None:
         date = datetime.fromisoformat(time)
     except ValueError:
         return None
-    return ((date if date.tzinfo else date.replace(tzinfo=UTC)) - _EPOCH) // timedelta(
-        microseconds=1
-    )
+    aware = date if date.tzinfo else date.replace(tzinfo=UTC)
+    return (aware - _EPOCH) // timedelta(microseconds=1)

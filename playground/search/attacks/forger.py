@@ -85,8 +85,7 @@ class Forger:
     def listed(self) -> Sequence[Envelope]:
         """What the protocol's `forgeries` lists; nothing if it has none, or if that fails."""
         with suppress(BadInput):
-            if offer := getattr(self.session.protocol.module, "forgeries", None):
-                return list_forgeries(self.session, offer)
+            return list_forgeries(self.session)
         return ()
 
     def receivers_of(self, kind: type[Message]) -> list[Pid]:

@@ -23,7 +23,7 @@ from playground.search.attacks.variants import (
     interleave,
     readdress,
 )
-from playground.session.long_run import LongTask, Slices
+from playground.session.long_run import Slices
 from playground.session.transitions import advance
 from playground.text.elision import elide_line
 from playground.text.english import add_full_stop
@@ -116,11 +116,6 @@ def find_failed_check(forger: Forger, attack: Attack) -> str:
     deliver = partial(advance, attack.trial.before, attack.trial.step.done, forger.session.monitor)
     _, calls = trace_handlers(deliver)
     return last_condition(calls[0]) if calls else ""
-
-
-def find_attacks(forger: Forger, like: Envelope | None) -> list[Attack]:
-    """Return the result of `search_attacks` at once."""
-    return LongTask("attacks", MAX_TRIALS, search_attacks(forger, like)).finish() or []
 
 
 def search_attacks(forger: Forger, like: Envelope | None) -> Slices[list[Attack]]:

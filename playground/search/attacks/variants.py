@@ -49,9 +49,8 @@ def derive_variants(forger: Forger, draft: Draft) -> Iterator[Variant]:
     rows = sorted(rows, key=lambda row: row.depth)[:MAX_ROWS]
     names = [row.name for row in rows]
     rows.sort(key=lambda row: (number_in(row.tree) is not None, row.kind == Pid, row.name == "key"))
-    yield from interleave(
-        [_vary_part(forger, draft, row, names.count(row.name) > 1) for row in rows]
-    )
+    parts = [_vary_part(forger, draft, row, names.count(row.name) > 1) for row in rows]
+    yield from interleave(parts)
 
 
 def readdress(forger: Forger, draft: Draft) -> Iterator[Variant]:

@@ -62,19 +62,14 @@ class Address:
     def _is_own_host(self, name: str) -> bool:
         machine = socket.gethostname().lower()
         short = machine.partition(".")[0]
-        if _is_numeric(name) or name in (
-            "localhost",
-            self.host.lower(),
-            machine,
-            short,
-            f"{short}.local",
-        ):
+        known = "localhost", self.host.lower(), machine, short, f"{short}.local"
+        if _is_numeric(name) or name in known:
             return True
         return name.startswith(f"{short}.") and name == self._full_name
 
     @cached_property
     def _full_name(self) -> str:
-        """Only asked for when needed, as the resolver may take seconds."""
+        """The machine's full name. It is looked up on demand, as that may take seconds."""
         return socket.getfqdn().lower()
 
 

@@ -26,10 +26,9 @@ class Broadcast:
         self._failure: ChildFailed | None = None
 
     async def _render(self, width: int, height: int) -> None:
+        start = {"arrival": {"width": width, "height": height}}
         try:
-            async with run_child(
-                "audience", {"arrival": {"width": width, "height": height}}
-            ) as child:
+            async with run_child("audience", start) as child:
                 async for _, rows in child.messages():
                     if rows != self._rows:
                         self._publish(rows)
@@ -38,10 +37,8 @@ class Broadcast:
             self._changed.set()
 
     def _publish(self, rows: list[str]) -> None:
-        self._whole, self._difference = (
-            CLEAR_SEQUENCE + _diff_frames(rows, []),
-            _diff_frames(rows, self._rows),
-        )
+        self._whole = CLEAR_SEQUENCE + _diff_frames(rows, [])
+        self._difference = _diff_frames(rows, self._rows)
         self._rows = rows
         self._number += 1
         changed, self._changed = self._changed, asyncio.Event()
@@ -83,11 +80,8 @@ class Followers:
             await run_until_first(until_resized(), self._broadcast_for(viewer).show(viewer))
 
     def _broadcast_for(self, viewer: Viewer) -> Broadcast:
-        size = (
-            WIDE_SIZE
-            if viewer.width >= WIDE_SIZE[0] and viewer.height >= WIDE_SIZE[1]
-            else NARROW_SIZE
-        )
+        is_wide = viewer.width >= WIDE_SIZE[0] and viewer.height >= WIDE_SIZE[1]
+        size = WIDE_SIZE if is_wide else NARROW_SIZE
         if size not in self._broadcasts or self._broadcasts[size].rendering.done():
             self._broadcasts[size] = Broadcast(*size)
         return self._broadcasts[size]

@@ -8,7 +8,7 @@ from functools import partial
 from playground.config import Config
 from playground.tui.app import Playground
 from playground.tui.screens.audience import Audience
-from playground.tui.textual_internals import render_rows, unhandled_exception
+from playground.tui.textual_internals import render_rows
 from playground.web.visitor.app import STYLES
 from playground.web.visitor.driver import PageDriver
 from playground.web.visitor.page import Page
@@ -38,10 +38,3 @@ class FrameApp(Playground):
         self._due = False
         strips = render_rows(self.screen)
         self._page.send("frame", [strip.render(self.console) for strip in strips])
-
-
-async def show_lecture(page: Page, config: Config) -> None:
-    app = FrameApp(page, config)
-    await app.run_async()
-    if (error := unhandled_exception(app)) is not None:
-        raise error

@@ -48,9 +48,10 @@ async def _run(role: str, start: dict[str, Any], page: Page, requests: BinaryIO)
     loop = asyncio.get_running_loop()
     threading.Thread(target=_listen, args=(requests, loop, page), daemon=True).start()
     if role == "audience":
-        from playground.web.server.frames import show_lecture
+        from playground.web.server.frames import FrameApp
+        from playground.web.visitor.app import run_app
 
-        await show_lecture(page, config.load())
+        await run_app(FrameApp(page, config.load()))
     else:
         from playground.web.visitor.app import visit
         from playground.web.visitor.host import VisitorHost

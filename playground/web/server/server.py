@@ -79,9 +79,8 @@ class Server:
             try:  # asyncio would restrict "::" to IPv6
                 await web.TCPSite(runner, None if host == "::" else host or None, port).start()
             except (OSError, UnicodeError) as error:
-                raise BadInput(
-                    f"port {port} of {host} can't be used: {_describe_error(error)}"
-                ) from None
+                why = _describe_error(error)
+                raise BadInput(f"port {port} of {host} can't be used: {why}") from None
             ready()
             await stop.wait()
         finally:
@@ -144,7 +143,7 @@ class Server:
             await self._viewers.close()
 
     def _report_once(self, sentence: str) -> None:
-        """A whole class may run into the same thing."""
+        """Report a problem unless it is known, since a whole class may run into the same one."""
         if sentence not in self._reported:
             if len(self._reported) >= MAX_REPORTS:
                 self._reported.clear()

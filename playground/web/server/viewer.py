@@ -18,10 +18,8 @@ class Viewer:
     def __init__(self, socket: web.WebSocketResponse, query: Mapping[str, str]) -> None:
         self.socket = socket
         self.query = query
-        self.width, self.height = (
-            _read_number(query, "width", 80),
-            _read_number(query, "height", 24),
-        )
+        self.width = _read_number(query, "width", 80)
+        self.height = _read_number(query, "height", 24)
 
     async def send(self, kind: str, value: Any) -> None:
         await self.socket.send_json([kind, value])

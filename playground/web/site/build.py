@@ -101,9 +101,8 @@ def _python_files(shared: SharedFiles) -> Iterator[tuple[str, bytes]]:
         for path in (ROOT / package).rglob("*"):
             if path.suffix in (".py", ".toml", ".tcss", ".txt") and path.is_file():
                 yield f"{PACKAGES}/{path.relative_to(ROOT).as_posix()}", path.read_bytes()
-    yield from (
-        (f"{FILES_FOLDER}/{name}", path.read_bytes()) for name, path in shared.files.items()
-    )
+    for name, path in shared.files.items():
+        yield f"{FILES_FOLDER}/{name}", path.read_bytes()
     yield f"{FILES_FOLDER}/.keep", b""
     yield MANIFEST, json.dumps({"listed": shared.listed, "files": [*shared.files]}).encode()
 
@@ -127,11 +126,9 @@ def _rehearse(
             raise BadInput(f"the app does not run under Node.js (20 or newer is needed): {reason}")
         if problem := (out / "problem.txt").read_text(encoding="utf-8"):
             raise BadInput(problem)
-        compiled = (out / "bytecode").rglob("*.pyc")
-        bytecode = {
-            f"/{path.relative_to(out / 'bytecode').as_posix()}": path.read_bytes()
-            for path in compiled
-        }
+        root = out / "bytecode"
+        compiled = root.rglob("*.pyc")
+        bytecode = {f"/{path.relative_to(root).as_posix()}": path.read_bytes() for path in compiled}
         return bytecode, (out / "picture.svg").read_bytes()
 
 
@@ -146,9 +143,8 @@ def _write(folder: Path, assets: Mapping[str, bytes], pyodide: object) -> None:
     files = {f"{name}/{file}": content for file, content in assets.items()}
     index = page.substitute(assets=name, settings=settings).encode()
     write_folder(folder, files | {"index.html": index})
-    needed = {
-        old for kept in folder.glob("*.html") for old in ASSETS_PATTERN.findall(try_read_text(kept))
-    }
+    pages = map(try_read_text, folder.glob("*.html"))
+    needed = {old for kept in pages for old in ASSETS_PATTERN.findall(kept)}
     for old in replaced - needed:
         shutil.rmtree(folder / old, ignore_errors=True)
 

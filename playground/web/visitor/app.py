@@ -101,9 +101,7 @@ class VisitorApp(Playground):
 
     @property
     def _lecture(self) -> presenter.Presenter | None:
-        above = self.screen_stack[
-            1:
-        ]  # it covers another screen, so the first frame needs no import
+        above = self.screen_stack[1:]  # it is never lowest, so the first frame needs no import
         return next((s for s in above if isinstance(s, presenter.Presenter)), None)
 
     # ---- actions
@@ -173,7 +171,10 @@ async def visit(page: Page, host: VisitorHost, config: Config) -> None:
     """Run the app in the working directory, the only place that Python files may come from."""
     hosts.current = host
     confine_to(Path.cwd())
-    app = VisitorApp(page, host, config)
+    await run_app(VisitorApp(page, host, config))
+
+
+async def run_app(app: Playground) -> None:
     await app.run_async()
     if (error := unhandled_exception(app)) is not None:
         raise error

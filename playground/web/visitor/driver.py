@@ -54,9 +54,7 @@ class PageDriver(Driver):
             self._written.clear()
 
     def start_application_mode(self) -> None:
-        self.write(
-            SETUP_SEQUENCE
-        )  # sent with the first frame, until which the page shows its picture
+        self.write(SETUP_SEQUENCE)  # sent with the first frame; until then the page shows a picture
         self._resize(self._page.arrival.width, self._page.arrival.height)
         self._listening = asyncio.ensure_future(self._listen())
 
@@ -77,9 +75,8 @@ class PageDriver(Driver):
         """Download a screenshot."""
         with binary:
             content = binary.read()
-        self._page.download(
-            save_path.name, content if isinstance(content, str) else content.decode()
-        )
+        text = content if isinstance(content, str) else content.decode()
+        self._page.download(save_path.name, text)
         self.send_message(events.DeliveryComplete(key=delivery_key, name=how.get("name")))
 
     async def _listen(self) -> None:

@@ -37,9 +37,8 @@ class VisitorHost(Host):
         return sorted(name for name in names if name not in self.shared)
 
     def files(self) -> dict[str, str]:
-        return dict.fromkeys(self.listed, SHARED_FAMILY) | dict.fromkeys(
-            self.own_files(), OWN_FAMILY
-        )
+        own = dict.fromkeys(self.own_files(), OWN_FAMILY)
+        return dict.fromkeys(self.listed, SHARED_FAMILY) | own
 
     def check_save(self, path: Path) -> None:
         if path.parent != Path() or path.drive or not path.name.isprintable():

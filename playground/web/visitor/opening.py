@@ -103,11 +103,8 @@ def _open_exact(name: str, link: Link) -> FirstScreen:
     opened.place = part
     session = opened.session
     problem = _replay(link.do, partial(_run_command, session), lambda: session.state.step)
-    return FirstScreen(
-        opened,
-        problem=problem
-        or _warn_if_short(link, opened.playback.numbering if opened.playback else Numbering(())),
-    )
+    numbering = opened.playback.numbering if opened.playback else Numbering(())
+    return FirstScreen(opened, problem=problem or _warn_if_short(link, numbering))
 
 
 def _resume(journal: str, host: VisitorHost) -> tuple[OpenSession | None, str]:
@@ -157,11 +154,9 @@ def _warn_if_ambiguous(name: str, host: VisitorHost) -> str:
     alike = [file for file in alike if Path(file).suffix == Path(alike[0]).suffix]
     if len(alike) > 1:
         return f"{name} may mean {' or '.join(alike[:3])}; this is {alike[0]}."
-    return (
-        f"There is no {name} here; this is {alike[0]}."
-        if alike and name.endswith(f"/{alike[0]}")
-        else ""
-    )
+    if alike and name.endswith(f"/{alike[0]}"):
+        return f"There is no {name} here; this is {alike[0]}."
+    return ""
 
 
 def _find_part(name: str, number: int | None) -> CoursePlace | None:
@@ -206,10 +201,8 @@ def _open_comparison(name: str, part: CoursePlace | None, link: Link) -> FirstSc
             turn(line, deadline)  # the step has another part
 
     problem = _replay(link.do, turn, lambda: max(s.state.step for s in lanes.sessions.values()))
-    return FirstScreen(
-        screen=partial(Compare, lanes, part),
-        problem=problem or _warn_if_short(link, lanes.numbering),
-    )
+    problem = problem or _warn_if_short(link, lanes.numbering)
+    return FirstScreen(screen=partial(Compare, lanes, part), problem=problem)
 
 
 def _warn_if_short(link: Link, numbering: Numbering) -> str:

@@ -49,9 +49,8 @@ async def main(start: str, post: Callable[[str], None], listen: Callable[[Any], 
     os.environ[DATA_VARIABLE] = DATA_FOLDER
     os.chdir(FILES_FOLDER)
     storage = Storage(Path(HOME), [Path(DATA_FOLDER), Path(FILES_FOLDER)], given["stored"])
-    page = StoringPage(
-        lambda *message: post(json.dumps(message)), Arrival(**given["arrival"]), storage
-    )
+    arrival = Arrival(**given["arrival"])
+    page = StoringPage(lambda *message: post(json.dumps(message)), arrival, storage)
     host = BrowserHost(page, manifest)
 
     def receive(message: str) -> None:

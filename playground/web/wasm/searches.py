@@ -30,9 +30,8 @@ class Searches:
     def begin(self, request: SearchTask) -> tuple[int, asyncio.Queue[dict[str, Any]]]:
         number = next(self._numbers)
         self._open[number] = asyncio.Queue()
-        self._send(
-            "search", {"number": number, "request": b64encode(pickle.dumps(request)).decode()}
-        )
+        encoded = b64encode(pickle.dumps(request)).decode()
+        self._send("search", {"number": number, "request": encoded})
         return number, self._open[number]
 
     def receive(self, message: dict[str, Any]) -> None:

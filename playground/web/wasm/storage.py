@@ -31,9 +31,7 @@ class Storage:
     def changes(self) -> dict[str, str | None]:
         """Return the files that have changed since the last call; None for a deleted one."""
         before = self._seen
-        self._seen = {
-            name: stamp for name, stamp in self._file_stamps() if name not in self._shared
-        }
+        self._seen = {name: new for name, new in self._file_stamps() if name not in self._shared}
         changed: dict[str, str | None] = dict.fromkeys(before.keys() - self._seen.keys())
         for name, stamp in self._seen.items():
             if before.get(name) != stamp:
