@@ -12,7 +12,7 @@ from typing import Any
 
 from benchmarks.measure import Figure, paired
 from playground.formats.jepsen.edn import read
-from playground.formats.jepsen.places import Source
+from playground.formats.jepsen.places import SourceText
 from playground.protocol.consistency.history import History
 from playground.protocol.consistency.linear import linearizable
 from playground.protocol.consistency.objects import CasRegister, KeyValue, Sequential
@@ -83,7 +83,7 @@ def reading(turns: int) -> Figure:
         f':value "{e["value"]}"}}'
         for e in entries
     ]
-    source = Source("\n".join(maps), "benchmark")
+    source = SourceText("\n".join(maps), "benchmark")
     ours, least, ratio = paired(
         lambda: read(source), lambda: [json.loads(line) for line in lines], turns
     )

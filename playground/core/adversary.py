@@ -28,7 +28,7 @@ def as_forged(world: World, envelope: Envelope) -> Envelope:
             [reader] = proof.good
             recipient = f" for {reader}"
         raise MissingKey(
-            f"refused: {proof.by} never {'tagged' if recipient else 'signed'} {body}{recipient}, "
+            f"{proof.by} never {'tagged' if recipient else 'signed'} {body}{recipient}, "
             "and you do not hold its key"
         )
     sealed = seal(envelope.message, envelope.src, auth)

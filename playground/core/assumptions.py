@@ -41,12 +41,14 @@ class Breach(Record):
     noun    the description as a noun phrase, which fits into "the model excludes ..."
     excess  if the description is a running total, such as "3 crashes > 1", by how much it exceeds
             the bound; otherwise 0
+    by_crashes  whether it is due to too many crashes, or to the recovery from one
     """
 
     assumption: Assumption
     what: str
     noun: str
     excess: int = 0
+    by_crashes: bool = False
 
     @property
     def is_bound(self) -> bool:
@@ -121,7 +123,7 @@ def find_breaches(
                 found.append(Breach("stable memory", f"amnesia of {pid}", f"amnesia of {pid}"))
             if not model.recovery:
                 what = f"recovery of {pid} in a crash-stop model"
-                found.append(Breach("crash-stop", what, f"a {what}"))
+                found.append(Breach("crash-stop", what, f"a {what}", by_crashes=True))
         case Drop() | Cut() | Heal() | Crash() | Corrupt():
             pass  # judged by their results: lost messages and faulty nodes
         case _:
@@ -184,17 +186,21 @@ def find_excess_faults(world: World, rebooted: frozenset[Pid] = frozenset()) -> 
         return _report_crashes(down, group)
     counts = (byzantine, "traitor", "traitors"), (silent, "crash", "crashes")
     faults = " and ".join(format_count(number, one, many) for number, one, many in counts if number)
-    return _report_bound("byzantine bound", faults, bound, excess)
+    return _report_bound("byzantine bound", faults, bound, excess, by_crashes=silent > 0)
 
 
-def _report_bound(assumption: Assumption, faults: str, bound: int, excess: int) -> Breach:
+def _report_bound(
+    assumption: Assumption, faults: str, bound: int, excess: int, by_crashes: bool = False
+) -> Breach:
     noun = f"{faults} (it allows {bound or 'none'} here)"
-    return Breach(assumption, f"{faults} > {bound}", noun, excess)
+    return Breach(assumption, f"{faults} > {bound}", noun, excess, by_crashes)
 
 
 def _report_crashes(down: int, group: FixedGroup) -> Breach:
     crashes = format_count(down, "crash", "crashes") + (group.name and f" of {group.name}")
-    return _report_bound("crash bound", crashes, group.crashes, down - group.crashes)
+    return _report_bound(
+        "crash bound", crashes, group.crashes, down - group.crashes, by_crashes=True
+    )
 
 
 def count_crashes(world: World, down: frozenset[Pid]) -> tuple[int, FixedGroup]:

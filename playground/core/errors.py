@@ -20,6 +20,13 @@ class NotEnabled(CannotStep):
 class MissingKey(NotEnabled):
     """A forgery needs a signature or a tag that the adversary cannot create."""
 
+    def __init__(self, reason: str) -> None:
+        super().__init__(reason)
+        self.reason = reason
+
+    def __str__(self) -> str:
+        return f"refused: {self.reason}"
+
 
 class Obstacle(Record):
     """Why a message cannot be delivered now. `brief` is `summary` for a narrow pane."""

@@ -144,8 +144,11 @@ class Violation:
 
     def phrase(self) -> str:
         """Return "agreement is violated", or "decided may never be reached"."""
+        return f"{self.property.name} {self.describe_failure()}"
+
+    def describe_failure(self) -> str:
         missed = self.property.kind == "eventually" and self.verdict != LOST_GOAL_VERDICT
-        return f"{self.property.name} {'may never be reached' if missed else 'is violated'}"
+        return "may never be reached" if missed else "is violated"
 
     def heading(self, noun: str = "counterexample") -> str:
         """Return a title for the trace that says how short it is."""

@@ -30,7 +30,7 @@ from playground.core.crash_bounds import total_crashes
 from playground.model_checker.caveats import sets_timers
 from playground.model_checker.result import Bound, Progress, Unchecked, Violation
 from playground.search.auto_bounds import list_ladders
-from playground.search.auto_report import Attempt, AutoReport
+from playground.search.auto_report import AutoAttempt, AutoReport
 from playground.search.find import find_violation
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome
@@ -139,9 +139,11 @@ class _Series:
         self.origin = tuple(ladder.start for ladder in self.ladders)
         self.queue = {self.origin: FIRST_STATES}  # with the limit on states
         self.known: set[Point] = set()
-        self.completed: dict[Point, Attempt] = {}
-        self.excluded: dict[Point, Attempt] = {}  # their shortest violation is outside the model
-        self.unfinished: Attempt | None = None
+        self.completed: dict[Point, AutoAttempt] = {}
+        self.excluded: dict[
+            Point, AutoAttempt
+        ] = {}  # their shortest violation is outside the model
+        self.unfinished: AutoAttempt | None = None
         self.best: SearchOutcome | None = None
         self.rank = False, -inf, 0
         self.searches = 0
@@ -240,7 +242,7 @@ class _Series:
         if not (added and broken):
             return False
         new = set(found.outside).difference(self.session.outside())
-        return any("crash" in breach for breach in new)
+        return any(breach.by_crashes and breach.what in new for breach in found.breaches)
 
     def _record(self, point: Point, limit: int | None, found: SearchOutcome) -> Bound | None:
         """Note a search without a violation, and queue the next ones. Return the user's limit that
@@ -297,7 +299,7 @@ class _Series:
             self.can_forge = bool(select_forgeries(self.session, next(sets, ())))
         return self.can_forge
 
-    def _summarize(self, found: SearchOutcome) -> Attempt:
+    def _summarize(self, found: SearchOutcome) -> AutoAttempt:
         names = [x.name for x in self.ladders if x.name != "asks"]
         names += ["recoveries"] if found.options.recoveries != self.options.recoveries else []
         bounds = {name: getattr(found.options, name) for name in names}
@@ -307,7 +309,7 @@ class _Series:
             bounds["corrupt"] = tuple(a.pid for a in found.actions if isinstance(a, Corrupt)) or 0
             if not bounds["corrupt"] and "forgeries" in bounds:
                 bounds["forgeries"] = 0
-        return Attempt(bounds, len(found.options.asks), found.result.states, found.result.depth)
+        return AutoAttempt(bounds, len(found.options.asks), found.result.states, found.result.depth)
 
     def conclude(self) -> SearchOutcome:
         found, stopped = (self.violation, None) if self.violation else (self.best, self.stopped)

@@ -9,7 +9,7 @@ from playground.model_checker.result import Bound
 from playground.search.option_table import OPTIONS
 
 
-class Attempt(NamedTuple):
+class AutoAttempt(NamedTuple):
     """One search of a series.
 
     bounds  the value of each option that the series chooses
@@ -55,10 +55,10 @@ class AutoReport(NamedTuple):
     goals       the series that has searched for dead ends beside this one
     """
 
-    reported: Attempt
-    completed: tuple[Attempt, ...]
-    unfinished: Attempt | None
-    excluded: tuple[Attempt, ...]
+    reported: AutoAttempt
+    completed: tuple[AutoAttempt, ...]
+    unfinished: AutoAttempt | None
+    excluded: tuple[AutoAttempt, ...]
     stopped: Bound | None
     inputs: int
     searches: int

@@ -255,8 +255,8 @@ def _build_outcome(session: Session, options: SearchOptions, found: Finding) -> 
         return SearchOutcome(session, result, options=options)
     here, actions = session.state.step, (*prefix, *broken.trace)
     steps = replay_actions(session, actions)
-    outside = tuple(session.outside())
     state, p = session.state, broken.property
+    breaches = [each.breach for each in state.outside]
     blamed = [blame(state, p, b) for b in state.broken if b.property == p.name]
     outcome = SearchOutcome(
         session,
@@ -264,8 +264,8 @@ def _build_outcome(session: Session, options: SearchOptions, found: Finding) -> 
         actions,
         tuple(trace_lines(session, steps)),
         tuple(narrate_steps(session, steps)),
-        outside,
-        blamed[0] if blamed else Blame.of(False, [o.breach for o in state.outside]),
+        tuple(breaches),
+        blamed[0] if blamed else Blame.of(False, breaches),
         options=options,
     )
     session.history.go(here)

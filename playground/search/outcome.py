@@ -8,6 +8,7 @@ from typing import Any
 
 from playground.catalog.scenario import Scenario
 from playground.core import Action
+from playground.core.assumptions import Breach, describe_breaches
 from playground.model_checker.exhaustive.coverage import Line, find_idle_handlers, find_unrun_lines
 from playground.model_checker.packed.space import LARGE_CLUSTER
 from playground.model_checker.result import Result, Violation
@@ -30,7 +31,7 @@ class SearchOutcome:
     actions    the run that violates a property
     trace      that run in the notation, with one line for each step
     sentences  the narration of each line
-    outside    the assumptions that the run violates
+    breaches   how the run violates assumptions
     blame      the cause of the violation
     unforged   the message kinds that were never forged, if forging was allowed
     options    the options of the search
@@ -42,11 +43,15 @@ class SearchOutcome:
     actions: tuple[Action, ...] = ()
     trace: tuple[str, ...] = ()
     sentences: tuple[str, ...] = ()
-    outside: tuple[str, ...] = ()
+    breaches: tuple[Breach, ...] = ()
     blame: Blame = Blame(False)
     unforged: tuple[str, ...] = ()
     options: SearchOptions = SearchOptions()
     auto: AutoReport | None = None
+
+    @property
+    def outside(self) -> tuple[str, ...]:
+        return tuple(describe_breaches(self.breaches))
 
     @property
     def forging(self) -> bool:

@@ -15,7 +15,7 @@ from playground.model_checker.result import (
     Violation,
     format_action,
 )
-from playground.search.auto_report import Attempt
+from playground.search.auto_report import AutoAttempt
 from playground.search.counterexample import hint_at_recovery
 from playground.search.idle_options import list_idle_options
 from playground.search.outcome import SearchOutcome
@@ -60,7 +60,7 @@ def describe_scope(found: SearchOutcome) -> str:
         parts.append(_describe_budget("crash", crashes))
     if timing == "timed":
         horizon = options.horizon
-        units = f"at most {horizon} time unit{'s' * (horizon != 1)}"
+        units = f"at most {horizon} time unit{'' if horizon == 1 else 's'}"
         parts.append("unbounded time" if horizon is None else units)
     runs = f"{options.walks:,} random walks" if options.walks else "all runs"
     return f"{runs} with {join_words(parts)}" if parts else runs
@@ -132,13 +132,13 @@ def _describe_series(found: SearchOutcome, spelling: str) -> Iterator[Sentence]:
             yield Sentence("Add --auto to raise the bounds step by step.")
         return
 
-    def describe(attempt: Attempt) -> str:
+    def describe(attempt: AutoAttempt) -> str:
         bounds = " ".join(starmap(spelling.format, attempt.list_options())) or "the initial bounds"
         if attempt.inputs < series.inputs:
             return f"{bounds}, with {attempt.inputs} of the {series.inputs} inputs"
         return bounds
 
-    searches = f"{series.searches} search{'es' * (series.searches != 1)} in {series.seconds:.1f} s"
+    searches = f"{format_count(series.searches, 'search', 'searches')} in {series.seconds:.1f} s"
     if found.result.violation:
         yield Sentence(f"--auto found it after {searches}: {describe(series.reported)}.")
         return
@@ -168,8 +168,12 @@ def _describe_series(found: SearchOutcome, spelling: str) -> Iterator[Sentence]:
     )
 
 
-def _format_effort(attempt: Attempt) -> str:
-    return f"{attempt.states:,} state{'s' * (attempt.states != 1)}, depth {attempt.depth}"
+def _format_effort(attempt: AutoAttempt) -> str:
+    return f"{_format_states(attempt.states)}, depth {attempt.depth}"
+
+
+def _format_states(number: int) -> str:
+    return "1 state" if number == 1 else f"{number:,} states"
 
 
 def describe_caveats(found: SearchOutcome) -> list[Sentence]:
@@ -204,7 +208,7 @@ def _describe_violation(
     found: SearchOutcome, broken: Violation, name_first: bool
 ) -> Iterator[Sentence]:
     p = broken.property
-    phrase = verdict_phrase(p, broken.phrase().removeprefix(f"{p.name} "), name_first=name_first)
+    phrase = verdict_phrase(p, broken.describe_failure(), name_first=name_first)
     yield Sentence(f"{phrase}: {broken.why()}.", "bad" if found.bug else "warn")
     # A dead end inside the model may be by design, as in two-phase commit, so it gets no verdict.
     if found.bug or found.blame.left or p.kind != "eventually":
@@ -261,8 +265,9 @@ def _describe_completeness(found: SearchOutcome, spelling: str) -> Iterator[Sent
         early = "" if result.stopped == "walks" else early
         yield Sentence(f"No violation found.{early} Random walks do not cover every run.", "warn")
     else:
-        unexplored = f", with {result.frontier:,} state{'s' * (result.frontier != 1)} unexplored"
-        unexplored = unexplored if result.frontier else ""
+        unexplored = (
+            f", with {_format_states(result.frontier)} unexplored" if result.frontier else ""
+        )
         yield Sentence(f"Incomplete: {describe_stop(found, spelling)}{unexplored}.", "warn")
         yield Sentence("No violation in the explored states.")
         if result.no_proof:

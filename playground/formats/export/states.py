@@ -39,7 +39,7 @@ _EMPTY_SEQUENCE = "<<>>"
 """The empty record or function."""
 
 
-class Fields(dict[str, Any]):
+class TlaRecord(dict[str, Any]):
     """A TLA+ record, as opposed to a function."""
 
 
@@ -74,8 +74,8 @@ def as_tla(session: Session, name: str) -> str:
 
 
 def _format_states(
-    session: Session, write: Callable[[Fields], str]
-) -> Iterator[tuple[Fields, str]]:
+    session: Session, write: Callable[[TlaRecord], str]
+) -> Iterator[tuple[TlaRecord, str]]:
     """Yield each state with its messages in flight as text. Each message is formatted once."""
     written, size = cache(lambda flight: write(_message_fields(flight))), 0
     for action, state in _walk_states(session):
@@ -100,28 +100,28 @@ def _walk_states(session: Session) -> Iterator[tuple[str, State]]:
         state = after.state
 
 
-def _state_fields(action: str, state: State, pids: tuple[str, ...]) -> Fields:
+def _state_fields(action: str, state: State, pids: tuple[str, ...]) -> TlaRecord:
     """Return all variables of a state except `in_flight`. `pids` may have yet to join."""
     world = state.world
-    nodes = {pid: Fields() for pid in pids} | {
-        pid: Fields(_with_identifiers({name: v for name, v, _ in variables(world.nodes[pid])}))
+    nodes = {pid: TlaRecord() for pid in pids} | {
+        pid: TlaRecord(_with_identifiers({name: v for name, v, _ in variables(world.nodes[pid])}))
         for pid in world.rules.pids
     }
     named = dict(_with_identifiers(nodes, "action", "down", "in_flight"))
-    return Fields({"action": action, **named, "down": frozenset(world.down)})
+    return TlaRecord({"action": action, **named, "down": frozenset(world.down)})
 
 
-def _message_fields(flight: InFlightMessage) -> Fields:
+def _message_fields(flight: InFlightMessage) -> TlaRecord:
     sent = flight.envelope
-    return Fields(id=flight.name, src=sent.src, dst=sent.dst, message=sent.message)
+    return TlaRecord(id=flight.name, src=sent.src, dst=sent.dst, message=sent.message)
 
 
-def _record_fields(value: Any) -> Fields | None:
+def _record_fields(value: Any) -> TlaRecord | None:
     """Convert a message or record to fields that include its `kind`; None for other values."""
     parts = parts_of(value)
     if parts is None:
         return None
-    return Fields({"kind": type(value).__name__, **dict(_with_identifiers(parts, "kind"))})
+    return TlaRecord({"kind": type(value).__name__, **dict(_with_identifiers(parts, "kind"))})
 
 
 def _to_itf(value: Any) -> Any:
@@ -132,7 +132,7 @@ def _to_itf(value: Any) -> Any:
             return {"#bigint": str(value)}
         case Fraction(denominator=1):
             return _to_itf(int(value))
-        case Fields():
+        case TlaRecord():
             return {name: _to_itf(v) for name, v in value.items()}
         case tuple():
             return {"#tup": [*map(_to_itf, value)]}
@@ -150,9 +150,9 @@ def _to_tla(value: Any) -> str:
             return str(value).upper()
         case int() | Fraction(denominator=1):
             return str(value)
-        case Fields() if not value:
+        case TlaRecord() if not value:
             return _EMPTY_SEQUENCE
-        case Fields():
+        case TlaRecord():
             return f"[{', '.join(f'{name} |-> {_to_tla(v)}' for name, v in value.items())}]"
         case tuple():
             return f"<<{', '.join(map(_to_tla, value))}>>"

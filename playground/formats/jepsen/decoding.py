@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-from playground.formats.jepsen.places import Source
+from playground.formats.jepsen.places import SourceText
 from playground.text.encodings import decode
 from playground.text.errors import BadInput, Place
 
@@ -20,7 +20,7 @@ BINARY_SIGNATURES = {
 """Error messages for binary files, by their magic bytes."""
 
 
-def open_source(path: Path) -> Source:
+def open_source(path: Path) -> SourceText:
     """Read a file, or standard input for "-", and normalise its line endings. Raises BadInput."""
     content = _read_content(path)
     if len(content) > MAX_BYTES:
@@ -31,7 +31,7 @@ def open_source(path: Path) -> Source:
         if content.startswith(begin):
             raise BadInput(sentence, Place(str(path)))
     text = decode(content, str(path))
-    return Source(text.replace("\r\n", "\n").replace("\r", "\n"), str(path))
+    return SourceText(text.replace("\r\n", "\n").replace("\r", "\n"), str(path))
 
 
 def _read_content(path: Path) -> bytes:

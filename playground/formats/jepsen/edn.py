@@ -24,7 +24,7 @@ from decimal import Decimal
 from fractions import Fraction
 from typing import NamedTuple
 
-from playground.formats.jepsen.places import Source
+from playground.formats.jepsen.places import SourceText
 from playground.text.errors import BadInput
 from playground.text.numbers import MAX_LENGTH
 from playground.values import Map, text
@@ -71,12 +71,12 @@ class Element(NamedTuple):
     parts: tuple[Element, ...] | None = None
 
 
-def read(source: Source, begin: int = 0) -> list[Element]:
+def read(source: SourceText, begin: int = 0) -> list[Element]:
     """Parse all forms from an offset on. Raises BadInput with the position."""
     return _Reader(source).read(begin, len(source.text))[0]
 
 
-def read_first_form(source: Source, begin: int, end: int) -> tuple[Hashable, int]:
+def read_first_form(source: SourceText, begin: int, end: int) -> tuple[Hashable, int]:
     """Parse the first form in a range, and return its value (or None) and its end offset. The
     remaining text is ignored. Raises BadInput with the position.
     """
@@ -133,7 +133,7 @@ class _Frame:
 
 
 class _Reader:
-    def __init__(self, source: Source) -> None:
+    def __init__(self, source: SourceText) -> None:
         self.source, self.error_at = source, source.error_at
         self.frames = [_Frame("", 0, [])]
         self.words: dict[str, Hashable] = {}

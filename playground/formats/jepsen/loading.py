@@ -22,7 +22,7 @@ from playground.formats.jepsen.model import HistoryModel
 from playground.formats.jepsen.models import MODELS, guess_model
 from playground.formats.jepsen.notations import Notation, parse_history
 from playground.formats.jepsen.own_model import load_model
-from playground.formats.jepsen.places import Source
+from playground.formats.jepsen.places import SourceText
 from playground.formats.jepsen.timing import Order, find_time_reversal, order_entries
 from playground.protocol.consistency.errors import BadHistory
 from playground.protocol.consistency.history import (
@@ -120,7 +120,7 @@ def _fold_name(call: str) -> str:
     return call.casefold().replace("_", "-")
 
 
-def _choose_model(found: Sequence[Entry], wanted: str | None, source: Source) -> str:
+def _choose_model(found: Sequence[Entry], wanted: str | None, source: SourceText) -> str:
     if wanted is not None and wanted not in MODELS:
         raise BadInput(describe_unknown("model", wanted, MODELS))
     every = dict.fromkeys(call for model in MODELS.values() for call in model.calls)
@@ -140,7 +140,7 @@ def _choose_model(found: Sequence[Entry], wanted: str | None, source: Source) ->
     return guessed
 
 
-def _check_calls(found: Sequence[Entry], model: type[HistoryModel], source: Source) -> None:
+def _check_calls(found: Sequence[Entry], model: type[HistoryModel], source: SourceText) -> None:
     for entry in found:
         if entry.f not in model.calls:
             hint = describe_unknown(f"operation of a {model.name}", entry.f, model.calls)
@@ -151,7 +151,9 @@ def _check_calls(found: Sequence[Entry], model: type[HistoryModel], source: Sour
 class _PairingPass:
     """A single pass that pairs invocations with responses."""
 
-    def __init__(self, source: Source, model: HistoryModel, order: Order, porcupine: bool) -> None:
+    def __init__(
+        self, source: SourceText, model: HistoryModel, order: Order, porcupine: bool
+    ) -> None:
         self.source = source
         self.model = model
         self.order = order

@@ -16,7 +16,7 @@ from collections.abc import Hashable, Iterator
 
 from playground.formats.jepsen.edn import read_first_form
 from playground.formats.jepsen.entries import TYPES, Entry, format_briefly
-from playground.formats.jepsen.places import Source
+from playground.formats.jepsen.places import SourceText
 from playground.text.errors import BadInput, describe_unknown, nearest_name
 
 _PROCESS = r"(?<![^\s\])])(?!:type\b)([^\s{}()\[\]\"]+)[^\S\n]+"
@@ -55,7 +55,7 @@ def is_log(string: str) -> bool:
     return logged is not None and (first_map is None or logged.start() < first_map.start())
 
 
-def read_log(source: Source, skipped: list[int]) -> Iterator[Entry]:
+def read_log(source: SourceText, skipped: list[int]) -> Iterator[Entry]:
     """Yield the entries of a log, and append the offsets of other lines to `skipped`."""
     at = 0
     for line in source.text.split("\n"):
@@ -69,7 +69,7 @@ def read_log(source: Source, skipped: list[int]) -> Iterator[Entry]:
         at += len(line) + 1
 
 
-def _parse_entry(source: Source, found: re.Match[str], at: int) -> Entry:
+def _parse_entry(source: SourceText, found: re.Match[str], at: int) -> Entry:
     process, kind, f = found[1], found[2].lower(), found[3]
     value, end = _parse_value(source, kind, at + found.end(), at + len(found.string))
     stamp = _TIMESTAMP.search(found.string, 0, found.start())
@@ -85,7 +85,7 @@ def _parse_entry(source: Source, found: re.Match[str], at: int) -> Entry:
     )
 
 
-def _parse_value(source: Source, kind: str, at: int, end: int) -> tuple[Hashable, int]:
+def _parse_value(source: SourceText, kind: str, at: int, end: int) -> tuple[Hashable, int]:
     """Return the value and its end offset. After `:fail` or `:info` it may be free text."""
     try:
         return read_first_form(source, at, end)
@@ -95,7 +95,7 @@ def _parse_value(source: Source, kind: str, at: int, end: int) -> tuple[Hashable
         return None, at
 
 
-def _reject_malformed(source: Source, line: str, at: int) -> None:
+def _reject_malformed(source: SourceText, line: str, at: int) -> None:
     """Raise BadInput if the line looks like a malformed operation."""
     if _CALL_AS_MAP.match(line):
         raise source.error_at(

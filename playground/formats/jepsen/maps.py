@@ -16,7 +16,7 @@ from typing import Any
 
 from playground.formats.jepsen.edn import Symbol, TaggedValue, read
 from playground.formats.jepsen.entries import EXAMPLE, TYPES, Entry, bare_name, format_briefly
-from playground.formats.jepsen.places import Source
+from playground.formats.jepsen.places import SourceText
 from playground.text.errors import describe_unknown, nearest_name
 from playground.values import Map
 
@@ -24,7 +24,7 @@ _REMARK = re.compile(r"[^\S\n]*[^\s\[\](){}#;:,\"][^\[\](){}\"\n]*(?:\n|\Z)|[^\S
 """A line that is empty or cannot be part of an operation."""
 
 
-def read_edn(source: Source, skipped: list[int]) -> Iterator[Entry]:
+def read_edn(source: SourceText, skipped: list[int]) -> Iterator[Entry]:
     """Yield the entries of an EDN history, and append the offsets of other forms to `skipped`."""
     forms = read(source, _skip_remarks(source, 0, skipped))
     if len(forms) == 1 and forms[0].parts is not None:
@@ -37,12 +37,12 @@ def read_edn(source: Source, skipped: list[int]) -> Iterator[Entry]:
             yield from _parse_map(source, value, form.at)
 
 
-def read_json(source: Source, skipped: list[int]) -> Iterator[Entry]:
+def read_json(source: SourceText, skipped: list[int]) -> Iterator[Entry]:
     for value, at in _read_json_values(source, skipped):
         yield from _parse_map(source, value, at)
 
 
-def _skip_remarks(source: Source, at: int, skipped: list[int]) -> int:
+def _skip_remarks(source: SourceText, at: int, skipped: list[int]) -> int:
     """Skip titles, code fences and other prose, and return the offset after them."""
     while at < len(source.text) and (line := _REMARK.match(source.text, at)):
         if line.group().strip():
@@ -51,7 +51,7 @@ def _skip_remarks(source: Source, at: int, skipped: list[int]) -> int:
     return at
 
 
-def _read_json_values(source: Source, skipped: list[int]) -> Iterator[tuple[Hashable, int]]:
+def _read_json_values(source: SourceText, skipped: list[int]) -> Iterator[tuple[Hashable, int]]:
     """Yield the elements of a JSON array, or of a sequence of JSON values, with their offsets."""
     string = source.text
     at = opening = _skip_spaces(string, _skip_remarks(source, 0, skipped))
@@ -74,7 +74,7 @@ def _read_json_values(source: Source, skipped: list[int]) -> Iterator[tuple[Hash
         raise source.error_at("unexpected text after the end of the array", end)
 
 
-def _read_json_value(source: Source, at: int) -> tuple[Any, int]:
+def _read_json_value(source: SourceText, at: int) -> tuple[Any, int]:
     try:
         return _DECODER.raw_decode(source.text, at)
     except json.JSONDecodeError as bad:
@@ -108,7 +108,7 @@ def freeze(value: Any) -> Hashable:
     return value  # type: ignore[no-any-return]
 
 
-def _parse_map(source: Source, value: Hashable, at: int) -> Iterator[Entry]:
+def _parse_map(source: SourceText, value: Hashable, at: int) -> Iterator[Entry]:
     if not isinstance(value, Map):
         raise source.error_at(
             f"expected an operation such as {EXAMPLE}, not {format_briefly(value)}", at

@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 from playground.formats.jepsen.edn import Symbol, read
 from playground.formats.jepsen.entries import Entry, bare_name
 from playground.formats.jepsen.maps import freeze
-from playground.formats.jepsen.places import Source
+from playground.formats.jepsen.places import SourceText
 from playground.protocol.consistency.history import UNKNOWN, Operation
 from playground.protocol.consistency.objects import Keyed, Sequential
 from playground.text.errors import BadInput
@@ -71,7 +71,7 @@ def parse_initial_state(words: str) -> Hashable:
         return freeze(json.loads(words))
     except (ValueError, RecursionError):
         pass
-    forms = read(Source(words, "--init"))
+    forms = read(SourceText(words, "--init"))
     if len(forms) != 1:
         raise BadInput(f"--init needs one value, such as 0, nil or {{:x 0}}, not {words!r}")
     value = forms[0].value

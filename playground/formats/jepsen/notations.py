@@ -9,11 +9,11 @@ from typing import Literal, NamedTuple
 from playground.formats.jepsen.entries import EXAMPLE, Entry, format_briefly
 from playground.formats.jepsen.logs import is_log, read_log, strip_colours
 from playground.formats.jepsen.maps import read_edn, read_json
-from playground.formats.jepsen.places import Source
+from playground.formats.jepsen.places import SourceText
 from playground.text.errors import BadInput
 
 Notation = Literal["EDN", "JSON", "log"]
-READERS: dict[Notation, Callable[[Source, list[int]], Iterator[Entry]]] = {
+READERS: dict[Notation, Callable[[SourceText, list[int]], Iterator[Entry]]] = {
     "EDN": read_edn,
     "JSON": read_json,
     "log": read_log,
@@ -28,12 +28,12 @@ class ParsedHistory(NamedTuple):
     skipped: tuple[int, ...]
 
 
-def parse_history(source: Source) -> ParsedHistory:
+def parse_history(source: SourceText) -> ParsedHistory:
     """Parse a history in any supported format. Raises BadInput with the position."""
     plain = strip_colours(source.text)
     notation = _detect_notation(plain)
     if notation == "log":
-        source = Source(plain, source.file)
+        source = SourceText(plain, source.file)
     skipped: list[int] = []
     found = list(READERS[notation](source, skipped))
     if not found and skipped:

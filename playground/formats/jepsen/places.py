@@ -11,7 +11,7 @@ from playground.text.errors import BadInput, Place
 
 
 @dataclass(frozen=True)
-class Source:
+class SourceText:
     """The text of a file, with the file's name."""
 
     text: str

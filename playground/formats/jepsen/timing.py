@@ -15,7 +15,7 @@ from typing import Literal, NamedTuple
 
 from playground.formats.jepsen.edn import TaggedValue
 from playground.formats.jepsen.entries import Entry
-from playground.formats.jepsen.places import Source
+from playground.formats.jepsen.places import SourceText
 
 Order = Literal["lines", "index", "time"]
 Moment = int | float | Decimal | Fraction
@@ -29,7 +29,7 @@ class TimedEntries(NamedTuple):
     positions: Sequence[int]
 
 
-def order_entries(entries: Sequence[Entry], source: Source, coarse: bool) -> TimedEntries:
+def order_entries(entries: Sequence[Entry], source: SourceText, coarse: bool) -> TimedEntries:
     """Order the entries in time. Raises BadInput if the order cannot be determined.
 
     coarse  the times come from a logger and are often equal, so line order breaks ties

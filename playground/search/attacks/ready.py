@@ -72,8 +72,9 @@ def try_attack(forger: Forger, name: str, draft: Draft) -> Attack:
     try:
         state, keys = forger.send(draft)
     except BadInput as error:
-        why = add_full_stop(error.sentence.removeprefix("refused: "))
-        return Attack(name, draft, None, why, lacks_key=isinstance(error.__cause__, MissingKey))
+        if isinstance(cause := error.__cause__, MissingKey):
+            return Attack(name, draft, None, add_full_stop(cause.reason), lacks_key=True)
+        return Attack(name, draft, None, add_full_stop(error.sentence))
     if not keys:
         return Attack(name, draft, None, "The network would lose it.")
     trial, e = try_delivery(forger.session, state, keys[0]), state.flights[keys[0]].envelope

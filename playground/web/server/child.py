@@ -24,7 +24,7 @@ class ChildFailed(Exception):
     """The app has ended or never started.  The details are for the server's owner."""
 
 
-class Child:
+class AppProcess:
     def __init__(self, process: asyncio.subprocess.Process) -> None:
         assert process.stdin is not None and process.stdout is not None
         self._process, self._input, self._output = process, process.stdin, process.stdout
@@ -63,7 +63,7 @@ class Child:
 @asynccontextmanager
 async def run_child(
     role: str, start: Any, folder: Path | None = None, environment: Mapping[str, str] = {}
-) -> AsyncIterator[Child]:
+) -> AsyncIterator[AppProcess]:
     """Run a child as a "visitor" or as the "audience".  Raises ChildFailed."""
     try:
         process = await asyncio.create_subprocess_exec(
@@ -77,7 +77,7 @@ async def run_child(
         )
     except OSError as error:
         raise ChildFailed(f"its process can't be started: {error}") from None
-    child = Child(process)
+    child = AppProcess(process)
     try:
         await child.send(role, start)
         yield child

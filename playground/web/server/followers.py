@@ -14,7 +14,7 @@ WIDE_SIZE, NARROW_SIZE = (120, 34), (80, 24)
 CLEAR_SEQUENCE = b"\x1b[?25l\x1b[?7l\x1b[0m\x1b[2J"
 
 
-class Broadcast:
+class FrameFeed:
     """The latest frame of one size.  A slow viewer skips frames, and so delays nobody."""
 
     def __init__(self, width: int, height: int) -> None:
@@ -66,7 +66,7 @@ def _diff_frames(rows: list[str], before: list[str]) -> bytes:
 
 class Followers:
     def __init__(self) -> None:
-        self._broadcasts: dict[tuple[int, int], Broadcast] = {}
+        self._feeds: dict[tuple[int, int], FrameFeed] = {}
 
     async def serve(self, viewer: Viewer) -> None:
         """Return when the viewer has left.  Raises ChildFailed."""
@@ -77,17 +77,17 @@ class Followers:
                     return
 
         while not viewer.socket.closed:
-            await run_until_first(until_resized(), self._broadcast_for(viewer).show(viewer))
+            await run_until_first(until_resized(), self._feed_for(viewer).show(viewer))
 
-    def _broadcast_for(self, viewer: Viewer) -> Broadcast:
+    def _feed_for(self, viewer: Viewer) -> FrameFeed:
         is_wide = viewer.width >= WIDE_SIZE[0] and viewer.height >= WIDE_SIZE[1]
         size = WIDE_SIZE if is_wide else NARROW_SIZE
-        if size not in self._broadcasts or self._broadcasts[size].rendering.done():
-            self._broadcasts[size] = Broadcast(*size)
-        return self._broadcasts[size]
+        if size not in self._feeds or self._feeds[size].rendering.done():
+            self._feeds[size] = FrameFeed(*size)
+        return self._feeds[size]
 
     async def close(self) -> None:
-        tasks = [broadcast.rendering for broadcast in self._broadcasts.values()]
+        tasks = [feed.rendering for feed in self._feeds.values()]
         for task in tasks:
             task.cancel()
         await asyncio.gather(*tasks, return_exceptions=True)

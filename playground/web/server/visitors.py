@@ -14,7 +14,7 @@ from tempfile import TemporaryDirectory
 
 from playground.folders import DATA_VARIABLE, data_folder
 from playground.web.links import Link, names_target
-from playground.web.server.child import Child, ChildFailed, run_child
+from playground.web.server.child import AppProcess, ChildFailed, run_child
 from playground.web.server.viewer import Viewer, run_until_first
 from playground.web.shared import SharedFiles
 
@@ -55,11 +55,11 @@ class Visitors:
                     self._relay_to_app(viewer, child), self._relay_to_page(child, viewer)
                 )
 
-    async def _relay_to_app(self, viewer: Viewer, child: Child) -> None:
+    async def _relay_to_app(self, viewer: Viewer, child: AppProcess) -> None:
         async for kind, value in viewer.messages():
             await child.send(kind, value)
 
-    async def _relay_to_page(self, child: Child, viewer: Viewer) -> None:
+    async def _relay_to_page(self, child: AppProcess, viewer: Viewer) -> None:
         async for kind, value in child.messages():
             if kind == "output":
                 await viewer.socket.send_bytes(value.encode(errors="replace"))

@@ -12,13 +12,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from playground.formats.jepsen.edn import MAX_DEPTH, Keyword, Symbol, TaggedValue, read
-from playground.formats.jepsen.places import Source
+from playground.formats.jepsen.places import SourceText
 from playground.text.errors import BadInput
 from playground.values import Map
 
 
 def values(string: str) -> list[Hashable]:
-    return [form.value for form in read(Source(string, "h.edn"))]
+    return [form.value for form in read(SourceText(string, "h.edn"))]
 
 
 @pytest.mark.parametrize(
@@ -146,7 +146,7 @@ def test_written_values_are_read_back_unchanged(given: list[Hashable]) -> None:
 @given(st.text(alphabet=st.sampled_from("[](){}#_:;\"\\ \n,a1/-.^@~`'\t%&é𝄞")))
 def test_any_text_is_read_or_refused_in_a_sentence_with_its_place(string: str) -> None:
     try:
-        forms = read(Source(string, "h.edn"))
+        forms = read(SourceText(string, "h.edn"))
     except BadInput as bad:
         said, forms = str(bad), []
     else:
