@@ -26,7 +26,8 @@ Files = Annotated[
 def command(file: Files, as_json: JSON = False) -> int:
     """Validate the structure, names and notation of scenarios, comparisons and courses.
 
-    Nothing is played. Exits with 0 if all files are valid, and with 2 otherwise.
+    No expectation is checked, and a script is played only to look for a card's row that `fields`
+    names. Exits with 0 if all files are valid, and with 2 otherwise.
     """
     results: list[_Checked] = []
     try:
