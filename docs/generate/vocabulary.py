@@ -221,8 +221,12 @@ def _item(head: str, doc: str) -> str:
 
 
 def _summary(doc: str | None) -> str:
-    """Return a docstring's first paragraph on one line, escaped for Markdown outside of code."""
-    pieces = " ".join(inspect.cleandoc(doc or "").split("\n\n")[0].split()).split("`")
+    """Return a docstring's first paragraph on one line, escaped for Markdown outside of code.
+
+    A colon that introduces an example becomes a full stop, since the example is left out.
+    """
+    paragraph = " ".join(inspect.cleandoc(doc or "").split("\n\n")[0].split())
+    pieces = re.sub(r":$", ".", paragraph).split("`")
     pieces[::2] = [piece.replace("<", "&lt;").replace("*", "\\*") for piece in pieces[::2]]
     return "`".join(pieces)
 

@@ -38,6 +38,11 @@ def test_the_vocabulary_page_is_up_to_date() -> None:
     assert kept == vocabulary.vocabulary().splitlines(), "run make docs"
 
 
+def test_no_entry_of_the_vocabulary_page_announces_what_it_leaves_out() -> None:
+    lines = vocabulary.PAGE.read_text(encoding="utf-8").splitlines()
+    assert [line for line in lines if line.endswith(":")] == []
+
+
 @cache
 def read_imports() -> list[set[tuple[str, str]]]:
     """Return what each included protocol imports from the playground, as (module, name).
