@@ -293,15 +293,6 @@ def _decimal(number: Fraction) -> str:
     return f"{float(number):.9f}".rstrip("0").rstrip(".")
 
 
-def format_count(number: int, one: str, many: str = "", zero: str = "0") -> str:
-    """Format a number with its noun, as in "2 messages". `many` is an irregular plural."""
-    return f"1 {one}" if number == 1 else f"{number or zero} {many or one + 's'}"
-
-
-def add_article(noun: str) -> str:
-    return f"{'an' if noun[:1] in 'aeiou' else 'a'} {noun}"
-
-
 def naturally(values: Iterable[V]) -> list[V]:
     """Sort in natural order, in which a2 comes before a10."""
     return sorted(values, key=lambda value: _natural(repr(value)))

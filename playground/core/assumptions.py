@@ -29,10 +29,11 @@ from playground.core.crash_bounds import current_groups
 from playground.core.network import Envelope
 from playground.core.step import Step
 from playground.core.world import FixedGroup, World
+from playground.nouns import format_count
 from playground.protocol import Pid
 from playground.protocol.detector import Accuse
 from playground.protocol.model import Assumption
-from playground.values import Record, format_count, text
+from playground.values import Record, text
 
 
 class Breach(Record):

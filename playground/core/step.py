@@ -53,6 +53,7 @@ from playground.core.handling import run_handlers
 from playground.core.layers import RECOVER, START, LayerCall, call_for
 from playground.core.network import Bag, Envelope, Fifo
 from playground.core.world import Rules, World
+from playground.nouns import add_article
 from playground.protocol import Choice, Event, Input, Instant, Message, Model, Pid, Role, Signed
 from playground.protocol.channels import said
 from playground.protocol.containment import bounded, in_plain_words, point_at
@@ -72,7 +73,7 @@ from playground.protocol.execution import apply_write, find_handling_layer, part
 from playground.protocol.memory import Memory
 from playground.protocol.model import Auth
 from playground.protocol.observations import NodeStep, Observation
-from playground.values import Map, Record, add_article, replace
+from playground.values import Map, Record, replace
 
 
 class Step(Record):

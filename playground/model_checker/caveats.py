@@ -13,8 +13,9 @@ from playground.core.world import in_flight_indices
 from playground.model_checker.faults import ALL_CRASH_POINTS, Faults
 from playground.model_checker.result import Result
 from playground.model_checker.symmetry.detection import AUTO_SYMMETRY
+from playground.nouns import format_count
 from playground.protocol.detector import Accuse, Oracle
-from playground.values import format_count, text
+from playground.values import text
 
 _format_count = partial(format_count, zero="no")
 

@@ -14,9 +14,10 @@ from fractions import Fraction
 from string import Formatter
 from typing import Any, TypeVar
 
+from playground.nouns import format_count
 from playground.protocol.crypto import Signed
 from playground.protocol.events import Event, Message
-from playground.values import Record, format_count, names_of, naturally, parts_of, replace, text
+from playground.values import Record, names_of, naturally, parts_of, replace, text
 
 T = TypeVar("T")
 

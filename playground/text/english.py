@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from playground.values import add_article as add_article  # defined where the core can use them
-from playground.values import format_count as format_count
+from playground.nouns import add_article as add_article  # defined where the core can use them
+from playground.nouns import format_count as format_count
 
 
 def join_words(words: Iterable[str], conjunction: str = "and") -> str:
