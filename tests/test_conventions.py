@@ -110,6 +110,55 @@ def test_a_protocol_leads_its_readers_to_the_files_that_hold_its_roles(
     assert missing == [] and checked >= {"raft", "two_phase_commit", "pbft", "ntp"}
 
 
+# ---- plain code
+
+
+def is_boolean(node: ast.expr) -> bool:
+    match node:
+        case ast.Compare() | ast.UnaryOp(ast.Not()) | ast.Call(ast.Name("bool" | "any" | "all")):
+            return True
+        case ast.BoolOp(_, values):
+            return any(map(is_boolean, values))
+        case ast.Name(name) | ast.Attribute(_, name) | ast.Call(ast.Name(name)):
+            return name.startswith(("is_", "has_", "isinstance"))
+    return False
+
+
+def test_nothing_is_multiplied_by_a_boolean() -> None:
+    """A conditional is written as one. Without types, this misses plain names such as `shown`."""
+    found = [
+        f"{where(file)}:{node.lineno}"
+        for file in sources("playground", "protocols")
+        if " * " in file.read_text(encoding="utf-8")
+        for node in ast.walk(parse(file))
+        if isinstance(node, ast.BinOp) and isinstance(node.op, ast.Mult)
+        if is_boolean(node.left) or is_boolean(node.right)
+    ]
+    assert found == []
+
+
+def find_returns(node: ast.AST) -> Iterator[int]:
+    for child in ast.iter_child_nodes(node):
+        if isinstance(child, ast.Return):
+            yield child.lineno
+        elif not isinstance(child, ast.FunctionDef | ast.AsyncFunctionDef | ast.expr):
+            yield from find_returns(child)
+
+
+def test_no_test_returns_early() -> None:
+    """It would pass without having checked anything. It should skip, with a reason."""
+    found = [
+        f"{where(file)}:{line}"
+        for file in sources("tests")
+        if "compatibility" not in file.parts  # as users wrote them
+        if re.search(r"^ +return\b(?! \S)", file.read_text(encoding="utf-8"), re.MULTILINE)
+        for test in parse(file).body
+        if getattr(test, "name", "").startswith("test_")
+        for line in find_returns(test)
+    ]
+    assert found == []
+
+
 # ---- what fits on a page
 
 
