@@ -1,4 +1,4 @@
-"""The one way to start a Python child process, and to exchange pickles with it.
+"""Starts the playground's own worker processes, and exchanges pickles with them.
 
 `multiprocessing` and a plain `python -c` import modules from the working directory, where a
 student's `types.py` may be. A child from here looks for modules only where its parent does.
