@@ -68,6 +68,8 @@ def _describe_expected(e: Expectation) -> str:
         return f"{e.expected} {kind or 'messages'} {done}"
     if e.what == "refused":
         return f"a refusal of {e.expected}"
+    if e.what == "exception":
+        return "no exception"
     if e.what == "detector":
         return f"the detector's outputs are consistent with {e.expected}"
     if e.what == "outside":

@@ -65,10 +65,19 @@ def test_an_exception_is_reported_as_an_object(cli, write, line, failure):
     if line.startswith("compare") and failure != "start":  # the other lanes go on
         [why] = ran.json["steps"][0]["lanes"]["mine.py"]["refused"]
         assert "ZeroDivisionError" in why
+        assert (ran.status, ran.json["verdict"]) == (1, "fail")
+        assert [(e["lane"], e["got"]) for e in ran.json["expectations"]] == [("mine.py", why)]
     else:
         assert (ran.status, ran.json["verdict"]) == (2, "error")
         assert list(ran.json) == ["verdict", "error", "trace"]
         assert "ZeroDivisionError" in ran.json["error"] and ran.json["error"] in ran.err
+
+
+@pytest.mark.parametrize(("kind", "status"), [("ValueError", 0), ("KeyError", 1)])
+def test_a_lane_may_decline_an_input_but_not_fail_on_it(cli, write, kind, status):
+    write("self.question = text", f"raise {kind}('no')")
+    ran = cli("compare", "mine.py", "other.py", "--script", "run.toml")
+    assert ran.status == status and ("Expected: no exception" in ran.out) == bool(status), ran
 
 
 def test_an_exception_in_a_measure_is_reported_as_an_object(cli, write):

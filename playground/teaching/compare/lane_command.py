@@ -8,6 +8,8 @@ from dataclasses import dataclass, field
 from itertools import zip_longest
 from time import perf_counter
 
+from playground.core.errors import HandlerFailed, PropertyFailed
+from playground.protocol import Input
 from playground.session.long_run import (
     Cancelled,
     LongTask,
@@ -29,6 +31,7 @@ class Turn:
     before     each lane's step number before the turn
     lines      the commands that each lane executed
     refused    why each lane refused any others
+    raised     those of these reasons that are exceptions in the protocol's code, with their lanes
     cut_short  whether the turn was stopped early
     """
 
@@ -37,6 +40,7 @@ class Turn:
     before: dict[str, int]
     lines: dict[str, list[str]] = field(default_factory=dict)
     refused: dict[str, list[str]] = field(default_factory=dict)
+    raised: list[tuple[str, str]] = field(default_factory=list)
     cut_short: bool = False
 
     @property
@@ -102,7 +106,7 @@ class _TurnRunner:
                 try:
                     self._sessions[name].do(command)
                 except BadInput as error:
-                    self._turn.refused[name].append(error.sentence)
+                    self._refuse(name, error)
                 self._done += estimate_steps(command)
                 yield self._done
         try:
@@ -127,7 +131,15 @@ class _TurnRunner:
                 except StopIteration:
                     del runs[name]
                 except BadInput as error:
-                    self._turn.refused[name].append(error.sentence)
+                    self._refuse(name, error)
                     del runs[name]
             pace.adapt(perf_counter() - begun)
             yield self._done + sum(steps.values())
+
+    def _refuse(self, lane: str, error: BadInput) -> None:
+        self._turn.refused[lane].append(error.sentence)
+        match error.__cause__:
+            case HandlerFailed(event=Input(), cause=ValueError()):
+                pass  # that is how a handler declines an input
+            case HandlerFailed() | PropertyFailed():
+                self._turn.raised.append((lane, error.sentence))

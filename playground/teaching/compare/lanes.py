@@ -216,6 +216,9 @@ class SideBySide:
             for what, expected in flatten(session, step.expect.get(name, {}))
             for e in expectations.compare(session, whole, what, expected)
         ]
+        compared += [
+            (name, Expectation(whole, "exception", "none", why, False)) for name, why in turn.raised
+        ]
         return ComparisonRow(number + 1, step.say, views, compared)
 
     def back(self) -> bool:
