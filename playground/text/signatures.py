@@ -19,9 +19,9 @@ def format_abridged(value: object) -> str:
     return text(_abridge(value))
 
 
-def format_compact(value: object) -> str:
-    """Format a value like `format_abridged`, without optional spaces."""
-    return squeeze(format_abridged(value)).replace(",signed ", ", signed ")
+def format_compact(value: object, signers: bool = True) -> str:
+    """Format a value like `format_abridged`, without optional spaces, with or without signers."""
+    return squeeze(text(_abridge(value, signers))).replace(",signed ", ", signed ")
 
 
 def drop_lone_commas(notation: str) -> str:
@@ -39,18 +39,18 @@ class _Verbatim:
         return self._words
 
 
-def _abridge(value: Any) -> Any:
+def _abridge(value: Any, signers: bool = True) -> Any:
     match value:
         case Signed(Record() as body, by) if not isinstance(body, Signed):
-            return _Verbatim(f"{_body_text(body)}, signed {by}")
+            return _Verbatim(f"{_body_text(body)}, signed {by}" if signers else _body_text(body))
         case tuple() if type(value) is tuple:
-            return tuple(map(_abridge, value))
+            return tuple(_abridge(part, signers) for part in value)
         case frozenset():
-            return frozenset(map(_abridge, value))
+            return frozenset(_abridge(part, signers) for part in value)
         case Map():
-            return Map((key, _abridge(held)) for key, held in value.items())
+            return Map((key, _abridge(held, signers)) for key, held in value.items())
         case Message():
-            return type(value)(*map(_abridge, value))
+            return type(value)(*(_abridge(part, signers) for part in value))
         case _:
             return value
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import islice
@@ -97,5 +96,5 @@ def _format_field(name: str, value: Any) -> str:
     """Format a field briefly, without its signatures."""
     while isinstance(value, Signed):
         value = value.body
-    text = re.sub(r", signed \w+", "", format_compact(value))
+    text = format_compact(value, signers=False)
     return f"{name}={text}" if isinstance(value, int) else text

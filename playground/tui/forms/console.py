@@ -157,9 +157,7 @@ def _reusable_signatures(session: Session, traitors: Sequence[Pid], kind: type[M
     found = Texts()
     for proof in naturally(session.world.spoken):
         if proof.by not in traitors and any(has_type(proof.body, body) for body in bodies):
-            found.setdefault(proof.by, []).append(
-                format_compact(proof).removesuffix(f", signed {proof.by}")
-            )
+            found.setdefault(proof.by, []).append(format_compact(proof, signers=False))
     return found
 
 
