@@ -20,7 +20,7 @@ from playground.model_checker.result import (
     Bounds,
     Progress,
     Result,
-    Unchecked,
+    SkippedCheck,
     Violation,
     mark_interrupted,
     merge_results,
@@ -154,10 +154,10 @@ class Driver:
         faults = replace(faults, timers=None) if only_goals else faults
         gaps = describe_untried(world, faults, self.copies, result, liveness)
         if liveness:
-            gaps += ("only a short search for livelocks" if named else Unchecked.LIVELOCKS,)
-        gaps += () if properties else (Unchecked.PROPERTIES,)
-        gaps += (Unchecked.LIVENESS,) if goals and not liveness else ()
-        gaps += () if safety or not named else (Unchecked.SAFETY,)
+            gaps += ("only a short search for livelocks" if named else SkippedCheck.LIVELOCKS,)
+        gaps += () if properties else (SkippedCheck.PROPERTIES,)
+        gaps += (SkippedCheck.LIVENESS,) if goals and not liveness else ()
+        gaps += () if safety or not named else (SkippedCheck.SAFETY,)
         assumed = unchecked_assumptions(result, self.symmetry)
         return Finding(replace(result, untried=(*result.untried, *gaps), assumed=assumed))
 

@@ -59,13 +59,15 @@ HEADINGS: dict[Minimality, str] = {
 }
 
 
-class Unchecked(StrEnum):
+class SkippedCheck(StrEnum):
     """The entries of `Result.untried` that are checks which were left out, and not bounds."""
 
     PROPERTIES = "properties not checked"
     SAFETY = "safety not checked"
     LIVENESS = "liveness not checked"
     LIVELOCKS = "livelocks not checked"
+
+    __repr__ = str.__repr__  # users print `untried` as a list of texts
 
 
 @dataclass(frozen=True)
@@ -247,8 +249,8 @@ class Result:
         """Return the sentences that qualify a verdict without a violation."""
         found = [f"This assumes that {assumption}." for assumption in self.assumed]
         if self.untried:
-            bounds = ", ".join(gap for gap in self.untried if not isinstance(gap, Unchecked))
-            skipped = [gap for gap in self.untried if isinstance(gap, Unchecked)]
+            bounds = ", ".join(gap for gap in self.untried if not isinstance(gap, SkippedCheck))
+            skipped = [gap for gap in self.untried if isinstance(gap, SkippedCheck)]
             found.append(f"The model allows more than was tried: {'; '.join([bounds, *skipped])}.")
         return found
 

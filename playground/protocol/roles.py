@@ -32,6 +32,7 @@ from playground.protocol.events import (
     Write,
     dotted,
 )
+from playground.protocol.events import Path as Path
 from playground.protocol.execution import (
     MUTABLE_TYPES,
     OVERRIDABLE_NAMES,

@@ -28,7 +28,7 @@ from time import monotonic
 from playground.core import Corrupt
 from playground.core.crash_bounds import total_crashes
 from playground.model_checker.caveats import sets_timers
-from playground.model_checker.result import Bound, Progress, Unchecked, Violation
+from playground.model_checker.result import Bound, Progress, SkippedCheck, Violation
 from playground.search.auto_bounds import list_ladders
 from playground.search.auto_report import AutoAttempt, AutoReport
 from playground.search.find import find_violation
@@ -93,10 +93,10 @@ def run_search(
     if not (goals and goals.best and found.auto) or main.violation:
         return found
     covered = goals.conclude()
-    gaps = (gap for gap in found.result.untried if gap != Unchecked.LIVENESS)
+    gaps = (gap for gap in found.result.untried if gap != SkippedCheck.LIVENESS)
     result = replace(
         found.result,
-        untried=(*gaps, Unchecked.LIVELOCKS) if goals.completed else found.result.untried,
+        untried=(*gaps, SkippedCheck.LIVELOCKS) if goals.completed else found.result.untried,
         not_promised=(*found.result.not_promised, *goals.excused.values()),
     )
     return replace(found, result=result, auto=found.auto._replace(goals=covered.auto))

@@ -42,3 +42,18 @@ def test_every_name_of_a_released_protocol_file_can_still_be_imported():
         if (missing := set(names.split()) - releases.list_names(module))
     }
     assert len(released) > 200 and not lost, "keep an unused import as `import name as name`"
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "consistency.history.Outcome",
+        "consistency.orders.Budget",
+        "consistency.frontier.Stage",
+        "consistency.frontier.Node",
+        "roles.Path",
+    ],
+)
+def test_a_released_name_outside_the_vocabulary_still_imports(name):
+    module, _, member = name.rpartition(".")
+    assert hasattr(import_module(f"playground.protocol.{module}"), member)

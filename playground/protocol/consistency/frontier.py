@@ -106,6 +106,9 @@ class Configuration(NamedTuple):
     before: int = -1
 
 
+Stage, Node = ResponseStage, Configuration  # their released names
+
+
 class TableEntry(NamedTuple):
     """A transition: the next state (-1 if the result is impossible), and the position of the last
     invocation that it rules out.

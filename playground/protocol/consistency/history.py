@@ -17,6 +17,7 @@ from playground.protocol.consistency.errors import BadHistory
 from playground.values import text
 
 Completion = Literal["ok", "fail", "info"]
+Outcome = Completion  # its released name
 
 
 class Unknown:
@@ -96,7 +97,7 @@ class CheckResult:
     holds: bool | None
     clash: str = ""
     operations: tuple[Operation, ...] = ()
-    exhausted: bool = field(default=False, kw_only=True)
+    exhausted: bool = field(default=False, kw_only=True, repr=False)
 
     def __bool__(self) -> bool:
         return self.holds is True

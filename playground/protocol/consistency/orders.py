@@ -52,6 +52,9 @@ class CheckLimit:
             raise OutOfTime
 
 
+Budget = CheckLimit  # its released name
+
+
 def one_copy_serializable(
     history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
 ) -> CheckResult:
