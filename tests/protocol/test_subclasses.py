@@ -10,7 +10,7 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.catalog.modules import import_file
-from playground.model_checker.properties.view import track_reads
+from playground.model_checker.properties.view import track_reads, watch_role
 from playground.protocol import Instant, Message, Output, stable, upon
 from playground.protocol.aliases.history import read_history
 from playground.protocol.aliases.linking import _IS_OWN
@@ -146,7 +146,21 @@ def test_each_caller_gets_its_method_while_a_search_tracks_reads():
 
     node = Shifted("p1", frozenset({"p1"}), True)
     with track_reads():
+        watch_role(Shifted)
         assert (node.last_log_index(), node.last()) == (100, (0, 0))
+
+
+def test_reads_are_tracked_through_a_roles_own_attribute_hook():
+    class Hooked(raft.Server):
+        def __getattribute__(self, name):
+            return "mine" if name == "secret" else super().__getattribute__(name)
+
+    node = Hooked("p1", frozenset({"p1"}), True)
+    with track_reads() as read:
+        watch_role(Hooked)
+        assert (node.secret, node.state) == ("mine", "follower")
+    assert read == {(Hooked, "state")} and node.secret == "mine"
+    assert raft.Server.__getattribute__ is object.__getattribute__
 
 
 @pytest.mark.parametrize("name", ["is_paused", "last_log_index", "count", "win", "restart_timer"])
@@ -195,6 +209,7 @@ def test_a_field_and_the_inherited_one_of_its_name_are_two_variables():
     assert effects == expected and node._inherited_unanswered == plain.unanswered != {}
     assert pickle.loads(pickle.dumps(node)) == node
     with track_reads() as read:
+        watch_role(Bully)
         assert node.unanswered == reset_volatile(node).unanswered == 1
     assert (Bully, "unanswered") in read and not reset_volatile(node)._inherited_unanswered
 

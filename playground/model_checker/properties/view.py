@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from threading import RLock
 from typing import Any, TypeVar
 
@@ -36,6 +36,7 @@ class _ReadLog:
 
     def __init__(self) -> None:
         self.fields = set[Field]()
+        self.patched = set[type[Role]]()
         self.lock = RLock()
 
     @contextmanager
@@ -50,26 +51,36 @@ class _ReadLog:
 _READ_LOG = _ReadLog()
 
 
+def _note_read(node: Role, name: str) -> Any:
+    if name in ("__dict__", "_hash"):
+        _READ_LOG.fields.add((type(node), ALL_FIELDS))
+    elif name in object.__getattribute__(node, "__dict__"):
+        _READ_LOG.fields.add((type(node), name))
+    return object.__getattribute__(node, name)
+
+
+def watch_role(role: type[Role]) -> None:
+    """Record the reads of a role's fields until `track_reads` ends. Patching a class takes time for
+    each of its subclasses, so `Role` itself is patched only below a user's own `__getattribute__`.
+    """
+    if role.__getattribute__ is not _note_read:
+        patched: Any = role if role.__getattribute__ is Role.__getattribute__ else Role
+        _READ_LOG.patched.add(patched)  # first, in case of Ctrl-C
+        patched.__getattribute__ = _note_read
+
+
 @contextmanager
 def track_reads() -> Iterator[set[Field]]:
-    """Collect the node fields that are read in the block. Comparing or unpacking a node counts as
-    reading all its fields.
+    """Collect the fields of watched roles that are read in the block. Comparing or unpacking a node
+    counts as reading all its fields.
     """
-    read = object.__getattribute__
-
-    def note(node: Role, name: str) -> Any:
-        if name in ("__dict__", "_hash"):
-            _READ_LOG.fields.add((type(node), ALL_FIELDS))
-        elif name in read(node, "__dict__"):
-            _READ_LOG.fields.add((type(node), name))
-        return read(node, name)
-
     with _READ_LOG.lock, _READ_LOG.record_in(set()) as fields:
-        Role.__getattribute__ = note  # type: ignore[method-assign, assignment]
         try:
             yield fields
         finally:
-            del Role.__getattribute__
+            while _READ_LOG.patched:
+                with suppress(AttributeError):
+                    del _READ_LOG.patched.pop().__getattribute__
 
 
 class View(SystemView):
@@ -129,7 +140,10 @@ class View(SystemView):
             for i in space.members(role):
                 field = space.bodies[i]
                 self.read |= field.mask
-                found += space.behaviour.parts(i, field.of(self._world), role)
+                body = field.of(self._world)
+                found += space.behaviour.parts(i, body, role)
+                for part, _ in space.behaviour.parts(i, body, Role):
+                    watch_role(type(part))
         return found
 
 
