@@ -17,6 +17,7 @@ from typing import Any
 import psutil
 import pytest
 
+from playground.model_checker.cluster import distribute
 from playground.model_checker.cluster.connection import connect
 from playground.model_checker.errors import Stopped
 from playground.model_checker.result import Result
@@ -175,7 +176,10 @@ def test_a_suspended_worker_is_named_and_does_not_block_the_end(local_cluster, c
         (Bounds(seconds=0.5), "seconds"),
     ],
 )
-def test_every_bound_ends_a_distributed_search(cluster: str, bounds: Bounds, stopped: str) -> None:
+def test_every_bound_ends_a_distributed_search(
+    cluster: str, monkeypatch: pytest.MonkeyPatch, bounds: Bounds, stopped: str
+) -> None:
+    monkeypatch.setattr(distribute, "GRACE_SECONDS", 60)  # a busy worker's answer may be late
     result = search(paxos(K=2), [agreement], ANY, bounds, cluster=cluster)
     assert (result.outcome, result.stopped) == ("bounded", stopped)
     assert result.frontier > 0

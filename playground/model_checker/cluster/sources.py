@@ -27,6 +27,7 @@ LIBRARIES = {"msgspec", "platformdirs", "psutil", "tomli", "tomli_w", "typing_ex
 """The playground's own dependencies, whose versions change no result."""
 
 _hashed: dict[str, tuple[Any, tuple[str, bytes]]] = {}
+_outdated: dict[str, bool] = {}  # compiling again for each worker would hold up all the others
 
 
 def hash_new_modules() -> Sources:
@@ -40,6 +41,7 @@ def hash_new_modules() -> Sources:
             source = getattr(names.get("__loader__"), "source", None)  # a protocol file keeps it
             new[name] = file, _hash(file, source)
             _hashed[name] = spec, new[name]
+            _outdated.pop(name, None)
     return new
 
 
@@ -90,7 +92,9 @@ def describe_difference(python: str, theirs: Sources) -> str:
     for name, (file, digest) in theirs.items():
         if name in _hashed:
             own, expected = _hashed[name][1]
-            expected = b"" if _has_other_functions(name, own) else expected
+            if name not in _outdated:
+                _outdated[name] = _has_other_functions(name, own)
+            expected = b"" if _outdated.get(name) else expected
         else:
             own = file
             with suppress(ImportError, ValueError):
