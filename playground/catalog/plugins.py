@@ -7,7 +7,7 @@ playground.scenarios   family = "package": a folder with scenarios, comparisons 
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator
+from functools import cache
 from importlib.util import find_spec
 from pathlib import Path
 
@@ -16,7 +16,8 @@ PROTOCOLS, SCENARIOS = "playground.protocols", "playground.scenarios"
 
 def find_entry_points(group: str) -> dict[str, str]:
     """Return the target of each entry point in a group, by name."""
-    if not any(group in text for text in _read_entry_points()):
+    folders = ((folder, folder.stat()) for folder in map(Path, sys.path) if folder.is_dir())
+    if not any(group in _read_entry_points(f, s.st_ino, s.st_mtime_ns) for f, s in folders):
         return {}
     from importlib.metadata import entry_points
 
@@ -51,10 +52,10 @@ def file_of(module: str) -> Path | None:
     )
 
 
-def _read_entry_points() -> Iterator[str]:
-    """Yield the text of every entry_points.txt, for a quick check. importlib.metadata would take
-    longer than the rest of `playground list`.
+@cache
+def _read_entry_points(folder: Path, *_version: int) -> str:
+    """Return the text of every entry_points.txt, for a quick check. importlib.metadata would take
+    longer than the rest of `playground list`. Installing a package changes the folder's time.
     """
-    for folder in sys.path:
-        for file in Path(folder).glob("*-info/entry_points.txt"):
-            yield file.read_text(encoding="utf-8", errors="replace")
+    files = folder.glob("*-info/entry_points.txt")
+    return "".join(file.read_text(encoding="utf-8", errors="replace") for file in files)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Container, Sequence
+from functools import cache
 from importlib import import_module
 from typing import Annotated, Any
 
@@ -241,6 +242,11 @@ def app(used: Container[str]) -> typer.Typer:
     return made
 
 
+@cache
+def _build_program(used: frozenset[str]) -> Any:
+    return typer.main.get_command(app(used))
+
+
 def _placeholder_command() -> None:
     """Placeholder for a command that this process does not import."""
 
@@ -250,7 +256,7 @@ def main(arguments: list[str]) -> int:
 
     Raises BadInput for a usage error. Exceptions from the command propagate.
     """
-    program = typer.main.get_command(app(_find_used_commands(arguments)))
+    program = _build_program(_find_used_commands(arguments))
     try:
         status = program.main(arguments, prog_name="playground", standalone_mode=False)
     except typer.TyperException as bad:
@@ -262,10 +268,10 @@ def main(arguments: list[str]) -> int:
     return int(status or 0)
 
 
-def _find_used_commands(arguments: list[str]) -> Container[str]:
+def _find_used_commands(arguments: list[str]) -> frozenset[str]:
     if COMPLETION_VARIABLE in os.environ:
         # Typer would render the titles with Rich, which slows down every completion and wraps them.
         sys.modules["rich"] = None  # type: ignore[assignment]
-        return COMMANDS
+        return frozenset(COMMANDS)
     words = (argument for argument in arguments if not argument.startswith("-"))
-    return {"open", next(words, "open")}
+    return frozenset({"open", next(words, "open")})

@@ -22,7 +22,8 @@ def read_text(path: Path) -> str:
     """Read a text file, normalising its line endings. Raises BadInput."""
     try:
         with path.open("rb") as file:
-            content = file.read(MAX_BYTES + 1)
+            content = file.read(50_000)  # each read allocates all that it asks for
+            content += file.read(MAX_BYTES) if file.peek() else b""
     except OSError as error:
         raise BadInput(f"{path} can't be read: {error.strerror}") from None
     if len(content) > MAX_BYTES:
