@@ -5,6 +5,7 @@ import pytest
 from playground.cli.new import SCAFFOLD
 from playground.fuzz import campaign
 from playground.fuzz.planning import Scope
+from playground.model_checker.liveness import dead_ends
 from playground.search.failing_run import FailingRun
 from playground.search.report import walk
 from playground.search.snapshot import SessionSnapshot
@@ -64,7 +65,8 @@ def test_a_missing_retransmission_is_a_proven_dead_end(tmp_path):
         result.check()
 
 
-def test_a_run_that_never_repeats_itself_only_lacks_progress(tmp_path):
+def test_a_run_that_never_repeats_itself_only_lacks_progress(tmp_path, monkeypatch):
+    monkeypatch.setattr(dead_ends, "PROOF_STATES", 300)  # the states never end, whatever the bound
     retry = '"""Retransmit, because the request or its reply may have been lost."""'
     protocol = echo(tmp_path, retry, 'self.question += "?"; return self.set_timer(Again())')
     found = fuzz(protocol, 4_000, properties=["answered"]).violation
