@@ -4,6 +4,8 @@ import tomllib
 from importlib import import_module
 from inspect import getattr_static
 
+import pytest
+
 from playground.protocol.aliases import history
 from playground.protocol.aliases.linking import _Alias
 from tests import releases
