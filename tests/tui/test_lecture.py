@@ -50,6 +50,16 @@ async def test_a_presenter_goes_forward_and_back_through_the_script() -> None:
 
 
 @on_screen
+async def test_a_broken_bound_reads_as_it_does_outside_the_lecture() -> None:
+    async with playing(size=(140, 34)) as d:
+        await d.command("crash a1")
+        await d.command("crash a2")
+        assert "2 crashes (it allows 1 here)" in d.text()
+        await d.press("L")
+        assert lecture(d) and "2 crashes (it allows 1 here)" in d.text()
+
+
+@on_screen
 async def test_the_audience_votes_and_the_answer_comes_with_the_next_key() -> None:
     async with playing(size=SMALL) as d:
         await d.press("L", "space", "space", "space", "1", "3", "3")

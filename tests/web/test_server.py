@@ -216,7 +216,7 @@ async def test_followers_share_one_rendering_and_cannot_act() -> None:
         await first.sees("crashed")
         late = await served.tab(90, 25)
         await late.sees("crashed")
-        assert "notes" not in late.text() and len(followers._broadcasts) == 1
+        assert "notes" not in late.text() and len(followers._feeds) == 1
         await lecturer.press("b")
         await asyncio.gather(*(t.until(lambda t=t: not t.text().strip()) for t in (first, late)))
         await asyncio.gather(first.socket.close(), late.socket.close())

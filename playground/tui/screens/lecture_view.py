@@ -93,7 +93,7 @@ class LectureView(Presenter):
 
     def show_verdicts(self) -> None:
         rows, notes = self.verdicts.list_rows(), self.verdicts.list_notes()
-        outside = self.opened.session.outside(self.stage_panes.selection.state)
+        outside = self.opened.session.spell_outside(self.stage_panes.selection.state)
         self.query_one(PropertyBar).set_content(rows, outside, True, notes=notes)
         self.redraw()  # a violation takes more rows
 
