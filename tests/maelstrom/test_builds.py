@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -144,13 +145,6 @@ def test_go_may_use_signals_arguments_and_the_environment(
             ("", "", "1.99", "needs Go 1.99.*lower the version in go.mod"),
             ('import "C"', "", "1.21", r"\(it uses cgo\); use --set real_time"),
             ('import "syscall"', "syscall.Setsid()", "1.21", "for WASI.*Setsid.*real_time"),
-            ("", '_, e := os.Open("a"); panic(e)', "1.21", r"real_time=true \(open a"),
-            (
-                'import "net"',
-                '_, e := net.Dial("unix", "a"); panic(e)',
-                "1.21",
-                r"no network.*real_time=true \(dial unix",
-            ),
         ]
     ],
 )
@@ -161,3 +155,25 @@ def test_go_that_cannot_run_in_virtual_time_says_what_to_do(
     files = {"main.go": GO_NODE % (imports, statement), "go.mod": f"module a\ngo {version}\n"}
     with pytest.raises(BadInput, match=message):
         opened(write_project(files), nodes=1)
+
+
+@pytest.mark.parametrize(
+    ("imports", "call", "cause"),
+    [
+        pytest.param("", 'os.Open("a")', "open a", marks=GO),
+        pytest.param('import "net"', 'net.Dial("unix", "a")', "dial unix", marks=GO),
+    ],
+)
+def test_go_that_needs_files_or_the_network_starts_in_real_time_or_is_told_to(
+    imports: str, call: str, cause: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("CGO_ENABLED", "0")  # a native build of `net` would need a C compiler
+    failing = f"_, e := {call}; panic(e)"
+    project = write_project({"main.go": GO_NODE % (imports, failing)})
+    with pytest.raises(BadInput, match=f"panic: {cause}.*: no such file or directory"):
+        opened(project, nodes=1)  # the error of the real system, after the move to real time
+    later = (GO_NODE % (imports, "")).replace("Scan() {}", f"Scan() {{ {failing} }}")
+    session = opened(write_project({"main.go": later}), nodes=1)
+    session.say("ask c0 Echo echo=a")
+    session.say("run fifo 20")  # a panic sleeps briefly before it ends the program
+    assert re.search(rf"no network.*real_time=true \({cause}", str(violations(session)))
