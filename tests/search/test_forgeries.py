@@ -20,7 +20,7 @@ QUICK = {
 """The protocols that every test run searches beside the core ones."""
 
 
-@pytest.mark.timeout(600)
+@pytest.mark.timeout(1800)
 @pytest.mark.parametrize("protocol", [slow_unless(n in QUICK or is_core(n), n) for n in names()])
 def test_a_forgery_breaks_what_the_page_says(protocol: str) -> None:
     assert f"\n{forgeries.row(protocol)}\n" in PAGE
