@@ -13,10 +13,10 @@ from playground.text.styled_text import Line, clip, dim, line, line_width, pad, 
 from playground.values import replace
 from playground.views.node_rows import VariableRow, fit_value
 from playground.views.partitions import CUT_OFF_LABEL, node_list
-from playground.views.requests import request_outcome
+from playground.views.stage.results import draw_result
 from playground.views.stage.scene import Deck, Scene
 from playground.views.stage.unfolding import is_folded, unfold_field
-from playground.views.view import NodeView, event_text
+from playground.views.view import NodeView
 
 URGENT, CHANGED, RESULT, MAIN, TIMER, OTHER = range(6)
 """The order in which the entries of a card get a row."""
@@ -189,38 +189,5 @@ def list_extras(scene: Scene, view: NodeView, columns: int) -> Iterator[Entry]:
         yield Entry(cells, URGENT if selected else OTHER if index else TIMER, timer.fire)
     if view.queued:
         yield Entry(elide_line(line(("then ", "dim"), view.queued), columns), OTHER)
-    if result := _draw_result(scene, view, columns):
+    if result := draw_result(scene, view, columns):
         yield Entry(scene.hues.paint(result), RESULT)
-
-
-def _draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
-    """Draw the request that a node is working on, or else its last decision or reply."""
-    request = scene.requests.get(view.pid)
-    if request is not None and request.pending and view.up:
-        sign, _, tag, _ = request_outcome(request, scene.state)  # as in the list of requests
-        asked, fate = event_text(request.input), {"…": "waits", "✗": "is lost"}.get(sign)
-        if fate:
-            whole = f"{sign} {asked} {fate}"
-            return line((whole if width(whole) <= columns else _shorten(sign, asked, columns), tag))
-    sign = "✗" if view.refused else "✓"
-    if view.since:  # it no longer holds what it decided, such as a lease
-        both = f"{sign} {view.decision}{SEPARATOR}{view.since}"
-        return line((both if width(both) <= columns else elide(view.since, columns), "dim"))
-    if view.decision:
-        tag = view.outcome_tag if view.up and not view.corrupt else "dim"
-        return line((_shorten(sign, view.decision, columns), tag))
-    if request is not None and view.pid in request.replies:  # not what only other nodes know
-        sign, _, tag, _ = request_outcome(request, scene.state)
-        reply = event_text(request.replies[view.pid])
-        return line((_shorten(sign, reply, columns), tag if view.up else "dim"))
-    return ()
-
-
-def _shorten(sign: str, event: str, columns: int) -> str:
-    """Shorten "✓ Delivered A · from p1". If name and value do not both fit, the value stays."""
-    first = event.partition(SEPARATOR)[0]
-    for text in (event, first, first.partition(" ")[2]):
-        if text and width(text) + 2 <= columns:
-            return f"{sign} {text}"
-    whole_words = elide(f"{sign} {first}", columns)
-    return whole_words if whole_words.strip(f"{sign} …") else clip(f"{sign} {first}", columns)
