@@ -259,7 +259,7 @@ def quoted(words: str) -> str:
 _PICTOGRAPH = "[\u2190-\u2bff\U0001f000-\U0001faff]"
 _REGION = "(?<=\U0001f3f4)[\U000e0030-\U000e007a]{3,6}\U000e007f"
 _VARIANT = f"(?:[\ufe0f\U0001f3fb-\U0001f3ff]|{_REGION})"
-EMOJI = f"{_PICTOGRAPH}{_VARIANT}?(?:\u200d{_PICTOGRAPH}{_VARIANT}?)*"
+_EMOJI = f"{_PICTOGRAPH}{_VARIANT}?(?:\u200d{_PICTOGRAPH}{_VARIANT}?)*"
 """The pattern of one emoji, with its skin tone or region and those that are joined to it."""
 
 
@@ -275,7 +275,7 @@ def is_legible(line: str, at: int) -> bool:
         return any(map(str.isalpha, beside))
     if char in "\u200c\u200d" and sum(category(c)[0] in "LM" and c > "~" for c in beside) == 2:
         return True
-    near = re.compile(EMOJI).finditer(line, max(at - 8, 0), at + 8)
+    near = re.compile(_EMOJI).finditer(line, max(at - 8, 0), at + 8)
     return any(emoji.start() < at < emoji.end() for emoji in near)
 
 

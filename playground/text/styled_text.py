@@ -9,10 +9,10 @@ import re
 import unicodedata
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
-from itertools import groupby
+from itertools import groupby, pairwise
 from operator import itemgetter
 
-from playground.values import EMOJI, is_legible, text
+from playground.values import is_legible, text
 
 Cell = tuple[str, str]
 Line = tuple[Cell, ...]
@@ -51,6 +51,8 @@ FILL_SEPARATOR = "/"
 
 LINK_PREFIX = "link "
 """The tag prefix that marks text as clickable."""
+
+ZERO_WIDTH_JOINER = "\u200d"
 
 
 def line(*cells: str | Cell) -> Line:
@@ -92,29 +94,31 @@ def _control_symbol(char: str) -> str:
 
 def width(string: str) -> int:
     """Return the width of printable text in terminal columns."""
-    return len(string) if string.isascii() else _width(string)
+    return len(string) if string.isascii() else _measure(string)
 
 
 @lru_cache(maxsize=10_000)
-def _width(string: str) -> int:
-    return sum(map(_char_width, split_characters(string)))
+def _measure(string: str) -> int:
+    """Measure text with Rich's table of widths, which is the one that Textual draws with."""
+    from rich.cells import cell_len  # imported late, for a faster start-up
 
-
-_EMOJI_PART = re.compile("[\u200d\ufe0f\U0001f3fb-\U0001f3ff\U000e007f]")
+    return cell_len(string)
 
 
 def split_characters(string: str) -> Sequence[str]:
-    """Return the characters of a text. An emoji that consists of several counts as one."""
-    return re.findall(f"(?s){EMOJI}|.", string) if _EMOJI_PART.search(string) else string
+    """Return the characters of a text as a reader counts them.
 
-
-@lru_cache(maxsize=1_000)
-def _char_width(char: str) -> int:
-    if len(char) > 1:
-        return 2
-    if unicodedata.combining(char) or char in "\u200c\u200d":
-        return 0
-    return 2 if unicodedata.east_asian_width(char) in "WF" else 1
+    A mark of zero width belongs to the character before it, as does the one after a joiner.
+    """
+    if ZERO_WIDTH_JOINER not in string and all(map(_measure, string)):
+        return string
+    characters = [string[0]]
+    for before, char in pairwise(string):
+        if before == ZERO_WIDTH_JOINER or not _measure(char):
+            characters[-1] += char
+        else:
+            characters.append(char)
+    return characters
 
 
 def line_width(cells: Line) -> int:
@@ -139,7 +143,7 @@ def clip(string: str, columns: int) -> str:
 def _fitting_prefix(string: str, columns: int) -> str:
     used, characters = 0, split_characters(string)
     for i, char in enumerate(characters):
-        used += _char_width(char)
+        used += _measure(char)
         if used > columns:
             return "".join(characters[:i])
     return string

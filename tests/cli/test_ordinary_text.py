@@ -5,12 +5,15 @@ import re
 from pathlib import Path
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 from rich.cells import cell_len
 
 from playground.cli.out import escape_controls
 from playground.maelstrom.errors import excerpt
-from playground.text.styled_text import clip, make_visible, width
+from playground.text.styled_text import clip, make_visible, plain_text, split_characters, width
 from playground.values import quoted
+from playground.views.stage.surface import Surface
 
 CODER = "\U0001f469\U0001f3fd\u200d\U0001f4bb"
 EMOJI = [
@@ -37,6 +40,26 @@ def test_only_control_and_direction_characters_are_escaped(escape):
 def test_an_emoji_is_as_wide_as_on_the_screen_and_is_never_cut(emoji):
     assert width(f"a{emoji}") == cell_len(f"a{emoji}") == 3
     assert [clip(emoji * 3, columns) for columns in (2, 3)] == ["…", f"{emoji}…"]
+
+
+@pytest.mark.parametrize(
+    ("word", "columns"),
+    [("ที่หนึ่ง", 4), ("שָׁלוֹם", 4), ("नमस्ते", 4), ("e\u0301", 1), ("\u2764\ufe0f", 2), ("漢字", 4)],
+)
+def test_marks_take_no_column_and_stay_with_their_letter(word, columns):
+    assert width(word) == cell_len(word) == columns
+    assert clip(word * 3, columns + 1) == f"{word}…"
+    surface = Surface(columns + 1, 1)
+    surface.text(0, 0, word, "")
+    surface.text(columns, 0, "|", "")
+    assert plain_text(surface.lines()[0]) == f"{word}|"
+
+
+@given(st.text("a\u0e17\u0e35漢\u2764\ufe0f\u200c\u200d\U0001f469\U0001f3fd"))
+def test_the_characters_of_a_text_are_as_wide_as_textual_draws_it(text):
+    characters = split_characters(make_visible(text))
+    assert "".join(characters) == make_visible(text)
+    assert sum(map(width, characters)) == cell_len(make_visible(text))
 
 
 @pytest.mark.parametrize("form", ["slides", "svg", "text", "mermaid", "shiviz", "cast"])
