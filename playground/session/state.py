@@ -69,15 +69,6 @@ class Outside(Record):
     breach: Breach
 
 
-class BrokenProperty(Record):
-    """The first violation of a property, with its step and an explanation."""
-
-    step: int
-    property: str
-    why: str
-    caption: str = ""  # the property's name on the screen
-
-
 class OutputRecord(Record):
     """A node's output, with its step and the delays and writes on its longest causal chain."""
 
@@ -85,6 +76,30 @@ class OutputRecord(Record):
     step: int
     depth: int
     writes: int
+
+
+class BrokenProperty(Record):
+    """The first violation of a property, with its step and an explanation.
+
+    caption   the property's name on the screen
+    position  the property's place in the protocol's list, which is ordered by importance
+    bug       all its assumptions held
+    nodes     the nodes that the explanation names
+    results   the outputs that contradict the property, with their nodes
+    """
+
+    step: int
+    property: str
+    why: str
+    caption: str = ""
+    position: int = 0
+    bug: bool = False
+    nodes: frozenset[Pid] = frozenset()
+    results: tuple[tuple[Pid, OutputRecord], ...] = ()
+
+    def blames(self, pid: Pid, step: int) -> bool:
+        """Return whether what a node output in this step contradicts the property."""
+        return any(node == pid and record.step == step for node, record in self.results)
 
 
 class Depth(Record):

@@ -36,6 +36,7 @@ from playground.protocol import Choice, Decision, Message, Pid, Property, Verdic
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit, Send, Write
 from playground.protocol.observations import NodeStep
+from playground.session.assessment import assess_violations
 from playground.session.nominal import NominalClock, update_reports
 from playground.session.requests import (
     make_request,
@@ -140,7 +141,8 @@ def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -
             state = replace(state, sent=state.sent.set(kind, state.sent.get(kind, 0) + 1))
     state = record_verdicts(state, monitor.first(world))
     excess = find_excess_faults(world)  # a node may be Byzantine from the start
-    return replace(state, outside=(Outside(0, excess),) if excess else ())
+    state = replace(state, outside=(Outside(0, excess),) if excess else ())
+    return assess_violations(state, 0, monitor.properties)
 
 
 def advance(state: State, requested: SessionAction | Action, monitor: Monitor) -> Transition:
@@ -176,6 +178,7 @@ def advance(state: State, requested: SessionAction | Action, monitor: Monitor) -
     if found := find_breaches(state.world, action, step, state.rebooted):
         news = tuple(Outside(after.step, breach) for breach in found)
         after = replace(after, outside=state.outside + news)
+    after = assess_violations(after, len(state.broken), monitor.properties)
     return Transition(after, action, step)
 
 

@@ -8,9 +8,6 @@ A safety property holds or is violated.  A goal has one of these verdicts:
     livelock  the run has completed a cycle without reaching it: a state recurred, comparing
               ballots by rank and ignoring the time
     open      none of these yet, or it only waits for an input that users have yet to give
-
-A violation is a bug if the model makes all assumptions that the property needs and the run has
-violated none of them.  Otherwise the theory predicts it.
 """
 
 from __future__ import annotations
@@ -20,15 +17,15 @@ from typing import Any, Literal, NamedTuple, TypeVar
 
 from playground import protocol
 from playground.core import Ask, CannotStep, Elapse, Fire, RepairAction, Tick, World
-from playground.core.assumptions import Breach, describe_breaches, name_breaches
 from playground.core.client_programs import required_inputs
 from playground.core.monitor import Monitor
 from playground.core.perfect_detector import crash_reports
 from playground.core.ranks import canonical_key, is_overtaking
-from playground.protocol import Model, Property
+from playground.protocol import Property
 from playground.protocol.detector import Oracle
-from playground.protocol.model import CARRIED, Assumption
-from playground.protocol.properties import LOST_GOAL_HINT
+from playground.session.blame import Blame as Blame
+from playground.session.blame import blame as blame
+from playground.session.blame import is_guaranteed as is_guaranteed
 from playground.session.environment import unsubmitted_requests
 from playground.session.history import History
 from playground.session.live import LiveSchedule, SteadyStateDetector
@@ -42,7 +39,6 @@ from playground.session.transitions import (
     is_choice,
     is_fault,
 )
-from playground.text.english import capitalise, join_words
 
 Status = Literal["holds", "violated", "reached", "blocked", "livelock", "open"]
 
@@ -65,14 +61,6 @@ CYCLE_SEARCH_STEPS = 2_000
 
 CYCLE_SEARCH_MESSAGES = 50_000
 """The total number of in-flight messages to examine when searching past states for a cycle."""
-
-ASSUMPTION_PHRASES = {
-    "drift": "a bound on clock drift",
-    "no duplication": "links without duplicates",
-    "fifo": "FIFO links",
-    "crash-stop": "a guarantee that crashed nodes stay down",
-}
-"""The assumptions whose names do not fit into "this model lacks ..."."""
 
 T = TypeVar("T")
 
@@ -148,74 +136,6 @@ def _reached_with_inputs(
         state, requests = (yield from look_ahead(state, goals)).state, []
         reached |= names & set(state.goals)
     return reached
-
-
-class Blame(NamedTuple):
-    """The cause of a property's violation.
-
-    bug      all its assumptions held
-    left     the run's earlier actions that violated its assumptions
-    missing  assumptions that it needs but the model does not make
-    lost     the property is a goal that was reached and then became false again
-    despite  for a bug, noun phrases for the breaches of assumptions that it does not need
-    nouns    noun phrases for `left`
-    """
-
-    bug: bool
-    left: tuple[str, ...] = ()
-    missing: tuple[Assumption, ...] = ()
-    lost: bool = False
-    despite: tuple[str, ...] = ()
-    nouns: tuple[str, ...] = ()
-
-    @classmethod
-    def of(cls, guaranteed: bool, breaches: Sequence[Breach]) -> Blame:
-        """Blame these breaches, or else the protocol if the model guarantees the property."""
-        left = tuple(describe_breaches(breaches))
-        return cls(guaranteed and not left, left, nouns=name_breaches(breaches))
-
-    def clause(self) -> str:
-        """Say whether the violation is a bug, and why. Every report uses these words."""
-        if self.bug and self.lost:
-            return LOST_GOAL_HINT
-        if self.bug:
-            return "BUG: the property's assumptions held"
-        if self.left:
-            return f"not a bug: the model excludes {join_words(self.nouns)}"
-        if self.missing:
-            lacking = join_words(ASSUMPTION_PHRASES.get(each, each) for each in self.missing)
-            return f"not a bug: this model lacks {lacking}"
-        return "not a bug: this model does not promise it"
-
-    def sentence(self) -> str:
-        despite = join_words(self.despite)
-        beyond = f" It is promised even beyond the model, with {despite}." if despite else ""
-        return f"{capitalise(self.clause())}.{beyond}"
-
-
-def is_guaranteed(model: Model, p: Property) -> bool:
-    """Check whether the model guarantees a property in runs that respect its assumptions."""
-    is_founded = p.kind == "eventually" or all(map(model.makes, p.needs))
-    return is_founded and p.name not in model.gives_up
-
-
-def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
-    """Classify a violation. Every report of a violation uses this function.
-
-    The model's assumptions about links, its fixed crash groups and its lack of any crash count for
-    safety too, even if the property does not name them.
-    """
-    model = state.world.rules.model
-    needed = p.needs | {a for a in CARRIED.values() if model.makes(a)}
-    if state.world.rules.groups or not model.declares_crashes:
-        needed |= {"crash bound"}
-    breaches = [o.breach for o in state.outside if o.step <= broken.step]
-    found = Blame.of(is_guaranteed(model, p), [b for b in breaches if b.assumption in needed])
-    return found._replace(
-        missing=tuple(a for a in sorted(p.needs) if not model.makes(a)),
-        lost=p.kind == "eventually",
-        despite=name_breaches(breaches) if found.bug else (),
-    )
 
 
 def bugs(state: State, properties: tuple[Property, ...]) -> list[BrokenProperty]:

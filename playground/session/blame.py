@@ -1,0 +1,93 @@
+"""Decides whether a violation is a bug.
+
+A violation is a bug if the model makes all assumptions that the property needs and the run has
+violated none of them.  Otherwise the theory predicts it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from playground.core.assumptions import Breach, describe_breaches, name_breaches
+from playground.protocol import Model, Property
+from playground.protocol.model import CARRIED, Assumption
+from playground.protocol.properties import LOST_GOAL_HINT
+from playground.session.state import BrokenProperty, State
+from playground.text.english import capitalise, join_words
+
+ASSUMPTION_PHRASES = {
+    "drift": "a bound on clock drift",
+    "no duplication": "links without duplicates",
+    "fifo": "FIFO links",
+    "crash-stop": "a guarantee that crashed nodes stay down",
+}
+"""The assumptions whose names do not fit into "this model lacks ..."."""
+
+
+class Blame(NamedTuple):
+    """The cause of a property's violation.
+
+    bug      all its assumptions held
+    left     the run's earlier actions that violated its assumptions
+    missing  assumptions that it needs but the model does not make
+    lost     the property is a goal that was reached and then became false again
+    despite  for a bug, noun phrases for the breaches of assumptions that it does not need
+    nouns    noun phrases for `left`
+    """
+
+    bug: bool
+    left: tuple[str, ...] = ()
+    missing: tuple[Assumption, ...] = ()
+    lost: bool = False
+    despite: tuple[str, ...] = ()
+    nouns: tuple[str, ...] = ()
+
+    @classmethod
+    def of(cls, guaranteed: bool, breaches: Sequence[Breach]) -> Blame:
+        """Blame these breaches, or else the protocol if the model guarantees the property."""
+        left = tuple(describe_breaches(breaches))
+        return cls(guaranteed and not left, left, nouns=name_breaches(breaches))
+
+    def clause(self) -> str:
+        """Say whether the violation is a bug, and why. Every report uses these words."""
+        if self.bug and self.lost:
+            return LOST_GOAL_HINT
+        if self.bug:
+            return "BUG: the property's assumptions held"
+        if self.left:
+            return f"not a bug: the model excludes {join_words(self.nouns)}"
+        if self.missing:
+            lacking = join_words(ASSUMPTION_PHRASES.get(each, each) for each in self.missing)
+            return f"not a bug: this model lacks {lacking}"
+        return "not a bug: this model does not promise it"
+
+    def sentence(self) -> str:
+        despite = join_words(self.despite)
+        beyond = f" It is promised even beyond the model, with {despite}." if despite else ""
+        return f"{capitalise(self.clause())}.{beyond}"
+
+
+def is_guaranteed(model: Model, p: Property) -> bool:
+    """Check whether the model guarantees a property in runs that respect its assumptions."""
+    is_founded = p.kind == "eventually" or all(map(model.makes, p.needs))
+    return is_founded and p.name not in model.gives_up
+
+
+def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
+    """Classify a violation. Every report of a violation uses this function.
+
+    The model's assumptions about links, its fixed crash groups and its lack of any crash count for
+    safety too, even if the property does not name them.
+    """
+    model = state.world.rules.model
+    needed = p.needs | {a for a in CARRIED.values() if model.makes(a)}
+    if state.world.rules.groups or not model.declares_crashes:
+        needed |= {"crash bound"}
+    breaches = [o.breach for o in state.outside if o.step <= broken.step]
+    found = Blame.of(is_guaranteed(model, p), [b for b in breaches if b.assumption in needed])
+    return found._replace(
+        missing=tuple(a for a in sorted(p.needs) if not model.makes(a)),
+        lost=p.kind == "eventually",
+        despite=name_breaches(breaches) if found.bug else (),
+    )
