@@ -122,7 +122,7 @@ async def test_a_lesson_opens_at_step_1_from_the_menu_and_with_a_recap_by_name()
     async with playing(size=(80, 24), until=None) as d:
         assert "4 of 11" in d.text() and "So far: p1 won" in d.text()
     async with starting(Playground(lanes=open_comparison("cap_tour"))) as d:
-        assert "step 2 of 8" in d.text() and "J from the start" in d.text()
+        assert "step 2 of 8" in d.text() and "J from start" in d.text()
 
 
 @on_screen

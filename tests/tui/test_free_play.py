@@ -18,8 +18,8 @@ from playground.session.verdicts import run_to_end
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
 from playground.tui.forms import fault_forms, message_forms
-from playground.tui.keys.offers import Situation, name_enter, offer_actions
-from playground.tui.widgets.bars import select_footer_actions
+from playground.tui.keys.footer import select_footer_actions
+from playground.tui.keys.offers import Situation, explain_refusal, name_enter, offer_actions
 from playground.views.hues import Hues
 from playground.views.message_labels import fit_message, split_label
 from playground.views.pictures import drawing_of
@@ -64,6 +64,9 @@ def check_footer(session, selection, offers):
     world = session.world
     narrow = {action.id for action in select_footer_actions(offers, 80)}
     assert ("heal" in narrow) == bool(world.cuts) and ("recover" in narrow) == bool(world.down)
+    if Situation(session, selection).has_message:
+        assert {"drop", "duplicate", "forge", "help"} <= narrow
+        assert "deliver" in narrow or explain_refusal(selection)
     if not session.state.flights:
         assert not {"drop", "duplicate"} & {action.id for action in offers}
     could_advance = LiveSchedule(session.properties).next(session.state) is not None

@@ -120,9 +120,9 @@ async def test_a_lesson_that_opens_in_the_middle_offers_its_start(name):
         else Playground(opened=OpenSession.open(name))
     )
     async with starting(app, (80, 24)) as d:
-        assert "J from the start" in d.text()
+        assert "J from start" in d.text()
         await d.press("J", "space")
-        assert "from the start" not in d.text() and "So far" not in d.text()
+        assert "from start" not in d.text() and "So far" not in d.text()
         assert " 1" in d.text().splitlines()[0]
 
 

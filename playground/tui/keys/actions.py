@@ -147,7 +147,7 @@ PLAY_ACTIONS: tuple[UserAction, ...] = (
     UserAction("view.verdicts", "properties", "o", "verdicts",
                "Show properties, broken assumptions and costs.", 12),
     UserAction("view.details", "details", "tab", "details",
-               "Switch between the stage and the details: ids, code, all properties.", 97,
+               "Switch between the stage and the details: ids, code, all properties.", 96,
                yields=True),
     UserAction("view.nodes", "panel('nodes')", "1", "nodes", "Select a node's card."),
     UserAction("view.queue", "panel('queue')", "2", "queue", "Show the messages as a table."),

@@ -1,7 +1,7 @@
 """Decides which keys the footer offers, from the state of the run and the selection.
 
 A key is offered only if it would do something. Its priority says which keys a narrow footer keeps:
-first the way forward, then the way back from a fault, then the faults.
+first the way forward, then the way back from a fault, then the selected message's faults.
 """
 
 from __future__ import annotations
@@ -22,15 +22,17 @@ from playground.values import replace
 from playground.views.selection import Selection
 
 FREE_PLAY_PRIORITIES = {
-    "run": 92, "drop": 89, "crash": 88, "cut": 87, "ask": 86, "undo": 84, "forge": 83,
-    "duplicate": 82, "details": 81,
+    "run": 92, "ask": 89, "crash": 88, "cut": 87, "undo": 84, "forge": 83, "details": 81,
 }  # fmt: skip
 """The priorities that differ without a script, which otherwise brings the requests and faults."""
 
 SITUATION_PRIORITIES = {
-    "reload": 97, "why": 96, "heal": 95, "recover": 94, "again": 85, "faster": 47, "slower": 46,
+    "return": 108, "why": 107, "heal": 106, "recover": 105, "reload": 99, "again": 85,
+    "faster": 47, "slower": 46,
 }  # fmt: skip
 """The priorities of the keys that only an edit, a failure, a fault or a run brings up."""
+
+SELECTED_MESSAGE_PRIORITIES = {"drop": 104, "forge": 103, "duplicate": 102}
 
 MESSAGE_KEYS = ("drop", "duplicate", "hold", "edit")
 
@@ -49,6 +51,7 @@ class Situation(NamedTuple):
     forbidden the actions that a challenge's rules exclude
     midway    whether the script has opened after its first steps
     concluding whether the lesson's conclusion comes next
+    diverged  whether the run has left the script, so that its narration no longer applies
     """
 
     session: Session
@@ -65,6 +68,14 @@ class Situation(NamedTuple):
     forbidden: frozenset[str] = frozenset()
     midway: bool = False
     concluding: bool = False
+    diverged: bool = False
+
+    @property
+    def has_message(self) -> bool:
+        """Whether a message is selected. In a live run it changes too fast to act on."""
+        selection = self.selection
+        is_elsewhere = self.running or selection.node or selection.action
+        return selection.flight is not None and not is_elsewhere
 
 
 def offer_lane_actions(midway: bool, concluding: bool) -> list[UserAction]:
@@ -79,7 +90,7 @@ def offer_lane_actions(midway: bool, concluding: bool) -> list[UserAction]:
 
 
 def _label_script_keys(midway: bool, concluding: bool) -> dict[str, str]:
-    labels = {"again": "from the start"} if midway else {}
+    labels = {"again": "from start"} if midway else {}
     return labels | ({"next": "conclusion"} if concluding else {})
 
 
@@ -91,17 +102,8 @@ def offer_during_waves(actions: Iterable[UserAction]) -> list[UserAction]:
 
 def offer_actions(situation: Situation) -> list[UserAction]:
     """Return the actions that make sense, with their labels and priorities for this situation."""
-    model, taught = situation.selection.state.world.rules.model, situation.taught
-    free = situation.running or not (situation.script or situation.challenge)
-    priorities = SITUATION_PRIORITIES | (FREE_PLAY_PRIORITIES if free else {})
-    if situation.challenge:
-        priorities |= dict.fromkeys(("ask", "fire"), FREE_PLAY_PRIORITIES["ask"])
-    if model.byzantine:
-        priorities["corrupt"] = 85 if free else 86
-    # In free play, `enter` ends the round or advances time once nothing else can happen.
-    priorities |= dict.fromkeys(("tick", "advance"), 60 if free else 87)
-    if taught is not None:
-        priorities |= {id: 100 - taught.index(id) for id in taught}
+    priorities = _prioritize(situation)
+    taught = situation.taught
     labels = {"corrupt": "traitor", "run": "pause" if situation.running else "run"}
     labels |= _label_script_keys(situation.midway, situation.concluding)
     possible, offers = _find_possible(situation), []
@@ -116,14 +118,33 @@ def offer_actions(situation: Situation) -> list[UserAction]:
     return offers
 
 
+def _prioritize(situation: Situation) -> dict[str, int]:
+    """Return the priorities that differ from the actions' own."""
+    free = situation.running or not (situation.script or situation.challenge)
+    priorities = SITUATION_PRIORITIES | (FREE_PLAY_PRIORITIES if free else {})
+    priorities["deliver"] = 110
+    priorities["next"] = 97 if situation.diverged else 109
+    if situation.midway:
+        priorities["again"] = 97
+    if situation.has_message:
+        priorities |= SELECTED_MESSAGE_PRIORITIES
+    if situation.challenge:
+        priorities |= dict.fromkeys(("ask", "fire"), 86)
+    if situation.selection.state.world.rules.model.byzantine:
+        priorities["corrupt"] = 90 if free else 86
+    # In free play, `enter` ends the round or advances time once nothing else can happen.
+    priorities |= dict.fromkeys(("tick", "advance"), 60 if free else 87)
+    for rank, id in enumerate(situation.taught or ()):
+        priorities[id] = 100 - rank
+    return priorities
+
+
 def _find_possible(situation: Situation) -> dict[str, bool]:
     """Return whether each action would do something. Those that are not listed always do."""
     session, selection, running = situation.session, situation.selection, situation.running
-    state, flight = selection.state, selection.flight
+    state = selection.state
     world, timing = state.world, state.world.rules.model.timing
     up = [world.nodes[pid] for pid in world.rules.pids if pid not in world.down]
-    # In a live run the selected message changes too fast to act on.
-    message = flight is not None and not (running or selection.node or selection.action)
     moves = selection.due is not None or any(
         why_not_deliverable(state, state.flights[key]) is None for key in selection.passable
     )
@@ -131,7 +152,7 @@ def _find_possible(situation: Situation) -> dict[str, bool]:
     faulty = world.cuts or world.down
     is_report = isinstance(selection.due, Ask) and not next_inputs(world)
     return {
-        **dict.fromkeys(MESSAGE_KEYS, message),
+        **dict.fromkeys(MESSAGE_KEYS, situation.has_message),
         # The fair schedule, unlike the live one, leaves the failure detector to the user.
         **dict.fromkeys(("step", "until"), moves and not (running or is_report)),
         **dict.fromkeys(("faster", "slower"), running),
@@ -152,6 +173,7 @@ def _find_possible(situation: Situation) -> dict[str, bool]:
         "search": situation.solvers,
         "show": situation.solvers and bool(session.protocol.showpieces),
         "why": situation.failed,
+        "return": situation.diverged,
         "reload": situation.edited,
         "undo": state.step > 0,
         "redo": session.history.branch.tip > state.step,

@@ -326,6 +326,7 @@ class Play(QuizScreen, CommandScreen):
             forbidden=narrator.forbidden,
             midway=narrator.opens_midway,
             concluding=narrator.concludes_next,
+            diverged=opened.has_left_script and bool(narrator.withheld),
         )
         return offer_actions(situation)
 

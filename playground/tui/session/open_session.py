@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from playground.catalog import catalog, course, scenario, scenarios
 from playground.catalog.parts import Until
 from playground.catalog.settings import create_nodes, format_settings
+from playground.protocol.detector import Detector
 from playground.session.journal.journal import Journal, ResumedSession
 from playground.session.long_run import LongTask
 from playground.session.playback.expectations import Expectation
@@ -209,6 +210,11 @@ class OpenSession:
         )
 
     @property
+    def has_left_script(self) -> bool:
+        """Whether the run has steps that are not the script's."""
+        return self.playback is not None and self.playback.left is not None
+
+    @property
     def has_commands(self) -> bool:
         """Whether the lesson has steps left, other than a challenge's hints."""
         script = self.playback
@@ -229,11 +235,11 @@ class OpenSession:
 
     @cached_property
     def is_about_detectors(self) -> bool:
-        """Whether a failure detector's classes are of interest. In a lesson that expects nothing of
-        them, they would be unexplained marks.
+        """Whether a failure detector's classes are of interest. They would be unexplained marks
+        where the detector is only a layer, and in a lesson that expects nothing of them.
         """
         if self.playback is None or not self.playback.total:
-            return True
+            return any(isinstance(node, Detector) for node in self.session.nodes)
         script = self.playback.scenario
         return "detector" in script.end or any("detector" in step.expect for step in script.step)
 

@@ -28,6 +28,7 @@ from playground.text.styled_text import (
 )
 from playground.text.terms import term_of
 from playground.tui.keys.actions import UserAction, available_actions, key_of
+from playground.tui.keys.footer import select_footer_actions
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import Prose
@@ -214,18 +215,6 @@ class KeyBar(Buttons):
 def _draw_hint(hint: Hint) -> tuple[Sequence[Cell], str]:
     key, label, action = hint
     return ((key, "key"), (f" {label}", "dim")), action
-
-
-def select_footer_actions(actions: Sequence[UserAction], columns: int) -> list[UserAction]:
-    """Return the most important footer actions that fit, in their original order."""
-    chosen: list[UserAction] = []
-    for action in sorted((a for a in actions if a.pressed), key=lambda a: -a.footer):
-        size = width(action.key) + 1 + width(action.label) + 2
-        if not action.footer or size > columns:
-            break
-        chosen.append(action)
-        columns -= size
-    return [a for a in actions if a in chosen]
 
 
 class PropertyBar(Bar):
