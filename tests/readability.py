@@ -44,7 +44,7 @@ NOTATION = re.compile(
     r"|slot (\d+), but match in slot \4\b"
 )
 TALLY = re.compile(r"\b(\d+)/(\d+) ✓")
-WORD = re.compile(r"(?<![+\w])\w+")
+WORD = re.compile(r"(?<![+▾\w])\w+")
 COUNTS = re.compile(r"\d+ (entries|entry|more)")
 
 
@@ -87,9 +87,9 @@ def stage(scene, columns, rows):
     return StageLayout(scene, columns, rows, max(map(count_rows, scene.views))).draw(rows).lines()
 
 
-def card(scene, view, columns=CARD):
+def card(scene, view, columns=CARD, rows=99):
     header = draw_header(scene, (view,), columns)
-    body = draw_body(scene, view, header.rest, columns, 99)
+    body = draw_body(scene, view, header.rest, columns, rows)
     return [plain_text(entry.cells) for entry in (header, *body)]
 
 
@@ -153,8 +153,7 @@ def problems(session):
         sent = [f for f in state.in_flight() if before is None or f.key >= before.keys]
         tampered |= any(flight.origin.startswith(("forged", "edited")) for flight in sent)
         excused = suppress(Exception) if tampered else nullcontext()
-        scene = Scene(Selection(state), (), Hues(), Look())
-        maker = ChipMaker(scene) if sent else None
+        maker = ChipMaker(Scene(Selection(state), (), Hues(), Look())) if sent else None
         for flight in sent:
             with excused:
                 check_labels(flight.envelope.message)
@@ -169,7 +168,9 @@ def problems(session):
             rows = [row.name for row in view.rows]
             if len(rows) > MAX_ROWS or (names.setdefault(pid, rows) != rows and not tampered):
                 yield f"too many rows, or not always the same: {pid} {rows}"
-            yield from text_problems(card(scene, view), " ".join(card(scene, view, 1000)))
+            scene = Scene(Selection(state), [view], Hues(), Look())
+            lines = card(scene, view, rows=count_rows(view))
+            yield from text_problems(lines, " ".join(card(scene, view, 1000)))
 
 
 def show(name):

@@ -18,6 +18,9 @@ from playground.text.signatures import format_compact
 from playground.text.styled_text import format_short, make_visible, width
 from playground.values import Record, names_of, naturally, replace
 
+MIN_VALUE_COLUMNS, SHORT_VALUE_COLUMNS = 6, 8
+"""The width below which a long value says too little, and that of a short value."""
+
 
 class VariableRow(Record):
     """A named value of a node.
@@ -39,6 +42,20 @@ class VariableRow(Record):
     entry: tuple[int, str] | None = None
     grew: bool = False
     table: tuple[tuple[str, ...], ...] = ()
+
+    @property
+    def whole(self) -> str:
+        """The value with every entry that has been formatted."""
+        return make_visible(self.listing.shortened(MAX_ITEMS)) if self.listing else self.now
+
+    @property
+    def least_width(self) -> int:
+        """The width that the value needs. A short one, such as a ballot, has to be whole."""
+        return width(self.now) if width(self.now) <= SHORT_VALUE_COLUMNS else MIN_VALUE_COLUMNS
+
+    @property
+    def is_empty(self) -> bool:
+        return self.now == "-" or (self.listing is not None and not self.listing.total)
 
 
 def fit_value(row: VariableRow, columns: int) -> str:

@@ -1,5 +1,7 @@
 """The text of a node's card, at the widths that cards have."""
 
+import re
+
 from playground.core import Fire
 from playground.protocol.display import as_log
 from playground.text.styled_text import plain_text, width
@@ -16,7 +18,9 @@ PHASE = VariableRow("phase", "accept", stable=False, was="prepare-to-go")
 def body(*rows, columns=21, lines=8, detailed=False, up=True, rest="", role="proposer", **more):
     scene = make_scene(played("consensus/paxos").state, detailed=detailed)
     view = NodeView("p2", role, up, rows, **more)
-    return [plain_text(entry.cells) for entry in draw_body(scene, view, rest, columns, lines)]
+    scene.views = [view]
+    entries = draw_body(scene, view, rest, columns, lines)
+    return [re.sub(" +▾", " ▾", plain_text(entry.cells)) for entry in entries]
 
 
 def timer(name, **more):
@@ -34,9 +38,10 @@ def test_only_the_details_mark_a_field_on_disk():
     assert (body(row), body(row, detailed=True)) == (["round  2"], ["■round  2"])
 
 
-def test_a_long_value_loses_whole_words():
+def test_a_long_value_takes_spare_rows_or_else_loses_whole_words():
     row = VariableRow("value", "a long value, such as a sentence", stable=False)
-    assert body(row) == ["value  a long value …"]
+    assert body(row) == ["value  ", " a long value, such", "  as a sentence"]
+    assert body(row, lines=2) == ["value  a long value …"]
 
 
 def test_a_name_is_whole_where_its_value_leaves_room_and_gives_way_to_it_otherwise():
@@ -53,29 +58,30 @@ def test_values_are_aligned_unless_that_truncates_one():
 
 def test_a_small_card_keeps_what_has_changed_and_its_result():
     rows = VariableRow("seq", "3", stable=False), PHASE
-    assert body(*rows, lines=1) == ["phase ▸accept"]
-    assert body(*rows, lines=2, decision="Decided A") == ["phase ▸accept", "✓ Decided A"]
+    assert body(*rows, lines=1) == ["phase ▸accept ▾1"]
+    assert body(*rows, lines=2, decision="Decided A") == ["phase ▸accept", "✓ Decided A ▾1"]
 
 
 def test_a_small_card_keeps_a_log_that_has_not_changed():
     log = VariableRow("log", "A B", stable=True, listing=as_log("AB"))
-    assert body(log, PHASE, lines=1) == ["log    A B"]
-    assert body(VariableRow("log", "-", True, listing=as_log("")), PHASE, lines=1) == body(PHASE)
+    assert body(log, PHASE, lines=1) == ["log  A B ▾1"]
+    empty = VariableRow("log", "-", stable=True, listing=as_log(""))
+    assert body(empty, PHASE, lines=1) == ["phase ▸accept ▾1"]
 
 
 def test_the_name_of_a_bug_gives_way_to_the_term_and_to_the_fields():
     log, buggy = VariableRow("log", "A", stable=True), {"bug": "bug Forgetful"}
     both = {"rest": "term 2 · bug Forgetful", **buggy}
-    assert body(columns=30, **both) == ["term 2 · bug Forgetful"]
-    assert body(columns=15, **both) == ["term 2"]
+    assert body(columns=30, **both) == ["term 2", "(bug Forgetful)"]
+    assert body(columns=15, lines=1, **both) == ["term 2 ▾1"]
     assert body(log, rest="bug Forgetful", **buggy) == ["(bug Forgetful)", "log  A"]
-    assert body(log, rest="bug Forgetful", columns=12, **buggy) == ["(bug)", "log  A"]
-    assert body(log, rest="bug Forgetful", lines=1, status_changed=True, **buggy) == ["log  A"]
+    assert body(log, rest="bug Forgetful", columns=12, **buggy) == ["(bug …)", "log  A"]
+    assert body(log, rest="bug Forgetful", lines=1, status_changed=True, **buggy) == ["log  A ▾1"]
 
 
 def test_a_small_card_keeps_the_bug_that_is_a_traitors_strategy():
     traitor = {"bug": "bug TwoFaced", "rest": "bug TwoFaced", "corrupt": True}
-    assert body(VariableRow("log", "A", stable=True), lines=1, **traitor) == ["bug TwoFaced"]
+    assert body(VariableRow("log", "A", stable=True), lines=1, **traitor) == ["bug TwoFaced ▾1"]
 
 
 def test_a_long_decision_keeps_its_value():
@@ -84,13 +90,13 @@ def test_a_long_decision_keeps_its_value():
 
 def test_timers_and_the_clock_take_the_rows_that_are_left_over():
     more = {"timers": (timer("Beat", when="at 10"), timer("Check p2", when="at 12"))}
-    assert body(lines=1, clock="clock 8", **more) == ["◷ Beat at 10"]
+    assert body(lines=1, clock="clock 8", **more) == ["◷ Beat at 10 ▾2"]
     assert body(clock="clock 8", **more) == ["clock 8", "◷ Beat at 10", "◷ Check p2 at 12"]
 
 
 def test_a_pending_crash_comes_before_all_else():
-    assert body(PHASE, lines=1, crash_after=1) == ["✂ crash after 1"]
-    assert body(PHASE, lines=1, crash_after=10, columns=15) == ["✂ after 10"]
+    assert body(PHASE, lines=1, crash_after=1) == ["✂ crash after 1 ▾1"]
+    assert body(PHASE, lines=1, crash_after=10, columns=15) == ["✂ after 10 ▾1"]
 
 
 def test_a_crashed_node_has_no_timer_and_marks_no_change():

@@ -25,7 +25,9 @@ DIRECTIONS: dict[str, tuple[Point, ...]] = {
     "VERTICAL": ((0, -1), (0, 1)),
 }
 
-ARROWHEADS = {"▲": (0, -1), "▼": (0, 1), "▶": (1, 0), "◀": (-1, 0), "▸": (1, 0), "◂": (-1, 0)}
+ARROWHEADS = {
+    "▲": (0, -1), "▼": (0, 1), "▶": (1, 0), "◀": (-1, 0), "▸": (1, 0), "◂": (-1, 0), "▾": (0, 1),
+}  # fmt: skip
 
 BLOCKS = "▏▎▍▌▋▊▉█"
 """The blocks that fill one to eight eighths of a cell."""
@@ -121,7 +123,7 @@ def _draw_shape(char: str, x: float, y: float, font: GridFont, colour: str) -> s
     """Draw an arrowhead, a dot or a piece of a bar around the centre of its cell."""
     r = font.cell_width / 2
     if char in ARROWHEADS:
-        dx, dy = (each * r * (0.6 if char in "▸◂" else 1) for each in ARROWHEADS[char])
+        dx, dy = (each * r * (0.6 if char in "▸◂▾" else 1) for each in ARROWHEADS[char])
         corners = (x + dx, y + dy), (x - dx - dy, y - dy - dx), (x - dx + dy, y - dy + dx)
         points = " ".join(f"{a:g},{b:g}" for a, b in corners)
         return f'<polygon points="{points}" fill="{colour}"/>'

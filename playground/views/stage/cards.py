@@ -2,33 +2,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
 from playground.core import Fire
 from playground.protocol.labels import MAX_ITEMS, SEPARATOR
 from playground.text.elision import elide, elide_line
-from playground.text.styled_text import Line, clip, dim, line, line_width, pad, width
-from playground.values import replace
+from playground.text.styled_text import Line, clip, dim, justify, line, line_width, pad, width
 from playground.views.node_rows import VariableRow, fit_value
 from playground.views.partitions import CUT_OFF_LABEL, node_list
+from playground.views.stage.peers import (
+    OTHER,
+    RESULT,
+    TIMER,
+    URGENT,
+    draw_hidden_mark,
+    list_field_names,
+    list_fields,
+    rank_fields,
+)
 from playground.views.stage.results import draw_result
 from playground.views.stage.scene import Deck, Scene
-from playground.views.stage.unfolding import is_folded, unfold_field
+from playground.views.stage.unfolding import make_heading, share_spare_rows, unfold_field
 from playground.views.view import NodeView
 
-URGENT, CHANGED, RESULT, MAIN, TIMER, OTHER = range(6)
-"""The order in which the entries of a card get a row."""
-
-MAIN_FIELDS = 3
-"""The number of fields that come before a timer."""
-
-MAX_DECLARED_ROWS, USUAL_COLUMNS = 8, 30
-"""The height of a card with a declared pane, and the width for which other cards are measured."""
-
-MIN_VALUE_COLUMNS, SHORT_VALUE_COLUMNS = 6, 8
-"""The width for which a long value may shorten its field's name, and that of a short value."""
+USUAL_COLUMNS = 30
+"""The width for which cards without a declared pane are measured."""
 
 
 class Entry(NamedTuple):
@@ -90,62 +90,145 @@ def count_rows(view: NodeView) -> int:
     """
     rows = 2 + len(view.rows) + view.has_timers + bool(view.clock)
     if hasattr(view.node, "__pane__"):
-        return min(rows, MAX_DECLARED_ROWS) + sum(len(row.table) for row in view.rows)
+        return rows + sum(len(row.table) for row in view.rows)
     return rows + sum(len(unfold_field(row, USUAL_COLUMNS, MAX_ITEMS)) for row in view.rows)
 
 
+class _Draft(NamedTuple):
+    """A node with the entries of its card that are no fields."""
+
+    view: NodeView
+    status: list[Entry]
+    extras: list[Entry]
+
+
+class _Plan(NamedTuple):
+    """The rows that peers have in common.
+
+    status  the number of rows for the status, above the fields
+    fields  for the index of each field that is shown, the number of rows that it unfolds into
+    """
+
+    status: int
+    fields: dict[int, int]
+
+
 def draw_body(scene: Scene, view: NodeView, rest: str, columns: int, rows: int) -> list[Entry]:
-    """Return the most important entries that fit into `rows`, in their usual order."""
-    entries = [*_draw_status(view, rest, columns)]
-    names = max((width(row.name) for row in view.rows), default=0)
-    extras = [*list_extras(scene, view, columns)]
-    spare = rows - len(entries) - len(view.rows) - max(len(extras), 1 + view.has_timers)
-    long = [row for row in view.rows if is_folded(row, columns)]
-    if hasattr(view.node, "__pane__"):
-        long = [row for row in long if row.table]
-    for index, row in enumerate(view.rows):
-        # A replica's log is what a lesson on replication is about, even if it has not changed.
-        is_log = index == 0 and row.listing and row.listing.keep_end and row.listing.items
-        rank = CHANGED if row.was is not None or is_log else MAIN if index < MAIN_FIELDS else OTHER
-        cells = _draw_field(row, view.up, scene.look.detailed, names, columns)
-        below: list[Line] = []
-        if row in long:  # each gets an equal share of the rows that those before it have left
-            below = unfold_field(row, columns, spare // (len(long) - long.index(row)))
-            spare -= len(below)
-        if below:
-            head = row.listing.shortened(0) if row.listing else row.now.partition(SEPARATOR)[0]
-            count = replace(row, now=head, listing=None, was=row.was and "")
-            cells = _draw_field(count, view.up, scene.look.detailed, names, columns)
-        below = below if view.up else [*map(dim, below)]
-        entries += [Entry(scene.hues.paint(each), rank) for each in (cells, *below)]
-    entries += extras
-    ranked = sorted(range(len(entries)), key=lambda index: entries[index].rank)
-    return [entries[index] for index in sorted(ranked[: max(rows, 0)])]
+    """Return the most important entries that fit into `rows`, and a mark that counts the others.
+
+    Peers show the same fields in the same rows, followed by the entries that each has of its own.
+    """
+    if rows < 1:
+        return []
+    drafts, plan = _plan_peers(scene, list_field_names(view), columns, rows)
+    status = [*draw_status(view, rest, columns)]
+    entries = status[: plan.status]
+    entries += [Entry((), OTHER)] * (plan.status - len(entries))
+    entries += _draw_fields(scene, view, plan, columns)
+    own = [*status[plan.status :], *drafts[view.pid].extras]
+    kept = _pick_best([entry.rank for entry in own], rows - len(entries))
+    entries += [own[index] for index in kept]
+    hidden = [row for index, row in enumerate(view.rows) if index not in plan.fields]
+    mark = draw_hidden_mark(view, hidden, len(own) - len(kept))
+    return _add_mark(entries, mark, columns, rows) if mark else entries
 
 
-def strip_bug(view: NodeView, status: str) -> str:
-    """Return a status without the name of the node's known bug, unless that is its strategy."""
-    if view.corrupt:
-        return status
-    return status.removesuffix(view.bug).removesuffix(SEPARATOR)
+@lru_cache(maxsize=8)  # all peers of a scene ask for the same plan
+def _plan_peers(
+    scene: Scene, names: tuple[str, ...], columns: int, rows: int
+) -> tuple[dict[str, _Draft], _Plan]:
+    peers = [view for view in scene.views if list_field_names(view) == names]
+    drafts = [_draft_card(scene, peer, columns) for peer in peers]
+    ranks = rank_fields(peers)
+    count = min(_count_fields(draft, ranks, rows) for draft in drafts)
+    spare = rows - len(ranks) - max(len(draft.status) + len(draft.extras) for draft in drafts)
+    status = _count_status_rows(drafts, rows - count)
+    heights = share_spare_rows(list_fields(peers), columns - scene.look.detailed, spare)
+    fields = {index: heights[index] for index in _pick_best(ranks, count)}
+    return {draft.view.pid: draft for draft in drafts}, _Plan(status, fields)
 
 
-def _draw_status(view: NodeView, rest: str, columns: int) -> Iterator[Entry]:
-    """Yield a row for the part of the status that the header had no room for.
+def _draft_card(scene: Scene, view: NodeView, columns: int) -> _Draft:
+    rest = draw_header(scene, (view,), columns).rest
+    return _Draft(view, [*draw_status(view, rest, columns)], [*list_extras(scene, view, columns)])
+
+
+def _count_fields(draft: _Draft, ranks: Sequence[int], rows: int) -> int:
+    """Return how many fields, which have these ranks, are among a card's first `rows` entries."""
+    ranked = [*ranks, *(entry.rank for entry in (*draft.status, *draft.extras))]
+    return sum(index < len(ranks) for index in _pick_best(ranked, rows))
+
+
+def _pick_best(ranks: Sequence[int], count: int) -> list[int]:
+    """Return the indices of the `count` best ranks, in their usual order."""
+    return sorted(sorted(range(len(ranks)), key=ranks.__getitem__)[:count])
+
+
+def _count_status_rows(drafts: Sequence[_Draft], rows: int) -> int:
+    """Return how many rows of status go above the fields, given the `rows` that those leave.
+
+    A peer with fewer has blank rows there. If that would cost it an entry, the status goes below.
+    """
+    count = max(len(draft.status) for draft in drafts)
+    while count and not all(_can_start_with_status(draft, count, rows) for draft in drafts):
+        count -= 1
+    return count
+
+
+def _can_start_with_status(draft: _Draft, count: int, rows: int) -> bool:
+    """Return whether a card shows the same entries if `count` of its `rows` are for its status."""
+    if len(draft.status) < count:
+        return count + len(draft.extras) <= rows
+    kept = _pick_best([entry.rank for entry in (*draft.status, *draft.extras)], rows)
+    return kept[:count] == list(range(count))
+
+
+def _draw_fields(scene: Scene, view: NodeView, plan: _Plan, columns: int) -> Iterator[Entry]:
+    detailed = scene.look.detailed
+    names = max((width(view.rows[index].name) for index in plan.fields), default=0)
+    for index, height in plan.fields.items():
+        row = view.rows[index]
+        below = unfold_field(row, columns - detailed, height) if height else ()
+        lines = [
+            _draw_field(make_heading(row) if below else row, view.up, detailed, names, columns)
+        ]
+        lines += below if view.up else map(dim, below)
+        lines += [()] * (height - len(below))
+        yield from (Entry(scene.hues.paint(cells), OTHER) for cells in lines)
+
+
+def _add_mark(entries: list[Entry], mark: Line, columns: int, rows: int) -> list[Entry]:
+    """Put a mark on a free row, or else at the end of the lowest row that has room for it."""
+    if len(entries) < rows:
+        return [*entries, Entry(justify((), line(*mark, (" more", "dim")), columns), OTHER)]
+    room = columns - line_width(mark) - 1
+    roomy = (index for index, entry in enumerate(entries) if line_width(entry.cells) <= room)
+    at = max(roomy, default=len(entries) - 1)
+    marked = entries[at]._replace(cells=justify(elide_line(entries[at].cells, room), mark, columns))
+    return [*entries[:at], marked, *entries[at + 1 :]]
+
+
+def draw_status(view: NodeView, rest: str, columns: int) -> Iterator[Entry]:
+    """Yield the part of the status that the header had no room for.
 
     A bug's name is the same throughout a run, so it gives way to the node's state.
     """
-    if not (state := strip_bug(view, rest)):
-        if rest:
-            yield Entry(line((f"({rest})" if width(rest) + 2 <= columns else "(bug)", "")), OTHER)
-        return
-    # A term or a view tells leaders apart, and a traitor's header has no room for its role.
-    is_bare = view.corrupt or state[-1].isdigit()
-    texts = [text if is_bare else f"({text})" for text in (rest, state)]
-    text = next((text for text in texts if width(text) <= columns), elide(state, columns))
-    if text != "…":
+    # A traitor's bug is its strategy.
+    bug = view.bug if rest.endswith(view.bug) and not view.corrupt else ""
+    if state := rest.removesuffix(bug).removesuffix(SEPARATOR):
+        # A term or a view tells leaders apart, and a traitor's header has no room for its role.
+        is_bare = view.corrupt or state[-1].isdigit()
+        text = state if is_bare or width(state) + 2 > columns else f"({state})"
         tag = "now" if view.status_changed else "strong" if is_bare else ""
-        yield Entry(line((text, tag)), RESULT if tag else OTHER)
+        yield Entry(line((_shorten(text, columns), tag)), RESULT if tag else OTHER)
+    if bug:
+        yield Entry(line(f"({bug})" if width(bug) + 2 <= columns else "(bug …)"), OTHER)
+
+
+def _shorten(text: str, columns: int) -> str:
+    """Drop whole words, or cut the first one if nothing else would be left."""
+    short = elide(text, columns)
+    return clip(text, columns) if short == "…" else short
 
 
 @lru_cache(maxsize=512)
@@ -155,9 +238,7 @@ def _draw_field(row: VariableRow, up: bool, detailed: bool, names: int, columns:
     disk = line(("■" if row.stable else " ", "dim")) if detailed else ()
     columns -= len(disk)
     name = row.name.replace("_", " ")
-    # A short value, such as a ballot, says nothing unless it is whole.
-    needed = width(row.now) if width(row.now) <= SHORT_VALUE_COLUMNS else MIN_VALUE_COLUMNS
-    name = clip(name, max(columns - 1 - needed, columns // 3))
+    name = clip(name, max(columns - 1 - row.least_width, columns // 3))
     value = draw_value(row, up, columns - width(name) - 1)
     name = pad(name, max(min(names + 1, columns - line_width(value) - 1), width(name)))
     cells = line(*disk, (f"{name}{'▸' if changed else ' '}", "now" if changed else "dim"), *value)

@@ -2,35 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from math import ceil
 
+from playground.protocol import Pid
 from playground.session.state import InFlightMessage
-from playground.text.elision import elide_line
-from playground.text.styled_text import Line, line, line_width, width
+from playground.text.styled_text import line, line_width
 from playground.views.selection import Target, is_blocked
-from playground.views.stage.cards import (
-    MIN_VALUE_COLUMNS,
-    RESULT,
-    TIMER,
-    URGENT,
-    draw_header,
-    draw_value,
-    list_extras,
-    strip_bug,
-)
+from playground.views.stage.cards import Header, draw_header
 from playground.views.stage.chips import ChipMaker, stack_messages
-from playground.views.stage.scene import Deck, Scene
+from playground.views.stage.line_cards import MIN_EXTRA_COLUMNS, LineCard, PeerTable
+from playground.views.stage.peers import RESULT, list_field_names
+from playground.views.stage.scene import Deck, Scene, identify_pile
 from playground.views.stage.surface import Spot, StageDrawing, Surface
 from playground.views.view import NodeView, group_by
 
 MAX_HEADER_COLUMNS = 24
-VALUE_COLUMNS = 18
 
 CHIP_COLUMNS = 14
 """The width below which fewer chips share a line."""
 
+ROOMY_CHIP_COLUMNS = 32
+"""The width that each chip keeps when the cards take columns that the inboxes do not need."""
+
 PATH_COLUMNS = 4
 """The columns between a card and its inbox, in which the selected message's path runs."""
+
+MARGIN_COLUMNS = 3
+"""The columns of a line that are neither its card's header nor its entries."""
 
 
 class InboxLayout:
@@ -41,6 +40,8 @@ class InboxLayout:
         self._maker = ChipMaker(scene)
         self._edge = surface.columns - 1 if scene.look.detailed else surface.columns * 5 // 9
         self._head = min(MAX_HEADER_COLUMNS, surface.columns // 4)
+        self._headers: dict[Pid, Header] = {}
+        self._tables: dict[Pid, PeerTable] = {}
 
     def draw(self, rows: int) -> StageDrawing:
         """Draw as many cards as fit into `rows`, scrolled to the selection."""
@@ -52,6 +53,8 @@ class InboxLayout:
         fit = (rows - 1 - walls) // self._step
         meant = scene.node or (scene.current.envelope.dst if scene.current else None)
         first = max(home.get(meant or "", 0) - fit + 1, 0)
+        self._arrange_tables(decks[first : first + max(fit, 0)])
+        self._widen_cards(inboxes.values())
         y, last = 1, scene.side[decks[first][0].pid]
         for n, deck in enumerate(decks):
             inbox = sorted(inboxes.get(n, ()), key=lambda flight: is_blocked(scene.state, flight))
@@ -91,53 +94,71 @@ class InboxLayout:
             1, y, f"══ partition {sides}".ljust(self._surface.columns - 2, "═"), "bad"
         )
 
-    def _draw_card(self, deck: Deck, y: int, idle: bool) -> None:
-        """Draw the header, then the fields that fit, and at the end a timer or the last result.
+    def _arrange_tables(self, decks: Sequence[Deck]) -> None:
+        """Draw the headers of the visible cards, and give each group of peers its table."""
+        scene = self._scene
+        self._headers = {deck[0].pid: draw_header(scene, deck, self._head - 2) for deck in decks}
+        rests = {pid: header.rest for pid, header in self._headers.items()}
+        for peers in group_by(list_field_names, (deck[0] for deck in decks)).values():
+            table = PeerTable(scene, peers, rests)
+            self._tables |= {peer.pid: table for peer in peers}
 
-        A result that has no room there takes that of an `idle` node's empty inbox.
-        """
+    def _widen_cards(self, inboxes: Iterable[list[InFlightMessage]]) -> None:
+        """Give entries that do not fit the columns that the inboxes and the headers leave free."""
+        needed = max((table.whole_width for table in self._tables.values()), default=0)
+        widest = self._surface.columns - self._measure_inboxes(inboxes) - 1
+        self._edge = max(self._edge, min(self._head + needed + MARGIN_COLUMNS, widest))
+        headers = max((line_width(header.cells) for header in self._headers.values()), default=0)
+        self._head = max(headers + 2, min(self._head, self._edge - needed - MARGIN_COLUMNS))
+
+    def _measure_inboxes(self, inboxes: Iterable[list[InFlightMessage]]) -> int:
+        """Return the columns in which the fullest inbox shows its messages comfortably."""
+        piles = max((len(set(map(identify_pile, inbox))) for inbox in inboxes), default=0)
+        chips = ceil(piles / self._step) + bool(self._scene.traffic.folded)
+        return PATH_COLUMNS + chips * ROOMY_CHIP_COLUMNS if chips else 0
+
+    def _draw_card(self, deck: Deck, y: int, idle: bool) -> None:
+        """Draw the header, the entries that fit, and a mark that counts the others."""
         scene, view, surface = self._scene, deck[0], self._surface
-        header = draw_header(scene, deck, self._head - 2)
-        left, room = 1 + self._head, self._edge - self._head - 3
-        extras = list_extras(scene, view, room if scene.node == view.pid else room // 2)
-        end = min(extras, key=lambda entry: entry.rank, default=None)
-        if end and end.rank > (URGENT if room < 2 * VALUE_COLUMNS and view.rows else TIMER):
-            end = None
-            x = self._edge + (PATH_COLUMNS if scene.look.selecting else 1)
-            for entry in list_extras(scene, view, surface.columns - x) if idle else ():
-                if entry.rank == RESULT:
-                    cells = line(" " * (x - self._edge), *entry.cells, " ")
-                    surface.put(self._edge, y, cells, "card")  # so that it is no chip
-        body = self._draw_fields(
-            view, header.rest, room - (line_width(end.cells) + 1 if end else 0)
-        )
-        meant = scene.traced.envelope.dst if scene.traced else scene.node
-        fill = "target" if any(each.pid == meant for each in deck) else "card"
+        header = self._headers[view.pid]
         blank = " " * (self._head - 1 - line_width(header.cells))
         surface.put(1, y, line(" ", *header.cells, blank), header.fill)
-        bar = "│" if scene.look.plain else " "
-        surface.put(left, y, line(bar, *body, " " * (room + 1 - line_width(body))), fill)
-        self._drawing.spots.append(Spot(range(1, self._edge), range(y, y + 1), view.pid))
-        if end:
-            x, picked = self._edge - 1 - line_width(end.cells), scene.timer
-            surface.put(x, y, end.cells, "pick" if picked and end.timer == picked else fill)
-            if end.timer:
-                self._drawing.spots.append(Spot(range(x, self._edge), range(y, y + 1), end.timer))
+        room = self._edge - self._head - MARGIN_COLUMNS
+        card = self._tables[view.pid].draw(view, room, self._step)
+        if idle:
+            self._move_result_to_inbox(view, card, y)
+        meant = scene.traced.envelope.dst if scene.traced else scene.node
+        fill = "target" if any(each.pid == meant for each in deck) else "card"
+        rows = range(y, y + card.rows)
+        background = line("│" if scene.look.plain else " ", " " * (room + 1))
+        for row in rows:
+            surface.put(1 + self._head, row, background, fill)
+        self._drawing.spots.append(Spot(range(1, self._edge), rows, view.pid))
+        self._draw_entries(card, y, fill)
+        mark = card.draw_mark(view)
+        surface.put(self._edge - 1 - line_width(mark), rows[-1], mark, fill)
 
-    def _draw_fields(self, view: NodeView, status: str, columns: int) -> Line:
-        """Draw the fields that fit, in their usual order. Changed ones get their space first."""
-        status = strip_bug(view, status)
-        shown = {-1: line((status, "strong"))} if status[-1:].isdigit() else {}
-        share = max(VALUE_COLUMNS, columns // max(len(view.rows), 1))
-        for index, row in sorted(enumerate(view.rows), key=lambda each: each[1].was is None):
-            changed = row.was is not None and view.up
-            name = f"{row.name.replace('_', ' ')}{'▸' if changed else ' '}"
-            free = columns - sum(line_width(cells) + 2 for cells in shown.values()) - width(name)
-            if (changed or row.now != "-") and free >= min(width(row.now), MIN_VALUE_COLUMNS):
-                value = self._scene.hues.paint(draw_value(row, view.up, min(share, free)))
-                shown[index] = line((name, "now" if changed else "dim"), *value)
-        cells = (cell for index in sorted(shown) for cell in (*shown[index], ("  ", "")))
-        return elide_line(line(*cells), columns)
+    def _draw_entries(self, card: LineCard, top: int, fill: str) -> None:
+        for place, entry in card.shown:
+            x = self._head + 2 + place.x
+            y = top + place.y
+            is_picked = entry.timer is not None and entry.timer == self._scene.timer
+            self._surface.put(x, y, entry.cells, "pick" if is_picked else fill)
+            if entry.timer is not None:
+                across = range(x, x + line_width(entry.cells))
+                self._drawing.spots.append(Spot(across, range(y, y + 1), entry.timer))
+
+    def _move_result_to_inbox(self, view: NodeView, card: LineCard, y: int) -> None:
+        """Show a result that has no room on its card in the node's empty inbox."""
+        result = next((entry for entry in card.hidden_extras if entry.rank == RESULT), None)
+        indent = PATH_COLUMNS if self._scene.look.selecting else 1
+        room = self._surface.columns - self._edge - indent
+        if result is None or room < MIN_EXTRA_COLUMNS:
+            return
+        card.hidden_extras.remove(result)
+        cells = self._tables[view.pid].fit_extra(view, result, room).cells
+        # The card's background tells it from a chip.
+        self._surface.put(self._edge, y, line(" " * indent, *cells, " "), "card")
 
     def _draw_inbox(self, inbox: list[InFlightMessage], folded: list[int], y: int) -> None:
         """Draw the chips that fit, scrolled to the selection, and count the others."""

@@ -1,53 +1,95 @@
-"""Spreads a collection over the spare rows of a card: records as a table, other entries wrapped."""
+"""Spreads a value over the spare rows of a card: records as a table, anything else wrapped."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import lru_cache
 
 from playground.protocol.labels import SEPARATOR, Listing
 from playground.text.elision import elide, elide_line
-from playground.text.styled_text import Line, line, make_visible, pad, width
-from playground.views.node_rows import VariableRow
+from playground.text.styled_text import Line, line, make_visible, pad, width, wrap
+from playground.values import replace
+from playground.views.node_rows import SHORT_VALUE_COLUMNS, VariableRow
 
 INDENT, GAP = " ", "  "
 
 
-def is_folded(row: VariableRow, columns: int) -> bool:
-    """Return whether one row of `columns` would hide part of a collection or a record."""
-    if not _list_entries(row).total:
-        return False
-    whole = row.listing.shortened(row.listing.total) if row.listing else row.now
-    return bool(row.table) or width(f"{row.name} {whole}") >= columns
+def share_spare_rows(fields: Sequence[Sequence[VariableRow]], columns: int, rows: int) -> list[int]:
+    """Return how many of the spare `rows` each field unfolds into, given its row at every peer.
+
+    Each long field gets an equal share. What those leave goes to the first that can use it.
+    """
+    heights = [0] * len(fields)
+    if rows < 1:
+        return heights
+    long = [n for n, field in enumerate(fields) if any(_is_folded(row, columns) for row in field)]
+    for share in (rows // max(len(long), 1), rows):
+        for index in long:
+            most = min(share, rows - sum(heights) + heights[index])
+            heights[index] = max(len(unfold_field(row, columns, most)) for row in fields[index])
+    return heights
+
+
+def _is_folded(row: VariableRow, columns: int) -> bool:
+    """Return whether one row of `columns` would hide part of a value."""
+    if row.table:
+        return True
+    # A short value is always whole, because its name gives way to it.
+    is_long = width(row.whole) > SHORT_VALUE_COLUMNS
+    return is_long and width(f"{row.name} {row.whole}") > columns
+
+
+def make_heading(row: VariableRow) -> VariableRow:
+    """Return what stays beside an unfolded field's name: its size, or a record's first field."""
+    first, separator, _ = row.now.partition(SEPARATOR)
+    head = row.listing.shortened(0) if row.listing else first if separator else ""
+    return replace(row, now=head, listing=None, was=row.was and "")
 
 
 def _list_entries(row: VariableRow) -> Listing:
-    """Return a collection's entries, or a record's fields after the first, which stays in place."""
-    parts = tuple(row.now.split(SEPARATOR)[1:])
+    """Return a collection's entries, or the parts of another value that follow its heading."""
+    parts = tuple(row.now.split(SEPARATOR)[1:]) or (row.now,)
     return row.listing or Listing(parts, len(parts), separator=SEPARATOR)
 
 
-def unfold_field(row: VariableRow, columns: int, rows: int) -> list[Line]:
-    """Return at most `rows` lines to put below a field's name, or [] if they would show no more."""
-    if not is_folded(row, columns):
-        return []
-    listing, columns = _list_entries(row), columns - len(INDENT)
+@lru_cache(maxsize=512)
+def unfold_field(row: VariableRow, columns: int, rows: int) -> tuple[Line, ...]:
+    """Return at most `rows` lines to put below a field's name, or () if they would show no more."""
+    if not _is_folded(row, columns):
+        return ()
+    listing = _list_entries(row)
+    room = columns - len(INDENT)
     if row.table:
-        head, *body = _align(row.table, columns)
-        heads, counts = [line(INDENT, (head, "dim"))], [1] * len(body)
-    else:
-        groups = _wrap_entries(listing.items, listing.separator, columns)
-        heads, counts = [], [len(group) for group in groups]
-        body = [elide(make_visible(listing.separator.join(each)), columns) for each in groups]
-    fit = rows - len(heads)
-    fit -= fit < len(body) or sum(counts) < listing.total
-    if fit < min(len(body), 1 if row.table else 2):
+        head, *body = _align(row.table, room)
+        kept = _keep_rows(body, [1] * len(body), listing.total, rows - 1, keep_end=True)
+        return _indent([line((head, "dim")), *kept], columns) if kept else ()
+    groups = _wrap_entries(listing.items, listing.separator, room)
+    texts = [make_visible(listing.separator.join(group)) for group in groups]
+    whole = [part for text in texts for part in wrap(line(text), room, len(INDENT))]
+    if len(whole) <= rows and len(listing.items) == listing.total:
+        return _indent(whole, columns)
+    body = [elide(text, room) for text in texts]
+    kept = _keep_rows(body, [*map(len, groups)], listing.total, rows, listing.keep_end)
+    # One line and a count show little more than the field's own row.
+    return _indent(kept, columns) if len(kept) > 2 or len(kept) == len(body) > 1 else ()
+
+
+def _keep_rows(
+    body: Sequence[str], counts: Sequence[int], total: int, rows: int, keep_end: bool
+) -> list[Line]:
+    """Return the lines that fit, each with `counts` entries, and the number of the others."""
+    is_whole = len(body) <= rows and sum(counts) == total
+    fit = rows if is_whole else rows - 1
+    if fit < 1:
         return []
-    keep_end = bool(row.table) or listing.keep_end
     kept = slice(-fit, None) if keep_end else slice(fit)
-    lines = [elide_line(line(INDENT, text), columns + len(INDENT)) for text in body[kept]]
-    hidden = listing.total - sum(counts[kept])
-    more = [line(INDENT, (f"+{hidden}", "dim"))] if hidden else []
-    return [*heads, *more, *lines] if keep_end else [*lines, *more]
+    lines = [line(text) for text in body[kept]]
+    more = [] if is_whole else [line((f"+{total - sum(counts[kept])}", "dim"))]
+    return [*more, *lines] if keep_end else [*lines, *more]
+
+
+def _indent(lines: Sequence[Line], columns: int) -> tuple[Line, ...]:
+    return tuple(elide_line(line(INDENT, *cells), columns) for cells in lines)
 
 
 def _align(table: Sequence[Sequence[str]], columns: int) -> list[str]:

@@ -1,0 +1,164 @@
+"""The entries of one-line cards, arranged as a table in which peers share their columns."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from functools import lru_cache
+from itertools import zip_longest
+from typing import NamedTuple
+
+from playground.text.styled_text import Line, line, line_width, width
+from playground.views.node_rows import VariableRow
+from playground.views.stage.cards import Entry, draw_status, draw_value, list_extras
+from playground.views.stage.peers import draw_hidden_mark, list_fields, rank_fields
+from playground.views.stage.scene import Scene
+from playground.views.view import NodeView
+
+GAP = 2
+"""The columns between two entries."""
+
+MARK_COLUMNS = 3
+"""The columns at the end of a card for the mark that counts the entries that are left out."""
+
+VALUE_COLUMNS = 18
+"""The width that a long value gets before less important entries have theirs."""
+
+UNLIMITED_COLUMNS = 1000
+
+MIN_EXTRA_COLUMNS = 12
+"""The width below which a timer or a result says too little."""
+
+
+class Column(NamedTuple):
+    """The rank of an entry, and the least, the usual and the whole width that the peers need."""
+
+    rank: int
+    least: int
+    usual: int
+    whole: int
+
+
+class Place(NamedTuple):
+    x: int
+    y: int
+    columns: int
+
+
+class LineCard(NamedTuple):
+    """The entries that a card shows, and those that it leaves out."""
+
+    rows: int
+    shown: list[tuple[Place, Entry]]
+    hidden_fields: list[VariableRow]
+    hidden_extras: list[Entry]
+
+    def draw_mark(self, view: NodeView) -> Line:
+        return draw_hidden_mark(view, self.hidden_fields, len(self.hidden_extras))
+
+
+class PeerTable:
+    """A column for each field of some peers, then columns for their other entries by rank."""
+
+    def __init__(self, scene: Scene, peers: Sequence[NodeView], rests: Mapping[str, str]) -> None:
+        """`rests` has, for each node, the part of its status that its header has no room for."""
+        self._scene = scene
+        self._rests = rests
+        self._extras = {peer.pid: self._list_extras(peer, UNLIMITED_COLUMNS) for peer in peers}
+        fields = map(_measure_field, list_fields(peers), rank_fields(peers))
+        extras = map(_measure_extras, zip_longest(*self._extras.values()))
+        self._columns = (*fields, *extras)
+
+    @property
+    def whole_width(self) -> int:
+        """The width of a single line that shows everything."""
+        return sum(column.whole + GAP for column in self._columns) - GAP
+
+    def draw(self, view: NodeView, columns: int, rows: int) -> LineCard:
+        """Arrange the entries of one of the peers in `rows` lines."""
+        places = _place_columns(self._columns, columns, rows)
+        has_mark = len(places) < len(self._columns)
+        used = max((place.y + 1 for place in places.values()), default=1)
+        card = LineCard(rows if has_mark else used, [], [], [])
+        for index, row in enumerate(view.rows):
+            if place := places.get(index):
+                cells = self._scene.hues.paint(_draw_field(row, view.up, place.columns))
+                card.shown.append((place, Entry(cells, self._columns[index].rank)))
+            else:
+                card.hidden_fields.append(row)
+        for index, entry in enumerate(self._extras[view.pid]):
+            if place := places.get(len(view.rows) + index):
+                card.shown.append((place, self.fit_extra(view, entry, place.columns)))
+            else:
+                card.hidden_extras.append(entry)
+        return card
+
+    def fit_extra(self, view: NodeView, entry: Entry, columns: int) -> Entry:
+        """Return an entry that is no field, drawn again if it is wider than `columns`."""
+        if line_width(entry.cells) <= columns:
+            return entry
+        return self._list_extras(view, columns)[self._extras[view.pid].index(entry)]
+
+    def _list_extras(self, view: NodeView, columns: int) -> list[Entry]:
+        status = draw_status(view, self._rests[view.pid], columns)
+        extras = list_extras(self._scene, view, columns)
+        return sorted([*status, *extras], key=lambda entry: entry.rank)
+
+
+def _measure_field(rows: Sequence[VariableRow], rank: int) -> Column:
+    name = width(rows[0].name) + 1
+    whole = max(width(row.whole) for row in rows)
+    least = max(row.least_width for row in rows)
+    return Column(rank, name + min(least, whole), name + min(whole, VALUE_COLUMNS), name + whole)
+
+
+def _measure_extras(entries: Sequence[Entry | None]) -> Column:
+    present = [entry for entry in entries if entry is not None]
+    whole = max(line_width(entry.cells) for entry in present)
+    rank = min(entry.rank for entry in present)
+    return Column(rank, min(whole, MIN_EXTRA_COLUMNS), min(whole, VALUE_COLUMNS), whole)
+
+
+@lru_cache(maxsize=512)
+def _draw_field(row: VariableRow, up: bool, columns: int) -> Line:
+    changed = row.was is not None and up
+    name = f"{row.name.replace('_', ' ')}{'▸' if changed else ' '}"
+    return line((name, "now" if changed else "dim"), *draw_value(row, up, columns - width(name)))
+
+
+@lru_cache(maxsize=64)
+def _place_columns(table: tuple[Column, ...], columns: int, rows: int) -> dict[int, Place]:
+    """Return the places of the columns that fit, by index. Any others leave room for a mark."""
+    places = _fill_lines(table, [columns] * rows)
+    if len(places) == len(table):
+        return places
+    return _fill_lines(table, [*[columns] * (rows - 1), columns - MARK_COLUMNS])
+
+
+def _fill_lines(table: Sequence[Column], lines: Sequence[int]) -> dict[int, Place]:
+    """Give each column its usual width in the order of rank, and then share out what is left."""
+    widths: dict[int, int] = {}
+
+    def widen(index: int, most: int) -> None:
+        for size in range(min(most, max(lines)), table[index].least - 1, -1):
+            if len(dict(_flow(widths | {index: size}, lines))) == len(widths.keys() | {index}):
+                widths[index] = size
+                return
+
+    for index in sorted(range(len(table)), key=lambda index: table[index].rank):
+        widen(index, table[index].usual)
+    for index in list(widths):
+        widen(index, table[index].whole)
+    return dict(_flow(widths, lines))
+
+
+def _flow(widths: Mapping[int, int], lines: Sequence[int]) -> Iterator[tuple[int, Place]]:
+    """Place columns in their usual order on lines of these widths, until one does not fit."""
+    x = y = 0
+    for index, size in sorted(widths.items()):
+        while x + size > lines[y]:
+            x = 0
+            y += 1
+            if y == len(lines):
+                return
+        yield index, Place(x, y, size)
+        x += size + GAP
