@@ -72,6 +72,26 @@ def test_every_stated_effect_is_what_happens(name: str) -> None:
     assert effective or not sent
 
 
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", names())
+def test_the_first_attack_has_the_link_and_kind_of_the_selected_message(name: str) -> None:
+    session = Session(load(name))
+    for line in (*workload(session), "run live 4"):
+        session.say(line)
+    for flight in session.state.in_flight()[-1:]:
+        forger, real = Forger(session), flight.envelope
+        for first in find_attacks(forger, real)[:1]:
+            assert first.draft.kind is type(real.message)
+            assert forger.endpoints(first.draft) == (real.src, [real.dst])
+
+
+def test_a_violation_by_another_kind_follows_the_selected_message() -> None:
+    _, found = attacks_on(played("paxos", "ask p1 Propose value=A"), "Prepare")
+    assert found[0].draft.kind.__name__ == "Prepare" and found[1].name == "Fake Decide X"
+    _, found = attacks_on(played("two_phase_commit", "ask c Begin"), "Prepare")
+    assert found[0].name == "Send it again"
+
+
 def test_a_lie_that_violates_a_property_comes_first() -> None:
     session = played("replication/raft", "ask p1 Submit command=A", "finish")
     session.say("ask p1 Submit command=D")

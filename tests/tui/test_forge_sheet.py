@@ -26,7 +26,7 @@ async def click(d: Driver, word: str, times: int = 1) -> None:
     [
         ("consensus/paxos", (), "f"),
         ("replication/raft", (), "f"),
-        ("commit/two_phase_commit", (), "f"),
+        ("commit/two_phase_commit", ("deliver m1", "drop m2", "drop m3"), "f"),
         ("available/dynamo", (), "e"),
         ("synchronous/om", ("corrupt c",), "f"),
         ("byzantine/pbft", ("deliver *", "corrupt r0"), "e"),
@@ -47,7 +47,7 @@ async def test_an_effective_forgery_takes_few_keys(
         forged, delivered = d.session.past(range(d.step - 1, d.step + 1))
         assert forged.action in ("forge", "edit") and delivered.envelope == forged.envelope
         assert delivered.envelope not in honest and (delivered.changes or delivered.sent)
-        assert bool(d.session.outside()) == (not before)  # a traitor stays within the model
+        assert bool(d.session.outside()) != bool(d.session.world.corrupt)  # a traitor is allowed
 
 
 @on_screen

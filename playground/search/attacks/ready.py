@@ -123,7 +123,8 @@ def search_attacks(forger: Forger, like: Envelope | None) -> Slices[list[Attack]
     """Find attacks, the most telling first, and after them some that are impossible.
 
     They are variants of the selected message `like` and, unless that is being edited, of a message
-    of each kind. A program gets none, since its deliveries can't be tried.
+    of each kind. The list begins with one of the kind and on the link of `like`. A program gets
+    none, since its deliveries can't be tried.
     """
     if is_program(forger.session.protocol.name):
         return []
@@ -160,7 +161,21 @@ def search_attacks(forger: Forger, like: Envelope | None) -> Slices[list[Attack]
         if attack.obstacle and attack.name not in {each.name for each in found}:
             grey.setdefault(attack.obstacle, attack)
     spare = max(MAX_IMPOSSIBLE - len(found), 0)
-    return [*found, *idle[:spare], *islice(grey.values(), MAX_IMPOSSIBLE)]
+    offered = [*found, *idle[:spare], *islice(grey.values(), MAX_IMPOSSIBLE)]
+    if like is None or not offered:
+        return offered
+    first = _pick_first(forger, like, chain(found, effective, idle, own))
+    return [first, *(attack for attack in offered if attack.draft != first.draft)]
+
+
+def _pick_first(forger: Forger, like: Envelope, attacks: Iterable[Attack]) -> Attack:
+    """Return the first attack of the kind and on the link of `like`, or else a copy of `like`."""
+    real = Draft.of(like)
+    for attack in attacks:
+        is_on_link = forger.endpoints(attack.draft) == (like.src, [like.dst])
+        if is_on_link and attack.draft.kind is real.kind:
+            return attack
+    return try_attack(forger, "Send it again", real)
 
 
 def _try_all(forger: Forger, variants: Iterable[Variant]) -> Slices[list[Attack]]:

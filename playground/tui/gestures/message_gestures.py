@@ -97,7 +97,9 @@ class MessageGestures(GesturePart):
             self._dialogs.open_sheet(flight.envelope, flight)
 
     def action_forge(self) -> None:
-        flight, event = self.play.selection.flight, self._selected_step()
+        """Start from the selected message. An exercise starts at the most telling attack."""
+        flight = None if self.play.narrator.exercise else self.play.selection.flight
+        event = self._selected_step()
         like = event.envelope if event else flight.envelope if flight else None
         self._dialogs.open_sheet(like)
 
