@@ -159,7 +159,7 @@ async def test_undo_goes_back_one_step_and_backspace_one_command() -> None:
 @pytest.mark.parametrize(
     ("keys", "command"),
     [
-        (("a", "enter"), "ask p1 Propose value=A"),
+        (("a", "enter"), "ask p2 Propose value=B"),
         (("t", "enter"), "fire p1 Retry"),
         (("c", "enter"), "crash a1"),
         (("c", "down", "1", "enter"), "crash a1 after=1"),

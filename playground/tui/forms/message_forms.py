@@ -17,7 +17,7 @@ from playground.tui.forms.form import (
     format_assignments,
     text_field,
 )
-from playground.tui.forms.request_defaults import default_node, default_request, with_unused_value
+from playground.tui.forms.request_defaults import default_node, default_request, with_default_value
 
 E = TypeVar("E", bound=Event)
 
@@ -43,7 +43,7 @@ def ask_form(session: Session, values: Values) -> Form:
     like = usual if usual is not None and type(usual).__name__ == kind.value else None
     event = known[kind.value]
     own = event_fields(event, session, values, like)
-    own = [f if f.key in values else with_unused_value(session, event, f) for f in own]
+    own = [f if f.key in values else with_default_value(session, pid.value, event, f) for f in own]
 
     def spell(v: Values) -> str:
         return f"ask {name_text(v.get('pid', ''))} {v.get('input', '')}{format_assignments(v, own)}"

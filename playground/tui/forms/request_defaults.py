@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import chain, count
 from string import ascii_lowercase, ascii_uppercase
 
+from playground import core
 from playground.core.client_programs import required_inputs
 from playground.protocol import Ask, Event, Input, Pid
 from playground.protocol.detector import Oracle
@@ -16,6 +17,7 @@ from playground.session.demo import demo_of
 from playground.session.session import Session
 from playground.tui.forms.form import FormField
 from playground.values import text
+from playground.views.effect import try_at_node
 from playground.views.hues import PAYLOAD_FIELDS
 from playground.views.partitions import CUT_OFF_LABEL, partition_of
 from playground.views.view import node_view
@@ -25,14 +27,41 @@ def default_node(session: Session, able: Sequence[Pid]) -> Pid:
     """Return the node that the request form proposes, among those `able` to take a request.
 
     In order of preference: one that is waiting for an input, that of the demo's next request, the
-    leader for a command to be replicated, or the first that is not cut off.
+    leader for a command to be replicated, or the next in turn that is not cut off.
     """
     due = (ask.pid for ask in required_inputs(session.world))
     planned = (ask[0] for ask in _unused_demo_requests(session))
     labels = partition_of(session.world).labels
     connected = [pid for pid in able if labels.get(pid) != CUT_OFF_LABEL]
     leaders = (pid for pid in connected if _leads_replication(session, pid))
-    return next(pid for pid in chain(due, planned, leaders, connected, able) if pid in able)
+    willing = (pid for pid in _order_by_turn(session, connected) if _would_act(session, pid))
+    candidates = chain(due, planned, leaders, willing, connected, able)
+    return next(pid for pid in candidates if pid in able)
+
+
+def _order_by_turn(session: Session, pids: Sequence[Pid]) -> list[Pid]:
+    """Sort nodes by their last request, oldest first, so that the defaults make nodes compete."""
+    requests = (each for each in session.state.requests if not isinstance(each.input, Oracle))
+    last = {request.pid: index for index, request in enumerate(requests)}
+    return sorted(pids, key=lambda pid: last.get(pid, -1))
+
+
+def _would_act(session: Session, pid: Pid) -> bool:
+    """Check whether a node's default request makes sense there, and is not ignored or refused."""
+    request = default_request(session, pid)
+    if request is None or _names_node(request, pid):
+        return False
+    trial = try_at_node(session, session.state, core.Ask(pid, request))
+    if trial.step is None:
+        return session.protocol.hosts_program(session.world, pid)  # which cannot be tried
+    tried = trial.after.requests[-1]
+    rule = reply_rule(tried.reply) if tried.reply else None
+    return tried.ignored is None and not (rule and rule.refusal)
+
+
+def _names_node(request: Input, pid: Pid) -> bool:
+    """Check whether a request refers to a node, as another node's message to it does."""
+    return any(value == pid for value in request)
 
 
 def _leads_replication(session: Session, pid: Pid) -> bool:
@@ -65,18 +94,36 @@ def default_request(session: Session, pid: Pid) -> Input | None:
     return next((each for each in candidates if type(each) in world.nodes[pid].handlers), None)
 
 
-def with_unused_value(session: Session, kind: type[Event], field: FormField) -> FormField:
-    """Return the field with a default value, such as B after A, that no recent request has used."""
+def with_default_value(
+    session: Session, pid: Pid, kind: type[Event], field: FormField
+) -> FormField:
+    """Return the field with a value that no recent request has used, such as B after A.
+
+    Where only one value is decided, a node's second request is a retry and repeats its value.
+    """
+    if field.name not in PAYLOAD_FIELDS or field.choices:
+        return field
     requests = session.state.requests
-    is_letter = not field.choices and re.fullmatch("[A-Za-z]", field.value)
-    if field.name not in PAYLOAD_FIELDS or not is_letter or _is_single_decision(session, kind):
+    own = [each.input for each in requests if each.pid == pid and type(each.input) is kind]
+    if own and _is_single_decision(session, kind):
+        return replace(field, value=text(getattr(own[-1], field.name)))
+    if not re.fullmatch(r"[A-Za-z]\d*", field.value):
         return field
     used = {text(value) for request in requests for value in request.input}
-    letters = ascii_lowercase if field.value.islower() else ascii_uppercase
-    numbered = (f"{letters[0]}{n}" for n in count(session.state.asks + 1))
-    forgotten = session.state.asks > len(requests)  # any letter may have been used
-    candidates = numbered if forgotten else chain([field.value], letters, numbered)
-    return replace(field, value=next(value for value in candidates if value not in used))
+    values = _continue_series(session, field.value)
+    return replace(field, value=next(value for value in values if value not in used))
+
+
+def _continue_series(session: Session, first: str) -> Iterator[str]:
+    """Yield an endless series of values like `first`: A, B, C or v1, v2, v3."""
+    asks = session.state.asks
+    is_forgotten = asks > len(session.state.requests)  # any early value may have been used
+    letter = first[0]
+    if not is_forgotten:
+        yield first
+    if not is_forgotten and first == letter:
+        yield from ascii_lowercase if letter.islower() else ascii_uppercase
+    yield from (f"{letter}{n}" for n in count(asks + 1 if is_forgotten else 1))
 
 
 def _is_single_decision(session: Session, kind: type[Event]) -> bool:

@@ -18,10 +18,12 @@ if TYPE_CHECKING:
     from playground.tui.forms import console
     from playground.tui.forms import fault_forms as faults
     from playground.tui.forms import message_forms as messages
+    from playground.tui.session import rivals
 else:
     console = lazy_import("playground.tui.forms.console")
     faults = lazy_import("playground.tui.forms.fault_forms")
     messages = lazy_import("playground.tui.forms.message_forms")
+    rivals = lazy_import("playground.tui.session.rivals")
 
 
 class FaultGestures(GesturePart):
@@ -65,7 +67,9 @@ class FaultGestures(GesturePart):
     def action_ask(self) -> None:
         pid = self.play.selection.node
         values = {"pid": pid} if pid else self.play.narrator.request_values
-        self._dialogs.open_form(messages.ask_form, values)
+        is_lesson = self.opened.playback is not None  # which another set-up would end
+        advise = None if is_lesson else lambda *_: rivals.advise_on_rival(self.session)
+        self._dialogs.open_form(messages.ask_form, values, advise)
 
     def action_fire(self) -> None:
         self._dialogs.open_form(faults.fire_form, {"pid": self.node})

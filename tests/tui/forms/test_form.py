@@ -43,8 +43,8 @@ def test_fields_of_few_values_are_choices() -> None:
     assert form.fields[-1].choices == ("ATTACK", "RETREAT")
 
 
-def test_a_node_is_asked_what_its_workload_says(session: Session) -> None:
-    form = messages.ask_form(session, {})
+def test_a_node_is_asked_what_its_workload_says() -> None:
+    form = messages.ask_form(Session(load("consensus/paxos")), {})
     assert str(default_command(form)) == "ask p1 Propose value=A"
 
 

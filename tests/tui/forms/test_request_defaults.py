@@ -1,10 +1,18 @@
 """What the request form proposes."""
 
+import re
+
 import pytest
 
+from playground.catalog import catalog
 from playground.session.requests import MAX_REQUESTS
+from playground.session.session import Session
+from playground.text.styled_text import plain_text
 from playground.tui.forms.message_forms import ask_form
+from playground.tui.forms.setup_form import read_setup
+from playground.tui.session.rivals import advise_on_rival
 from tests.helpers import played
+from tests.tui.driver import on_screen, playing
 
 
 def proposed(run, values=None):
@@ -13,19 +21,64 @@ def proposed(run, values=None):
 
 
 @pytest.mark.parametrize(
-    ("protocol", "start", "values"),
+    ("protocol", "pattern", "requests"),
     [
-        ("multi_paxos", "ask p1 Submit command=", "ABC"),
-        ("pbft", "ask c1 Call f=write value=", "ABC"),
-        ("virtual_synchrony", "ask p1 Broadcast m=", "abc"),
-        ("paxos", "ask p1 Propose value=", "AAA"),
+        ("multi_paxos", "ask {} Submit command={}", "p1 A, p2 B, p3 C, p1 D"),
+        ("pbft", "ask {} Call f=write value={}", "c1 A, c1 B, c1 C"),
+        ("reliable_broadcast", "ask {} Broadcast m={}", "p1 a, p2 b, p3 c, p1 d"),
+        ("paxos", "ask {} Propose value={}", "p1 A, p2 B, p1 A, p2 B"),
+        ("synod_ofcons", "ask {} Propose value={}", "p1 v1, p2 v2, p3 v3"),
+        ("links", "ask {} Transmit to=p2 body={}", "p1 a, p1 b"),
     ],
 )
-def test_each_request_gets_a_new_value_unless_it_is_a_retry(protocol, start, values):
+def test_nodes_take_turns_with_new_values_and_a_retry_keeps_its_value(protocol, pattern, requests):
     run = played(protocol)
-    for value in values:
-        assert proposed(run) == start + value
-        run.say(start + value)
+    for request in requests.split(", "):
+        command = pattern.format(*request.split())
+        assert proposed(run) == command
+        run.say(command)
+
+
+def test_a_second_proposer_is_offered_after_the_decision_too():
+    run = played("paxos", "ask p1 Propose value=A", "finish")
+    assert proposed(run) == "ask p2 Propose value=B"
+
+
+def test_a_node_that_would_ignore_its_request_is_passed_over():
+    run = played("kafka", "ask b1 Produce value=A")
+    assert proposed(run) == "ask b1 Produce value=B"
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", catalog.names())
+def test_the_advised_set_up_leads_to_a_second_node_with_a_value(name):
+    protocol = catalog.load(name)
+    advice = " ".join(map(plain_text, advise_on_rival(Session(protocol))))
+    assert advice or name != "available/dynamo"
+    if named := re.search(r"Only (\w+) accepts (\w+)\..* :(setup .*), and", advice):
+        first, kind, command = named.groups()
+        run = Session(protocol, read_setup(command))
+        assert not advise_on_rival(run)
+        for _ in run.nodes:
+            run.say(proposed(run))
+        asked = {each.pid for each in run.state.requests if type(each.input).__name__ == kind}
+        assert asked > {first}
+
+
+def test_the_advice_keeps_the_other_settings():
+    run = Session(catalog.load("dynamo"), {"sloppy": False})
+    assert ":setup sloppy=false writers=2," in plain_text(advise_on_rival(run)[-1])
+
+
+@on_screen
+async def test_the_request_form_leads_to_siblings_in_dynamo():
+    async with playing("available/dynamo", (80, 24)) as d:
+        await d.press("a")
+        assert ":setup writers=2" in d.text()
+        await d.press("escape")
+        await d.command("setup writers=2")
+        await d.press("a", "enter", "F")
+        assert {version.value for version in d.session.world.nodes["n1"].store["x"]} == {"A", "B"}
 
 
 def test_values_stay_distinct_beyond_the_alphabet_and_the_recent_requests():
@@ -39,7 +92,7 @@ def test_values_stay_distinct_beyond_the_alphabet_and_the_recent_requests():
 def test_a_node_outside_the_workload_gets_a_request_and_a_typed_value_stays():
     run = played("raft", "ask p1 Submit command=A")
     assert proposed(run, {"pid": "p3"}) == "ask p3 Submit command=B"
-    assert proposed(run, {"field.command": "A"}) == "ask p1 Submit command=A"
+    assert proposed(run, {"field.command": "A"}) == "ask p2 Submit command=A"
 
 
 def test_the_holder_of_a_lock_is_asked_to_leave():
