@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections import Counter
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from itertools import islice
 from typing import Any
@@ -63,29 +64,64 @@ def _is_numeric(value: Any) -> bool:
     return type(value) is int or (type(value) is tuple and any(map(_is_numeric, value)))
 
 
-def name_messages(messages: Sequence[Message]) -> dict[Message, str]:
-    """Name each message briefly by how it differs from the first."""
+def name_messages(messages: Sequence[Message], taken: Collection[str] = ()) -> dict[Message, str]:
+    """Give each of some different messages of one kind its own name, which is none of `taken`.
+
+    A name is one value, if that sets the message apart. Otherwise it lists the fields that differ
+    from the first message: abridged or, if that is still ambiguous, in full.
+    """
     if not messages:
         return {}
     first, *rest = messages
-    names: dict[str, Message] = {}
-    common = sorted(first.names(), key=lambda name: _informativeness(getattr(first, name)))
-    for message in rest:
-        changed = {n: new for n, new in _changed_fields(first, message) if new is not None}
-        field = min(changed, key=lambda n: len(_format_field(n, changed[n])), default=common[-1])
-        if not names and not _is_numeric(changed.get(field)):
-            common.append(field)
-        name = _format_field(field, getattr(message, field))
-        names[format_short(getattr(message, field)) if name in names else name] = message
-    own = _format_field(common[-1], getattr(first, common[-1])) if common else type(first).__name__
-    if own in names:
-        own = format_short(getattr(first, common[-1]))
-    return {first: own, **{message: name for name, message in names.items()}}
+    main = _find_main_field(first, rest)
+    names = {first: _format_field(main, getattr(first, main)) if main else type(first).__name__}
+    if names[first] in taken:
+        names[first] = f"{main}={names[first]}"
+    names |= {message: _name_by_value(first, message) for message in rest}
+    for format_value in (_format_unsigned, format_short):
+        uses = Counter([*taken, *names.values()])
+        for message in rest:
+            if uses[names[message]] > 1:
+                names[message] = _list_changes(first, message, format_value)
+    return names
+
+
+def _find_main_field(first: Message, rest: Sequence[Message]) -> str:
+    """Return the field that names the first message, or "" if it has no fields.
+
+    It is the one that names the second message, unless that is a number or empty.
+    """
+    if rest:
+        field = _find_briefest_change(first, rest[0])
+        value = getattr(rest[0], field)
+        if value is not None and not _is_numeric(value):
+            return field
+    fields = reversed(first.names())
+    return max(fields, key=lambda name: _informativeness(getattr(first, name)), default="")
+
+
+def _find_briefest_change(old: Message, new: Message) -> str:
+    """Return the changed field with the shortest value. An empty one is the last resort."""
+    changed = dict(_changed_fields(old, new))
+    return min(changed, key=lambda n: (changed[n] is None, len(_format_field(n, changed[n]))))
+
+
+def _name_by_value(old: Message, new: Message) -> str:
+    field = _find_briefest_change(old, new)
+    return _format_field(field, getattr(new, field))
+
+
+def _list_changes(old: Message, new: Message, format_value: Callable[[Any], str]) -> str:
+    return " ".join(f"{name}={format_value(value)}" for name, value in _changed_fields(old, new))
 
 
 def _informativeness(value: Any) -> int:
-    """Rank how well a value identifies a message: words best, numbers and empty sets worst."""
-    return 0 if _is_numeric(value) or value == frozenset() else 2 if isinstance(value, str) else 1
+    """Rank how well a value identifies a message: words best, then structures, then numbers."""
+    if value is None or value == frozenset():
+        return 0
+    if _is_numeric(value):
+        return 1
+    return 3 if isinstance(value, str) else 2
 
 
 def _changed_fields(old: Message, new: Message) -> Iterator[tuple[str, Any]]:
@@ -93,8 +129,17 @@ def _changed_fields(old: Message, new: Message) -> Iterator[tuple[str, Any]]:
 
 
 def _format_field(name: str, value: Any) -> str:
-    """Format a field briefly, without its signatures."""
+    """Format a field briefly. A number or an empty value says nothing without its name."""
+    body = _strip_signatures(value)
+    text = _format_unsigned(body)
+    return f"{name}={text}" if body is None or isinstance(body, int) else text
+
+
+def _format_unsigned(value: Any) -> str:
+    return format_compact(_strip_signatures(value), signers=False)
+
+
+def _strip_signatures(value: Any) -> Any:
     while isinstance(value, Signed):
         value = value.body
-    text = format_compact(value, signers=False)
-    return f"{name}={text}" if isinstance(value, int) else text
+    return value

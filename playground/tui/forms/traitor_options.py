@@ -29,6 +29,9 @@ NOTHING_LABEL, NO_MORE_LABEL, LATER_LABEL, NOW_LABEL = "nothing", "nothing more"
 UNCHANGED_LABEL = "unchanged"
 """The option that changes nothing, when several traitors have sent different messages."""
 
+FIXED_LABELS = (NOTHING_LABEL, NO_MORE_LABEL, LATER_LABEL, NOW_LABEL, UNCHANGED_LABEL)
+"""No message may take one of these names, even if it carries that word."""
+
 BY_HAND_LABEL = "by hand"
 
 EFFECT_COLUMNS = 130
@@ -101,7 +104,7 @@ def _traitor_options(
     flight = _most_similar_flight([f for f in flights if type(f.envelope.message) is kind], like)
     original = flight.envelope.message if flight else None
     found = suggest_lies(forger, src, dst, kind, original)
-    names = name_messages([*([original] if original else []), *found])
+    names = name_messages([*([original] if original else []), *found], FIXED_LABELS)
     altered: Options = {}
     for m, attack in found.items():
         action = EditInFlight(flight.key, m) if flight else Forge(Envelope(src, dst, m))

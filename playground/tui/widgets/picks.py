@@ -162,11 +162,11 @@ class Dial(Picks):
         return super()._option_style(index) + self.get_component_rich_style(*own[:1], partial=True)
 
     def _option_positions(self, columns: int) -> Iterator[tuple[int, int, int]]:
-        """Yield the positions of as many choices as fit on one line."""
+        """Yield the positions of the selected choice, and of as many others as fit beside it."""
         x = 0
         for index in (*range(self.here, len(self.choices)), *range(self.here)):
             size = width(self._option_text(index))
-            if x + size > columns > 0:
+            if x and x + size > columns > 0:
                 return
             yield index, x, 0
             x += size + 2

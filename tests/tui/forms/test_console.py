@@ -1,5 +1,7 @@
 """What a traitor can send to each node, and whether the node accepts it."""
 
+import pytest
+
 from playground.session.session import Session
 from playground.text.styled_text import plain_text
 from playground.tui.forms.console import Console, build_console, console_notes
@@ -87,3 +89,21 @@ def test_a_rejected_forgery_names_the_failing_condition() -> None:
 def test_a_message_of_a_layer_goes_to_all_who_have_that_layer() -> None:
     session = played("consensus/omega_consensus")
     assert build_console(session, {"src": "p1", "kind": "Gather"}).options.keys() == {"p2", "p3"}
+
+
+def test_two_lies_with_the_same_value_get_different_names() -> None:
+    lines = "ask p1 Propose value=A", "edit m1 n=(1,p2)", "deliver Prepare p1>a1"
+    form = build_console(played("consensus/paxos", *lines), {"src": "a1"})
+    honest, *lies = [*form.options["p1"]][:3]
+    assert honest == "(1,p2)"
+    assert lies == ["n=(1,p1)", "n=(1,p1) accepted=((0,p1),Z)"]
+
+
+@pytest.mark.parametrize("word", [NOTHING_LABEL, "later", "unchanged"])
+def test_a_value_that_reads_like_an_option_does_not_replace_it(word: str) -> None:
+    session = played("broadcast/best_effort_broadcast", f"ask p1 Broadcast m={word}")
+    options = build_console(session, {"src": "p1"}).options["p2"]
+    name, unchanged = next(iter(options.items()))
+    assert name.endswith(f"={word}")
+    assert not unchanged.lines
+    assert options[NOTHING_LABEL].lines[0].startswith("drop ")
