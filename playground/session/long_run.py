@@ -123,6 +123,9 @@ def run_in_slices(
         if done:
             session.tell(replace(command, steps=done))
         raise
+    except Exception:  # the journal would lack the steps so far
+        session.history.roll_back(mark)
+        raise
     session.tell(command)
 
 

@@ -126,7 +126,7 @@ class Session:
         except CannotStep as error:
             self.history.roll_back(mark)
             raise BadInput(str(error)) from error
-        except BadInput:
+        except Exception:  # also an internal error, which the screen outlives
             self.history.roll_back(mark)
             raise
         self.tell(command)

@@ -112,7 +112,8 @@ class Playground(BaseApp):
     def end_motion(self, key: str = "") -> None:
         for screen in self.screen_stack:
             if hasattr(screen, "end_motion"):
-                screen.end_motion(key)
+                with self.guard(screen):  # the key must still act
+                    screen.end_motion(key)
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         """Allow only quitting on the audience screen."""

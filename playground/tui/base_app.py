@@ -1,21 +1,17 @@
-"""The base class of the app, which handles keys, themes, warnings, clipboard and crash reports."""
+"""The base class of the app, which handles keys, themes, warnings and the clipboard."""
 
 from __future__ import annotations
 
 import gc
 import os
 import subprocess
-import traceback
 import warnings
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from datetime import datetime
 from functools import partial
 from importlib import import_module
-from pathlib import Path
 from typing import Any
 
-from platformdirs import user_log_path
 from textual.app import App, SystemCommand
 from textual.filter import LineFilter
 from textual.screen import Screen
@@ -25,9 +21,9 @@ from playground.text.styled_text import make_visible
 from playground.tui.keys.actions import REMAPPED_KEYS
 from playground.tui.keys.keymap import keymap
 from playground.tui.lazy import load
-from playground.tui.notices import Notices
+from playground.tui.recovery import RecoveringApp
 from playground.tui.signals import on_termination
-from playground.tui.textual_internals import apply_ansi_theme, unhandled_exception
+from playground.tui.textual_internals import apply_ansi_theme
 from playground.tui.themes import themes, wanted
 from playground.tui.typed_ahead import TypedAhead
 from playground.tui.widgets.ascii_filter import AsciiFilter
@@ -40,7 +36,7 @@ WARM_UP_DELAY, PAUSE_SECONDS = 0.5, 0.02
 """The delay in seconds before lazy modules are loaded, and the pause between two of them."""
 
 
-class BaseApp(TypedAhead, Notices):
+class BaseApp(TypedAhead, RecoveringApp):
     def __init__(self, config: Config | None) -> None:
         super().__init__()
         self.config = config or Config()
@@ -50,7 +46,7 @@ class BaseApp(TypedAhead, Notices):
         if not self.config.motion:
             self.animation_level = "none"
         self._ascii = [AsciiFilter()] if self.config.wants_ascii else []
-        self.crash: Path | None = None
+        self._print_warning = warnings.showwarning
         for theme in themes():
             self.register_theme(theme)
         liked = wanted(self.config, sorted(self.available_themes))
@@ -71,7 +67,7 @@ class BaseApp(TypedAhead, Notices):
 
     def on_mount(self) -> None:
         on_termination(self.exit)  # restores the terminal
-        self._print_warning, warnings.showwarning = warnings.showwarning, self._show_warning
+        warnings.showwarning = self._show_warning
         gc.set_threshold(GC_THRESHOLD)
         self.set_timer(WARM_UP_DELAY, partial(self._warm_up, load()))
 
@@ -130,24 +126,3 @@ class BaseApp(TypedAhead, Notices):
         """Keep only Textual's theme and screenshot commands; the registry covers the rest."""
         kept = ("Theme", "Screenshot")
         return (c for c in super().get_system_commands(screen) if c.title in kept)
-
-    @property
-    def broken(self) -> bool:
-        """Whether an exception ended the app."""
-        return unhandled_exception(self) is not None
-
-    def report_crash(self, error: Exception) -> None:
-        if self.crash is None:
-            self.crash = write_crash_report(error)
-
-
-def write_crash_report(error: BaseException) -> Path | None:
-    """Write an exception to a crash report. Return its path, or None if it cannot be written."""
-    folder = user_log_path("playground", appauthor=False)
-    path = folder / f"crash-{datetime.now():%Y%m%d-%H%M%S}.txt"
-    try:
-        folder.mkdir(parents=True, exist_ok=True)
-        path.write_text("".join(traceback.format_exception(error)), encoding="utf-8")
-    except OSError:
-        return None
-    return path

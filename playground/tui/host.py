@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -31,6 +32,11 @@ class Host:
     def announce_save(self, path: Path) -> str:
         """Make a saved scenario available to the user, and return the confirmation to show."""
         return f"saved: playground play {quote(str(path))}"
+
+    def announce_report(self, path: Path) -> str:
+        """Return the words that tell the user where a crash report is."""
+        home = Path(os.path.expanduser("~"))  # noqa: PTH111 - `Path.home` raises without a home
+        return f"see {'~' / path.relative_to(home) if path.is_relative_to(home) else path}"
 
     def search_worker(self) -> SearchWorker:
         from playground.tui.worker import ChildWorker  # the menu starts faster without it

@@ -84,14 +84,19 @@ def run(
     status = app.run()
     if app.opened is not None:
         app.opened.close()
-    if app.broken:
-        where = (
-            f"the details are in {app.crash}" if app.crash else "no crash report could be written"
-        )
-        further = " `playground --resume` continues the run." if app.opened is not None else ""
-        sys.stderr.write(f"playground: internal error; {where}.{further}\n")
-        return BUG_EXIT_STATUS
-    return status or 0
+    if app.report.count:
+        sys.stderr.write(f"playground: {_describe_errors(app)}\n")
+    return BUG_EXIT_STATUS if app.broken else status or 0
+
+
+def _describe_errors(app: Playground) -> str:
+    """Say where the report is, since a notice does not outlast the screen."""
+    path = app.report.path
+    where = f"the details are in {path}" if path else "no crash report could be written"
+    if not app.broken:
+        return f"the session continued after an internal error; {where}."
+    further = " `playground --resume` continues the run." if app.opened is not None else ""
+    return f"internal error; {where}.{further}"
 
 
 def _make_resumed_app(resuming: LongTask[ResumedSession], config: Config) -> Playground:

@@ -7,13 +7,13 @@ from typing import Any
 
 from textual.notifications import Notification
 
-from playground.tui.textual_internals import HookedApp
+from playground.tui.textual_internals import GuardedApp
 
 REDRAW_DELAY = 0.02
 """The time in seconds that Textual needs to remove a notification."""
 
 
-class Notices(HookedApp):
+class Notices(GuardedApp):
     def __init__(self) -> None:
         super().__init__()
         self._noticed: dict[str, float] = {}  # when each notification expires

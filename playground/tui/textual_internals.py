@@ -6,18 +6,28 @@ Any release of Textual may change these names, so `pyproject.toml` allows only t
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from textual._context import active_message_pump
 from textual.app import App
+from textual.dom import DOMNode
+from textual.geometry import NULL_SPACING
+from textual.layout import DockArrangeResult
 from textual.scroll_view import ScrollView
+from textual.strip import Strip
+from textual.worker import WorkerFailed, get_current_worker
 
 if TYPE_CHECKING:
     from textual._xterm_parser import XTermParser
+    from textual.app import ComposeResult
     from textual.driver import Driver
     from textual.geometry import Size
+    from textual.message import Message
     from textual.notifications import Notification
     from textual.screen import Screen
-    from textual.strip import Strip
     from textual.widget import Widget
 
 
@@ -43,6 +53,92 @@ class HookedApp(App[int]):
         """Call the hook. Textual posts no message when a click dismisses a notification."""
         super()._unnotify(notification, refresh)
         self.notification_removed(notification)
+
+
+FALLBACKS: dict[str, Callable[..., Any]] = {
+    "render_lines": lambda crop: [Strip.blank(crop.width)] * crop.height,
+    "arrange": lambda *_, **__: DockArrangeResult([], set(), NULL_SPACING),
+    "get_content_height": lambda *_: 1,
+    "_size_updated": lambda *_, **__: False,
+}
+"""The methods through which a frame calls a widget, and their results if the widget raises."""
+
+
+class GuardedApp(HookedApp):
+    """An app that passes exceptions to `handle_error`, and goes on.
+
+    Textual has no such mode. It ends the app, and before that the message loop of the widget that
+    raised. One widget that cannot be drawn also costs the whole frame, with its notifications.
+    """
+
+    _is_looping = False
+
+    def handle_error(self, error: Exception, source: DOMNode) -> None:
+        """Called with an exception from a handler, timer, worker or frame of `source`."""
+        self.crash_with(error)
+
+    def crash_with(self, error: Exception) -> None:
+        """End the app, as Textual does after any exception."""
+        super()._handle_exception(error)
+
+    @contextmanager
+    def guard(self, source: DOMNode) -> Iterator[None]:
+        """Pass an exception in the block to `handle_error`."""
+        try:
+            yield
+        except Exception as error:  # noqa: BLE001 - it is reported
+            self.handle_error(error, source)
+
+    async def _process_messages_loop(self) -> None:
+        self._is_looping = True
+        try:
+            await super()._process_messages_loop()
+        finally:
+            self._is_looping = False
+
+    async def _dispatch_message(self, message: Message) -> None:
+        if not self._is_looping:
+            await super()._dispatch_message(message)
+            return
+        with self.guard(self):
+            await super()._dispatch_message(message)
+
+    def _handle_exception(self, error: Exception) -> None:
+        """Take the exceptions of timers, idle handlers and workers, which end no message loop."""
+        if not self._is_looping:  # the app could not start, or is ending
+            self.crash_with(error)
+        elif isinstance(error, WorkerFailed):
+            self.handle_error(error.error, get_current_worker().node)  # type: ignore[arg-type]
+        else:
+            source = active_message_pump.get(self)
+            self.handle_error(error, source if isinstance(source, DOMNode) else self)
+
+    def _register_child(
+        self, parent: DOMNode, child: Widget, before: int | None, after: int | None
+    ) -> None:
+        """Guard each screen and widget. A base class would leave out those of Textual."""
+        own = vars(child)
+        own["_dispatch_message"] = partial(self._dispatch_to, child)
+        own["compose"] = partial(self._compose_children, child)
+        for name in FALLBACKS:
+            own[name] = partial(self._call_or_fall_back, child, name)
+        super()._register_child(parent, child, before, after)
+
+    async def _dispatch_to(self, widget: Widget, message: Message) -> None:
+        with self.guard(widget):
+            await type(widget)._dispatch_message(widget, message)
+
+    def _compose_children(self, widget: Widget) -> ComposeResult:
+        """Keep the children so far, since only then a screen gets its place for notifications."""
+        with self.guard(widget):
+            yield from type(widget).compose(widget)
+
+    def _call_or_fall_back(self, widget: Widget, name: str, *args: Any, **kwargs: Any) -> Any:
+        try:
+            return getattr(type(widget), name)(widget, *args, **kwargs)
+        except Exception as error:  # noqa: BLE001 - it is reported
+            self.handle_error(error, widget)
+            return FALLBACKS[name](*args, **kwargs)
 
 
 class HookedScrollView(ScrollView):

@@ -54,9 +54,14 @@ class TypedAhead(App[int]):
         self._turn += 1
         where = self.focused or self.screen
         self._above = where.ancestors_with_self
-        await super().on_event(
-            to_latin_key(event, where) if isinstance(event, events.Key) else event
-        )
+        try:
+            await super().on_event(
+                to_latin_key(event, where) if isinstance(event, events.Key) else event
+            )
+        finally:  # the next key must not wait for one whose action has raised
+            self._await_effects()
+
+    def _await_effects(self) -> None:
         self._asking = asyncio.get_running_loop().call_later(CHECK_DELAY, self._start_check)
         if self._ahead:
             self._start_check()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -47,9 +48,23 @@ def no_valence(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) 
 
 
 @pytest.fixture(autouse=True)
-def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Return the temporary folder for journals and crash reports."""
+def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
+    """Return the temporary folder for journals and crash reports, and fail if a report is left.
+
+    An app on a terminal or a web page outlives an internal error, so nothing else may show it.
+    """
     for name in ("XDG_CONFIG_HOME", "XDG_DATA_HOME", "XDG_STATE_HOME", "XDG_CACHE_HOME", "HOME"):
         monkeypatch.setenv(name, str(tmp_path))
     monkeypatch.chdir(tmp_path)
-    return tmp_path
+    yield tmp_path
+    if reports := take_reports(tmp_path):
+        pytest.fail("\n".join(["the screen had an internal error:", *reports]), pytrace=False)
+
+
+def take_reports(home: Path) -> list[str]:
+    """Return the texts of the crash reports, and delete them."""
+    paths = sorted(home.rglob("crash-*.txt"))
+    texts = [path.read_text(encoding="utf-8") for path in paths]
+    for path in paths:
+        path.unlink()
+    return texts

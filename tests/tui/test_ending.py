@@ -13,6 +13,7 @@ import pytest
 
 from playground.session.journal import journal
 from playground.session.journal.last_session import find_latest
+from tests.tui.conftest import take_reports
 from tests.tui.driver import PATIENCE
 
 RUN = """
@@ -31,6 +32,11 @@ def sync(self, *steps, sync=Play.sync, **more):
     if self.opened.session.state.step:
         raise RuntimeError("boom [red]")
 Play.sync = sync
+"""
+
+NO_SCREEN = """
+from playground.tui.screens.play import Play
+Play.__init__ = lambda *_: 1 / 0
 """
 
 GONE = """
@@ -154,17 +160,28 @@ def test_frames_are_drawn_and_texts_copied_in_tmux_after_a_login_without_utf_8(
     assert (tmp_path / "copied").read_text() == "Accept p1>a1 n=(1,p1) value=A"
 
 
-def test_an_internal_error_writes_a_crash_report_and_prints_one_line(home: Path) -> None:
+def test_an_internal_error_leaves_the_session_open_and_is_mentioned_at_the_end(home: Path) -> None:
     child = start(before=BROKEN)
     child.expect_exact(" help")
     child.send(" ")
+    child.expect_exact("internal error; see ~/")
+    child.send("Uq")
     printed, status = ended(child)
+    after = printed.rpartition(OFF)[2]
+    assert status == 0
+    assert "continued after an internal error; the details are in" in " ".join(after.split())
+    [report] = take_reports(home)
+    assert report.count("RuntimeError: boom [red]") == 1
+
+
+def test_an_app_that_cannot_start_writes_a_crash_report_and_prints_one_line(home: Path) -> None:
+    printed, status = ended(start(before=NO_SCREEN))
     after = printed.rpartition(OFF)[2]
     assert status == 3
     assert "playground: internal error; the details are in" in " ".join(after.split())
     assert "Traceback" not in after
-    [file] = home.rglob("crash-*.txt")
-    assert "RuntimeError: boom [red]" in file.read_text(encoding="utf-8")
+    [report] = take_reports(home)
+    assert "ZeroDivisionError" in report
 
 
 def test_a_run_is_resumed_after_kill_9_and_q_then_exits_with_status_0() -> None:

@@ -80,6 +80,13 @@ class LongRunScreen(Modal[str]):
     def action_stop(self) -> None:
         self._work.stop()
 
+    def recover(self) -> None:
+        """Close after an internal error, so that the task does not count as finished."""
+        try:
+            self._work.end()
+        finally:
+            self.dismiss(f"{self._work.heading} was stopped by an internal error")
+
     def on_click(self) -> None:
         self.action_stop()
 

@@ -23,5 +23,9 @@ class Modal(ModalScreen[ScreenResultType]):
         event.stop()
         await self.run_action(event.action)
 
+    def recover(self) -> None:
+        """Close after an internal error, since the dialog may be left half built."""
+        self.dismiss()
+
     def dismiss(self, result: ScreenResultType | None = None) -> AwaitComplete:
         return super().dismiss(result) if self.app.screen is self else AwaitComplete()

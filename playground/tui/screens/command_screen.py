@@ -41,6 +41,11 @@ class CommandScreen(ActionScreen):
     def typing(self) -> bool:
         return self.has_class("-typing")
 
+    def recover(self) -> None:
+        """Close the command line after an internal error, so that keys act again."""
+        if self.typing:
+            self.query_one(command_line.CommandLine).action_close()
+
     async def action_command(self) -> None:
         await self.mount_inputs()
         self.query_one(command_line.CommandLine).open()

@@ -120,6 +120,10 @@ class Compare(QuizScreen, CommandScreen):
         fit_terminal(self, event.size)
         self.sync()
 
+    def recover(self) -> None:
+        super().recover()
+        self.sync()
+
     def on_command_line_toggled(self) -> None:
         self.sync()
 

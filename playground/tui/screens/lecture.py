@@ -49,8 +49,8 @@ class Lecture(LectureView):
 
     def action_leave(self) -> None:
         self.play.lecture = None
+        super().action_leave()  # first, so that a state that cannot be drawn can still be left
         self.play.sync(self.since)
-        super().action_leave()
 
     # ---- showing the current state
 

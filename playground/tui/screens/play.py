@@ -133,6 +133,12 @@ class Play(QuizScreen, CommandScreen):
             if hidden:
                 self.panes.focus(self.panes.alone or self.panes.home)
 
+    def recover(self) -> None:
+        """Pause a live run, which would go on unseen, and show the state if that is possible."""
+        self.gestures.auto.pause()
+        super().recover()
+        self.sync(self.since)
+
     def end_motion(self, key: str) -> None:
         self.gestures.script.waves.interrupt(key)
         (self.lecture or self).stage_panes.stage.end_motion()

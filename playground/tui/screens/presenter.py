@@ -171,6 +171,11 @@ class Presenter(CommandScreen):
         else:
             await self.borrow(action)
 
+    def recover(self) -> None:
+        self._stop_timer()
+        super().recover()
+        self.redraw()
+
     def on_command_line_toggled(self) -> None:
         self._stop_timer()
         if self.typing and self.has_class("-blank"):  # text was pasted

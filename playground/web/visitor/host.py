@@ -52,6 +52,9 @@ class VisitorHost(Host):
         self._page.download(path.name, read_text(path))
         return f"downloaded {path.name}; it is also in the menu, under {OWN_FAMILY}"
 
+    def announce_report(self, path: Path) -> str:
+        return "a report was saved on the server"
+
     def upload(self, name: str, content: bytes) -> str:
         """Keep an uploaded file and return its name, which replaces no other.  Raises BadInput."""
         given = Path(Path(name).name)

@@ -38,6 +38,11 @@ class BrowserHost(VisitorHost):
         super().__init__(page, manifest["listed"], manifest["files"])
         self.searches = Searches(page.send)
 
+    def announce_report(self, path: Path) -> str:
+        """Download the report, since its file is lost with the page."""
+        self._page.download(path.name, path.read_text(encoding="utf-8"))
+        return f"downloaded {path.name}"
+
     def search_worker(self) -> SearchWorker:
         return PageWorker(self.searches)
 
