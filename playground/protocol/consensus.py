@@ -8,7 +8,7 @@ constrains correct processes only.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -105,17 +105,23 @@ def ballot_table(
     promises: Iterable[tuple[Any, Pid]],
     commands: Iterable[tuple[Any, Value]],
     votes: Iterable[tuple[Pid, tuple[Any, Value]]],
+    leading: Container[Any] | None = None,
 ) -> Table:
     """Return a table of ballots by acceptors that shows votes, other `answers` and quorums.
 
-    If a bug or a forgery gives a ballot several values, each vote shows its own value.
+    If a bug or a forgery gives a ballot several values, each vote shows its own value. `leading`
+    has the ballots whose proposers know that they lead; by default, those among the `commands`.
     """
     cast = sorted(votes, key=repr)
-    quorums = _tally_ballots(
-        [b for b, _ in {*promises}], [vote for _, vote in cast], len(acceptors)
-    )
+    commanded = {*commands}
+    if leading is None:
+        leading = {ballot for ballot, _ in commanded}
+    chosen = _find_chosen(cast, len(acceptors))
+    agreed = len({value for _, value in chosen}) <= 1
+    quorums = _tally_promises([ballot for ballot, _ in {*promises}], len(acceptors), leading)
+    quorums |= {ballot: CHOSEN if agreed else Cell("chosen ✗", "bad") for ballot, _ in chosen}
     values: dict[Any, list[str]] = {}
-    for ballot, value in sorted({*commands, *(vote for _, vote in cast)}, key=repr):
+    for ballot, value in sorted({*commanded, *(vote for _, vote in cast)}, key=repr):
         values.setdefault(ballot, []).append(str(value))
     cells = {**answers} | {(ballot, "quorum"): tally for ballot, tally in quorums.items()}
     for ballot, some in values.items():
@@ -127,24 +133,41 @@ def ballot_table(
             own = "+".join(str(v) for p, (b, v) in cast if (p, b) == (pid, ballot))
             cells[ballot, pid] = Cell(f"{own} accepted", "good")
     ballots = sorted({ballot for ballot, _ in cells})
-    return grid("ballot", ballots, ["value", *acceptors, "quorum"], cells, extras=["quorum"])
+    note = "" if agreed else _describe_majorities(chosen)
+    return grid("ballot", ballots, ["value", *acceptors, "quorum"], cells, note, extras=["quorum"])
 
 
 CHOSEN = Cell("chosen", "good")
 
 
-def _tally_ballots(
-    promised: list[Any], accepted: list[tuple[Any, Value]], n: int
-) -> dict[Any, Cell]:
-    """Return the quorum status of each ballot, given the promises and votes of n acceptors."""
-    found = {ballot: Cell(f"{count}/{n}", "dim") for ballot, count in Counter(promised).items()}
-    won = sorted(ballot for ballot, count in Counter(promised).items() if 2 * count > n)
-    found |= dict.fromkeys(won, Cell("preempted", "dim"))
-    found |= {ballot: Cell(f"{promised.count(ballot)}/{n} leads", "strong") for ballot in won[-1:]}
-    chosen = [vote for vote, count in Counter(accepted).items() if 2 * count > n]
-    agreed = len({value for _, value in chosen}) == 1
-    verdict = CHOSEN if agreed else Cell("chosen ✗", "bad")
-    return found | {ballot: verdict for ballot, _ in chosen}
+def _tally_promises(promised: list[Any], n: int, leading: Container[Any]) -> dict[Any, Cell]:
+    """Return the status of each ballot in phase 1, given the promises of n acceptors."""
+    counts = Counter(promised)
+    found = {ballot: Cell(f"{count}/{n}", "dim") for ballot, count in counts.items()}
+    won = sorted(ballot for ballot, count in counts.items() if 2 * count > n)
+    found |= dict.fromkeys(won[:-1], Cell("preempted", "dim"))
+    if won and won[-1] in leading:  # promises that are still in flight make no leader
+        found[won[-1]] = Cell(f"{counts[won[-1]]}/{n} leads", "strong")
+    return found
+
+
+def _find_chosen(
+    votes: Iterable[tuple[Pid, tuple[Any, Value]]], n: int
+) -> dict[tuple[Any, Value], list[Pid]]:
+    """Return the proposals that a majority of n acceptors has accepted, with those acceptors."""
+    voters: dict[tuple[Any, Value], list[Pid]] = {}
+    for pid, proposal in votes:
+        voters.setdefault(proposal, []).append(pid)
+    return {proposal: pids for proposal, pids in voters.items() if 2 * len(pids) > n}
+
+
+def _describe_majorities(chosen: Mapping[tuple[Any, Value], list[Pid]]) -> Cell:
+    """Name the first majority that chose each value: "a1,a2 chose A, but a2,a3 chose B"."""
+    first: dict[Value, list[Pid]] = {}
+    for (_, value), pids in sorted(chosen.items(), key=lambda entry: entry[0][0]):
+        first.setdefault(value, pids)
+    majorities = (f"{','.join(pids)} chose {value}" for value, pids in first.items())
+    return Cell(", but ".join(majorities), "bad")
 
 
 def termination(*roles: type[Role]) -> Property:

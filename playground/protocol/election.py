@@ -44,7 +44,7 @@ results = outputs(Elected)
 def one_leader(system: System) -> Verdict:
     """At most one running process considers itself leader."""
     leaders = [p.pid for p in system.up(Candidate) if p.leader == p.pid]
-    return len(leaders) < 2 or Clash(f"{' and '.join(leaders)} are both leaders")
+    return len(leaders) < 2 or Clash(f"{' and '.join(leaders)} are both leaders").between(leaders)
 
 
 @always("LE.S2", sees=[results], label="Agreement")

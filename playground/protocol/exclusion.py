@@ -60,7 +60,9 @@ visits = trace(Enter, Entered, Left, Crashed)
 def mutual_exclusion(system: System) -> Verdict:
     """No two processes are in the critical section at the same time."""
     inside = [p.pid for p in system.up(Competitor) if p.phase == "inside"]
-    return len(inside) < 2 or Clash(f"{' and '.join(inside)} are in the critical section")
+    if len(inside) < 2:
+        return True
+    return Clash(f"{' and '.join(inside)} are in the critical section").between(inside)
 
 
 @eventually("ME.L1", lasting=False, label="Starvation Freedom")

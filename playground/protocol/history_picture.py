@@ -24,9 +24,12 @@ def over_time(history: History, judge: Judge, excused: Container[int] = ()) -> T
     """Return a timeline of each client's operations. It marks the first operation that cannot be
     linearized, and the operation that it should have observed.
     """
-    verdict = judge([op for op in history if op.invoked not in excused])
+    checked = [op for op in history if op.invoked not in excused]
+    verdict = judge(checked)
     if not verdict.prefix:
-        return Timeline(_build_lanes(history, {}), _describe_order(verdict.order))
+        # An order of the other operations says nothing about a history with excused ones.
+        order = verdict.order if len(checked) == len(history) else ()
+        return Timeline(_build_lanes(history, {}), _describe_order(order))
     *others, culprit = verdict.prefix
     marks: dict[int, Mark] = {culprit.invoked: "bad"}
     note = f"no linearization explains {_format_with_process(culprit)}"

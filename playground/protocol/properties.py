@@ -12,7 +12,7 @@ from typing import Any, Literal, Protocol, TypeVar, get_args
 from warnings import warn
 
 from playground.protocol.containment import bounded, in_plain_words, point_at, refuse_result
-from playground.protocol.events import Pid
+from playground.protocol.events import Output, Pid
 from playground.protocol.execution import pair_layers
 from playground.protocol.model import EVERYTHING, TRUST, Assumption
 from playground.protocol.observations import F, InFlight, M, Observation, Trace
@@ -56,6 +56,22 @@ class Clash(str):
 
     def __bool__(self) -> bool:
         return False
+
+    def between(self, nodes: Iterable[Pid], valid: Iterable[Output] = ()) -> Clash:
+        """Add that the last decisions of these nodes conflict, as two grants of one lock do. The
+        screen marks them as wrong, except for those that are among the `valid` outputs.
+        """
+        dispute = Dispute(self)
+        dispute.nodes = tuple(nodes)
+        dispute.valid = tuple(valid)
+        return dispute
+
+
+class Dispute(Clash):
+    """The result of `Clash.between`."""
+
+    nodes: tuple[Pid, ...]
+    valid: tuple[Output, ...]
 
 
 class Unchecked(Clash):

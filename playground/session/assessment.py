@@ -7,8 +7,10 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 
 from playground.core import World
-from playground.protocol import Output, Pid, Property
+from playground.core.monitor import Verdicts
+from playground.protocol import Output, Pid, Property, Verdict
 from playground.protocol.observations import Trace
+from playground.protocol.properties import Dispute, Unchecked
 from playground.session.blame import blame
 from playground.session.state import BrokenProperty, OutputRecord, State
 from playground.values import replace
@@ -16,46 +18,71 @@ from playground.values import replace
 _Result = tuple[Pid, OutputRecord]
 
 
-def assess_violations(state: State, known: int, properties: Sequence[Property]) -> State:
-    """Complete the records of all violations but the first `known` ones."""
-    if len(state.broken) == known:
+def assess_violations(
+    state: State, known: int, verdicts: Verdicts, properties: Sequence[Property]
+) -> State:
+    """Complete the records of violations from the last step's verdicts.
+
+    The first `known` violations are from earlier steps, and only a dispute adds to them.
+    """
+    if not state.broken:
         return state
-    news = (_assess(state, broken, properties) for broken in state.broken[known:])
-    return replace(state, broken=(*state.broken[:known], *news))
+    failed = {p.name: verdict for p, verdict in verdicts if not verdict}
+    assessed = []
+    for index, broken in enumerate(state.broken):
+        verdict = failed.get(broken.property, True)
+        if index >= known:
+            broken = _assess(state, broken, verdict, properties)
+        if isinstance(verdict, Dispute) and not broken.dispute:
+            broken = _add_dispute(state, broken, verdict)
+        assessed.append(broken)
+    return replace(state, broken=tuple(assessed))
 
 
-def _assess(state: State, broken: BrokenProperty, properties: Sequence[Property]) -> BrokenProperty:
+def _assess(
+    state: State, broken: BrokenProperty, verdict: Verdict, properties: Sequence[Property]
+) -> BrokenProperty:
     position = [p.name for p in properties].index(broken.property)
     violated = properties[position]
-    nodes = find_named_nodes(broken.why, state.world.rules.pids)
-    return replace(
-        broken,
-        position=position,
-        bug=blame(state, violated, broken).bug,
-        nodes=nodes,
-        results=_find_wrong_results(state, violated, broken.why, nodes),
-    )
+    broken = replace(broken, position=position, bug=blame(state, violated, broken).bug)
+    if isinstance(verdict, Dispute):
+        return broken
+    broken = replace(broken, nodes=_find_named_nodes(broken.why, state.world.rules.pids))
+    return replace(broken, results=_find_wrong_results(state, violated, broken))
 
 
-def find_named_nodes(why: str, pids: Iterable[Pid]) -> frozenset[Pid]:
-    """Return the nodes that a check's explanation names. A check reports nothing but this text."""
+def _add_dispute(state: State, broken: BrokenProperty, dispute: Dispute) -> BrokenProperty:
+    decided = [(pid, state.latest[pid]) for pid in dispute.nodes if pid in state.latest]
+    wrong = [(pid, record) for pid, record in decided if record.output not in dispute.valid]
+    results = tuple(dict.fromkeys([*broken.results, *wrong]))
+    return replace(broken, dispute=str(dispute), nodes=frozenset(dispute.nodes), results=results)
+
+
+def _find_named_nodes(why: str, pids: Iterable[Pid]) -> frozenset[Pid]:
+    """Return the nodes that an explanation names. A plain Clash has nothing but this text."""
     return frozenset(pid for pid in pids if re.search(rf"(?<!\w){re.escape(pid)}(?!\w)", why))
 
 
 def _find_wrong_results(
-    state: State, violated: Property, why: str, nodes: frozenset[Pid]
+    state: State, violated: Property, broken: BrokenProperty
 ) -> tuple[_Result, ...]:
     """Return the output that completed a violation, and those that contradict each other.
 
     Being named is not enough: a node may be named as the victim, or for one of its variables. Nor
     is being evidence: a committed entry is not wrong because a later leader lacks it.
     """
-    if violated.kind != "always":
+    if violated.kind != "always" or not violated.sees:
         return ()
+    # In an ordered history, all was well until the last output.
+    is_ordered = any(isinstance(observation, Trace) for observation in violated.sees)
+    since = state.step if is_ordered or not broken.nodes else 0
     evidence = [
         (pid, record)
-        for pid, record in _list_candidates(state, violated, nodes)
-        if _is_evidence(state.world, violated, why, (pid, record.output))
+        for pid in state.world.rules.pids
+        if pid in broken.nodes or not broken.nodes
+        for record in dict.fromkeys(_list_outputs(state, pid))
+        if record.step >= since
+        if _is_evidence(state.world, violated, broken.why, (pid, record.output))
     ]
     kinds = Counter(type(record.output) for _, record in evidence)
     return tuple(
@@ -65,15 +92,12 @@ def _find_wrong_results(
     )
 
 
-def _list_candidates(state: State, violated: Property, nodes: frozenset[Pid]) -> Iterator[_Result]:
-    """Yield the outputs of the last step, and those that the state remembers of the named nodes."""
-    # In an ordered history, all was well until the last output.
-    is_ordered = any(isinstance(observation, Trace) for observation in violated.sees)
-    for pid in state.world.rules.pids:
-        kept = state.decisions.get(pid), state.latest.get(pid), state.told.get(pid)
-        for record in dict.fromkeys(filter(None, kept)):
-            if record.step == state.step or (pid in nodes and not is_ordered):
-                yield pid, record
+def _list_outputs(state: State, pid: Pid) -> Iterator[OutputRecord]:
+    """Yield the outputs of a node that a state remembers, some of them more than once."""
+    replies = (request.replies for request in state.requests)
+    for by_node in (state.decisions, *replies, state.latest, state.told):
+        if pid in by_node:
+            yield by_node[pid]
 
 
 def _is_evidence(world: World, violated: Property, why: str, fact: tuple[Pid, Output]) -> bool:
@@ -85,10 +109,10 @@ def _is_evidence(world: World, violated: Property, why: str, fact: tuple[Pid, Ou
     if ghosts == world.ghosts:
         return False
     try:
-        verdict = violated(replace(world, ghosts=ghosts, tampered=False))
+        verdict = violated(replace(world, ghosts=ghosts))
     except Exception:  # noqa: BLE001 - a check may rely on what every reachable state has
         return False
-    return bool(verdict) or violated.why(verdict) != why
+    return not isinstance(verdict, Unchecked) and (bool(verdict) or violated.why(verdict) != why)
 
 
 def _forget(recorded: object, fact: tuple[Pid, Output]) -> object:

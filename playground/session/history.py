@@ -26,7 +26,7 @@ from playground.session.transitions import (
     Transition,
     advance,
 )
-from playground.values import pause_gc
+from playground.values import pause_gc, replace
 
 MAX_CACHED_STATES = 4096
 
@@ -247,7 +247,7 @@ class History:
         if step == 1:
             raise NotEnabled("there is no step yet for the crash to interrupt")
         armed = advance(before or self.at(step - 2), Crash(action.pid, action.after), self._monitor)
-        return advance(armed.state, self.action(step - 1), self._monitor)
+        return advance(replace(armed.state, redone=step), self.action(step - 1), self._monitor)
 
     def _replay_to(self, step: int, state: State, last: int) -> State:
         """Return the state after `last`, replayed from `state`, which is that after `step`."""

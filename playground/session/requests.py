@@ -27,11 +27,26 @@ MAX_REQUESTS = 50
 """The maximum length of the list. Beyond it, the oldest settled request is dropped."""
 
 
+class OutputRecord(Record):
+    """A node's output, with its step and the delays and writes on its longest causal chain."""
+
+    output: Output
+    step: int
+    depth: int
+    writes: int
+    redone: bool = False  # its step repeated the previous one, to interrupt it with a crash
+
+    @property
+    def first_step(self) -> int:
+        """The step whose record lists the output."""
+        return self.step - 1 if self.redone else self.step
+
+
 class ClientRequest(Record):
     """An input to a node.
 
     reply      the first output that answered it
-    replies    the answer of each node that has given one
+    replies    the answer of each node that has given one, with its step
     crashed    its node crashed while it was pending
     abandoned  its client no longer waits for it
     discarded  its handler failed in a tampered run
@@ -40,12 +55,13 @@ class ClientRequest(Record):
     apart      the nodes that no path has led to since it was made, so they cannot answer it
     shared     one reply settled it and an equal request, and may have been meant for either
     displaced  the inputs of an earlier sequence that were never submitted, as this one replaced it
+    step       the step that submitted it
     """
 
     pid: Pid
     input: Input
     reply: Output | None = None
-    replies: PersistentMap[Pid, Output] = PersistentMap()
+    replies: PersistentMap[Pid, OutputRecord] = PersistentMap()
     crashed: bool = False
     abandoned: bool = False
     discarded: bool = False
@@ -54,6 +70,7 @@ class ClientRequest(Record):
     apart: frozenset[Pid] = frozenset()
     shared: bool = False
     displaced: tuple[Input, ...] = ()
+    step: int = 0
 
     @property
     def pending(self) -> bool:
@@ -114,8 +131,9 @@ def record_input(requests: Requests, new: ClientRequest) -> Requests:
     return (*kept, new)
 
 
-def record_output(requests: Requests, pid: Pid, output: Output) -> Requests:
+def record_output(requests: Requests, pid: Pid, record: OutputRecord) -> Requests:
     """Record an output with the requests that it answers."""
+    output = record.output
     rule = reply_rule(output)
     if rule:
         found = _match_by_rule(requests, pid, output, rule)
@@ -130,7 +148,7 @@ def record_output(requests: Requests, pid: Pid, output: Output) -> Requests:
         request = requests[index]
         request = replace(request, shared=True) if shared and request.pending else request
         first = output if request.reply is None else request.reply
-        updated[index] = replace(request, reply=first, replies=request.replies.set(pid, output))
+        updated[index] = replace(request, reply=first, replies=request.replies.set(pid, record))
     return tuple(updated)
 
 

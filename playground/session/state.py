@@ -12,8 +12,9 @@ from typing import Any, Literal
 from playground.core import Envelope, World
 from playground.core.assumptions import Breach
 from playground.core.persistent import PersistentMap
-from playground.protocol import Output, Pid, Timer
+from playground.protocol import Pid, Timer
 from playground.session.nominal import NominalClock, Reports
+from playground.session.requests import OutputRecord as OutputRecord
 from playground.session.requests import Requests
 from playground.values import Record
 
@@ -69,22 +70,14 @@ class Outside(Record):
     breach: Breach
 
 
-class OutputRecord(Record):
-    """A node's output, with its step and the delays and writes on its longest causal chain."""
-
-    output: Output
-    step: int
-    depth: int
-    writes: int
-
-
 class BrokenProperty(Record):
     """The first violation of a property, with its step and an explanation.
 
     caption   the property's name on the screen
     position  the property's place in the protocol's list, which is ordered by importance
     bug       all its assumptions held
-    nodes     the nodes that the explanation names
+    dispute   the first explanation, then or later, that is about nodes with conflicting decisions
+    nodes     the nodes that the dispute names, or else those that `why` does
     results   the outputs that contradict the property, with their nodes
     """
 
@@ -94,12 +87,13 @@ class BrokenProperty(Record):
     caption: str = ""
     position: int = 0
     bug: bool = False
+    dispute: str = ""
     nodes: frozenset[Pid] = frozenset()
     results: tuple[tuple[Pid, OutputRecord], ...] = ()
 
     def blames(self, pid: Pid, step: int) -> bool:
         """Return whether what a node output in this step contradicts the property."""
-        return any(node == pid and record.step == step for node, record in self.results)
+        return any(node == pid and record.first_step == step for node, record in self.results)
 
 
 class Depth(Record):
@@ -133,6 +127,7 @@ class State(Record):
     reports: Reports = PersistentMap()
     discards: int = 0  # steps whose handler failed after tampering
     rebooted: frozenset[Pid] = frozenset()  # recovered nodes whose crash counted as Byzantine
+    redone: int = 0  # the last step that repeated its predecessor, to interrupt it with a crash
 
     def in_flight(self) -> list[InFlightMessage]:
         """Return the messages in flight, oldest first, and so in the order of each FIFO link."""

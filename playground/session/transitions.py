@@ -139,10 +139,11 @@ def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -
         if not access:
             kind = type(envelope.message).__name__
             state = replace(state, sent=state.sent.set(kind, state.sent.get(kind, 0) + 1))
-    state = record_verdicts(state, monitor.first(world))
+    verdicts = monitor.first(world)
+    state = record_verdicts(state, verdicts)
     excess = find_excess_faults(world)  # a node may be Byzantine from the start
     state = replace(state, outside=(Outside(0, excess),) if excess else ())
-    return assess_violations(state, 0, monitor.properties)
+    return assess_violations(state, 0, verdicts, monitor.properties)
 
 
 def advance(state: State, requested: SessionAction | Action, monitor: Monitor) -> Transition:
@@ -174,11 +175,12 @@ def advance(state: State, requested: SessionAction | Action, monitor: Monitor) -
     step = perform(state.world, action)
     after = _record_step(state, requested, action, flight, step)
     after = _update_clock(state, action, step, after)
-    after = record_verdicts(after, monitor.next(state.world, step))
+    verdicts = monitor.next(state.world, step)
+    after = record_verdicts(after, verdicts)
     if found := find_breaches(state.world, action, step, state.rebooted):
         news = tuple(Outside(after.step, breach) for breach in found)
         after = replace(after, outside=state.outside + news)
-    after = assess_violations(after, len(state.broken), monitor.properties)
+    after = assess_violations(after, len(state.broken), verdicts, monitor.properties)
     return Transition(after, action, step)
 
 
@@ -235,7 +237,7 @@ def _record_step(
             after = _put_in_flight(after, step.sent[0], Depth(1, 0), "forged")
         case Ask(_, asked) if not isinstance(asked, Oracle):  # an oracle report is not a request
             decided = ((node, first.output) for node, first in state.decisions.items())
-            new = make_request(action, state.world, step, decided)
+            new = replace(make_request(action, state.world, step, decided), step=after.step)
             after = replace(after, asks=after.asks + 1, requests=record_input(state.requests, new))
         case Recover():
             after = replace(after, rebooted=note_reboot(state.rebooted, state.world, action))
@@ -298,9 +300,10 @@ def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envel
                 written += 1
                 writes = writes.set(pid, writes.get(pid, 0) + 1)
             elif isinstance(effect, Emit):
-                news = OutputRecord(effect.output, state.step, delays, written)
+                redone = state.redone == state.step
+                news = OutputRecord(effect.output, state.step, delays, written, redone)
                 told = told.set(pid, news)
-                requests = record_output(requests, pid, effect.output)
+                requests = record_output(requests, pid, news)
                 if isinstance(news.output, Decision):
                     latest = latest.set(pid, news)
                     decisions = decisions if pid in decisions else decisions.set(pid, news)

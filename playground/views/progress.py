@@ -17,7 +17,7 @@ from playground.text.english import join_words
 from playground.text.styled_text import Cell
 from playground.values import replace
 from playground.views.partitions import CUT_OFF_LABEL, list_servers, node_list, partition_of
-from playground.views.requests import request_outcome
+from playground.views.requests import is_refused, request_outcome
 from playground.views.view import PropertyRow, event_text
 
 SERVICE_VERBS = {"Committed": ("commits", "commit"), "Delivered": ("delivers", "deliver")}
@@ -119,7 +119,7 @@ def describe_service(state: State) -> str:
     apart, replies = [p for p in list_cut_off(state) if p not in first], proofs[first].replies
     # Only a node that would give the same reply can be behind.
     roles = {type(world.nodes[pid]) for pid in replies}
-    rule = reply_rule(next(iter(replies.values())))
+    rule = reply_rule(next(iter(replies.values())).output)
     behind = rule and rule.anywhere and all(type(world.nodes[pid]) in roles for pid in apart)
     rest = _state_of(apart, f"{CUT_OFF_LABEL} and behind" if behind else CUT_OFF_LABEL)
     return f"{serves}; {rest}" if rest else serves
@@ -135,4 +135,4 @@ def _find_proof(state: State, side: Sequence[Pid]) -> ClientRequest | None:
     inner_cut = any(src in side and dst in side for src, dst in state.world.cuts)
     if last is None or inner_cut or not state.world.down.isdisjoint(side):
         return None
-    return last if request_outcome(last, state).sign == "✓" else None
+    return last if last.reply and not is_refused(last.reply) else None

@@ -25,6 +25,7 @@ from playground.values import naturally, parts_of
 from playground.views.partitions import CUT_OFF_LABEL, node_list, partition_of
 from playground.views.trace import last_condition, parse_source, trace_handlers
 from playground.views.view import event_text, group_by, is_refusal
+from playground.views.violation import rank_violations
 
 MAX_SCANNED_MESSAGES = 500
 """The maximum number of messages in flight to scan when checking whether a request was lost."""
@@ -53,11 +54,7 @@ def request_outcome(request: ClientRequest, state: State, again_key: str = "") -
         if request.reply is None:  # if it asked for the default value, it may still be answered
             return RequestOutcome("–", f"changed nothing at {pid}{offer}", "warn")
     if request.reply is not None:
-        rule = reply_rule(request.reply)
-        if rule.refusal if rule else is_refusal(request.reply):
-            return RequestOutcome("✗", _format_replies(request), "bad")
-        whose = " (this or an equal request)" if request.shared else ""
-        return RequestOutcome("✓", _format_replies(request) + whose + offer, "good")
+        return _judge_replies(request, request.reply, state, offer)
     if earlier and pid in state.decisions:
         return RequestOutcome("–", f"too late: {earlier}{offer}", "warn")
     if not expects_reply(request.input):
@@ -80,6 +77,43 @@ def request_outcome(request: ClientRequest, state: State, again_key: str = "") -
         return RequestOutcome("…", f"pending: {earlier} elsewhere", "warn")
     idle = not (state.flights or state.world.timers or state.world.rules.model.timing == "rounds")
     return RequestOutcome("…", "pending, and nothing is under way" if idle else "pending", "warn")
+
+
+def _judge_replies(
+    request: ClientRequest, first: Output, state: State, offer: str
+) -> RequestOutcome:
+    """Describe an answered request. It counts as a success only while no property is violated."""
+    rule = reply_rule(first)
+    traitors = state.world.corrupt | state.world.rules.traitors
+    if rule and rule.final and (split := _describe_split(request, traitors)):
+        return RequestOutcome("✗", f"split: {split}", "bad")
+    replies = _format_replies(request, traitors)
+    for violation in rank_violations(state):
+        if any(request.replies.get(pid) == record for pid, record in violation.results):
+            violated = make_visible(violation.caption)
+            return RequestOutcome("✗", f"{replies}, which violates {violated}", "bad")
+    if is_refused(first):
+        return RequestOutcome("✗", replies, "bad")
+    whose = " (this or an equal request)" if request.shared else ""
+    if state.broken:  # a property reports only its first violation, so this reply may be wrong too
+        return RequestOutcome("·", replies + whose + offer, "")
+    return RequestOutcome("✓", replies + whose + offer, "good")
+
+
+def is_refused(reply: Output) -> bool:
+    """Return whether a reply says that its request has failed."""
+    rule = reply_rule(reply)
+    return rule.refusal if rule else is_refusal(reply)
+
+
+@lru_cache(maxsize=128)
+def _describe_split(request: ClientRequest, traitors: frozenset[Pid]) -> str:
+    """Say "commit at c,p1 · abort at p2", or "" if all but the traitors have answered alike."""
+    loyal = naturally(pid for pid in request.replies if pid not in traitors)
+    sides = group_by(lambda pid: request.replies[pid].output, loyal)
+    if len(sides) < 2:
+        return ""
+    return " · ".join(f"{_format_value(each)} at {node_list(pids)}" for each, pids in sides.items())
 
 
 def _is_over(request: ClientRequest, state: State) -> bool:
@@ -131,13 +165,17 @@ def _explain_ignored(world: World, pid: Pid, asked: Input) -> str:
 
 
 @lru_cache(maxsize=128)
-def _format_replies(request: ClientRequest) -> str:
+def _format_replies(request: ClientRequest, traitors: frozenset[Pid]) -> str:
     """Format each distinct reply to a request, with the nodes that gave it."""
     asked = request.input
     if isinstance(asked, Call) and asked.f not in FETCHES and request.reply == Returned(None):
         return "completed"
-    nodes = group_by(lambda pid: request.replies[pid], naturally(request.replies))
-    return " · ".join(_format_reply(output, pids) for output, pids in nodes.items())
+    nodes = group_by(lambda pid: request.replies[pid].output, naturally(request.replies))
+    parts = []
+    for output, pids in nodes.items():
+        is_excused = len(nodes) > 1 and traitors.issuperset(pids)
+        parts.append(_format_reply(output, pids) + (" (Byzantine)" if is_excused else ""))
+    return " · ".join(parts)
 
 
 def _format_reply(output: Output, pids: Sequence[Pid] = ()) -> str:
@@ -150,6 +188,12 @@ def _format_reply(output: Output, pids: Sequence[Pid] = ()) -> str:
         name = type(output).__name__
         text = to_snake_case(name).replace("_", " ") + event_text(output).removeprefix(name)
     return f"{text} at {node_list(pids)}" if pids and rule and rule.anywhere else text
+
+
+def _format_value(output: Output) -> str:
+    """Return an output without its name, unless it has nothing else: "commit"."""
+    text = event_text(output)
+    return text.removeprefix(type(output).__name__).strip() or text
 
 
 def _unreachable_nodes(state: State) -> dict[Pid, str]:

@@ -2,11 +2,48 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from playground.session.state import BrokenProperty, State
+from playground.values import replace
+from playground.views.view import PropertyRow
 
 Violation = BrokenProperty
 
 
 def find_violation(state: State) -> Violation | None:
-    """Choose among the violations so far: a bug if there is one, and then the most important."""
-    return min(state.broken, key=lambda broken: (not broken.bug, broken.position), default=None)
+    """Return the violation that the banner names, if there is any."""
+    return min(state.broken, key=_rank, default=None)
+
+
+def rank_violations(state: State) -> list[Violation]:
+    """Return all violations so far, beginning with the banner's."""
+    return sorted(state.broken, key=_rank)
+
+
+def _rank(violation: Violation) -> tuple[bool, int]:
+    """Put bugs first, and otherwise follow the protocol's order, which is by importance."""
+    return not violation.bug, violation.position
+
+
+def lead_with_violation(rows: Sequence[PropertyRow], state: State) -> list[PropertyRow]:
+    """Put the row of the chosen violation first, with the reason that the cards illustrate."""
+    violation = find_violation(state)
+    if violation is None:
+        return [*rows]
+    reason = violation.dispute or violation.why
+    chosen = (replace(row, why=reason) for row in rows if row.name == violation.property)
+    return [*chosen, *(row for row in rows if row.name != violation.property)]
+
+
+def find_headline_step(state: State, since: int) -> int:
+    """Return the step that sums up those after `since`: the violating one, or else the last."""
+    violation = find_violation(state)
+    if violation is None or find_last_step(violation) <= since:
+        return state.step
+    return find_last_step(violation)
+
+
+def find_last_step(violation: Violation) -> int:
+    """Return the step of a violation, or that of a wrong result that has come to light since."""
+    return max([violation.step, *(record.step for _, record in violation.results)])

@@ -368,7 +368,8 @@ def ballots(system: System) -> Table:
     answers |= {(m.ballot, pid): Cell("aborted", "bad") for pid, m in system.seen(aborted)}
     values = [(m.ballot, m.value) for _, m in system.seen(imposed)]
     votes = [(pid, vote) for pid, vote in system.seen(accepted) if vote[0]]
-    return ballot_table([p.pid for p in system.all(Process)], answers, read, values, votes)
+    leading = [p.ballot for p in system.up(Process) if p.phase == "imposing"]
+    return ballot_table([p.pid for p in system.all(Process)], answers, read, values, votes, leading)
 
 
 @showpiece(("p1", Propose("v1")), ("p2", Propose("v2")))

@@ -289,7 +289,7 @@ grants = outputs(Locked)
 def one_holder(system: System) -> Verdict:
     """At any moment, at most one client believes that it holds the lock."""
     now = holders(system)
-    return len(now) <= 1 or Clash(f"{' and '.join(now)} hold the lock")
+    return len(now) <= 1 or Clash(f"{' and '.join(now)} hold the lock").between(now)
 
 
 @always("LK.S2", sees=[grants], needs=TRUST, label="Token uniqueness")

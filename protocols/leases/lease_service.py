@@ -293,7 +293,7 @@ CLOCKS: set[Assumption] = {*TRUST, "drift"}
 def one_owner(system: System) -> Verdict:
     """At any moment, at most one node holds the lease according to its own clock."""
     owners = _owners(system)
-    return len(owners) <= 1 or Clash(f"{' and '.join(owners)} own the lease")
+    return len(owners) <= 1 or Clash(f"{' and '.join(owners)} own the lease").between(owners)
 
 
 @between("LS.S2", sees=[acquisitions], needs=CLOCKS, label="Monotonic epochs")

@@ -235,7 +235,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 def one_holder(system: System) -> Verdict:
     """At any moment, at most one client holds a lock that is valid by its own clock."""
     holders = [c.pid for c in system.up(Client) if c.holds_at(system.local_time(c.pid))]
-    return len(holders) <= 1 or Clash(f"{' and '.join(holders)} hold the lock")
+    return len(holders) <= 1 or Clash(f"{' and '.join(holders)} hold the lock").between(holders)
 
 
 @eventually(lasting=False, label="Deadlock freedom")

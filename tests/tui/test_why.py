@@ -12,9 +12,10 @@ async def test_enter_goes_to_the_decisive_step_which_the_diagram_marks():
         assert "! why" in d.text()
         await d.press(WHY)
         await d.until(lambda: d.where == "PickScreen")
-        assert (
-            "The facts that clash" in d.text() and "Also failed: State Machine Safety" in d.text()
-        )
+        assert "Also failed: Leader Completeness" in d.text()
+        await d.press("end", "enter")
+        await d.until(lambda: "Also failed: State Machine Safety" in d.text())
+        assert "The facts that clash" in d.text()
         await d.press("enter")
         assert d.step == 30 and "decisive" in d.text() and "» 31" in d.text().replace("»  ", "» ")
         await d.press(WHY)  # nothing is violated here, but the answer stays
@@ -32,6 +33,26 @@ async def test_a_blocked_goal_is_explained_in_a_lecture_on_a_small_screen():
         await d.press("L", WHY)
         await d.until(lambda: d.where == "PickScreen")
         assert "p1 waits for Reply from p3" in d.text()
+
+
+@on_screen
+async def test_the_key_explains_the_banner_and_the_command_the_first_violation():
+    async with playing("three_phase_commit") as d:
+        for line in ("run fifo 7", "cut {c,p1} | {p2,p3}", "run live 9"):
+            await d.command(line)
+        assert "Uniform Agreement is violated since step 18" in d.text()
+        assert "✗ Decided commit" in d.text() and "✗ Decided abort" in d.text()
+        await d.command("why")
+        await d.until(lambda: d.where == "PickScreen")
+        assert "is violated at step 11" in d.text()
+        await d.press("escape", WHY)
+        await d.until(lambda: d.where == "PickScreen")
+        assert "(agreement) is violated at step 18" in d.text()
+        await d.press("escape", "L")
+        assert "✗ Decided commit" in d.text() and "✗ Decided abort" in d.text()
+        await d.press(WHY)
+        await d.until(lambda: d.where == "PickScreen")
+        assert "(agreement) is violated at step 18" in d.text()
 
 
 @on_screen

@@ -7,6 +7,7 @@ from playground.protocol import Decision, Input
 from playground.protocol.replies import answers
 from playground.session.requests import MAX_REQUESTS, ClientRequest, record_input, record_output
 from playground.session.session import Session
+from playground.session.state import OutputRecord
 from playground.text.styled_text import line_width, plain_text
 from playground.views.partitions import fault_summaries, partition_of
 from playground.views.requests import request_lines, request_outcome
@@ -84,7 +85,7 @@ def test_undeclared_replies_match_by_field_and_pending_requests_outlive_settled_
     requests = record_input((), ClientRequest("p1", Square(-1)))
     for x in range(2 * MAX_REQUESTS):
         requests = record_input(requests, ClientRequest("p1", Square(x)))
-        requests = record_output(requests, "p1", Squared(x))
+        requests = record_output(requests, "p1", OutputRecord(Squared(x), 0, 0, 0))
     assert len(requests) == MAX_REQUESTS
     assert [request.input for request in requests if request.pending] == [Square(-1)]
 

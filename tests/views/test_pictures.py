@@ -78,7 +78,7 @@ def test_the_same_report_is_framed_in_two_worlds_that_look_alike(world: str) -> 
         ("reg_new_then_old", "✗ r2's read → A is stale after r1's read → B"),
         ("abd_forge_value", "✗ no linearization explains r1's read → X"),
         ("ca_local_read", "✗ p3's read → 0 is stale after p1's add 1 → 1"),
-        ("dy_cart_resurrect", "possible order: …, w2 write x=eggs and milk, w1 write x=ham"),
+        ("px_forge_2a", "✗ a1,a2,a3 chose A, but a1,a2 chose X"),
         ("of_abort", "2 v2 ✓ accepted accepted accepted chosen"),
         ("mp_client_fifo", "p1 down a (1,p1) ? b (1,p1) ?\np2 leads no-op ✓ b ✓ a ✓"),
         ("rf_figure8", "✗ in slot 1 p1 commits x, but p2 y"),

@@ -17,6 +17,7 @@ from playground.text.styled_text import Cell, Line, line, line_width, make_visib
 from playground.views.partitions import node_list
 from playground.views.progress import list_cut_off, list_unanswerable, qualify_rows
 from playground.views.view import VERDICT_SYMBOLS, property_rows
+from playground.views.violation import find_violation
 
 Column = list[Line]
 """A heading, and then a cell for each lane."""
@@ -103,7 +104,9 @@ def list_verdicts(lane: LaneSummary, session: Session, named: bool) -> Iterator[
         return f"{', '.join(titles)}: " if named else ""
 
     if lane.broken:
-        yield f"✗ {name_all(map(lane.short_title, lane.broken))}violated", "bad"
+        shown = find_violation(session.state)  # the one that the lane's cards are about
+        names = sorted(lane.broken, key=lambda name: not (shown and name == shown.property))
+        yield f"✗ {name_all(map(lane.short_title, names))}violated", "bad"
     for word in ("blocked", "livelock"):
         if goals := [lane.short_title(goal) for goal, verdict in lane.goals if verdict == word]:
             text, tag = _qualify_goals(session, session.state)[word]

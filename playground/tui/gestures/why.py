@@ -17,6 +17,7 @@ from playground.tui.gestures.part import GesturePart, PlayView
 from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import SOLVERS_OFF
 from playground.views.view import PropertyRow
+from playground.views.violation import Violation, find_violation
 
 if TYPE_CHECKING:
     from playground import why
@@ -38,6 +39,9 @@ class _Answer(NamedTuple):
     def applies_to(self, history: History) -> bool:
         step, branch = self.found.step, history.branch
         return step <= branch.tip and branch.owner(step) is self.owner
+
+    def explains(self, violation: Violation) -> bool:
+        return (self.found.failed.name, self.found.step) == (violation.property, violation.step)
 
 
 class Why(GesturePart):
@@ -63,7 +67,15 @@ class Why(GesturePart):
         return answer.marks.get(step) if (answer := self._current) else None
 
     def action_why(self) -> None:
-        self.report(self.explain())
+        """Explain the violation that the banner names, if there is one."""
+        violation = find_violation(self.session.state)
+        answer = self._current
+        if violation is None:
+            self.report(self.explain())
+        elif answer and answer.explains(violation):
+            self._open(answer.found)
+        else:
+            self.report(self.explain(violation.property))
 
     def explain(self, name: str = "") -> str | None:
         """Explain the failure of this property or of the first, and return any error message."""

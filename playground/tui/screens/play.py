@@ -12,7 +12,7 @@ from textual.binding import BindingType
 from textual.widget import AwaitMount
 
 from playground.session.oracle import DetectorChecker
-from playground.text.styled_text import Cell, Line, line, make_visible
+from playground.text.styled_text import Cell, Line, line, line_width, make_visible
 from playground.tui.gestures.gestures import Gestures
 from playground.tui.keys.actions import PLAY_ACTIONS, UserAction, make_bindings
 from playground.tui.keys.offers import Situation, offer_actions, offer_during_waves
@@ -30,12 +30,12 @@ from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.tutorial import narrator_for
 from playground.tui.widgets.bars import KeyBar, Title
-from playground.tui.widgets.lines import Lines
+from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
 from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.tui.widgets.stage import Stage
 from playground.tui.widgets.stage_panes import StagePanes
-from playground.views.stage.captions import describe_step
+from playground.views.stage.captions import draw_headline
 from playground.views.view import detector_badges, summarize_step
 
 if TYPE_CHECKING:
@@ -288,13 +288,15 @@ class Play(QuizScreen, CommandScreen):
         state = self.selection.state
         if not state.step:
             return line(make_visible(self.opened.session.protocol.title))
-        last, steps = self.stage_panes.diagram.step_log[state.step].event, state.step - self.since
+        log, steps = self.stage_panes.diagram.step_log, state.step - self.since
         reached, command = self.gestures.commands.done
         count = f" ({steps} steps)" if steps > 1 and not self.gestures.auto.running else ""
         named = count and reached is state
         head = line((make_visible(command), "now"), f"{count} · ") if named else ()
         if not self.panes.details:
-            return line(*head, *describe_step(last))
+            columns = self.panes.size.width - FRAME_COLUMNS - line_width(head)
+            return head + draw_headline(log, state, self.since, max(columns, 0))
+        last = log[state.step].event
         effects = make_visible(summarize_step(last))
         tail = f" · {effects}" if effects else ""
         return line(("last: ", "dim"), *head, (make_visible(last.command), "now"), tail)

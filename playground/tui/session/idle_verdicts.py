@@ -16,6 +16,7 @@ from playground.tui.session.open_session import OpenSession
 from playground.tui.timers import TimerSlot
 from playground.views.progress import list_cut_off, list_notes, qualify_rows
 from playground.views.view import PropertyRow, property_rows
+from playground.views.violation import lead_with_violation
 
 IDLE_SECONDS = 0.15
 """The idle time in seconds before slow verdicts are computed."""
@@ -41,7 +42,8 @@ class IdleVerdicts:
     def list_rows(self) -> list[PropertyRow]:
         words = quick_verdicts(self._state, self._session.properties)
         words |= {n: w for n, w in self._outlook.words.items() if w in STUCK and words[n] == "open"}
-        return qualify_rows(property_rows(self._session, words), self._state, self._outlook)
+        rows = qualify_rows(property_rows(self._session, words), self._state, self._outlook)
+        return lead_with_violation(rows, self._state)
 
     def follow(self, state: State, moving: bool = False) -> None:
         """Take a state, and look ahead from it in the next idle period.

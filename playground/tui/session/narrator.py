@@ -230,7 +230,8 @@ class ScriptNarrator(Questions):
         state = session.state
         if state.step > task.start.step + MAX_GRADED_STEPS:
             # Grading would delay the keys, but a violation that was graded still stands.
-            if not (self._graded and state.broken and self._graded.broken[:1] == state.broken[:1]):
+            graded = _identify_first_violation(self._graded) if self._graded else None
+            if graded is None or graded != _identify_first_violation(state):
                 return None
         elif self._graded is not state:
             self._graded, self._last_grade = state, task.grade_session(session)
@@ -352,3 +353,8 @@ class ScriptNarrator(Questions):
             "lists all keys.",
         )
         return [hint, (), *lines]
+
+
+def _identify_first_violation(state: State) -> tuple[int, str, str] | None:
+    """Return the parts of the first violation's record that no later step adds to."""
+    return next(((each.step, each.property, each.why) for each in state.broken), None)

@@ -257,12 +257,8 @@ class PropertyBar(Bar):
 
     @property
     def violated(self) -> list[PropertyRow]:
-        """The violated properties: bugs first, then in the protocol's order, which is by
-        importance.
-        """
-        return sorted(
-            (r for r in self._rows if r.word == "violated"), key=lambda r: not r.blame.bug
-        )
+        """The violated properties. The bar is about the first."""
+        return [row for row in self._rows if row.word == "violated"]
 
     def draw(self, columns: int) -> Sequence[Line]:
         lines = self._draw_violation(columns) if self.violated else []

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.core import Ask, Elapse, Fire, Tick
+from playground.core import Ask, Elapse, Fire, Recover, Tick
 from playground.protocol.detector import Accuse, Appoint, Clear, Oracle
 from playground.protocol.labels import SEPARATOR
 from playground.session.events import StepRecord, spell
@@ -13,10 +13,13 @@ from playground.session.state import State
 from playground.session.transitions import SessionAction, is_choice
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, format_short, justify, line, line_width, make_visible
+from playground.views.diagram import StepLog
 from playground.views.effect import describe_effect, describe_trial, try_at_node
 from playground.views.selection import Selection
+from playground.views.stage.outcomes import describe_outcome
 from playground.views.timers import timer_view
 from playground.views.view import crash_step, event_text, node_view, queue_row
+from playground.views.violation import Violation, find_headline_step, find_violation
 
 NOTHING_IN_FLIGHT = line(("Nothing is in flight.", "dim"))
 
@@ -36,12 +39,40 @@ NODE_VERBS = {"crash": "crashed", "recover": "recovered", "corrupt": "turned tra
 
 ORACLE_VERBS = {Accuse: "suspect", Clear: "trust", Appoint: "follow"}
 
-NETWORK_SENTENCES = {"tick": "The round ended", "advance": "Time passed"}
+
+def draw_headline(log: StepLog, state: State, since: int, columns: int) -> Line:
+    """Sum up the steps after `since` by the one that violated a property, or else by the last."""
+    step = find_headline_step(state, since)
+    place = line((f"step {step}: ", "dim")) if step < state.step else ()
+    return place + _fit_step(log[step].event, find_violation(state), columns - line_width(place))
 
 
-def describe_step(step: StepRecord) -> Line:
-    """Say in one sentence what a step did."""
-    what = (event_text(step.what) if step.what else "", "strong")
+def _fit_step(step: StepRecord, violation: Violation | None, columns: int) -> Line:
+    """Describe a step, briefly if its outcome would otherwise be cut off."""
+    whole = describe_step(step, violation)
+    if line_width(whole) <= columns:
+        return whole
+    return elide_line(describe_step(step, violation, brief=True), columns)
+
+
+def describe_step(
+    step: StepRecord, violation: Violation | None = None, brief: bool = False
+) -> Line:
+    """Say in one sentence what a step was and what came of it. Wrong results are named first."""
+    if step.action == "tick":
+        outcome = describe_outcome(step, violation, brief) or line("No variable changed")
+        cells = line(*outcome, " as a new round began")
+    else:
+        # An output says more than the content of the event that caused it.
+        cells = _describe_cause(step, spelt=not (brief and step.told))
+        is_handled = step.action == "deliver" or isinstance(step.done, Ask | Fire | Recover)
+        if is_handled and (outcome := describe_outcome(step, violation, brief)):
+            cells += line(" and ", *outcome)
+    return line(*cells, (f"; {make_visible(step.note)}" if step.note else "", "warn"), ".")
+
+
+def _describe_cause(step: StepRecord, spelt: bool) -> Line:
+    what = (event_text(step.what) if step.what and spelt else step.kind or "", "strong")
     node = (step.pid or "", "name")
     if step.action == "deliver":
         cells = line((step.dst or "", "name"), " received ", what, f" from {step.src}")
@@ -49,28 +80,32 @@ def describe_step(step: StepRecord) -> Line:
         cells = line(what, f" from {step.src} to {step.dst} {FAULT_VERBS[step.action]}")
     elif isinstance(step.what, Oracle) and type(step.what) in ORACLE_VERBS:
         verb = ORACLE_VERBS[type(step.what)]
-        cells = line("The failure detector told ", node, f" to {verb} {step.what.who}")
+        cells = line(node, f" was told by the failure detector to {verb} {step.what.who}")
     elif step.action == "ask":
         cells = line(node, " got the request ", what)
     elif step.action == "fire":
-        cells = line("The timer ", what, " fired at ", node)
+        cells = line(node, " fired the timer ", what)
+    elif step.action == "choose":
+        cells = line(node, " chose ", what)
     elif step.action in NODE_VERBS and "after=" not in step.command:
         cells = line(node, f" {NODE_VERBS[step.action]}")
     elif step.action in ("cut", "heal"):
         links = make_visible(step.command.partition(" ")[2])
         verb = "cut" if step.action == "cut" else "healed"
         cells = line(f"The network was {verb}", ": " if links else "", (links, "strong"))
+    elif step.action == "advance":
+        cells = line("Time passed")
     else:
-        cells = line(NETWORK_SENTENCES.get(step.action) or (make_visible(step.command), "code"))
-    return line(*cells, (f"; {make_visible(step.note)}" if step.note else "", "warn"), ".")
+        cells = line((make_visible(step.command), "code"))
+    return cells
 
 
 def describe_wave(events: Sequence[StepRecord], columns: int) -> list[Line]:
     """Return a line for the first and the last step of a wave, with the number of the others."""
     first, *rest = events
     more = line((f" +{len(rest) - 1} more", "dim")) if rest[1:] else ()
-    lines = [elide_line(describe_step(first), columns - line_width(more)) + more]
-    return lines + [elide_line(describe_step(last), columns) for last in rest[-1:]]
+    lines = [_fit_step(first, None, columns - line_width(more)) + more]
+    return lines + [_fit_step(last, None, columns) for last in rest[-1:]]
 
 
 def describe_selection(

@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
+from playground.protocol import Output, Pid
 from playground.protocol.labels import SEPARATOR
+from playground.session.requests import ClientRequest
 from playground.text.elision import elide
 from playground.text.styled_text import Line, clip, line, width
-from playground.views.requests import request_outcome
+from playground.views.requests import is_refused, request_outcome
 from playground.views.stage.scene import Scene
 from playground.views.view import NodeView, event_text
+from playground.views.violation import Violation, find_last_step, find_violation
 
 
 def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
-    """Draw the request that a node is working on, or else its last decision or reply."""
+    """Draw a node's wrong result, the request that it works on, or its last decision or reply."""
+    violation = find_violation(scene.state)
+    if violation and (wrong := _find_wrong_result(scene, violation, view.pid)):
+        return line((_shorten("✗", event_text(wrong), columns), "alarm"))
     request = scene.requests.get(view.pid)
     if request is not None and request.pending and view.up:
         sign, _, tag, _ = request_outcome(request, scene.state)  # as in the list of requests
@@ -19,18 +25,48 @@ def draw_result(scene: Scene, view: NodeView, columns: int) -> Line:
         if fate:
             whole = f"{sign} {asked} {fate}"
             return line((whole if width(whole) <= columns else _shorten(sign, asked, columns), tag))
-    sign = "✗" if view.refused else "✓"
+    return _draw_last_result(view, request, violation, columns)
+
+
+def _draw_last_result(
+    view: NodeView, request: ClientRequest | None, violation: Violation | None, columns: int
+) -> Line:
     if view.since:  # it no longer holds what it decided, such as a lease
+        sign, _ = _choose_mark(view.refused, violation)
         both = f"{sign} {view.decision}{SEPARATOR}{view.since}"
         return line((both if width(both) <= columns else elide(view.since, columns), "dim"))
     if view.decision:
-        tag = view.outcome_tag if view.up and not view.corrupt else "dim"
+        sign, tag = _choose_mark(view.refused, violation)
+        tag = tag if view.up and not view.corrupt else "dim"
         return line((_shorten(sign, view.decision, columns), tag))
     if request is not None and view.pid in request.replies:  # not what only other nodes know
-        sign, _, tag, _ = request_outcome(request, scene.state)
-        reply = event_text(request.replies[view.pid])
-        return line((_shorten(sign, reply, columns), tag if view.up else "dim"))
+        reply = request.replies[view.pid].output
+        sign, tag = _choose_mark(is_refused(reply), violation)
+        return line((_shorten(sign, event_text(reply), columns), tag if view.up else "dim"))
     return ()
+
+
+def _find_wrong_result(scene: Scene, violation: Violation, pid: Pid) -> Output | None:
+    """Return a node's result that contradicts the property, unless the node has moved on."""
+    own = [record for node, record in violation.results if node == pid]
+    if not own:
+        return None
+    wrong = max(own, key=lambda record: record.step)
+    step = find_last_step(violation)
+    newest = scene.state.told[pid]
+    if violation.dispute and newest.step > step and newest.output != wrong.output:
+        return None  # it has given up what was disputed, such as a lease
+    request = scene.requests.get(pid)
+    if request and request.step > step and request.ignored is None and request.decided is None:
+        return None
+    return wrong.output
+
+
+def _choose_mark(refused: bool, violation: Violation | None) -> tuple[str, str]:
+    """Return the sign and the tag of a result. After a violation, none is certified as good."""
+    if refused:
+        return "✗", "bad"
+    return (" ", "") if violation else ("✓", "good")
 
 
 def _shorten(sign: str, event: str, columns: int) -> str:

@@ -1,0 +1,241 @@
+"""One violation drives the banner, the headline, the cards and the requests."""
+
+from __future__ import annotations
+
+import pickle
+
+import pytest
+
+from playground.catalog import protocol_index, scenario, scenarios
+from playground.protocol import Clash, Role, registers
+from playground.protocol.consistency.registers import atomic
+from playground.protocol.pictures import Table, Timeline
+from playground.session.playback.playback import Playback
+from playground.session.verdicts import quick_verdicts
+from playground.text.styled_text import line_width, plain_text
+from playground.values import replace
+from playground.views.diagram import StepLog
+from playground.views.marks import text_of
+from playground.views.pictures import drawing_of
+from playground.views.requests import request_outcome
+from playground.views.stage.captions import describe_step, draw_headline
+from playground.views.stage.results import draw_result
+from playground.views.view import event_text, property_rows
+from playground.views.violation import find_violation, lead_with_violation
+from tests.helpers import played
+from tests.readability import make_scene, random_run, scripted_runs, states
+
+SPLIT_COMMIT = ("ask c Begin", "run fifo 7", "cut {c,p1} | {p2,p3}", "run live 9")
+
+A_CHOSEN = (
+    *("ask p1 Propose value=A", "deliver Prepare *", "deliver Promise *"),
+    "deliver Accept p1>a1,a2",
+)
+FORGED_DECIDE = ("forge Decide p1>a3 value=X", "deliver Decide p1>a3 value=X")
+FORGED_ACCEPTS = ("forge Accept p2>a2,a3 n=(9,p2) value=X", "deliver Accept p2>a2,a3")
+A_LEARNED = ("deliver Accepted a1>p1", "deliver Accepted a2>p1", "deliver Decide p1>a1")
+
+
+def finish_lesson(name):
+    playback = Playback(scenario.load(scenarios.find(name)))
+    while playback.done < playback.total:
+        playback.skip()
+    return playback.session
+
+
+def draw_results(state):
+    scene = make_scene(state)
+    return {view.pid: draw_result(scene, view, 60) for view in scene.views}
+
+
+def list_alarms(session):
+    results = draw_results(session.state).items()
+    return {pid: plain_text(cells) for pid, cells in results if cells and cells[0][1] == "alarm"}
+
+
+def list_outcomes(session):
+    return [request_outcome(each, session.state)[:2] for each in session.state.requests]
+
+
+def find_banner(session):
+    rows = property_rows(session, quick_verdicts(session.state, session.properties))
+    return lead_with_violation(rows, session.state)[0]
+
+
+def headline(session, since=None, columns=200):
+    since = session.state.step - 1 if since is None else since
+    return plain_text(draw_headline(StepLog(session), session.state, since, columns))
+
+
+def test_a_split_decision_is_marked_on_the_cards_and_the_request():
+    session = played("three_phase_commit", *SPLIT_COMMIT)
+    assert session.state.broken[0].property != "agreement" == find_banner(session).name
+    assert list_alarms(session) == {"c": "✗ Decided commit", "p2": "✗ Decided abort"}
+    assert plain_text(draw_results(session.state)["p1"]) == "  Decided commit"
+    assert list_outcomes(session) == [("✗", "split: commit at c,p1 · abort at p2")]
+    assert headline(session) == "p2 decided abort as a new round began."
+    violation = find_violation(session.state)
+    assert violation.nodes == {"c", "p2"}
+    assert violation.blames("c", 11) and not violation.blames("p1", 12)
+
+
+def test_the_headline_of_many_steps_is_about_the_violating_one():
+    session = played("three_phase_commit", *SPLIT_COMMIT, "run live 1")
+    assert headline(session, since=9) == "step 18: p2 decided abort as a new round began."
+    assert headline(session) == "p3 received Decision abort from p2 and decided abort."
+
+
+def test_a_bug_comes_before_a_violation_that_the_theory_predicts():
+    state = played("paxos", *A_CHOSEN, *FORGED_DECIDE).state
+    first, *_, last = state.broken
+    assert find_violation(state) == first
+    assert find_violation(replace(state, broken=(first, replace(last, bug=True)))).bug
+
+
+@pytest.mark.parametrize(
+    ("lines", "reason"),
+    [
+        ((*A_LEARNED, *FORGED_DECIDE), "a1 decided A, a3 decided X"),
+        ((*FORGED_DECIDE, *A_LEARNED), "a3 decided X, p1 decided A"),
+    ],
+)
+def test_of_two_learners_that_disagree_only_that_without_the_chosen_value_is_wrong(lines, reason):
+    session = played("paxos", *A_CHOSEN, *lines)
+    assert find_banner(session).why == reason
+    assert list_alarms(session) == {"a3": "✗ Decided X"}
+    assert list_outcomes(session) == [("✗", "split: A at a1,p1 · X at a3")]
+
+
+def test_two_chosen_values_blame_no_result_until_nodes_decide_differently():
+    session = played("paxos", *A_CHOSEN, *A_LEARNED, *FORGED_ACCEPTS)
+    step = session.state.step
+    assert find_banner(session).why == "ballot 1 of p1 chose A, ballot 9 of p2 chose X"
+    assert list_alarms(session) == {}
+    for line in FORGED_DECIDE:
+        session.say(line)
+    banner = find_banner(session)
+    assert (banner.step, banner.why) == (step, "a1 decided A, a3 decided X")
+    assert list_alarms(session) == {"a1": "✗ Decided A", "a3": "✗ Decided X"}
+
+
+def test_a_forged_value_that_is_chosen_and_decided_gets_no_tick():
+    forged = ("forge Promise a3>p1 n=(1,p1) accepted=((0,p1),X)", "deliver Promise a3>p1")
+    session = played("paxos", "ask p1 Propose value=A", *forged, "finish")
+    assert list_outcomes(session) == [("·", "decided X at a1,a2,a3,p1")]
+
+
+@pytest.mark.parametrize(
+    ("name", "alarms"),
+    [
+        ("lease_drift", {"h1": "✗ Acquired 1", "h2": "✗ Acquired 2"}),
+        ("ra_forge", {"p1": "✗ Entered", "p2": "✗ Entered"}),
+        ("rf_figure8", {"p1": "✗ Committed #1 x", "p3": "✗ Committed #1 y"}),
+        ("om1_n3", {"l1": "✗ Decided RETREAT"}),
+        ("abd_quorum_one", {"r1": "✗ Returned A"}),  # the writer is named, but has done no wrong
+        ("rf_old_append", {}),  # so is the server that committed what a later leader lacks
+        ("fd_short_timeout", {}),
+    ],
+)
+def test_only_results_that_contradict_the_property_are_marked(name, alarms):
+    assert list_alarms(finish_lesson(name)) == alarms
+
+
+def test_a_wrong_reply_fails_its_own_request_and_gives_way_to_the_next():
+    session = finish_lesson("abd_quorum_one")
+    *earlier, stale = list_outcomes(session)
+    assert stale == ("✗", "returned A, which violates Regular Register")
+    assert {sign for sign, _ in earlier} == {"·"}
+    session.say("ask r1 Read")
+    assert plain_text(draw_results(session.state)["r1"]) == "… Read waits"
+
+
+def test_a_traitor_that_decides_otherwise_splits_no_request():
+    session = finish_lesson("om1_n4_commander")
+    assert [sign for sign, _ in list_outcomes(session)] == ["✓"]
+
+
+def test_a_dispute_is_a_clash_that_survives_pickling():
+    dispute = pickle.loads(pickle.dumps(Clash("both hold it").between(["c1", "c2"])))
+    assert not dispute and dispute == "both hold it" and dispute.nodes == ("c1", "c2")
+
+
+def test_a_headline_drops_the_content_of_messages_before_its_outcome():
+    session = played("paxos", "ask p1 Propose value=A", "deliver Prepare p1>a1")
+    cause = "a1 received Prepare (1,p1) from p1"
+    assert headline(session) == f"{cause} and sent Promise (1,p1) · accepted none."
+    assert headline(session, columns=60) == f"{cause} and sent Promise."
+
+
+def test_a_ballot_leads_only_while_its_proposer_knows_it():
+    def find_status():
+        return text_of(drawing_of(session.protocol.pictures[0], session.world).rows[0][-1])
+
+    session = played("paxos", "ask p1 Propose value=A", "deliver Prepare *")
+    session.say("deliver Promise a1>p1")
+    assert find_status() == "3/3"
+    session.say("deliver Promise a2>p1")
+    assert find_status() == "3/3 leads"
+    session.say("crash p1")
+    assert find_status() == "3/3"
+
+
+def test_a_read_of_siblings_ends_the_possible_order():
+    def find_note():
+        return drawing_of(session.protocol.pictures[0], session.world).note
+
+    writes = ("ask w1 Put key=x value=A", "ask w2 Put key=x value=B", "finish")
+    session = played("dynamo", *writes, setup={"writers": 2})
+    assert find_note().startswith("possible order: ")
+    session.say("ask w1 Get key=x")
+    session.say("finish")
+    assert find_note() == ""
+
+
+def check_violation(session, log):
+    state, violation = session.state, find_violation(session.state)
+    assert find_banner(session).name == violation.property
+    for pid, record in violation.results:
+        assert (pid, record.output) in log[record.first_step].event.told
+        assert pid in violation.nodes or not violation.nodes
+    assert not any(plain_text(cells).startswith("✓") for cells in draw_results(state).values())
+    wrong = {(pid, f"✗ {event_text(record.output)}") for pid, record in violation.results}
+    assert list_alarms(session).items() <= wrong
+    for request in state.requests:
+        if not {*request.replies.items()}.isdisjoint(violation.results):
+            assert request_outcome(request, state).sign == "✗"
+
+
+def check_headline(step):
+    sentence = plain_text(describe_step(step))
+    if step.told:
+        assert any(event_text(output).lower() in sentence.lower() for _, output in step.told)
+    elif step.sent and step.action in ("deliver", "ask", "fire", "tick"):
+        assert type(step.sent[0].envelope.message).__name__ in sentence
+
+
+def check_pictures(session, state):
+    world = state.world
+    for picture in session.protocol.pictures:
+        drawing = drawing_of(picture, world)
+        is_register = isinstance(drawing, Timeline) and registers.operations in picture.sees
+        if is_register and text_of(drawing.note).startswith("possible order"):
+            assert atomic(registers.history_of(world.told(registers.operations))).holds
+        if isinstance(drawing, Table) and picture.name == "ballots":
+            phases = {getattr(node, "phase", "") for node in world.all(Role)}
+            leads = any(text_of(row[-1]).endswith("leads") for row in drawing.rows)
+            assert not leads or phases & {"accept", "imposing"}
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", protocol_index.teaching_order())
+def test_headlines_results_and_pictures_say_only_what_the_run_shows(name):
+    for session in scripted_runs(name):
+        if session.state.broken:
+            check_violation(session, StepLog(session))
+        check_pictures(session, session.state)
+    session = random_run(name, 1)
+    log = StepLog(session)
+    for state in states(session)[1:60]:
+        check_headline(log[state.step].event)
+        check_pictures(session, state)
+        assert line_width(draw_headline(log, state, state.step - 1, 56)) <= 56
