@@ -16,6 +16,7 @@ from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
     from playground.teaching.compare.lanes import ComparisonRow, SideBySide
+    from playground.teaching.compare.partition_status import ClientStatus
 
 Lanes = Annotated[
     list[str] | None,
@@ -127,6 +128,12 @@ def _report(
     }
 
 
+def _status_json(status: ClientStatus) -> dict[str, Any]:
+    fields = asdict(status)
+    fields["answer"] = fields.pop("notation")
+    return fields
+
+
 def _row_json(row: ComparisonRow) -> dict[str, Any]:
     return {
         "step": row.number,
@@ -136,9 +143,9 @@ def _row_json(row: ComparisonRow) -> dict[str, Any]:
                 "goals": dict(view.goals),
                 "told": dict(view.outputs),
                 "waiting": list(view.partition_status.waiting),
-                "served": [asdict(status) for status in view.partition_status.totals],
+                "served": [_status_json(status) for status in view.partition_status.totals],
                 "agreed": view.partition_status.agreed,
-                "clients": [asdict(status) for status in view.partition_status.clients],
+                "clients": [_status_json(status) for status in view.partition_status.clients],
                 "broken": list(view.broken),
                 "refused": list(view.refused),
             }

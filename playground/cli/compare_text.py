@@ -16,14 +16,13 @@ from playground.cli.out import print_table
 from playground.cli.styled_out import StyledPrinter
 from playground.cli.trace_text import pause
 from playground.session.playback.expectations import Expectation
-from playground.session.session import Session
 from playground.teaching.compare.lanes import GOAL_PHRASES, ComparisonRow, LaneSummary, SideBySide
 from playground.teaching.compare.partition_status import PartitionStatus, phases
 from playground.text.english import add_full_stop, join_words
 from playground.text.styled_text import Line, line, make_visible, width
 from playground.views.event_trace import VIOLATION_MARK
 from playground.views.hues import Hues
-from playground.views.view import event_text, group_by_fact
+from playground.views.view import group_by_fact
 
 MAX_LANE_COLUMNS = 26
 """The widest that the column of lane names gets. A longer name shifts the rest of its own line."""
@@ -110,9 +109,7 @@ class ComparisonPrinter:
 
     def _print_lanes(self, row: ComparisonRow) -> None:
         """Print each lane's name and facts; lanes with the very same facts are listed once."""
-        blocks = {
-            name: _list_facts(view, self._lanes.sessions[name]) for name, view in row.views.items()
-        }
+        blocks = {name: _list_facts(view) for name, view in row.views.items()}
         columns = min(max(map(width, blocks)), MAX_LANE_COLUMNS)
         first = next(iter(blocks.values()))
         if all(block == first for block in blocks.values()):
@@ -127,15 +124,14 @@ class ComparisonPrinter:
                 self._out.print_facts(line(" " * (columns + 4)), side, columns + 4)
 
 
-def _list_facts(view: LaneSummary, session: Session) -> list[list[Line]]:
+def _list_facts(view: LaneSummary) -> list[list[Line]]:
     """Return a lane's verdicts and last outputs, and then a row for each side of the partition."""
     facts = [(f"{view.short_title(name)} violated", "bad") for name in view.broken]
     facts += [
         (f"{view.short_title(goal)} {GOAL_PHRASES.get(word, word)}", GOAL_STYLES.get(word, "warn"))
         for goal, word in view.goals
     ]
-    outputs = ((pid, event_text(session.state.told[pid].output)) for pid, _ in view.outputs)
-    facts += [(f"{who} {what}", "") for who, what in group_by_fact(outputs)]
+    facts += [(f"{who} {what}", "") for who, what in group_by_fact(view.output_labels)]
     facts += [(f"{pid} waits", "warn") for pid in view.partition_status.waiting]
     facts += [(f"refused: {why}", "refusal") for why in view.refused]
     summary = [line((make_visible(text), tag)) for text, tag in facts or [("nothing yet", "dim")]]

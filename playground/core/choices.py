@@ -11,6 +11,7 @@ from playground.core.errors import NotEnabled, Obstacle
 from playground.core.world import World
 from playground.protocol import Choice, Pid, Timer
 from playground.protocol.events import Path
+from playground.protocol.labels import describe
 from playground.values import replace
 
 Option = tuple[Pid, Timer]
@@ -34,7 +35,7 @@ def describe_pending_choice(world: World, pid: Pid) -> Obstacle | None:
     """Describe the pending choice that blocks this node, or return None."""
     if pid not in world.choosing:
         return None
-    what = " or ".join(str(option) for p, option in pending_options(world) if p == pid)
+    what = " or ".join(describe(option.bare) for p, option in pending_options(world) if p == pid)
     return Obstacle("choosing", f"{pid} has to choose first", "choosing", what)
 
 

@@ -22,6 +22,7 @@ from typing import Any, NamedTuple
 
 from playground.protocol.display import label_as
 from playground.protocol.events import Decision, Event, Input, Pid
+from playground.protocol.labels import describe_in_full
 from playground.protocol.model import TRUST
 from playground.protocol.observations import traces
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
@@ -82,7 +83,13 @@ class Copy(NamedTuple):
     nth: int
 
     def __str__(self) -> str:
-        return str(self.m) if self.nth == 1 else f"{self.m} (number {self.nth})"
+        return self.label if self.nth == 1 else f"{self.label} (number {self.nth})"
+
+    @property
+    def label(self) -> str:
+        if self.m is None:
+            return "an empty message"
+        return self.m if isinstance(self.m, str) else describe_in_full(self.m)
 
 
 class Log(NamedTuple):
@@ -150,7 +157,7 @@ def integrity(system: System) -> Verdict:
         for copy in log.delivered:
             if copy not in broadcast:
                 often = "again" if copy.nth > 1 else f"which {copy.sender} never broadcast"
-                return Clash(f"{pid} delivered {copy.m}, {often}")
+                return Clash(f"{pid} delivered {copy.label}, {often}")
     return True
 
 

@@ -27,6 +27,7 @@ from playground.protocol.labels import as_log as as_log
 from playground.protocol.labels import as_pairs as as_pairs
 from playground.protocol.labels import describe as describe
 from playground.protocol.labels import label_as as label_as
+from playground.protocol.labels import label_strings as label_strings
 from playground.protocol.roles import Role
 from playground.values import Instant, Record
 

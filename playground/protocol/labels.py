@@ -17,7 +17,7 @@ from typing import Any, TypeVar
 from playground.nouns import format_count
 from playground.protocol.crypto import Signed
 from playground.protocol.events import Event, Message
-from playground.values import Record, names_of, naturally, parts_of, replace, text
+from playground.values import Map, Record, names_of, naturally, parts_of, replace, text
 
 T = TypeVar("T")
 
@@ -97,6 +97,25 @@ def label_as(kind: type[T], label: str | Callable[[T], str]) -> None:
     kind.__label__ = names, label  # type: ignore[attr-defined]
 
 
+_STRING_LABELS: dict[re.Pattern[str], Callable[[str], str]] = {}
+
+
+def label_strings(pattern: str, label: Callable[[str], str]) -> None:
+    """Declare the label of the strings that match `pattern` as a whole, such as encoded ids.
+
+    A string has no class of its own, so this applies to every protocol: keep the pattern narrow.
+    """
+    _STRING_LABELS[re.compile(pattern)] = label
+
+
+def _find_string_label(value: Any) -> str | None:
+    if isinstance(value, str):
+        for pattern, label in _STRING_LABELS.items():
+            if pattern.fullmatch(value):
+                return label(value)
+    return None
+
+
 class _Templates(Formatter):
     def format_field(self, value: Any, format_spec: str) -> str:
         return format(value, format_spec) if format_spec else _describe(value, 1)
@@ -118,6 +137,34 @@ def declared_label(value: Any) -> str | None:
 def describe(value: Any) -> str:
     """Format a value for the screen, by its declared label or else without nested brackets."""
     return _describe(value, 0)
+
+
+def describe_in_full(value: Any, gap: str = " ", depth: int = 0) -> str:
+    """Format a value for a sentence: every entry as in the notation, but records by their labels.
+
+    `gap` follows each comma and colon.
+    """
+    if parts_of(value) is not None or _is_certificate(value) or _find_string_label(value):
+        return _describe(value, min(depth, 1))
+    if not isinstance(value, tuple | frozenset | Map):
+        return text(value)
+
+    def show(part: Any) -> str:
+        return describe_in_full(part, gap, depth + 1)
+
+    if isinstance(value, tuple):
+        return f"({f',{gap}'.join(map(show, value))})"
+    if isinstance(value, Map):
+        parts = [_pair(show(key), show(value[key]), gap) for key in naturally(value)]
+    else:
+        parts = [show(part) for part in naturally(value)]
+    return f"{{{f',{gap}'.join(parts)}}}"
+
+
+def describe_distinctly(values: Collection[Any]) -> list[str]:
+    """Describe different values in full, or in the notation if their labels do not differ."""
+    labels = [describe_in_full(value) for value in values]
+    return labels if len(set(labels)) == len(values) else [text(value) for value in values]
 
 
 def as_log(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Listing:
@@ -149,7 +196,9 @@ def as_pairs(
 
 
 def _describe_entry(value: Any) -> str:
-    return value if isinstance(value, str) and value else _describe(value, 1)
+    if isinstance(value, str) and value:
+        return _find_string_label(value) or value
+    return _describe(value, 1)
 
 
 def _make_listing(texts: Iterable[str], total: int, keep_end: bool) -> Listing:
@@ -175,13 +224,18 @@ def listing_of(value: Any, depth: int = 0) -> Listing | None:
     items = [_describe(entry, depth + 1) for entry in shown]
     whole = None
     if any(entry is not None for entry in held):
-        items = [f"{k}:{_describe(v, depth + 1)}" for k, v in zip(items, held, strict=True)]
+        items = [_pair(k, _describe(v, depth + 1)) for k, v in zip(items, held, strict=True)]
         if len(value) > MAX_ITEMS and not keep_end:
             whole = _Pairs(value, lambda key: f"{_describe(key, 1)}:{_describe(value[key], 1)}")
     if flat:
         brackets = "()" if isinstance(value, tuple | list) else "{}"
         return Listing(tuple(items), len(value), keep_end, ",", brackets, whole)
     return replace(_make_listing(items, len(value), keep_end), whole=whole)
+
+
+def _pair(key: str, value: str, gap: str = "") -> str:
+    """Format a map's entry. A phrase is not repeated, as that of a request under its digest."""
+    return value if key == value and " " in key else f"{key}:{gap}{value}"
 
 
 def _describe(value: Any, depth: int) -> str:
@@ -192,6 +246,8 @@ def _describe(value: Any, depth: int) -> str:
     if (fields := parts_of(value)) is not None:
         label = _describe_record(value, fields, depth)
         return _EMPTY_PART.sub("none", label) if isinstance(value, Event) else label
+    if string_label := _find_string_label(value):
+        return string_label
     if not _is_collection(value):
         return text(round(value, 2) if isinstance(value, Fraction) else value)
     if value and depth > MAX_DEPTH:

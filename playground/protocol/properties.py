@@ -14,10 +14,11 @@ from warnings import warn
 from playground.protocol.containment import bounded, in_plain_words, point_at, refuse_result
 from playground.protocol.events import Output, Pid
 from playground.protocol.execution import pair_layers
+from playground.protocol.labels import describe_distinctly, describe_in_full
 from playground.protocol.model import EVERYTHING, TRUST, Assumption
 from playground.protocol.observations import F, InFlight, M, Observation, Trace
 from playground.protocol.roles import Role, stack
-from playground.values import Instant, text
+from playground.values import Instant
 
 R = TypeVar("R", bound=Role)
 
@@ -330,7 +331,8 @@ def at_most_one(verb: str, facts: Iterable[tuple[Pid, Any]]) -> Verdict:
     first: dict[Any, Pid] = {}
     for pid, value in sorted(pairs, key=repr):
         first.setdefault(value, pid)
-    return Clash(", ".join(f"{pid} {verb} {text(value)}" for value, pid in first.items()))
+    labels = zip(first.values(), describe_distinctly(first), strict=True)
+    return Clash(", ".join(f"{pid} {verb} {label}" for pid, label in labels))
 
 
 def at_most_one_per(thing: str, verb: str, facts: Iterable[tuple[Any, Pid, Any]]) -> Verdict:
@@ -342,5 +344,5 @@ def at_most_one_per(thing: str, verb: str, facts: Iterable[tuple[Any, Pid, Any]]
     for one, pid, value in facts:
         about.setdefault(one, []).append((pid, value))
     verdicts = [(one, at_most_one(verb, pairs)) for one, pairs in about.items()]
-    clashes = [f"{thing} {text(one)}: {verdict}" for one, verdict in verdicts if not verdict]
+    clashes = [f"{thing} {describe_in_full(one)}: {why}" for one, why in verdicts if not why]
     return Clash(min(clashes)) if clashes else True

@@ -8,10 +8,10 @@ from inspect import cleandoc
 from typing import Any
 
 from playground.protocol.events import Emit, Output, Pid
+from playground.protocol.labels import describe_in_full
 from playground.protocol.observations import NodeStep, OfOutputs
 from playground.protocol.properties import Clash, Property, System, Verdict
 from playground.protocol.roles import Role
-from playground.values import text
 
 
 @dataclass(frozen=True)
@@ -57,7 +57,8 @@ def each_result(
             for _, fact in facts:
                 if type(fact) is tuple:
                     wrong.run_check(*fact)
-            clashes = [f"{pid} output {text(o)}, which contradicts its state" for pid, o in facts]
+            outputs = (f"{pid} output {describe_in_full(output)}" for pid, output in facts)
+            clashes = [f"{output}, which contradicts its state" for output in outputs]
             return not clashes or Clash(min(clashes))
 
         doc = cleandoc(check.__doc__ or "")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from playground.protocol import Signed
@@ -11,13 +11,15 @@ from playground.text.signatures import format_compact
 from playground.text.styled_text import format_short
 from playground.values import Map, parts_of
 
+Show = Callable[[object], str]
+
 MAX_SHORT_LENGTH = 40
 """The combined length up to which the old and new values are shown in full."""
 
 
-def format_delta(was: object, now: object) -> str:
+def format_delta(was: object, now: object, show: Show = format_compact) -> str:
     """Format a change as "+{(c,l2):ATTACK} -{(c,l1):ATTACK}", or "" if full values are clearer."""
-    added, removed = format_changes(was, now)
+    added, removed = format_changes(was, now, show)
     return " ".join(f"{sign}{part}" for sign, part in (("+", added), ("-", removed)) if part)
 
 
@@ -70,12 +72,12 @@ def _format_exactly(was: object, now: object) -> str:
     return f"{show(was)} → {show(now)}"
 
 
-def format_changes(was: object, now: object) -> tuple[str, str]:
+def format_changes(was: object, now: object, show: Show = format_compact) -> tuple[str, str]:
     """Format the added and the removed entries. Both are "" if the full values are clearer."""
     parts = _diff_entries(was, now)
     if parts is None or _are_short(was, now):
         return "", ""
-    added, removed = (format_compact(part) if part else "" for part in parts)
+    added, removed = (show(part) if part else "" for part in parts)
     return added, removed
 
 

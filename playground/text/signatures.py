@@ -10,7 +10,8 @@ from itertools import takewhile
 from typing import Any
 
 from playground.protocol import Map, Message, Record, Signed
-from playground.text.styled_text import format_short, squeeze
+from playground.protocol.labels import describe_in_full
+from playground.text.styled_text import format_short, make_visible, squeeze
 from playground.values import parts_of, text
 
 
@@ -22,6 +23,11 @@ def format_abridged(value: object) -> str:
 def format_compact(value: object, signers: bool = True) -> str:
     """Format a value like `format_abridged`, without optional spaces, with or without signers."""
     return squeeze(text(_abridge(value, signers))).replace(",signed ", ", signed ")
+
+
+def format_labelled(value: object) -> str:
+    """Format a value for a sentence, compactly and with the labels of its records."""
+    return "none" if value is None else make_visible(describe_in_full(value, gap=""))
 
 
 def drop_lone_commas(notation: str) -> str:

@@ -1,21 +1,21 @@
-"""Explains the conditions of a handler with their values: "(1,p1) >= (1,p2)  is false"."""
+"""Explains the conditions of a handler with their values: "(1,p1) >= (1,p2) is false"."""
 
 from __future__ import annotations
 
 import ast
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Iterator, Sized
 from copy import copy, deepcopy
 from functools import partial
 from types import CodeType, FrameType, FunctionType, MethodType
 from typing import Any
 
 from playground.protocol import Role
-from playground.protocol.display import describe
 from playground.protocol.execution import copy_in_handler
 from playground.text.elision import elide
-from playground.text.styled_text import format_short
-from playground.values import Map, Record
+from playground.text.signatures import format_labelled
+from playground.text.styled_text import clip
+from playground.values import Map, Record, replace
 
 UNSAFE_NODES = (ast.Await, ast.Yield, ast.YieldFrom, ast.NamedExpr)
 """Expressions that cannot be evaluated a second time without side effects."""
@@ -30,9 +30,10 @@ MAX_TEXT_LENGTH = 56
 class Guard(Record):
     """A condition, with a template that explains it and the code that fills each placeholder.
 
-    parts    the operands of `a and b` or `a or b`
+    parts    the operands of `a and b`, `a or b` or `not a`
     rows     the number of source lines
-    settles  the value of an operand that short-circuits the rest
+    settles  the value of an operand that short-circuits the rest, if any does
+    subject  the variable whose value says it all, as in `if x` or `if x is None`
     """
 
     whole: CodeType
@@ -41,29 +42,42 @@ class Guard(Record):
     values: tuple[tuple[str, CodeType], ...]
     parts: tuple[Guard, ...] = ()
     rows: int = 1
-    settles: bool = False
+    settles: bool | None = None
+    subject: str = ""
 
     def evaluate(self, frame: FrameType) -> str:
         """Evaluate and explain the condition in a frame. The result is empty if that fails."""
         names = _copy_variables(frame)
         try:
-            part = self.deciding_operand(names)
-            true = "true" if eval(part.whole, names) else "false"
-            template = part.template
-            for place, code in part.values:
-                template = template.replace(place, _format_short(eval(code, names)))
+            return "; ".join(part.explain(names) for part in self.list_deciding(names))
         except Exception:  # noqa: BLE001 - the handler itself is about to raise it
             return ""
-        if template == true or len(template) > MAX_TEXT_LENGTH:
-            template = "" if part is self else part.source
-        return f"{template}  is {true}".strip()
 
-    def deciding_operand(self, names: dict[str, Any]) -> Guard:
-        """Return the first operand that short-circuits the condition, or the condition itself."""
+    def list_deciding(self, names: dict[str, Any]) -> list[Guard]:
+        """Return the simple conditions that decide: one that short-circuits, or else all."""
         for part in self.parts:
             if bool(eval(part.whole, names)) is self.settles:
-                return part.deciding_operand(names)
-        return self
+                return part.list_deciding(names)
+        return [each for part in self.parts for each in part.list_deciding(names)] or [self]
+
+    def explain(self, names: dict[str, Any]) -> str:
+        """State what decides a simple condition, as in "self.decided is B"."""
+        values = [eval(code, names) for _, code in self.values]
+        if self.subject:
+            return f"{self.subject} is {_format_subject(values[0])}"
+        texts = [*map(_format_short, values)]
+        filled = self.template
+        for (place, _), text in zip(self.values, texts, strict=True):
+            filled = filled.replace(place, text)
+        # Values that differ but read alike would make the statement look wrong.
+        is_ambiguous = len(set(texts)) < len(set(map(repr, values)))
+        if len(values) == 1 or is_ambiguous or len(filled) > MAX_TEXT_LENGTH:
+            filled = elide(self.source, MAX_TEXT_LENGTH)
+        return f"{filled} is {'true' if eval(self.whole, names) else 'false'}"
+
+
+def _format_subject(value: object) -> str:
+    return "empty" if isinstance(value, Sized) and not value else _format_short(value)
 
 
 def _copy_variables(frame: FrameType) -> dict[str, Any]:
@@ -96,9 +110,9 @@ def _format_short(value: object) -> str:
             value = frozenset(value)
         case dict():
             value = Map(value)
-    return elide(
-        describe(value) if isinstance(value, Record) else format_short(value), MAX_VALUE_LENGTH
-    )
+    whole = format_labelled(value)
+    short = elide(whole, MAX_VALUE_LENGTH)
+    return clip(whole, MAX_VALUE_LENGTH) if short == "…" else short
 
 
 class _Placeholders(ast.NodeTransformer):
@@ -137,32 +151,31 @@ def _is_safe(test: ast.expr) -> bool:
     return not any(isinstance(node, UNSAFE_NODES) for node in ast.walk(test))
 
 
-def _build_guard(whole: ast.expr) -> Guard:
-    test = deepcopy(whole)  # the transformer modifies it
-    parts = list(_operands(test))
-    places = {id(part): f"\0{index}\0" for index, part in enumerate(parts)}
-    values = tuple((places[id(part)], _compile_expression(part)) for part in parts)
-    template = ast.unparse(_Placeholders(places).visit(test))
-    inner = tuple(map(_build_guard, whole.values)) if isinstance(whole, ast.BoolOp) else ()
-    settles = isinstance(whole, ast.BoolOp) and isinstance(whole.op, ast.Or)
-    rows = (whole.end_lineno or whole.lineno) - whole.lineno + 1
-    return Guard(
-        _compile_expression(whole), ast.unparse(whole), template, values, inner, rows, settles
-    )
-
-
-def _operands(test: ast.expr) -> Iterator[ast.expr]:
-    """Yield the operands of a condition's comparisons and Boolean operators."""
+def _build_guard(test: ast.expr) -> Guard:
+    rows = (test.end_lineno or test.lineno) - test.lineno + 1
+    guard = Guard(_compile_expression(test), ast.unparse(test), "", (), rows=rows)
     match test:
-        case ast.BoolOp(values=parts):
-            for part in parts:
-                yield from _operands(part)
-        case ast.Compare(left=left, comparators=others):
-            yield from (left, *others)
+        case ast.BoolOp(op=operator, values=parts):
+            settles = isinstance(operator, ast.Or)
+            return replace(guard, parts=tuple(map(_build_guard, parts)), settles=settles)
         case ast.UnaryOp(op=ast.Not(), operand=part):
-            yield from _operands(part)
-        case _:
-            yield test
+            return replace(guard, parts=(_build_guard(part),))
+    copied = deepcopy(test)  # the transformer modifies it
+    operands = [copied.left, *copied.comparators] if isinstance(copied, ast.Compare) else [copied]
+    places = {id(part): f"\0{index}\0" for index, part in enumerate(operands)}
+    values = tuple((places[id(part)], _compile_expression(part)) for part in operands)
+    template = ast.unparse(_Placeholders(places).visit(copied))
+    return replace(guard, template=template, values=values, subject=_find_subject(test))
+
+
+def _find_subject(test: ast.expr) -> str:
+    """Return the source of what a condition tests for being set, or ""."""
+    match test:
+        case ast.Compare(left, [ast.Is() | ast.IsNot()], [ast.Constant(None)]):
+            return ast.unparse(left)
+        case ast.Name() | ast.Attribute() | ast.Subscript():
+            return ast.unparse(test)
+    return ""
 
 
 def _compile_expression(part: ast.expr) -> CodeType:

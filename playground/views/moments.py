@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from playground.protocol.roles import variables
 from playground.session.branch import Branch
 from playground.session.history import History
 from playground.session.session import Session
 from playground.session.state import State
+from playground.text.delta import change_label
 from playground.text.property_names import full_titles
 from playground.text.styled_text import Line, line, make_visible
-from playground.views.node_rows import field_rows
 from playground.views.timers import timer_views
 from playground.views.view import event_text
 
@@ -122,12 +123,10 @@ def _compare_node(before: State, after: State, pid: str) -> Iterator[Line]:
     if was != now:
         yield line("  ", ("✖ down" if now else "▲ recovered", "bad" if now else "good"))
     node = after.world.nodes[pid]
-    for row in field_rows(node, before.world.nodes.get(pid, node)):
-        if row.news:
-            yield line(f"  {row.name} ", (make_visible(row.news), "now"))
-        elif row.was is not None:
-            value = (make_visible(row.now), "now")
-            yield line(f"  {row.name} ", (make_visible(row.was), "old"), " → ", value)
+    earlier = {name: value for name, value, _ in variables(before.world.nodes.get(pid, node))}
+    for name, value, _ in variables(node):
+        if (old := earlier.get(name, value)) != value:
+            yield line(f"  {name} ", (make_visible(change_label(old, value)), "now"))
     timers = timer_views(pid, before, after)
     for timer in timers:
         if timer.new:

@@ -29,10 +29,9 @@ from playground.session.transitions import Transition
 from playground.text.delta import format_delta
 from playground.text.elision import elide
 from playground.text.english import join_words
-from playground.text.signatures import format_compact
+from playground.text.signatures import format_labelled
 from playground.text.styled_text import clip, width
 from playground.values import naturally, text
-from playground.views.view import event_text
 from playground.why.facts import Fact, Variable, list_changes
 from playground.why.faults import Fault
 from playground.why.run import Move
@@ -74,7 +73,7 @@ def name_nodes(pids: Iterable[str]) -> str:
 
 
 def format_value(value: Any) -> str:
-    return _shorten(event_text(value) if isinstance(value, Event) else format_compact(value))
+    return _shorten(format_labelled(value))
 
 
 def _shorten(whole: str) -> str:
@@ -104,8 +103,8 @@ def describe_fact(fact: Fact, shown: str = "") -> str:
         return f"{pid}'s clock shows {format_value(value)}"
     if isinstance(value, Envelope):
         return f"{format_value(value.message)} from {pid} to {value.dst} is in flight"
-    long = fact.kind == "field" and width(format_compact(value)) > VALUE_COLUMNS
-    if long and (delta := format_delta(fact.was, value)):
+    long = fact.kind == "field" and width(format_labelled(value)) > VALUE_COLUMNS
+    if long and (delta := format_delta(fact.was, value, format_labelled)):
         return f"{pid}.{name} {_shorten(delta)}"
     return f"{pid}.{f'({name})' if ',' in name else name} = {format_value(value)}"
 
@@ -266,7 +265,7 @@ def contrast_values(value: Any, correct: Any) -> str:
     shown, other = format_value(value), format_value(correct)
     if shown != other:
         return f"is {shown} instead of {other}"
-    delta = format_delta(correct, value)
+    delta = format_delta(correct, value, format_labelled)
     return f"differs by {_shorten(delta)}" if delta else "differs"
 
 

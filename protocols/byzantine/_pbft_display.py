@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING
 
 from playground.protocol import Digest, Signed, name_fields, services
 from playground.protocol.display import Listing, Pane, as_list, as_log, describe, label_as, tally
+from playground.protocol.display import label_strings
 from protocols.byzantine._pbft_messages import Checkpoint, Commit, Executed, Fetch, NewView
 from protocols.byzantine._pbft_messages import Operation, Prepare, PrePrepare, Reply, Request
 from protocols.byzantine._pbft_messages import State, ViewChange, latest
@@ -69,6 +70,7 @@ def _numbers(certificates: Iterable[Signed]) -> Listing:
     return as_log(f"#{n}" for n in sorted({signed.body.n for signed in certificates}))
 
 
+label_strings(r"\w+(_.+)?\.[cr]\d+\.\d+", digest_label)
 label_as(Operation, lambda op: _operation_label(services.call_label(op.f, op.value), str(op.t)))
 label_as(PrePrepare, lambda m: f"view {m.v} · #{m.n} {digest_label(m.d)}")
 label_as(Prepare, lambda m: f"view {m.v} · #{m.n} {digest_label(m.d)}")

@@ -179,7 +179,8 @@ def true_results(system: System) -> Verdict:
     computed = [e.result for r, e in system.seen(executions) if r in loyal]
     for client, returned in sorted(system.seen(results), key=repr):
         if client in honest(system, Client) and returned.result not in computed:
-            return Clash(f"{client} accepts {returned.result}, which no correct replica computed")
+            result = services.result_label(returned.result)
+            return Clash(f"{client} accepts {result}, which no correct replica computed")
     return True
 
 

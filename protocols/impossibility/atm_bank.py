@@ -24,7 +24,7 @@ from typing import Literal
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, from_setup
 from playground.protocol import outputs, showpiece, stable, trace, upon
-from playground.protocol.display import Pane, as_log, as_pairs, label_as
+from playground.protocol.display import Pane, as_log, as_pairs, describe, label_as
 from playground.protocol.pictures import Cell, Mark, Table, grid, picture
 from playground.protocol.replies import answers
 
@@ -205,7 +205,7 @@ def paid_once(system: System) -> Verdict:
     """No withdrawal is paid out twice."""
     counts = Counter(event for _, event in system.told(payments))
     twice = [event for event, n in counts.items() if n > 1]
-    return not twice or Clash(f"{twice[0]} came out {counts[twice[0]]} times")
+    return not twice or Clash(f"{describe(twice[0])} came out {counts[twice[0]]} times")
 
 
 @always("AB.S4", sees=[cash], label="Settled means paid")

@@ -184,7 +184,12 @@ class Careful(Server, raft.Careful):
     """A server with snapshots, pre-vote and CheckQuorum."""
 
 
-label_as(Snapshot, lambda s: f"#{s.last_index}{subscript(s.last_term)} = {describe(s.value)}")
+def _label_snapshot(snapshot: Snapshot) -> str:
+    value = "empty" if snapshot.value is None else f"= {describe(snapshot.value)}"
+    return f"#{snapshot.last_index}{subscript(snapshot.last_term)} {value}"
+
+
+label_as(Snapshot, _label_snapshot)
 label_as(InstallSnapshot, "term {term} · {snapshot}")
 label_as(Compacted, "up to #{slot}")
 label_as(Restored, "#{slot} = {value}")

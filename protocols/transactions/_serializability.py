@@ -18,6 +18,7 @@ from itertools import pairwise, takewhile
 
 from playground.protocol import Clash, Map, System, Verdict, always, eventually, inputs, outputs
 from playground.protocol import Pid, trace, traces
+from playground.protocol.display import describe
 from playground.protocol.events import Crashed, Event
 from playground.protocol.graphs import way
 from playground.protocol.model import TRUST, Assumption
@@ -164,7 +165,8 @@ def find_wrong_result(database: BaseDatabase, client: Pid, events: list[Event]) 
                     return problem
                 received, written = [], {}
             case _:
-                return f"received {result} in answer to {operation or 'nothing'}"
+                asked = describe(operation) if operation else "nothing"
+                return f"received {describe(result)} in answer to {asked}"
     crashed = any(isinstance(event, Crashed) for event in events)
     return "has a transaction in the log that did not commit" if logged and not crashed else None
 

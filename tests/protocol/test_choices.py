@@ -52,7 +52,7 @@ def test_a_pending_choice_blocks_other_events() -> None:
     run = tossing()
     assert run.world.choosing == {"p2"}
     for line in ("deliver Report p1>p2", "ask p2 Propose x=0"):
-        with pytest.raises(BadInput, match=r"p2 has to choose first: Coin\(0\) or Coin\(1\)"):
+        with pytest.raises(BadInput, match="p2 has to choose first: Coin 0 or Coin 1"):
             run.say(line)
 
 

@@ -1,13 +1,27 @@
 """The code trace follows helpers, and is available for past steps."""
 
+import ast
+import inspect
+
 import pytest
 
 from playground.catalog.catalog import load
+from playground.protocol import Record
+from playground.protocol.display import label_as
 from playground.session.history import MAX_CACHED_STATES
 from playground.session.session import Session
 from playground.text.styled_text import plain_text
 from playground.views.diagram import StepLog
+from playground.views.guards import find_guards
 from playground.views.preview import past_lines, preview, preview_lines
+
+
+class Brief(Record):
+    name: str
+    number: int
+
+
+label_as(Brief, "{name}")
 
 PROTOCOL = """
 "A counter."
@@ -62,9 +76,9 @@ def workload(nodes): return []
 ADD = [
     "▸ super().add(src, n)",
     "  ╭ Base.add",
-    "▸ │ if positive(n):   is true",
+    "▸ │ if positive(n):   positive(n) is true",
     "  │ ╭ positive",
-    "▸ │ │ return n > 0   2 > 0  is true",
+    "▸ │ │ return n > 0   2 > 0 is true",
     "▸ │     self.store(n)",
     "  │ ╭ Base.store",
     "▸ │ │ self.total = n",
@@ -90,6 +104,23 @@ def past(session, step):
 
 def test_the_trace_follows_super_methods_and_functions(session):
     assert previewed(session, "Add a>b n=2")[1:] == ADD
+
+
+@pytest.mark.parametrize(
+    ("condition", "value", "explanation"),
+    [
+        ("x is None", "B", "x is B"),
+        ("x is not None", None, "x is none"),
+        ("not x", frozenset(), "x is empty"),
+        ("x and x != 'A'", "A", "A != A is false"),
+        ("x is None or x == 'A'", "B", "x is B; B == A is false"),
+        ("not x.isupper()", "B", "x.isupper() is true"),
+        ("x[0] == x[1]", (Brief("a", 1), Brief("a", 2)), "x[0] == x[1] is false"),
+    ],
+)
+def test_a_condition_is_explained_by_the_facts_that_decide_it(condition, value, explanation):
+    [guard] = find_guards(ast.parse(f"def f(x):\n    if {condition}: pass").body[0]).values()
+    assert (lambda x: guard.evaluate(inspect.currentframe()))(value) == explanation
 
 
 def test_past_deliveries_and_inputs_are_traced(session):

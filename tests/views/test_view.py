@@ -171,9 +171,9 @@ def test_a_preview_shows_each_conditions_values_and_result() -> None:
     promise = next(f for f in session.state.in_flight() if f.envelope.src == "a2")
     told = [plain_text(each).strip() for each in preview_lines(preview(session, promise))]
     at = told.index('▸ if n != self.n or self.phase != "prepare":')
-    assert told[at + 1] == "(1,p1) != (1,p1) or prepare != prepare  is false"
+    assert told[at + 1] == "(1,p1) != (1,p1) is false; prepare != prepare is false"
     at = told.index("▸ if len(self.promises) >= majority(self.acceptors):")
-    assert told[at + 1] == "2 >= 2  is true"
+    assert told[at + 1] == "2 >= 2 is true"
     assert session.state == session.history.at(session.state.step)
 
 
@@ -181,11 +181,11 @@ def test_a_conditions_result_is_beside_it_if_it_fits() -> None:
     session = paxos("ask p1 Propose value=A")
     [m1, *_] = session.state.in_flight()
     found = preview(session, m1)
-    whole = "▸ if n >= self.promised:   (1,p1) >= (0,none)  is true"
+    whole = "▸ if n >= self.promised:   (1,p1) >= (0,none) is true"
     assert whole in map(plain_text, preview_lines(found, len(whole)))
     told = [plain_text(each) for each in preview_lines(found, len(whole) - 1)]
     at = told.index("▸ if n >= self.promised:")
-    assert told[at + 1] == "      (1,p1) >= (0,none)  is true"
+    assert told[at + 1] == "      (1,p1) >= (0,none) is true"
 
 
 def test_a_refusal_names_the_condition_even_if_that_asks_a_method_of_the_node() -> None:
@@ -193,7 +193,7 @@ def test_a_refusal_names_the_condition_even_if_that_asks_a_method_of_the_node() 
     found = preview(session, session.state.in_flight()[-1])
     assert found.effects == ("nothing changes",)
     # paths() is a method
-    assert any("(c,l2) in ((c,),)  is false" in plain_text(each) for each in preview_lines(found))
+    assert any("(c,l2) in ((c)) is false" in plain_text(each) for each in preview_lines(found))
 
 
 def test_what_cannot_arrive_is_previewed_with_its_reason() -> None:

@@ -137,7 +137,7 @@ def test_causes_are_called_what_they_are(name, phrase):
 
 def test_long_values_that_begin_alike_are_told_apart():
     log = tuple(range(100))
-    assert contrast_values((*log, 7), log) == "differs by +(7,)"
+    assert contrast_values((*log, 7), log) == "differs by +(7)"
     assert contrast_values(1, 0) == "is 1 instead of 0"
 
 

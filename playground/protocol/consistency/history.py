@@ -9,12 +9,12 @@ Source  Herlihy and Wing, Linearizability (1990), section 2; the outcomes are na
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Final, Literal, NamedTuple
 
 from playground.protocol.consistency.errors import BadHistory
-from playground.values import text
+from playground.protocol.labels import describe_in_full
 
 Completion = Literal["ok", "fail", "info"]
 Outcome = Completion  # its released name
@@ -219,9 +219,9 @@ def format_process(process: Hashable) -> str:
     return f"process {process}" if isinstance(process, int) else str(process)
 
 
-def format_value(value: Any) -> str:
+def format_value(value: Any, show: Callable[[Any], str] = describe_in_full) -> str:
     """Format a value. A long one is shortened in the middle, since values differ at their ends."""
-    words = "nothing" if value is None else repr(value) if value is UNKNOWN else text(value)
+    words = "nothing" if value is None else repr(value) if value is UNKNOWN else show(value)
     return words if len(words) <= 60 else f"{words[:20]} ... {words[-36:]}"
 
 

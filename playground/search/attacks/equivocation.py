@@ -15,7 +15,7 @@ from playground.search.attacks.ready import Attack, try_attack
 from playground.search.attacks.rows import Draft
 from playground.search.attacks.variants import declare_variants, derive_variants
 from playground.text.errors import BadInput
-from playground.text.signatures import format_compact
+from playground.text.signatures import format_labelled
 from playground.text.styled_text import format_short
 
 MAX_TRIALS = 160
@@ -136,7 +136,7 @@ def _format_field(name: str, value: Any) -> str:
 
 
 def _format_unsigned(value: Any) -> str:
-    return format_compact(_strip_signatures(value), signers=False)
+    return format_labelled(_strip_signatures(value))
 
 
 def _strip_signatures(value: Any) -> Any:

@@ -42,7 +42,7 @@ def _verdict_facts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[
 
 
 def output_facts(lane: LaneSummary) -> tuple[Cell, ...]:
-    return tuple((f"{who} {what}", "") for who, what in group_by_fact(lane.outputs))
+    return tuple((f"{who} {what}", "") for who, what in group_by_fact(lane.output_labels))
 
 
 def _format_line(name: str, facts: Sequence[Cell], nothing: str) -> Line:

@@ -22,6 +22,7 @@ from playground.text.errors import BadInput, describe_unknown
 from playground.text.grammar import parse
 from playground.text.property_names import caption, full_title
 from playground.values import Map, text
+from playground.views.view import event_text
 
 GOAL_PHRASES = {"open": "not reached yet", "livelock": "stuck in a livelock"}
 """The verdicts on a goal that are unclear as a single word."""
@@ -35,7 +36,7 @@ class LaneSummary:
     """A summary of one lane.
 
     goals    the verdict of each goal
-    outputs  the last output of each node
+    outputs  the last output of each node, in the notation; `output_labels` has them for people
     broken   the violated properties
     refused  why commands of the last step were refused
     labels   the label of each property, by name
@@ -49,6 +50,7 @@ class LaneSummary:
     refused: tuple[str, ...]
     partition_status: PartitionStatus
     labels: Map[str, str] = Map()
+    output_labels: tuple[tuple[str, str], ...] = ()
 
     def short_title(self, name: str) -> str:
         return caption(name, self.labels.get(name, ""))
@@ -57,7 +59,7 @@ class LaneSummary:
         return full_title(name, self.labels.get(name, ""))
 
     def __str__(self) -> str:
-        outputs = ", ".join(f"{pid} {what}" for pid, what in self.outputs)
+        outputs = ", ".join(f"{pid} {what}" for pid, what in self.output_labels)
         parts = [
             f"{self.full_title(goal)}: {GOAL_PHRASES.get(word, word)}" for goal, word in self.goals
         ]
@@ -339,15 +341,16 @@ def summarize(
     """Summarize the current state of a session. `last` is the summary before, if any."""
     words = session.verdicts()
     goals = [p.name for p in session.properties if p.kind == "eventually"]
-    outputs = session.state.told
+    told = session.state.told
+    outputs = {
+        pid: told[pid].output
+        for pid in session.world.rules.pids
+        if pid in told and not isinstance(told[pid].output, Executed)  # the client reports it
+    }
     return LaneSummary(
         goals=tuple((name, words[name]) for name in goals if words[name] != "violated"),
-        outputs=tuple(
-            (pid, text(outputs[pid].output).removesuffix("()"))
-            for pid in session.world.rules.pids
-            if pid in outputs
-            and not isinstance(outputs[pid].output, Executed)  # the client reports it
-        ),
+        outputs=tuple((pid, text(each).removesuffix("()")) for pid, each in outputs.items()),
+        output_labels=tuple((pid, event_text(each)) for pid, each in outputs.items()),
         broken=tuple(name for name, word in words.items() if word == "violated"),
         refused=refused,
         partition_status=partition_status(session, last.partition_status if last else None),

@@ -7,7 +7,7 @@ Reads elsewhere are ignored, which shows on which side a read was stale.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Hashable, Iterable, Iterator
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -17,8 +17,10 @@ from playground.protocol import Crashed, Event, Input, Pid, registers, services
 from playground.protocol.consistency import registers as kinds
 from playground.protocol.consistency.causality import convergent
 from playground.protocol.consistency.history import UNKNOWN, History, format_value
+from playground.protocol.labels import describe_in_full
 from playground.protocol.observations import Trace
 from playground.session.session import Session
+from playground.values import text
 from playground.views.view import format_positional
 
 Events = tuple[tuple[Pid, Event], ...]
@@ -31,6 +33,7 @@ class ClientStatus:
     side        the index of its side, from 0
     asked       its last request
     answer      its last reply (for a read, the value); "" while it waits
+    notation    the same reply in the notation, for programs
     available   None for a client that is down, or a side without requests
     consistent  None if it has completed no read
     stale       its last request is a read whose result is not linearizable
@@ -43,6 +46,7 @@ class ClientStatus:
     available: bool | None
     consistent: bool | None
     stale: bool = False
+    notation: str = ""
 
     @property
     def verdict(self) -> str:
@@ -129,10 +133,11 @@ def partition_status(session: Session, last: PartitionStatus | None = None) -> P
             pid,
             side,
             format_positional(asked[pid]),
-            _format_answer(latest[pid]),
+            _format_answer(latest[pid], describe_in_full),
             _is_available(latest[pid], pid in busy, pid in world.down),
             is_consistent(history, {pid}),
             isinstance(latest[pid], registers.Returned) and pid in stale,
+            _format_answer(latest[pid], text),
         )
         for side, part in enumerate(parts)
         for pid in part
@@ -186,12 +191,12 @@ def _as_register(world: World) -> Events:
     return events
 
 
-def _format_answer(last: Event) -> str:
+def _format_answer(last: Event, show: Callable[[Any], str]) -> str:
     match last:
         case Input() | Crashed():
             return ""
         case registers.Returned(value):
-            return format_value(value)
+            return format_value(value, show)
     return format_positional(last)
 
 

@@ -4,17 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.core import Ask, Elapse, Fire, Recover, Tick
+from playground.core import Ask, Crash, Elapse, Fire, Recover, Tick
+from playground.nouns import format_count
 from playground.protocol.detector import Accuse, Appoint, Clear, Oracle
 from playground.protocol.labels import SEPARATOR
 from playground.session.events import StepRecord, spell
 from playground.session.session import Session
 from playground.session.state import State
-from playground.session.transitions import SessionAction, is_choice
+from playground.session.transitions import CrashInStep, SessionAction, is_choice
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, format_short, justify, line, line_width, make_visible
 from playground.views.diagram import StepLog
 from playground.views.effect import describe_effect, describe_trial, try_at_node
+from playground.views.narration import describe_action, describe_node_action
 from playground.views.selection import Selection
 from playground.views.stage.outcomes import describe_outcome
 from playground.views.timers import timer_view
@@ -87,8 +89,8 @@ def _describe_cause(step: StepRecord, spelt: bool) -> Line:
         cells = line(node, " fired the timer ", what)
     elif step.action == "choose":
         cells = line(node, " chose ", what)
-    elif step.action in NODE_VERBS and "after=" not in step.command:
-        cells = line(node, f" {NODE_VERBS[step.action]}")
+    elif step.action in NODE_VERBS:
+        cells = line(node, f" {_describe_node_fault(step)}")
     elif step.action in ("cut", "heal"):
         links = make_visible(step.command.partition(" ")[2])
         verb = "cut" if step.action == "cut" else "healed"
@@ -96,8 +98,17 @@ def _describe_cause(step: StepRecord, spelt: bool) -> Line:
     elif step.action == "advance":
         cells = line("Time passed")
     else:
-        cells = line((make_visible(step.command), "code"))
+        cells = line(make_visible(describe_action(step)).removesuffix("."))
     return cells
+
+
+def _describe_node_fault(step: StepRecord) -> str:
+    match step.done:
+        case CrashInStep(_, after):
+            return f"crashed after {format_count(after, 'effect')}"
+        case Crash(_, int()) as planned:
+            return describe_node_action(planned, step.command)
+    return NODE_VERBS[step.action]
 
 
 def describe_wave(events: Sequence[StepRecord], columns: int) -> list[Line]:

@@ -21,6 +21,6 @@ def test_only_the_differing_verdicts_are_listed() -> None:
 
 def test_outputs_are_compared_while_the_verdicts_are_the_same() -> None:
     assert after("three_generals", 3) == [
-        "l2 is the traitor: c Decided(ATTACK)",
+        "l2 is the traitor: c Decided ATTACK",
         "c is the traitor: no output yet",
     ]
