@@ -26,12 +26,13 @@ MAX_ACCEPTED, MAX_IGNORED = 3, 2
 
 
 def suggest_lies(
-    forger: Forger, src: Pid, dst: Pid, kind: type[Message], original: Message | None
+    forger: Forger, src: Pid, dst: Pid, kind: type[Message], honest: Envelope | None
 ) -> dict[Message, Attack]:
-    """Return alternatives to the message `original` from the traitor `src`, best first."""
+    """Return alternatives to the `honest` message from the traitor `src`, best first."""
+    original = honest.message if honest else None
     tried: dict[Message, Attack] = {}
     share = max(MAX_TRIALS // len(forger.world.nodes), MAX_ACCEPTED)
-    for draft in islice(_candidates(forger, src, dst, kind, original), share):
+    for draft in islice(_candidates(forger, src, dst, kind, honest), share):
         with suppress(BadInput):
             if (message := forger.build(draft)) not in (original, *tried):
                 tried[message] = try_attack(forger, "", draft)
@@ -42,15 +43,17 @@ def suggest_lies(
 
 
 def _candidates(
-    forger: Forger, src: Pid, dst: Pid, kind: type[Message], original: Message | None
+    forger: Forger, src: Pid, dst: Pid, kind: type[Message], honest: Envelope | None
 ) -> Iterator[Draft]:
     """Yield the protocol's listed forgeries, then variants of the original or a similar message."""
     listed = [e for e in forger.listed if e.dst == dst and e.src == src]
     known = [e.message for e in listed if type(e.message) is kind]
-    known = known or [e.message for e in forger.samples.get(kind.__name__, ())][:1]
-    yield from (Draft.of(Envelope(src, dst, message)) for message in known)
-    for message in [original] if original else known[:1]:
-        draft = Draft.of(Envelope(src, dst, message))
+    namesakes = [e.message for e in forger.samples.get(kind.__name__, ())]  # of any layer
+    known = known or [message for message in namesakes if type(message) is kind][:1]
+    layer = honest.path if honest else ()  # an edited message stays in its layer
+    drafts = [Draft.of(Envelope(src, dst, message, path=layer)) for message in known]
+    yield from drafts
+    for draft in [Draft.of(honest)] if honest else drafts[:1]:
         yield from (d for _, d in declare_variants(forger, draft) if d.kind is kind)
         yield from (d for _, d in derive_variants(forger, draft))
 

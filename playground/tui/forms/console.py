@@ -116,12 +116,20 @@ def _collect_options(
     past = [*forger.session.past(range(max(1, step - LOOKBACK_STEPS + 1), step + 1))]
     sent = [flight for event in past for flight in event.sent]
     found, delivered = dict[Pid, Options](), _delivered_messages(past, traitors, kind)
-    for dst in [pid for pid in forger.receivers_of(kind) if pid not in traitors]:
+    for dst in _list_receivers(forger, traitors, kind):
         own = receiver_options(forger, traitors, dst, kind, like)
         if NOTHING_LABEL in own and own[NOTHING_LABEL] == SendOption() and dst in delivered:
             own = {f"sent {delivered.pop(dst)[-1]}": own.pop(NOTHING_LABEL), **own}
         found[dst] = own | replay_options(forger, dst, kind, sent)
     return found, delivered
+
+
+def _list_receivers(forger: Forger, traitors: Sequence[Pid], kind: type[Message]) -> list[Pid]:
+    """Return the correct nodes that handle this kind, if only in a layer that its arrival makes."""
+    flights = (flight.envelope for flight in forger.state.in_flight())
+    addressed = {e.dst for e in flights if e.src in traitors and type(e.message) is kind}
+    able = addressed.union(forger.receivers_of(kind)).difference(traitors)
+    return [pid for pid in forger.world.rules.pids if pid in able]
 
 
 def console_notes(session: Session, form: Form, values: Values) -> list[Line]:
@@ -179,5 +187,7 @@ def _message_kinds(
     """Return the message kinds: the selected one, those just sent or forgeable, then the rest."""
     flights = (flight.envelope for flight in reversed(forger.state.in_flight()))
     sent = [e for e in (*filter(None, [like]), *flights, *forger.listed) if e.src in traitors]
-    known = {type(e.message).__name__: type(e.message) for e in sent}
-    return {**known, **event_kinds(forger.session, Message)}
+    kinds: dict[str, type[Message]] = {}
+    for kind in (*(type(e.message) for e in sent), *event_kinds(forger.session, Message).values()):
+        kinds.setdefault(kind.__name__, kind)  # two layers may use the same name
+    return kinds

@@ -103,7 +103,7 @@ def _traitor_options(
     flights = [f for f in state.in_flight() if (f.envelope.src, f.envelope.dst) == (src, dst)]
     flight = _most_similar_flight([f for f in flights if type(f.envelope.message) is kind], like)
     original = flight.envelope.message if flight else None
-    found = suggest_lies(forger, src, dst, kind, original)
+    found = suggest_lies(forger, src, dst, kind, flight.envelope if flight else None)
     names = name_messages([*([original] if original else []), *found], FIXED_LABELS)
     altered: Options = {}
     for m, attack in found.items():

@@ -2,11 +2,12 @@
 
 import pytest
 
+from playground.catalog.catalog import load
 from playground.session.session import Session
 from playground.text.styled_text import plain_text
 from playground.tui.forms.console import Console, build_console, console_notes
 from playground.tui.forms.traitor_options import NO_MORE_LABEL, NOTHING_LABEL
-from tests.helpers import played
+from tests.helpers import played, with_workload
 
 TWO_CLIENTS = {"clients": 2}
 
@@ -107,3 +108,15 @@ def test_a_value_that_reads_like_an_option_does_not_replace_it(word: str) -> Non
     assert name.endswith(f"={word}")
     assert not unchanged.lines
     assert options[NOTHING_LABEL].lines[0].startswith("drop ")
+
+
+@pytest.mark.parametrize("fields", [(), ("n",)])
+def test_the_selected_message_is_told_from_its_namesake_in_another_layer(
+    fields: tuple[str, ...],
+) -> None:
+    session = with_workload(load("commit/spanner_style"))
+    flights = [f for f in session.state.in_flight() if f.envelope.message.names() == fields]
+    selected = flights[0].envelope
+    assert type(selected.message).__name__ == "Prepare"
+    form = build_console(session, {"src": selected.src}, selected)
+    assert form.options[selected.dst][NOTHING_LABEL].lines == (f"drop {flights[0].name}",)
