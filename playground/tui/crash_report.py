@@ -28,8 +28,7 @@ class CrashReport:
 
     def add(self, error: BaseException) -> bool:
         """Record an error, and return whether it is new: in its type, or the line that raised."""
-        lines = [(frame.f_code, number) for frame, number in traceback.walk_tb(error.__traceback__)]
-        origin = (type(error), *lines[-1:])
+        origin = (type(error), *traceback.format_tb(error.__traceback__, limit=-1))
         if origin in self._seen or self.count >= MAX_ERRORS:
             return False
         self._seen.add(origin)

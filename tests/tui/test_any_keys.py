@@ -85,7 +85,7 @@ MOVES = ("right", "right", "left", "down", "down", "up", "tab", "space")
 """The keys that change what a dialog would do."""
 
 MAX_IDLE_STEPS = 12
-"""The steps within which every protocol sends a message."""
+"""The steps within which a protocol with messages sends one."""
 
 
 class Tamperer:
@@ -167,7 +167,8 @@ async def test_every_dialog_of_any_protocol_can_be_confirmed_after_tampering(nam
     async with playing(name, Random(name).choice(SIZES[:2])) as d:
         user = Tamperer(d, name)
         await user.tamper(moves=0)
-        assert any(event.action == "duplicate" for event in d.session.past(range(1, d.step + 1)))
+        done = {event.action for event in d.session.past(range(1, d.step + 1))}
+        assert "duplicate" in done or name == "detectors/scripted"  # which has no messages
         await user.press(*["s"] * user.random.randrange(8))
         await user.tamper(moves=3)
         for view in ("tab", "L"):  # the details, and a lecture
