@@ -257,7 +257,10 @@ class Playground(BaseApp):
     def _wait_for(self, resuming: LongTask[ResumedSession]) -> None:
         """Resume a session behind a progress dialog."""
 
-        def over(_: str | None) -> None:
+        def over(wrong: str | None) -> None:
+            if wrong and resuming.result is None:
+                self.notify(make_visible(wrong), severity="error", markup=False)
+                return
             self.call_later(lambda: self._begin(open_session.OpenSession.from_journal(resuming)))
 
         esc = long_run_screen.stop_hint(key_of("menu"), "returns to the menu")

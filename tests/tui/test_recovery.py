@@ -16,6 +16,7 @@ from playground.session.journal import journal
 from playground.session.session import Session
 from playground.tui import crash_report
 from playground.tui.app import Playground, open_comparison
+from playground.tui.dialogs import long_run_screen
 from playground.tui.dialogs.forge_sheet import ForgeSheet
 from playground.tui.dialogs.form_screen import FieldRow, FormScreen
 from playground.tui.dialogs.long_run_screen import LongRunScreen
@@ -349,3 +350,23 @@ def test_any_other_screen_test_fails_on_an_internal_error(
     with pytest.raises(RuntimeError, match="planted"):
         asyncio.run(deliver())
     assert_one_error(home)
+
+
+@pytest.mark.parametrize("has_dialog", [False, True])
+@on_screen
+async def test_a_command_that_raises_in_one_lane_is_taken_back_in_all(
+    has_dialog: bool, plant: Plant, home: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    lanes = open_comparison("compare/cap_tour", 0)
+    *_, last = sessions = list(lanes.sessions.values())
+    if has_dialog:
+        monkeypatch.setattr(long_run_screen, "QUICK_SECONDS", 0)
+    async with recovering(Playground(lanes=lanes)) as d:
+        before = [session.state for session in sessions]
+        plant(last, "do", lambda: sessions[0].state != before[0])
+        await d.press("space")
+        await pass_time(d, 1)
+        assert d.where == "Compare" and shows_notice(d)
+        assert [session.state for session in sessions] == before
+    [report] = take_reports(home)
+    assert report.count("Traceback") == 1

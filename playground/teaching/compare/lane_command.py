@@ -77,6 +77,15 @@ class _TurnRunner:
         turn.refused = {name: [] for name in sessions}
 
     def play(self, commands: Mapping[str, Sequence[Command]]) -> Slices[Turn]:
+        """Take the turn in all lanes or, after an internal error, in none."""
+        try:
+            return (yield from self._play(commands))
+        except Exception:
+            for name, step in self._turn.before.items():
+                self._sessions[name].history.go(step)
+            raise
+
+    def _play(self, commands: Mapping[str, Sequence[Command]]) -> Slices[Turn]:
         """Execute the commands, then compute the verdicts, which can take just as long."""
         for name, session in self._sessions.items():
             session.listeners.append(self._turn.lines[name].append)

@@ -238,7 +238,10 @@ class Compare(QuizScreen, CommandScreen):
     def _wait_for(self, turning: LongTask[Turn]) -> None:
         """Show a progress dialog while a slow command runs in all lanes. Esc stops it there."""
 
-        def over(_: str | None) -> None:
+        def over(wrong: str | None) -> None:
+            if wrong and turning.result is None:
+                self.warn(wrong)
+                return
             try:
                 self._show(turning)
             except BadInput as error:
