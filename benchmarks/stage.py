@@ -8,6 +8,7 @@ and a heal. The panes are laid out as the play screen does it, but without a ter
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
@@ -24,15 +25,17 @@ from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, plain_text, wrap
-from playground.tui.screens.play_layout import BAR_ROWS, ROOMY_ROWS
+from playground.tui.screens.play_layout import BAR_ROWS
 from playground.tui.screens.play_story import reserve_story_rows, split_story
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.stage import CAPTION_ROWS
-from playground.tui.widgets.stage_panes import Plan, StagePanes
-from playground.views.message_labels import split_label
+from playground.tui.widgets.stage_panes import StagePanes
+from playground.tui.widgets.stage_plan import Plan
+from playground.views.message_labels import Labels, Payload
 from playground.views.stage.surface import StageDrawing
+from playground.views.view import group_by
 
 WANTED = {(120, 40): 0.95, (80, 24): 0.85}
 """For each screen, the target share of states in which every deliverable message is visible."""
@@ -43,7 +46,25 @@ MAX_STATES = 60
 RUN_STEPS = 20
 """The steps of the live schedule between two events of free play."""
 
+SIGNS = re.compile(r"^[ *☠‶‖⊘↺]*(\S+: )?(\d+× )?")
+"""What precedes the label on a chip."""
+
+LABEL_END = re.compile(r"[─╌▶◀●○★✖│┊║╯]|  | \((was|forged|edited|lost|rejected|ignored|discarded)")
+"""What follows the label in a row of the history."""
+
+TERM = re.compile(r"^\S+|[a-z]+ [a-z#(]*\d[^\s…]*|[^\s·…]+")
+"""A label's name, a number with the word that says what it means, or another word."""
+
 Size = tuple[int, int]
+
+
+def fits(shown: str, whole: str) -> bool:
+    """Check whether a label on the screen could be a shortened form of a whole label."""
+    name, *terms = TERM.findall(shown)
+    whole_name, *whole_terms = TERM.findall(whole)
+    remaining = iter(whole_terms)
+    named = whole_name.startswith(name[:-1]) if name.endswith("…") else name == whole_name
+    return named and all(term in remaining for term in terms)
 
 
 class Frame(NamedTuple):
@@ -61,28 +82,46 @@ class Frame(NamedTuple):
         shown = {key for chip in self.drawing.chips for key in chip.keys}
         return all(k in shown or why_not_deliverable(state, f) for k, f in state.flights.items())
 
-    @property
-    def tells_apart(self) -> bool:
-        """Whether chips for different deliverable messages differ, or show that they are cut."""
-        state, labels = self.panes.selection.state, dict[object, object]()
+    def list_labels(self) -> Iterator[tuple[str, Payload]]:
+        """Yield the label of each chip and each arrow as it is drawn, with its message."""
+        state, log = self.panes.selection.state, self.panes.diagram.step_log
         for chip in self.drawing.chips:
-            flight = state.flights[chip.keys[0]]
-            text, label = tuple(map(plain_text, chip.lines)), split_label(flight.envelope.message)
-            exempt = why_not_deliverable(state, flight) or "…" in "".join(text)
-            if not exempt and labels.setdefault(text, label) != label:
-                return False
-        return True
+            text = SIGNS.sub("", " ".join(map(plain_text, chip.lines))).strip()
+            if text and not re.fullmatch(r"[\d,]+( blocked)?", text):
+                yield text, Payload.of(state.flights[chip.keys[0]].envelope, state.world)
+        lines = self.drawing.lines()
+        for steps, own in group_by(lambda each: each.steps, self.drawing.past).items():
+            moment = log[steps[-1]]
+            if moment.payload and moment.event.action in ("deliver", "drop"):
+                text = "  ".join(plain_text(lines[each.y]) for each in own)
+                if (start := text.find(f" {type(moment.payload.message).__name__[:4]}")) >= 0:
+                    yield LABEL_END.split(text[start + 1 :])[0].strip(), moment.payload
+
+    def list_ambiguous(self) -> list[tuple[str, str]]:
+        """Return the shortened labels that also fit another visible message, with its label."""
+        drawn = [*self.list_labels()]
+        labels = Labels(payload for _, payload in drawn)
+        wholes = {each: f"{labels[each].name} {labels[each].whole}" for _, each in drawn}
+        return [
+            (shown, other)
+            for shown, payload in dict.fromkeys(drawn)
+            for other in wholes.values()
+            if other != wholes[payload] and fits(shown, other) and not fits(wholes[payload], other)
+        ]
+
+    @property
+    def steps_in_view(self) -> int:
+        return len({step for each in self.drawing.past for step in each.steps})
 
     @property
     def wastes_rows(self) -> bool:
         """Whether the picture is cut although the stage or the diagram could give it rows."""
         picture = self.plan.get("picture")
-        cut = (
-            picture is not None
-            and picture.height < self.panes.picture.measure_size(self.size[0])[1]
-        )
-        below = "diagram" in self.plan and picture and self.plan["diagram"].y > picture.y
-        return cut and bool(below or self.plan["stage"].height > self.needed)
+        if picture is None or self.panes.stage.look.history:  # whose rows are fixed
+            return False
+        cut = picture.height < self.panes.picture.measure_size(self.size[0])[1]
+        below = "diagram" in self.plan and self.plan["diagram"].y > picture.y
+        return cut and (below or self.plan["stage"].height > self.needed)
 
     @property
     def cards(self) -> object:
@@ -101,12 +140,12 @@ def lay_out(opened: OpenSession, narrator: ScriptNarrator, panes: StagePanes, si
     state, story = panes.selection.state, reserve_story_rows(narrator, *size)
     prompt = count_rows(split_story(narrator, line(""), story, columns, count_rows)[1])
     verdicts = 2 if state.broken else bool(state.outside)
-    top = story + (rows >= ROOMY_ROWS)
-    limit = rows - BAR_ROWS - top
-    area = Region(0, top, columns, max(limit - verdicts - prompt, (limit - verdicts) // 3))
-    plan = panes.make_plan(area, limit, requests=opened.playback is None)
-    drawing = panes.stage.choose_layout(columns).draw(plan["stage"].height - CAPTION_ROWS)
-    return Frame(size, panes, plan, drawing, panes.stage.measure_rows(columns, limit).wired)
+    limit = rows - BAR_ROWS - story
+    area = Region(0, story, columns, max(limit - verdicts - prompt, (limit - verdicts) // 3))
+    plan = panes.make_plan(area, limit, rows, requests=opened.playback is None)
+    layout = panes.stage.choose_layout(columns)
+    drawing = layout.draw(plan["stage"].height - CAPTION_ROWS)
+    return Frame(size, panes, plan, drawing, layout.needs.wired + CAPTION_ROWS)
 
 
 def play_script(playback: Playback) -> Iterator[range]:
@@ -154,10 +193,15 @@ def count_faults(name: str, scripted: bool) -> dict[Size, Counter[str]]:
         here = frame.panes.selection.state.world.cuts, frame.cards
         cuts, cards = last.get(frame.size, here)
         last[frame.size] = here
+        ambiguous = frame.list_ambiguous()
+        overflows = 0 < frame.steps_in_view < frame.panes.selection.state.step
         counts[frame.size].update(
             states=1,
             hidden=not frame.shows_all,
-            alike=not frame.tells_apart,
+            ambiguous=bool(ambiguous),
+            alike=any("…" not in shown for shown, _ in ambiguous),
+            overflows=overflows,
+            steps=frame.steps_in_view if overflows else 0,
             wasted=frame.wastes_rows,
             moved=cuts == here[0] and cards != here[1],
         )
@@ -173,10 +217,13 @@ def main() -> None:
             print(
                 f"{what}, {size[0]}x{size[1]}, {total['states']:,} states: every deliverable "
                 f"message visible in {1 - total['hidden'] / total['states']:.1%} ({wanted:.0%} "
-                f"wanted); different messages alike in {total['alike']}; picture cut beside spare "
-                f"rows in {total['wasted']}; cards moved in {total['moved']}",
+                f"wanted); a label fits another message in {total['ambiguous']}, without an "
+                f"ellipsis in {total['alike']}; picture cut beside spare rows in "
+                f"{total['wasted']}; cards moved in {total['moved']}",
                 flush=True,
             )
+            if total["overflows"]:
+                print(f"    a full history shows {total['steps'] / total['overflows']:.1f} steps")
 
 
 if __name__ == "__main__":

@@ -26,7 +26,7 @@ PATH = HERE / "forged.svg"
 LIMIT = 150_000
 """The size limit in bytes, since this is the first picture that a reader loads."""
 
-COLUMNS, ROWS = 110, 34
+COLUMNS, ROWS = 110, 38
 WIDTH, HEIGHT = 8.4, 17
 """The size of a character cell."""
 
@@ -48,7 +48,8 @@ MOMENTS = (
     Moment("down", 2, "a2 would set accepted"),
     Moment("enter", 1, "Accepted"),
     Moment("enter", 1.5, "a3 received Accept"),
-    Moment("f", 4, "Violates Agreement"),
+    Moment("f", 1.5, "Fake Decide X"),
+    Moment("down", 3, "Violates Agreement"),
     Moment("enter", 2, "☠ Decide"),
     Moment("enter", 5, "Agreement is violated"),
 )

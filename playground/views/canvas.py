@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import assert_never
+from typing import NamedTuple, assert_never
 
 from playground.core import (
     Ask,
@@ -18,14 +18,14 @@ from playground.core import (
     SetClock,
     Tick,
 )
-from playground.protocol import Event, Pid
+from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.session.events import StepRecord
 from playground.session.transitions import CrashInStep, EditInFlight, MessageAction, ReplayMessage
 from playground.text.elision import elide
 from playground.text.styled_text import Cell, Line, clip, line, merge_cells, pad, width
 from playground.values import Record
-from playground.views.message_labels import fit_message
+from playground.views.message_labels import Label
 from playground.views.view import event_text
 
 
@@ -104,11 +104,26 @@ MIN_NOTE_COLUMNS, PREFERRED_NOTE_COLUMNS = 24, 32
 """The minimum width of the notes, and a width that is enough for most notes."""
 
 
-def _label_arrow(message: Event, columns: int) -> str:
-    """Return what fits of a message's label. A row has one column for each character."""
-    name, content = fit_message(message, columns)
-    label = f"{name} {content}" if content and width(content) == len(content) else name
-    return label if columns > MIN_PITCH or "…" not in label else ""
+class ArrowLabel(NamedTuple):
+    """The label of an arrow. That of a forged or edited message begins with a skull."""
+
+    label: Label
+    tampered: bool = False
+
+    @property
+    def _sign(self) -> str:
+        return "☠ " if self.tampered else ""
+
+    @property
+    def least_columns(self) -> int:
+        return len(self._sign) + self.label.least_columns
+
+    def fit(self, columns: int) -> str:
+        """Return what fits. A row has one column for each character."""
+        name, content = self.label.fit(columns - len(self._sign))
+        content = content if width(content) == len(content) else "…"
+        text = f"{name} {content}".rstrip()
+        return f"{self._sign}{text if columns > MIN_PITCH or '…' not in text else ''}".rstrip()
 
 
 class Canvas:
@@ -122,16 +137,18 @@ class Canvas:
         for pid in lanes.pids:
             self.put(lanes.x(pid), "┊" if pid in down else "│", "dim")
 
-    def draw(self, event: StepRecord, tag: str, shaft: str = "─") -> None:
-        """Draw a step. `shaft` is the character for the shaft of a message's arrow."""
+    def draw(
+        self, event: StepRecord, tag: str, shaft: str = "─", label: ArrowLabel | None = None
+    ) -> None:
+        """Draw a step. A message's arrow has the `label`, and the character `shaft`."""
         src, dst, what = event.src or "", event.dst or "", event.what
         match event.done:
-            case MessageAction("deliver") if what:
+            case MessageAction("deliver") if label:
                 head = self._step_symbol(dst, "○" if event.unheard else "●")
                 how = "bad" if event.rejected or event.discarded else tag
-                self._draw_arrow(src, dst, what, head, how, shaft)
-            case MessageAction("drop") if what:
-                self._draw_arrow(src, dst, what, "×", "bad")
+                self._draw_arrow(src, dst, label, head, how, shaft)
+            case MessageAction("drop") if label:
+                self._draw_arrow(src, dst, label, "×", "bad")
             case MessageAction("hold" | "release"):
                 self._draw_mark(src, "", event.action, "dim")
             case MessageAction() | Forge() | ReplayMessage() | EditInFlight():
@@ -189,12 +206,12 @@ class Canvas:
             self.put(x + 2, text if width(text) == len(text) else "…", tag)
 
     def _draw_arrow(
-        self, src: Pid, dst: Pid, message: Event, head: str, tag: str, shaft: str = "─"
+        self, src: Pid, dst: Pid, label: ArrowLabel, head: str, tag: str, shaft: str = "─"
     ) -> None:
         """Draw an arrow between two lanes. The arrow of a lost message stops short."""
         a, b = self.lanes.x(src), self.lanes.x(dst)
         if a == b:
-            self._draw_mark(dst, head, _label_arrow(message, self.lanes.pitch - 3), tag)
+            self._draw_mark(dst, head, label.fit(self.lanes.pitch - 3), tag)
             return
         right, lane = a < b, self.chars[b]
         lost = head == "×"
@@ -212,11 +229,22 @@ class Canvas:
             self.put(b, head, tag)
             self.put(b - 1 if right else b + 1, "▶" if right else "◀", tag)
         room = high - low - 3 - lost
-        # A broadcast reads the same on all its arrows, unless the shortest has no room for a value.
-        label = _label_arrow(message, self.lanes.pitch - 3 - lost)
-        label = label if " " in label and "…" not in label else _label_arrow(message, room)
-        gap = 2 + lost + (len(label) < room - 1)
-        self.put(b - gap - len(label) if right else b + gap, label, tag)
+        if label.least_columns <= room or not self._write_beside(label, low, high, tag):
+            text = label.fit(room)
+            gap = 2 + lost + (len(text) < room - 1)
+            self.put(b - gap - len(text) if right else b + gap, text, tag)
+
+    def _write_beside(self, label: ArrowLabel, low: int, high: int, tag: str) -> bool:
+        """Write a label after or before its arrow. Return False if it fits on neither side."""
+        after = self.lanes.x(self.lanes.pids[-1]) - high - 1
+        if label.least_columns <= after:
+            self.put(high + 1, f" {label.fit(label.least_columns)} ", tag)
+        elif label.least_columns < low:
+            text = f" {label.fit(label.least_columns)} "
+            self.put(low - len(text), text, tag)
+        else:
+            return False
+        return True
 
     def _draw_link(self, src: Pid, dst: Pid, char: str) -> None:
         """Draw a directed link as a band with an arrowhead."""

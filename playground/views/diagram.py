@@ -7,7 +7,8 @@ A message's arrow is drawn on the row of its delivery. The row of the sending st
     ✖  a crash                 ▲  a recovery           ═  a partition, across the lanes
     ✂  a crash that is due in the middle of the next step
     ‶  a duplicate             !  a forgery            ~  an edit
-    ☠  a node turns Byzantine  ◌  a failure detector's output, or a clock change
+    ☠  a node turns Byzantine; a message that was forged or edited
+    ◌  a failure detector's output, or a clock change
     ║  some link is cut        »  a step that the explanation of a failure cites
     ┄  a round has ended, or time has passed
 """
@@ -15,9 +16,11 @@ A message's arrow is drawn on the row of its delivery. The row of the sending st
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from playground.core import Forge, World
+from playground.core.network import Link
 from playground.protocol import Pid
 from playground.session.branch import Branch
 from playground.session.causality import Order, Vector, VectorClocks, causal_orders
@@ -33,7 +36,8 @@ from playground.session.transitions import (
 )
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, clip_line, line, line_width, width
-from playground.views.canvas import MIN_NOTE_COLUMNS, Canvas, Lanes
+from playground.views.canvas import MIN_NOTE_COLUMNS, ArrowLabel, Canvas, Lanes
+from playground.views.message_labels import Labels, Payload
 from playground.views.view import event_text, group_by_fact, is_refusal
 
 LOOKBACK_STEPS = 40
@@ -48,21 +52,44 @@ MAX_CLOCKED_STEPS = 5_000
 MAX_CACHED_STEPS = 20_000
 """The maximum number of cached steps."""
 
+ON_FLIGHT = MessageAction, EditInFlight
+"""The actions that name a message in flight."""
+
+
+class Tampering(NamedTuple):
+    """A forgery or an edit. `original` is the message that the sender sent, if it sent one."""
+
+    original: Payload | None = None
+
 
 class DiagramStep(NamedTuple):
     """A step with the context that the diagram needs.
 
-    down   the nodes that were down after the step
-    cause  the step that sent its message, if any; 0 for messages sent at startup
-    cut    whether any link was cut after the step
-    late   whether a later message to the same receiver overtook this one, or its round had ended
+    down       the nodes that were down after the step
+    cause      the step that sent its message, if any; 0 for messages sent at startup
+    cuts       the links that were cut after the step
+    traitors   the nodes that were Byzantine after the step
+    round      the round after the step
+    payload    the step's message, if any
+    flight     the message in flight on which it acted, as that was before
+    late       whether a later message to its receiver overtook this one, or its round had ended
+    tampering  how its message was tampered with, in this step or before
     """
 
     event: StepRecord
     down: frozenset[Pid]
     cause: int | None = None
-    cut: bool = False
+    cuts: frozenset[Link] = frozenset()
+    traitors: frozenset[Pid] = frozenset()
+    round: int = 0
+    payload: Payload | None = None
+    flight: InFlightMessage | None = None
     late: bool = False
+    tampering: Tampering | None = None
+
+    @property
+    def cut(self) -> bool:
+        return bool(self.cuts)
 
 
 class StepLog:
@@ -93,12 +120,34 @@ class StepLog:
         return self._cache[key]
 
     def row(self, step: int) -> DiagramStep:
-        """Return a step with its `late` flag, which depends on the preceding steps."""
+        """Return a step with `late` and `tampering`, which depend on the preceding steps."""
         moment = self[step]
         known = self._rows.get(step)
         if known is None or known[0] is not moment:
-            known = self._rows[step] = moment, moment._replace(late=self._is_late(step, moment))
+            late = self._is_late(step, moment)
+            row = moment._replace(late=late, tampering=self._trace_tampering(moment))
+            known = self._rows[step] = moment, row
         return known[1]
+
+    def find_tampering(self, flight: InFlightMessage) -> Tampering | None:
+        """Return how a message in flight, or the one that it is a copy of, was tampered with."""
+        return self.row(flight.step).tampering if flight.made else None
+
+    def _trace_tampering(self, moment: DiagramStep) -> Tampering | None:
+        """Follow a step's message back through its edits and copies to where it came from."""
+        found = None
+        while moment.payload is not None:
+            done, flight = moment.event.done, moment.flight
+            if isinstance(done, Forge):
+                return Tampering()
+            if isinstance(done, EditInFlight) and flight:
+                found = Tampering(moment.payload._replace(message=flight.envelope.message))
+            if not moment.cause or (flight and not flight.made):
+                break
+            moment = self[moment.cause]
+            if moment.event.action == "deliver":  # it was the reply to another message
+                break
+        return found
 
     def state(self, step: int) -> State:
         """Return the state after a step.
@@ -156,7 +205,17 @@ class StepLog:
             action = history.action(n)
             world = result.state.world
             event, cause = step_record(before, action, result), self._find_cause(before, action)
-            yield DiagramStep(event, world.down, cause, bool(world.cuts))
+            flight = before.flights.get(action.key) if isinstance(action, ON_FLIGHT) else None
+            yield DiagramStep(
+                event,
+                world.down,
+                cause,
+                world.cuts,
+                world.corrupt | world.rules.traitors,
+                result.state.ticks,
+                _find_payload(event, flight, before.world),
+                flight,
+            )
             before = result.state
 
     def _find_cause(self, before: State, action: SessionAction) -> int | None:
@@ -226,6 +285,24 @@ class StepLog:
         return vectors[step]
 
 
+def _find_payload(event: StepRecord, acted: InFlightMessage | None, world: World) -> Payload | None:
+    """Return the message that a step delivered, lost or held, or else the one that it made."""
+    if event.envelope is None:
+        return None
+    flight = acted or next(iter(event.sent), None)
+    layer = Payload.of(flight.envelope, world).layer if flight else ""
+    return Payload(event.envelope.message, layer)
+
+
+def list_payloads(moments: Iterable[DiagramStep]) -> Iterator[Payload]:
+    """Yield the messages of these steps, and those that edits have replaced."""
+    for moment in moments:
+        if moment.payload:
+            yield moment.payload
+        if moment.tampering and moment.tampering.original:
+            yield moment.tampering.original
+
+
 ORDER_SYMBOLS: dict[Order, tuple[str, str]] = {
     "self": ("◆", "now"),
     "past": ("↑", "kind"),
@@ -247,12 +324,13 @@ def diagram_line(
     clock: Vector | None = None,
     columns: int = 1_000,
     mark: Cell | None = None,
+    labels: Labels | None = None,
 ) -> Line:
     """Return the row of one step, truncated to `columns` with an ellipsis.
 
     `now` is the session's current step, and `order` is this step's causal order relative to the
     selected one. `clock` is shown if given, unless no process took part in the step. `mark` is the
-    step's part in the explanation of a failure.
+    step's part in the explanation of a failure. `labels` are those of the rows in view.
     """
     event = moment.event
     here, future = event.n == now, event.n > now
@@ -266,7 +344,10 @@ def diagram_line(
     canvas = Canvas(lanes, moment.down)
     refusal = event.what is not None and is_refusal(event.what)
     tag = "now" if here else "refusal" if refusal else "arrow"
-    canvas.draw(event, "dim" if future else tag, "╌" if moment.late else "─")
+    tag = "bad" if moment.tampering else tag
+    labels = labels or Labels(list_payloads([moment]))
+    label = ArrowLabel(labels[moment.payload], bool(moment.tampering)) if moment.payload else None
+    canvas.draw(event, "dim" if future else tag, "╌" if moment.late else "─", label)
     late: Cell = (f"late, sent at step {moment.cause} · " if moment.late else "", "warn")
     alarms = [
         *(f"✗ {n}" for n in event.captions),

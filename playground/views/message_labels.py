@@ -1,40 +1,70 @@
-"""Shortens a message's label, in the same way on a wire, in a stack and in the diagram.
+"""Shortens a message's label, in the same way on a chip, in the history and in the diagram.
 
-Whole parts are dropped, never the words that say what a number means. The last to go are a value
-(`ATTACK`), what tells the message from others of its name, and an outcome (`rejected`).
+A label is a name and parts: "Prepare", "view 0" and "#2 write A by c1". Its *siblings* are the
+labels of the same name that are visible with it. A shortened label always keeps its value, and the
+least text that no sibling has: "Prepare #2 A". More is added while it fits. Only if that minimum
+does not fit is the name cut, and only if that is not enough does the label end with "…".
+
+A part is shortened from its end, and never between a number and the words that say what it means,
+nor inside a list. So a shortened label is a length for each part, which this module calls a cut.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
-from functools import lru_cache
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property, lru_cache
 from typing import NamedTuple
+from zlib import crc32
 
+from playground.core import Envelope, World
 from playground.protocol import Event
-from playground.protocol.labels import SEPARATOR
-from playground.text.elision import elide
-from playground.text.styled_text import clip, width
+from playground.protocol.execution import one_of_many
+from playground.protocol.labels import SEPARATOR, describe
+from playground.text.elision import count_common, elide
+from playground.text.styled_text import clip, format_short, make_visible, width
+from playground.values import parts_of
 from playground.views.hues import PAYLOAD_FIELDS
-from playground.views.view import event_text
+from playground.views.view import event_text, group_by
 
 Parts = tuple[str, ...]
 
-MIN_NAME_COLUMNS = 6
-"""The width to which a message's name may shrink for its value, or for what sets it apart."""
+Cut = tuple[int, ...]
+"""For each part of a label, the number of its characters that are shown."""
+
+MIN_NAME_COLUMNS = 5
+"""The width to which a message's name may shrink, with its ellipsis."""
+
+MAX_FIELD_COLUMNS = 12
+"""The longest field that is added to a label. A longer one, such as a certificate, is hashed."""
+
+LOG_ENTRY = "₀"
+"""The outline of a word that ends in a subscript, as a log's entry does in its term."""
 
 _VALUE = re.compile(r"(?:\w+=)?[A-Z](?![a-z])\S*")
 """A word that holds a value, such as ATTACK, C₁ or x=A."""
 
-_BALLOT = re.compile(r"^\(\S+\)")
+_WORD = re.compile(r"""(?:\([^()]*\)|\{[^{}]*\}|\[[^\[\]]*\]|"[^"]*"|\S)+""")
+"""Text up to a space that is outside brackets and quotation marks."""
 
 
-class Content(NamedTuple):
-    """A shortened label, whether it shows the message's value, and whether it is unambiguous."""
+class Payload(NamedTuple):
+    """A message, and the layer that it is for if its receiver has many alike: "slots.3"."""
 
-    text: str
-    valued: bool = True
-    distinct: bool = True
+    message: Event
+    layer: str = ""
+
+    @classmethod
+    def of(cls, envelope: Envelope, world: World) -> Payload:
+        return cls(envelope.message, one_of_many(world.nodes[envelope.dst], envelope.path))
+
+
+class Value(NamedTuple):
+    """The place of a label's value: the index of its part, and its characters there."""
+
+    part: int
+    start: int
+    end: int
 
 
 @lru_cache(maxsize=1024)
@@ -44,57 +74,264 @@ def split_label(message: Event) -> tuple[str, Parts]:
     return name, tuple(rest.split(SEPARATOR)) if rest else ()
 
 
-def _is_value(word: str, message: Event) -> bool:
-    return bool(_VALUE.fullmatch(word)) and not (word[1:] and word.lower() in message.names())
+class Labels:
+    """The labels of messages that are visible together."""
+
+    def __init__(self, payloads: Iterable[Payload]) -> None:
+        named = group_by(lambda payload: split_label(payload.message)[0], set(payloads))
+        self._families = {name: frozenset(family) for name, family in named.items()}
+
+    def __getitem__(self, payload: Payload) -> Label:
+        name = split_label(payload.message)[0]
+        family = self._families.get(name, frozenset())
+        if payload not in family:
+            family |= {payload}
+        shared = max((count_common(name, n) for n in self._families if n != name), default=0)
+        return _make_label(payload, family, shared)
 
 
-def fit_message(message: Event, columns: int, others: Sequence[Parts] = ()) -> tuple[str, str]:
-    """Return the name and the content that fit on one line. `others` are labels of that name."""
-    name = split_label(message)[0]
-    content = fit_content(message, columns - width(name) - 1, others)
-    if not (content.valued and content.distinct):
-        longer = fit_content(message, columns - MIN_NAME_COLUMNS - 1, others)
-        content = longer if longer[1:] > content[1:] else content
-    return clip(name, columns - (width(content.text) + 1 if content.text else 0)), content.text
+@lru_cache(maxsize=1024)
+def _make_label(payload: Payload, family: frozenset[Payload], shared_letters: int) -> Label:
+    parts = _list_family_parts(family)
+    own = parts[payload]
+    siblings = [other for other in parts.values() if other != own]
+    name = split_label(payload.message)[0]
+    return Label(name, own, _find_value(payload.message, own), siblings, shared_letters)
 
 
-def fit_content(message: Event, columns: int, others: Sequence[Parts] = ()) -> Content:
-    """Shorten a label without its name. One that no longer differs from `others` ends with "…"."""
-    parts = split_label(message)[1]
-    if not parts or width(SEPARATOR.join(parts)) <= columns:
-        return Content(SEPARATOR.join(parts))
-    others = [other for other in others if other != parts]
-    payloads = {getattr(message, name) for name in PAYLOAD_FIELDS if name in message.names()}
-    payloads = {each for each in payloads if isinstance(each, str) and not each.isdigit()}
-    values = {p: [w for w in p.split() if _is_value(w, message) or w in payloads] for p in parts}
-    kept: dict[str, str] = {}
+@lru_cache(maxsize=256)
+def _list_family_parts(family: frozenset[Payload]) -> dict[Payload, Parts]:
+    """Return the parts of each label. Equal labels get the fields that differ."""
 
-    def join(chosen: dict[str, str]) -> str:
-        return SEPARATOR.join(chosen[part] for part in parts if part in chosen)
+    def list_parts(payload: Payload) -> Parts:
+        layer = [make_visible(f"for {payload.layer}")] if payload.layer else []
+        return *split_label(payload.message)[1], *layer
 
-    def list_alike() -> list[Parts]:
-        words = set(join(kept).split()) - {SEPARATOR.strip()}
-        return [other for other in others if words <= set(" ".join(other).split())]
+    found: dict[Payload, Parts] = {}
+    for parts, alike in group_by(list_parts, family).items():
+        extras = _tell_apart([payload.message for payload in alike])
+        found |= {payload: parts + extra for payload, extra in zip(alike, extras, strict=True)}
+    return found
 
-    def rate(part: str) -> tuple[bool, int, bool]:
-        told_apart = sum(part not in other for other in list_alike())
-        return bool(values[part]), told_apart, part.isalpha()
 
-    rest = [*parts]
-    while rest:
-        rest.remove(part := max(rest, key=rate))
-        forms = part, " ".join(values[part]), *values[part][-1:], *_BALLOT.findall(part)
-        fitting = (form for form in forms if form and width(join(kept | {part: form})) <= columns)
-        if form := next(fitting, ""):
-            kept[part] = form
-    text, distinct = join(kept), not list_alike()
-    valued = any(value in text for each in values.values() for value in each)
-    if not text and columns > MIN_NAME_COLUMNS:
-        text = elide(parts[0], columns)
-    elif not distinct and width(text) < columns:
-        text += "…"
-    elif not distinct and text:  # the mark is worth a part, but not the value
-        shorter = fit_content(message, columns - 1, others)
-        if shorter.valued:
-            return shorter._replace(text=f"{shorter.text.removesuffix('…')}…", distinct=False)
-    return Content(text, valued or not any(values.values()), distinct)
+def _tell_apart(messages: list[Event]) -> list[Parts]:
+    """Return for each message the first of its fields that are needed to tell all of them apart."""
+    extras: list[Parts] = [() for _ in messages]
+    for texts in _describe_differences("", messages):
+        longer = [(*extra, text) for extra, text in zip(extras, texts, strict=True)]
+        if len(set(longer)) > len(set(extras)):
+            extras = longer
+    return extras
+
+
+def _describe_differences(name: str, values: Sequence[object]) -> Iterator[list[str]]:
+    """Yield a text such as "seq 4" for each value, for each field in which the values differ."""
+    if len(set(values)) == 1:
+        return
+    records = [parts_of(value) or {} for value in values]
+    if records[0] and len({type(value) for value in values}) == 1:
+        for field in records[0]:
+            yield from _describe_differences(field, [record[field] for record in records])
+        return
+    texts = [describe(value) for value in values]
+    if len(set(texts)) < len(set(values)) or max(map(width, texts)) > MAX_FIELD_COLUMNS:
+        texts = [f"h{crc32(format_short(value).encode()) % 16**4:04x}" for value in values]
+    yield [make_visible(f"{name.replace('_', ' ')} {text}".strip()) for text in texts]
+
+
+def _find_value(message: Event, parts: Parts) -> Value | None:
+    """Find the words that show what a message proposes, writes or orders."""
+    fields = message.names()
+    carried = {getattr(message, name) for name in PAYLOAD_FIELDS if name in fields}
+    texts = {each for each in carried if isinstance(each, str) and not each.isdigit()}
+
+    def is_value(word: str) -> bool:
+        is_field_name = len(word) > 1 and word.lower() in fields  # such as ISR
+        return word.strip('"') in texts or (bool(_VALUE.fullmatch(word)) and not is_field_name)
+
+    for index, part in enumerate(parts):
+        words = [*_WORD.finditer(part)]
+        # A log reads as another one without its other entries, such as no-op₁.
+        outlines = {_outline(word[0]) for word in words if is_value(word[0])} & {LOG_ENTRY}
+        if found := [w for w in words if is_value(w[0]) or _outline(w[0]) in outlines]:
+            return Value(index, found[0].start(), found[-1].end())
+    return None
+
+
+@lru_cache(maxsize=2048)
+def _list_ends(part: str) -> tuple[int, ...]:
+    """Return the lengths to which a part may be shortened, and its whole length."""
+    words = [*_WORD.finditer(part)]
+    ends = []
+    for index, word in enumerate(words[:-1]):
+        following = words[index + 1][0]
+        is_name = word[0].isalpha() and not word[0].isupper()
+        is_count = index == 0 and word[0].isdigit()  # as in "2 entries"
+        in_list = word[0].endswith(",") or _outline(word[0]) == _outline(following)
+        if not (is_name or is_count or in_list):
+            ends.append(word.end())
+    return *ends, len(part)
+
+
+def _outline(word: str) -> str:
+    """Return what the items of a list have in common: "p2" and "p10" both give "a0"."""
+    if re.search("[₀-₉]$", word):
+        return LOG_ENTRY
+    for pattern, sign in (("[A-Z]+", "A"), ("[a-z]+", "a"), ("[0-9]+", "0")):
+        word = re.sub(pattern, sign, word)
+    return word
+
+
+class Label:
+    """A message's label among its siblings."""
+
+    def __init__(
+        self,
+        name: str,
+        parts: Parts,
+        value: Value | None,
+        siblings: Iterable[Parts],
+        shared_letters: int = 0,
+    ) -> None:
+        """The name of another visible message begins with the same `shared_letters`."""
+        self.name = name
+        self._parts = parts
+        self._value = value
+        self._siblings = [f" {' '.join(sibling)} " for sibling in siblings]
+        self._least_name = min(max(MIN_NAME_COLUMNS, shared_letters + len("x…")), width(name))
+        self._least = self._separate(value)
+        self._fitted: dict[int, tuple[str, str]] = {}
+        self._identity = name, parts, value, self._least, self._least_name
+
+    def __eq__(self, other: object) -> bool:
+        """Labels are equal if they must keep the same, so a new sibling seldom redraws a row."""
+        return isinstance(other, Label) and self._identity == other._identity
+
+    def __hash__(self) -> int:
+        return hash(self._identity)
+
+    @property
+    def whole(self) -> str:
+        """The unshortened content, which is all but the name."""
+        return SEPARATOR.join(self._parts)
+
+    @cached_property
+    def least_columns(self) -> int:
+        """The width of the whole name with the content that must be kept."""
+        return width(f"{self.name} {self._join(self._least, self._value, tight=True)}".rstrip())
+
+    @property
+    def difference(self) -> str:
+        """The least content that no sibling has, whether or not that includes the value."""
+        value = self._value
+        if value and not self._list_alike(self._nothing, value, self._siblings):
+            return self._join(self._nothing, value)
+        return self._join(self._separate(None), None)
+
+    def fits(self, columns: int) -> bool:
+        """Check whether the content that must be kept fits on one line, if the name is cut."""
+        return self.least_columns - width(self.name) + self._least_name <= columns
+
+    def fit(self, columns: int) -> tuple[str, str]:
+        """Return the name and the content that fit on one line."""
+        if columns not in self._fitted:
+            fits = self.least_columns <= columns
+            room = columns - 1 - (width(self.name) if fits else self._least_name)
+            content = self.fit_content(room, grow=fits)
+            name = clip(self.name, columns - width(content) - 1 if content else columns)
+            self._fitted[columns] = name, content
+        return self._fitted[columns]
+
+    def fit_content(self, columns: int, grow: bool = True) -> str:
+        """Return the content that fits, which with `grow` may be more than the minimum."""
+        cut, value = self._least, self._value
+        if width(self._join(cut, value)) <= columns:
+            return self._join(self._grow(cut, columns) if grow else cut, value)
+        if width(tight := self._join(cut, value, tight=True)) <= columns:
+            return tight
+        for text in self._list_last_resorts():
+            if width(text) <= columns:
+                return text
+        valued = self._join(self._nothing, value)
+        return clip(valued, columns) if valued else elide(tight, columns)
+
+    def _list_last_resorts(self) -> Iterator[str]:
+        """Yield what still sets the label apart, with an ellipsis for what else it should keep."""
+        valued = self._join(self._nothing, self._value)
+        own = self._list_own_words() if self._siblings else []
+        if valued:
+            yield from (f"{valued} …{word}" for word in own if word not in valued)
+        if separating := self._join(self._separate(None), None, tight=True):
+            yield f"{separating}…"
+        yield from (f"…{word}" for word in own)
+        if valued:
+            yield f"{valued}…"
+
+    def _list_own_words(self) -> list[str]:
+        """Return the words that no sibling has, except numbers, which mean nothing alone."""
+        words = (word for part in self._parts for word in _WORD.findall(part) if not word.isdigit())
+        return [word for word in words if all(f" {word} " not in each for each in self._siblings)]
+
+    @property
+    def _nothing(self) -> Cut:
+        return (0,) * len(self._parts)
+
+    def _list_pieces(self, cut: Cut, value: Value | None) -> list[list[str]]:
+        """Return what is shown of each part: its beginning, and the value if that comes later."""
+        pieces = [[part[:end]] if end else [] for part, end in zip(self._parts, cut, strict=True)]
+        if value and cut[value.part] < value.end:
+            part = self._parts[value.part]
+            skipped = part[cut[value.part] : value.start].split()
+            # Only a word such as "write" may be missing between a beginning and the value.
+            if skipped and (not cut[value.part] or all(word.isalpha() for word in skipped)):
+                pieces[value.part].append(part[value.start : value.end])
+            else:
+                pieces[value.part] = [part[: value.end]]
+        return [each for each in pieces if each]
+
+    def _join(self, cut: Cut, value: Value | None, tight: bool = False) -> str:
+        texts = [" ".join(pieces) for pieces in self._list_pieces(cut, value)]
+        # Without its separator, a number would seem to belong to the part before it.
+        is_clear = not any(text[:1].isdigit() for text in texts[1:])
+        return (" " if tight and is_clear else SEPARATOR).join(texts)
+
+    def _list_alike(self, cut: Cut, value: Value | None, siblings: list[str]) -> list[str]:
+        """Return the siblings that a shortened label would fit as well."""
+        shown = [f" {piece} " for pieces in self._list_pieces(cut, value) for piece in pieces]
+        return [sibling for sibling in siblings if all(piece in sibling for piece in shown)]
+
+    def _list_longer(self, cut: Cut) -> Iterator[Cut]:
+        """Yield the cuts that show more of one part."""
+        for index, part in enumerate(self._parts):
+            for end in _list_ends(part):
+                if end > cut[index]:
+                    yield *cut[:index], end, *cut[index + 1 :]
+
+    def _separate(self, value: Value | None) -> Cut:
+        """Add the text that rules out the most siblings, until none is left.
+
+        No text rules out a sibling that contains the whole label, so then nothing is left out.
+        """
+        whole = tuple(map(len, self._parts))
+        if self._list_alike(whole, value, self._siblings):
+            return whole
+        cut = self._nothing
+        alike = self._list_alike(cut, value, self._siblings)
+        while alike:
+
+            def rate(longer: Cut, alike: list[str] = alike) -> tuple[int, int]:
+                return len(self._list_alike(longer, value, alike)), sum(longer)
+
+            cut = min(self._list_longer(cut), key=rate)
+            alike = self._list_alike(cut, value, alike)
+        return cut
+
+    def _grow(self, cut: Cut, columns: int) -> Cut:
+        """Lengthen each part as far as it fits: an outcome such as "rejected", then the value's."""
+        parts, valued = self._parts, self._value.part if self._value else None
+        for index in sorted(range(len(parts)), key=lambda n: (not parts[n].isalpha(), n != valued)):
+            for end in _list_ends(parts[index]):
+                longer = *cut[:index], end, *cut[index + 1 :]
+                if end > cut[index] and width(self._join(longer, self._value)) <= columns:
+                    cut = longer
+        return cut

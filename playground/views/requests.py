@@ -20,6 +20,7 @@ from playground.session.schedule import why_not_deliverable
 from playground.session.state import State
 from playground.text.elision import elide, elide_line
 from playground.text.notation import to_snake_case
+from playground.text.signatures import format_labelled
 from playground.text.styled_text import Line, line, make_visible, pad, width
 from playground.values import naturally, parts_of
 from playground.views.partitions import CUT_OFF_LABEL, node_list, partition_of
@@ -158,7 +159,7 @@ def _explain_ignored(world: World, pid: Pid, asked: Input) -> str:
     guards = parse_source(calls[-1].code).guards
     tested = [guards[number].source for number in calls[-1].lines if number in guards][-1]
     names = re.findall(r"\bself\.(\w+)", tested)
-    facts = [f"{n} = {describe(v)}" for n, v, _ in variables(world.nodes[pid]) if n in names]
+    facts = [f"{n} = {format_labelled(v)}" for n, v, _ in variables(world.nodes[pid]) if n in names]
     if not facts or len(calls) > 1 or re.search(r"\bself\.[\w.]+\(", tested):
         return f"nothing changed at {pid}"  # the reason may lie in a layer or a method
     return make_visible(f"{pid} has {', '.join(facts)}")

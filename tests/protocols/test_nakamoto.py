@@ -13,7 +13,7 @@ from playground.protocol.events import Send
 from playground.protocol.execution import run_handler, with_strategy
 from playground.session.state import cost
 from playground.session.verdicts import bugs, is_guaranteed
-from playground.views.message_labels import fit_content
+from playground.views.message_labels import Labels, Payload
 from protocols.blockchain.nakamoto import (
     FORK,
     Block,
@@ -111,7 +111,7 @@ def test_the_picture_says_where_a_node_is_that_lacks_the_newest_block():
 def test_a_shortened_label_names_the_new_block_before_its_parent():
     message = NewBlock((Block("a", 1, ()), Block("b", 2, ())))
     for columns in range(2, 12):
-        assert fit_content(message, columns).text.startswith("B2")
+        assert Labels([])[Payload(message)].fit_content(columns).startswith("B2")
 
 
 # ---- probabilities

@@ -317,9 +317,9 @@ async def test_a_click_selects_a_lane_and_a_double_click_opens_it() -> None:
 
 
 @on_screen
-async def test_spare_rows_go_to_pictures_and_diagrams() -> None:
+async def test_spare_rows_go_to_pictures_and_histories() -> None:
     async with starting(Playground(lanes=open_comparison("pbft_vs_paxos", 3))) as d:
-        assert "logs by slot" in d.pane("lane-1") and d.text().count("space-time") == 2
+        assert "logs by slot" in d.pane("lane-1") and d.text().count(" now ─") == 2
         await d.app.screen.run_action("picture")
         await d.pilot.pause()
         assert "p1 commits A" in d.pane("lane-1") and "TRAITOR" not in d.text()

@@ -17,7 +17,7 @@ def sign(d: Driver, step: int) -> str:
 
 @on_screen
 async def test_the_causes_and_effects_of_the_selected_step_are_marked() -> None:
-    async with playing(size=(120, 44)) as d:
+    async with playing(size=(120, 50)) as d:
         await d.press("space", "space", "space", "space")
         assert not set("◆↑") & set(d.pane("diagram"))  # while the stage has focus
         await d.press("3")
@@ -86,7 +86,7 @@ async def test_left_and_right_go_through_time_and_braces_from_mark_to_mark() -> 
 
 @on_screen
 async def test_a_click_on_the_bar_below_the_diagram_travels() -> None:
-    async with playing("consensus/paxos") as d:
+    async with playing("consensus/paxos", details=True) as d:
         d.play.gestures.execute("run fifo 8")
         await d.pilot.pause()
         diagram = d.play.query_one(SpaceTime)
@@ -98,10 +98,10 @@ async def test_a_click_on_the_bar_below_the_diagram_travels() -> None:
 @on_screen
 async def test_a_row_is_redrawn_for_a_wider_screen() -> None:
     steps = ("s",) * 9
-    async with playing("commit/two_phase_commit", (140, 40)) as d:
+    async with playing("commit/two_phase_commit", (140, 40), details=True) as d:
         await d.press(*steps)
         wide = d.play.query_one(SpaceTime).line(7)
-    async with playing("commit/two_phase_commit", (100, 40)) as d:
+    async with playing("commit/two_phase_commit", (100, 40), details=True) as d:
         await d.press(*steps)
         narrow = d.play.query_one(SpaceTime).line(7)
         await d.pilot.resize_terminal(140, 40)
@@ -138,8 +138,9 @@ async def test_the_clocks_key_explains_why_a_zoomed_diagram_has_none() -> None:
 
 @on_screen
 async def test_the_bar_is_a_slider_that_goes_to_where_it_is_released() -> None:
-    async with playing("consensus/paxos") as d:
+    async with playing("consensus/paxos", details=True) as d:
         d.play.gestures.execute("run fifo 20")
+        await d.pilot.pause()
         diagram = d.play.query_one(SpaceTime)
         edge, tip = diagram.outer_size.height - 1, d.step
         await d.pilot.mouse_down("#diagram", offset=(diagram._bar, edge))
@@ -156,4 +157,4 @@ async def test_x_opens_the_code_of_the_highlighted_message_or_of_a_past_step():
         await d.press("X")
         assert "what m7 would do" in d.text() and "self.accepted = (n, value)" in d.text()
         await d.press("escape", "3", "home", "down", "X")
-        assert "a1 · Acceptor.promise" in d.text() and "(1,p1) >= (0,none)  is true" in d.text()
+        assert "a1 · Acceptor.promise" in d.text() and "(1,p1) >= (0,none) is true" in d.text()

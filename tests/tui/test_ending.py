@@ -151,7 +151,7 @@ def test_frames_are_drawn_and_texts_copied_in_tmux_after_a_login_without_utf_8(
     monkeypatch.setenv("TMUX", "there")
     monkeypatch.setenv("PYTHONIOENCODING", "latin-1")
     child = start()
-    child.expect_exact("╭─")
+    child.expect_exact("──")
     child.expect_exact(" help")
     child.send(" Y")
     child.expect_exact("copied")

@@ -21,13 +21,12 @@ from playground.tui.forms import fault_forms, message_forms
 from playground.tui.keys.footer import select_footer_actions
 from playground.tui.keys.offers import Situation, explain_refusal, name_enter, offer_actions
 from playground.views.hues import Hues
-from playground.views.message_labels import fit_message, split_label
+from playground.views.message_labels import Labels, Payload, split_label
 from playground.views.pictures import drawing_of
 from playground.views.progress import describe_service, list_cut_off, list_unanswerable
 from playground.views.requests import request_outcome
 from playground.views.selection import Selection
 from playground.views.stage.cards import list_extras
-from playground.views.stage.layout import StageLayout
 from playground.views.stage.scene import Look, Scene
 from playground.views.view import node_view
 from tests.helpers import with_workload
@@ -95,20 +94,14 @@ def check_panes_agree(session, scene):
 
 
 def check_labels(scene):
-    """A number stays in its whole part, and an arrowhead survives the selected message's path."""
+    """A number stays in its whole part."""
     for message in {flight.envelope.message for flight in scene.state.flights.values()}:
         whole = split_label(message)[1]
         for columns in (13, 20, 28):
-            content = fit_message(message, columns)[1]
+            content = Labels([])[Payload(message)].fit(columns)[1]
             for part in content.removesuffix("…").split(SEPARATOR):
-                bare = re.search(r"(^| )[#\d./]+( |$)", part)
+                bare = re.search(r"(^| )[\d./]+( |$)", part)
                 assert not bare or any(each.startswith(part) for each in whole), (content, whole)
-    hidden = Scene(scene.selection, scene.views, scene.hues, Look(selecting=False))
-    with_path, without = (
-        StageLayout(each, 120, 26, 8).draw(26).lines() for each in (scene, hidden)
-    )
-    counts = [sum(plain_text(row).count("▲") for row in rows) for rows in (with_path, without)]
-    assert counts[0] >= counts[1] - 1  # the path replaces its own message's
 
 
 def check_outlook(session):

@@ -71,7 +71,7 @@ async def test_a_click_leads_to_what_is_under_it_and_another_size_ends_it() -> N
         await d.press("ctrl+o")
         await d.pilot.click(offset=(60, 35))
         await d.pilot.pause()
-        assert d.focus == "diagram"
+        assert d.focus == "picture"
         await d.press("ctrl+o")
         await d.pilot.resize_terminal(100, 32)
         await d.pilot.pause()
@@ -87,7 +87,7 @@ def test_every_part_has_a_letter_also_with_forty_nodes(tmp_path: Path) -> None:
 
     @on_screen
     async def jump() -> None:
-        async with playing(str(scenario), (160, 60)) as d:
+        async with playing(str(scenario), (160, 70)) as d:
             await d.press("ctrl+o")
             await d.press(letter(d, "node('p40')"))
             assert d.play.selection.node == "p40"

@@ -138,7 +138,7 @@ async def test_everything_is_visible_at_80x24() -> None:
         await d.press("L", "space", "space", "space")
         text = d.text()
         assert "Which value can still be chosen?" in text and "3  either" in text
-        assert "a3 acceptor" in text and "Accept A" in text and "✓ agreement" in text.lower()
+        assert "a3 acceptor" in text and "(1,p1) A" in text and "✓ agreement" in text.lower()
         await d.press("tab")
         assert (
             "a3 acceptor" not in d.text() and "space-time" in d.text() and "3  either" in d.text()

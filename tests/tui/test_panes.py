@@ -32,7 +32,7 @@ async def test_a_node_that_differs_stands_out_of_a_crowd(tmp_path: Path) -> None
     crowd = tmp_path / "crowd.toml"
     crowd.write_text('title="crowd"\nprotocol="synchronous/flood_set"\n[setup]\nn=60\n')
     async with playing(str(crowd)) as d:
-        assert "p30" not in d.pane("stage")
+        assert "p30" not in "".join(d.pane("stage").splitlines()[:2])
         await d.command("crash p30")
         assert "p30 ✖ crashed" in d.pane("stage")
 

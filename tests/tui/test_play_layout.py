@@ -50,7 +50,7 @@ async def test_on_120x40_everything_is_visible_at_once() -> None:
             "a1 would set",
             " · 1 of 11",
             "ballots",
-            "space-time",
+            " now ─",
         ):
             assert sight in text
         for row in text.splitlines():
@@ -163,7 +163,7 @@ async def test_the_focus_survives_resizing() -> None:
         await d.press("space", "3")
         await d.pilot.resize_terminal(80, 24)
         await d.pilot.pause()
-        assert not d.pane("diagram") and d.focus == "stage"  # never a pane that is gone
+        assert not d.pane("diagram") and d.focus == "queue"  # never a pane that is gone
         await d.press("2")
         for size in ((50, 12), (120, 40), (50, 12), (80, 24)):
             await d.pilot.resize_terminal(*size)
@@ -198,13 +198,13 @@ async def test_a_question_is_read_with_all_its_choices_beside_the_preview() -> N
 
 
 @on_screen
-async def test_the_diagram_is_beside_the_picture_if_its_lanes_fit() -> None:
+async def test_on_a_short_screen_the_diagram_is_beside_the_picture_if_its_lanes_fit() -> None:
     async with playing(until=None) as d:
         picture, diagram = (d.play.query_one(f"#{name}") for name in ("picture", "diagram"))
-        for size, beside in (((120, 40), True), ((200, 60), True), ((90, 50), False)):
+        for size in (120, 30), (200, 31):
             await d.pilot.resize_terminal(*size)
             await d.pilot.pause()
-            assert (picture.region.y == diagram.region.y) == beside
+            assert picture.region.y == diagram.region.y and " now ─" not in d.text()
             assert "a3" in d.pane("diagram") and "quorum" in d.pane("picture")
 
 

@@ -69,8 +69,9 @@ async def test_a_service_gets_a_card_and_a_lane_when_it_is_first_used(tmp_path: 
     async with playing(f"node:echo:{program}") as d:
         assert "lin-tso" not in d.text()
         await d.command("finish")
-        assert "service" in d.pane("stage") and "lin-" in d.pane("diagram")
+        assert "service" in d.pane("stage") and "─ lin-tso ─" in d.pane("stage")
         await d.command("goto 1")
+        await d.press("3")
         assert "service" not in d.pane("stage") and "lin-" in d.pane("diagram")
 
 

@@ -104,13 +104,13 @@ async def test_a_map_of_records_is_a_table_and_the_inspector_names_its_fields(ho
 
 
 @on_screen
-async def test_arrows_carry_values_and_the_diagram_stays_beside_a_wide_picture():
+async def test_arrows_carry_values_and_the_history_stays_above_a_wide_picture():
     async with playing("om") as d:
         await d.press("enter", "enter")
-        assert "Order ATTACK─" in d.pane("diagram")
+        assert "─ Order ATTACK" in d.pane("stage")
     async with playing("dynamo") as d:
         await d.command("finish")
-        assert {"picture", "diagram"} <= set(d.play.panes.plan)
+        assert "picture" in d.play.panes.plan and "▶●" in d.pane("stage")
 
 
 @on_screen

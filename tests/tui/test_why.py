@@ -17,7 +17,9 @@ async def test_enter_goes_to_the_decisive_step_which_the_diagram_marks():
         await d.until(lambda: "Also failed: State Machine Safety" in d.text())
         assert "The facts that clash" in d.text()
         await d.press("enter")
-        assert d.step == 30 and "decisive" in d.text() and "» 31" in d.text().replace("»  ", "» ")
+        assert d.step == 30 and "decisive" in d.text() and "» 30" in d.pane("stage")
+        await d.press("3")
+        assert "» 31" in d.pane("diagram").replace("»  ", "» ")
         await d.press(WHY)  # nothing is violated here, but the answer stays
         await d.until(lambda: d.where == "PickScreen")
         await d.press("home", "enter")

@@ -39,10 +39,10 @@ from playground.views.pictures import (
     stack_pictures,
 )
 from playground.views.selection import Selection
+from playground.views.stage.card_row import arrange_cards
 from playground.views.stage.cards import draw_body, draw_header
 from playground.views.stage.layout import StageLayout
 from playground.views.stage.scene import Look, Scene
-from playground.views.stage.wires import arrange_cards
 from playground.views.view import NodeViews
 
 TABLE_SIZES = (64, 54, 46, 40, 36, 32, 28, 24)

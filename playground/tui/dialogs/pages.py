@@ -30,39 +30,41 @@ from playground.views.moments import branch_lines, compare_steps
 from playground.views.node_rows import VariableRow, pane_error
 from playground.views.requests import request_lines
 from playground.views.tree import format_named, summary, tree_lines
-from playground.views.view import PropertyRow, describe_assumptions, node_view
+from playground.views.view import PropertyRow, describe_assumptions, event_text, node_view
 
 SYMBOL_HELP = (
     ("- {} ()", "no value; an empty set or map; an empty list"),
     ("■", "in the details, a field on disk: it survives a crash"),
     ("▸ ←", "a field that has just changed; in the details, its previous value"),
     ("+6", "entries that do not fit; enter on the node shows them"),
+    ("▾2", "two entries of this card are not shown; amber if one of them has just changed"),
     ("2/3", "votes received, and votes needed for a quorum"),
     ("▰▰▱", "the time left on a timer in a live run"),
     ("+{ } -{ }", "entries just added to and removed from a long collection"),
     ("◷ +2", "a timer, with its deadline on the node's clock; two more timers are set"),
-    ("★", "a node that considers itself leader; in the diagram, an output"),
-    ("┗━▲", "the path of the selected message, from its sender to its receiver"),
+    ("★", "a node that considers itself leader; in the history and the diagram, an output"),
+    ("(p1)━▸", "a message in flight from p1; the selected one has a thick wire"),
+    ("p1─▶●", "in the history: a message from p1 that has been delivered"),
     ("║", "a partition"),
     ("↺ 3×", "a message from a node to itself; three equal messages"),
     ("✖ ┊", "a crashed node"),
     ("☠", "a Byzantine node, whose keys you hold; a forged or edited message"),
     ("✂", "a node that will crash in the middle of its next step"),
-    ("● ○", "in the diagram: a node ran; it ignored or rejected the message"),
-    ("╌", "in the diagram: a message that was overtaken, or has missed its round"),
+    ("● ○", "a node ran; it ignored or rejected the message"),
+    ("╌", "a message that was overtaken, or has missed its round"),
     ("×", "a lost message"),
     ("‶", "a duplicated or replayed message"),
     ("! ~", "in the table and the diagram: a forgery, an edit"),
     ("‖", "a held message"),
     ("◆ ↑ ↓ ·", "in the diagram: the selected step, its causes, its effects, concurrent steps"),
-    ("»", "in the diagram: a step that `why` cites"),
+    ("»", "a step that `why` cites, or that proves the answer to a question"),
     ("═ ─ ║", "links are cut; links are healed; a partition is in effect"),
     ("◌", "a failure detector's output, or a clock change"),
     ("━ ● ◇", "below the diagram: the run, the current step, the selected step"),
     ("⚑ ┴", "a bookmark; another branch forks here"),
     ("█▌", "in the zoomed-out diagram: how many steps the node took"),
     ("┄", "a round has ended, or time has passed"),
-    ("✓ ✗", "decided, answered, holds or reached; refused, lost or violated"),
+    ("✓ ✗", "decided, answered, holds or reached; refused, lost, violated, or a result at fault"),
     ("⊘", "a message that cannot arrive; a goal that not even a fair run reaches"),
     ("↻", "livelock: the run repeats a cycle without progress"),
     ("…", "a pending request; a goal that is not reached yet"),
@@ -81,10 +83,12 @@ KEY_COLUMNS = 13
 """The minimum width of the key column on a help page."""
 
 PANE_HELP = {
-    "stage": "A card for each node, and a wire for each send, with the message below its receiver. "
+    "stage": "A card for each node, and its lifeline. The history runs down to the now line, and "
+    "below it each message in flight waits on its receiver's lifeline. "
     "Message keys act on the blue message, and node keys on its receiver or on the selected card. "
     "Click to select a message, node or timer, double-click to deliver, inspect or fire it, "
-    "ctrl-click to mark, or right-click for other actions.",
+    "ctrl-click to mark, or right-click for other actions. Click a row of the history to go to "
+    "its step, or scroll it with the wheel.",
     "picture": "The protocol as a lecturer would draw it, such as ballots against acceptors, or "
     "operations over time. Recent changes are marked.",
     "queue": "The messages in flight, with the reason if one cannot be delivered. Ages are in "
@@ -253,7 +257,9 @@ def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
         items.append(Item(line((view.outcome, view.outcome_tag))))
     last = session.state.told.get(pid)
     if last is not None:
-        items.append(Item(line(("last output ", "dim"), f"{last.output} at step {last.step}")))
+        items.append(
+            Item(line(("last output ", "dim"), f"{event_text(last.output)} at step {last.step}"))
+        )
     command = f"crash {pid}" if view.up else f"recover {pid}"
     items.append(Item(line(("enter: ", "key"), command), f":{command}"))
     if log := getattr(view.node, "__log__", list[str])():

@@ -14,7 +14,7 @@ from playground.search.attacks.forger import Forger
 from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.text.notation import types_in
-from playground.text.signatures import format_compact
+from playground.text.signatures import format_labelled
 from playground.text.styled_text import Line, line
 from playground.tui.forms.form import (
     Form,
@@ -165,7 +165,7 @@ def _reusable_signatures(session: Session, traitors: Sequence[Pid], kind: type[M
     found = Texts()
     for proof in naturally(session.world.spoken):
         if proof.by not in traitors and any(has_type(proof.body, body) for body in bodies):
-            found.setdefault(proof.by, []).append(format_compact(proof, signers=False))
+            found.setdefault(proof.by, []).append(format_labelled(proof.body))
     return found
 
 

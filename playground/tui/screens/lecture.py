@@ -29,7 +29,7 @@ class Lecture(LectureView):
     def __init__(self, play: Play) -> None:
         super().__init__(play.opened, play.narrator, play.since, play.selection)
         self.play, self._gestures = play, play.gestures
-        self.stage_panes.diagram.find_mark = play.gestures.why.find_mark
+        self.stage_panes.allow_travel(play.gestures.why.find_mark)
         self.stage_panes.stage.describe_idle = play.opened.why_idle
         play.selection.select(None)
         play.view_actions.clear_filter()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from textual.app import ComposeResult
 from textual.geometry import Region
 
-from playground.text.styled_text import Line, line, make_visible
+from playground.text.styled_text import Line, line, line_width, make_visible
 from playground.tui.screens.presenter import Presenter
 from playground.tui.session.idle_verdicts import IdleVerdicts
 from playground.tui.session.narrator import ScriptNarrator
@@ -13,15 +13,16 @@ from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import PropertyBar
 from playground.tui.widgets.large_pictures import LargePicture
-from playground.tui.widgets.lines import Lines
+from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.narration_layout import NarrationText
 from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.stage import CAPTION_ROWS
-from playground.tui.widgets.stage_panes import Plan, StagePanes
+from playground.tui.widgets.stage_panes import StagePanes
+from playground.tui.widgets.stage_plan import Plan
 from playground.tui.widgets.tiles import Tiles
 from playground.views.selection import Selection
-from playground.views.stage.captions import describe_step
+from playground.views.stage.captions import draw_headline
 
 
 class LectureView(Presenter):
@@ -110,13 +111,12 @@ class LectureView(Presenter):
         stage.show_selection(stage.look._replace(selecting=self.shows_selection))
         # The cards stay in place while the narration varies and the caption comes and goes.
         limit = rows * 3 // 4 - (0 if self.shows_selection else CAPTION_ROWS)
-        needed = stage.measure_rows(columns, limit).wired
-        height = self._narrate(rest, needed + self.stage_panes.picture.measure_size(columns)[1])
+        height = self._narrate(rest, self.stage_panes.count_needed_rows(columns, limit, rows))
         set_height(self.query_one(Narration), height)
         self._place_panes(Region(0, 0, columns, rest - height), limit)
         self.stage_panes.redraw()
         if (proof := self.narrator.proof) is not None:
-            self.stage_panes.diagram.mark_step(proof)
+            self.stage_panes.mark_proof(proof)
 
     def _narrate(self, rest: int, needed: int) -> int:
         """Show the narration and return its height. Large letters get only spare rows."""
@@ -140,7 +140,7 @@ class LectureView(Presenter):
         elif self.alone == "diagram":
             plan = {"diagram": area}
         else:
-            plan = panes.make_plan(area, limit, requests=self.unnarrated)
+            plan = panes.make_plan(area, limit, self.app.size.height, requests=self.unnarrated)
         self.plan = plan
         self.query_one(Tiles).place(plan)
 
@@ -157,11 +157,16 @@ class LectureView(Presenter):
         )
 
     def _describe_last_step(self) -> Line:
-        step = self.opened.session.state.step
-        if not step:
+        state = self.opened.session.state
+        if not state.step:
             return line(make_visible(self.opened.session.protocol.title))
-        command = (f"{make_visible(self.last_command)} · " if self.last_command else "", "now")
-        return line(command, *describe_step(self.stage_panes.diagram.step_log[step].event))
+        command = line(
+            (f"{make_visible(self.last_command)} · " if self.last_command else "", "now")
+        )
+        log, columns = self.stage_panes.diagram.step_log, self.app.size.width - FRAME_COLUMNS
+        return command + draw_headline(
+            log, state, self.since, max(columns - line_width(command), 0)
+        )
 
     @property
     def last_command(self) -> str:

@@ -80,7 +80,7 @@ class Play(QuizScreen, CommandScreen):
         self._witness = DetectorChecker(opened.session.history)
         self._typing: AwaitMount | None = None
         self._reserve_rows = lru_cache(1)(lambda *size: reserve_story_rows(self.narrator, *size))
-        self.stage_panes.diagram.find_mark = self.gestures.why.find_mark
+        self.stage_panes.allow_travel(self.gestures.why.find_mark)
         self.stage_panes.stage.describe_idle = opened.why_idle
 
     def __getattr__(self, name: str) -> Any:
@@ -191,7 +191,7 @@ class Play(QuizScreen, CommandScreen):
         self._turn = turn
         self.redraw()
         if (proof := self.narrator.proof) is not None:
-            self.stage_panes.diagram.mark_step(proof)
+            self.stage_panes.mark_proof(proof)
         if self.opened.place is not None or self.narrator.lectured:
             leading.publish_run(self.opened, self.narrator, self.since)
 

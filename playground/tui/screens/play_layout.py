@@ -16,16 +16,14 @@ from playground.tui.widgets.bars import WIDE_COLUMNS, PropertyBar, fit_terminal
 from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
 from playground.tui.widgets.prose import Log, NarrationPane, Prose
 from playground.tui.widgets.queue import Queue
-from playground.tui.widgets.stage_panes import MIN_DIAGRAM_ROWS, Plan, StagePanes
+from playground.tui.widgets.stage_panes import StagePanes
+from playground.tui.widgets.stage_plan import MIN_DIAGRAM_ROWS, Plan
 from playground.tui.widgets.tiles import Tiles
 
 DETAIL_PANES = ("queue", "effect", "log")
 
 BAR_ROWS = 2
 """The rows of the title and the keys."""
-
-ROOMY_ROWS = 32
-"""The screen height from which a blank row follows the title."""
 
 TABLE_ROWS = 7
 """The height that the queue's table and the code trace need to be useful."""
@@ -81,7 +79,8 @@ class PlayLayout:
 
     def request(self, name: str) -> None:
         """Choose a layout that has this pane. It is maximised later if there is no room."""
-        self.details |= name in DETAIL_PANES
+        has_history = self._panes.stage.look.history  # which takes the place of the diagram
+        self.details |= name in DETAIL_PANES or (name == "diagram" and has_history)
         self._shows_log = name == "log" if name in ("log", "diagram") else self._shows_log
         self.alone = name if self.alone and name != self.home else ""
 
@@ -93,21 +92,22 @@ class PlayLayout:
         """Position the panes around narration of these heights. A `bare` stage stands alone."""
         if self._screen.has_class("-small") or not self.size:
             return
-        margin = int(self.size.height >= ROOMY_ROWS)
-        limit = self.size.height - BAR_ROWS - margin - story_rows
+        limit = self.size.height - BAR_ROWS - story_rows
         area = Region(0, 0, self.size.width, self.size.height - BAR_ROWS - self.verdicts.count())
         if self.alone:
             plan = self._plan_alone(area)
         else:
-            plan, area = {}, area.shrink((margin, 0, 0, 0))
+            plan = {}
             plan["story"], area = area.split_horizontal(min(story_rows, area.height // 2))
             prompt_rows = min(prompt_rows, area.height * 2 // 3)
             area, plan["prompt"] = area.split_horizontal(area.height - prompt_rows)
             if self.details:
                 plan |= self._plan_details(area)
+            elif bare:
+                self._panes.measure_stage(area.width, limit, self.size.height)
+                plan["stage"] = area
             else:
-                shared = self._panes.make_plan(area, limit, requests)
-                plan |= {"stage": area} if bare else shared
+                plan |= self._panes.make_plan(area, limit, self.size.height, requests)
         plan = {name: region for name, region in plan.items() if region}
         if plan != self.plan:
             self.plan = plan
@@ -122,7 +122,7 @@ class PlayLayout:
 
     def _plan_alone(self, area: Region) -> Plan:
         if self.alone == "stage":
-            self._panes.stage.measure_rows(area.width, area.height)
+            self._panes.measure_stage(area.width, area.height, self.size.height)
         if self.alone != "diagram" or area.height < 2 * MIN_DIAGRAM_ROWS:
             return {self.alone: area}
         diagram, effect = area.split_horizontal(-area.height // 3)

@@ -7,7 +7,8 @@ from playground.tui.keys.actions import key_of
 from playground.tui.screens.play_layout import PlayLayout
 from playground.tui.session.open_session import OpenSession
 from playground.tui.widgets.lines import FRAME_COLUMNS
-from playground.tui.widgets.stage_panes import Plan, StagePanes
+from playground.tui.widgets.stage_panes import StagePanes
+from playground.tui.widgets.stage_plan import Plan
 from playground.views.preview import preview, preview_lines
 from playground.views.view import describe_origin
 

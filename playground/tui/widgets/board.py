@@ -19,8 +19,9 @@ from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.stage_panes import StagePanes
 from playground.tui.widgets.tiles import Tiles
 from playground.views.hues import Hues
+from playground.views.stage.card_row import arrange_cards
 from playground.views.stage.scene import Look
-from playground.views.stage.wires import arrange_cards
+from playground.views.violation import find_violation
 
 CARD_LANE_ROWS, ROOMY_LANE_ROWS = 7, 16
 """The rows of a lane with cards: the fewest, and enough for wires and a picture."""
@@ -85,11 +86,13 @@ class LanePane(Tiles):
         clients = summary.partition_status.clients if summary else ()
         stale = ", ".join(f"{each.who} read {each.answer}" for each in clients if each.stale)
         outside = ", ".join(self.session.outside(self.panes.selection.state))
+        violation = find_violation(self.panes.selection.state)
+        reason = f"{violation.caption}: {violation.dispute or violation.why}" if violation else ""
         verb = "waits" if len(waiting) == 1 else "wait"
         facts = (
             (f"refused: {summary.refused[0]}" if summary and summary.refused else "", "bad"),
             (f"… {', '.join(waiting)} {verb}" if waiting else "", "warn"),
-            (f"✗ {stale}" if stale else "", "bad"),
+            (f"✗ {stale or reason}" if stale or reason else "", "bad"),
             (f"! outside the model: {outside}" if outside else "", "warn"),
         )
         cells = line(
@@ -108,7 +111,8 @@ class LanePane(Tiles):
         if pictured and self.session.protocol.pictures:
             plan = {"name": heading, "large-picture": area}
         else:
-            plan = {"name": heading} | self.panes.make_plan(area, limit - 1, requests=False)
+            plan = self.panes.make_plan(area, limit - 1, self.app.size.height, requests=False)
+            plan["name"] = heading
         plan["rule"] = Region(columns + 1, 0, 1, rows)  # cropped off the last lane in a row
         self._rule.show([line(("│", "wire"))] * rows)
         self.place(plan)

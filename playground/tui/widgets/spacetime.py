@@ -15,7 +15,8 @@ from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, clip_line, line, width
 from playground.tui.widgets.lines import CursorLines
 from playground.views.canvas import Lanes
-from playground.views.diagram import DiagramStep, StepLog, diagram_line
+from playground.views.diagram import DiagramStep, StepLog, diagram_line, list_payloads
+from playground.views.message_labels import Labels
 from playground.views.overview import (
     ZOOM_LEVELS,
     Landmark,
@@ -65,10 +66,10 @@ class SpaceTime(CursorLines):
     class Zoomed(Message):
         """The zoom level has changed."""
 
-    def __init__(self, session: Session) -> None:
+    def __init__(self, session: Session, step_log: StepLog) -> None:
         super().__init__(id="diagram", title="space-time")
         self._session = session
-        self.step_log = StepLog(session)
+        self.step_log = step_log
         self.overview = Overview(session)
         self.clocks = False
         self.ids = False
@@ -77,6 +78,7 @@ class SpaceTime(CursorLines):
         """Returns a step's part in the explanation of a failure."""
         self._exact = 0  # the selected step within a zoomed-out row
         self._orders: dict[int, Order] = {}
+        self._labels: Labels | None = None
         self._until: int | None = None
         self._pointing = False
         self._sliding = False
@@ -191,19 +193,30 @@ class SpaceTime(CursorLines):
         here = (step > now) - (step < now)
         room = self.columns + self.scroll_offset.x
         mark = self.find_mark(step)
-        seen = self.lanes, self.measure(), here, order, clock, room, mark
+        labels = self._find_labels()
+        label = labels[moment.payload] if moment.payload else None
+        seen = self.lanes, self.measure(), here, order, clock, room, mark, label
         known = self._cache.get(step)
         if known is None or known.moment is not moment or known.settings != seen:
-            row = diagram_line(self.lanes, moment, now, order, clock, room, mark)
+            row = diagram_line(self.lanes, moment, now, order, clock, room, mark, labels)
             row = elide_line(row, self.measure())
             if len(self._cache) >= MAX_CACHED_ROWS:
                 self._cache.clear()
             known = self._cache[step] = _DrawnRow(moment, seen, row)
         return known.cells
 
+    def _find_labels(self) -> Labels:
+        """Return the labels of the rows in view."""
+        if self._labels is None:
+            first = self.scroll_offset.y + 1
+            steps = range(first, min(first + self.rows, self.count() + 1))
+            self._labels = Labels(list_payloads(map(self.step_log.row, steps)))
+        return self._labels
+
     def _mark_causality(self) -> None:
         """Compute the causal order of the visible steps relative to the selected one."""
         self._orders = {}
+        self._labels = None  # these, too, depend on the rows in view
         if self._selecting and self.step and self.size_of_row == 1:
             first = self.scroll_offset.y + 1
             last = min(self.scroll_offset.y + self.rows, self.count())

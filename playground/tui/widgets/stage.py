@@ -1,4 +1,4 @@
-"""The stage as a widget: the cards and the messages, above a sentence about the selection."""
+"""The stage as a widget: cards, history and messages, above a sentence about the selection."""
 
 from __future__ import annotations
 
@@ -18,12 +18,14 @@ from playground.text.styled_text import Line, line_width, make_visible, style_pr
 from playground.tui.timers import TimerSlot
 from playground.tui.widgets.ascii_filter import AsciiFilter
 from playground.tui.widgets.lines import Lines
+from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.hues import Hues
 from playground.views.selection import Selection
 from playground.views.stage.captions import NOTHING_IN_FLIGHT, describe_selection, describe_wave
 from playground.views.stage.cards import count_rows
 from playground.views.stage.layout import Needs, StageLayout
 from playground.views.stage.motion import Motion
+from playground.views.stage.past import Past
 from playground.views.stage.scene import Look, Scene
 from playground.views.stage.surface import StageDrawing, Surface
 from playground.views.view import NodeViews
@@ -57,10 +59,13 @@ class Stage(Lines):
     class Used(Message):
         """`enter` was pressed on a node or a timer."""
 
-    def __init__(self, session: Session, selection: Selection, hues: Hues) -> None:
+    def __init__(self, session: Session, selection: Selection, hues: Hues, past: Past) -> None:
         super().__init__(id="stage")
+        self.past = past
         self._session, self._hues, self.selection = session, hues, selection
         self.look = Look()
+        self.travels = False
+        """Whether a click on the history goes to its step."""
         self.describe_idle: Callable[[], str] = str
         """Returns what the nodes are waiting for, while there is nothing to select."""
         self.wave: Sequence[StepRecord] = ()
@@ -85,6 +90,7 @@ class Stage(Lines):
         if self.selection.state is not state:
             self.selection.follow(state)
         self.views = self._cache.of(before, state)
+        self.past.follow(before.step)
         self._card_rows = max(self._card_rows, *map(count_rows, self.views))
         self._layout = None
 
@@ -92,10 +98,10 @@ class Stage(Lines):
         """Return the rows that the stage needs on a screen that can spare at most `limit`."""
         if limit != self._limit:
             self._limit, self._layout = limit, None
-        return Needs(*(rows + self._caption_rows for rows in self.choose_layout(columns).needs))
+        return Needs(*(rows + self.caption_rows for rows in self.choose_layout(columns).needs))
 
     @property
-    def _caption_rows(self) -> int:
+    def caption_rows(self) -> int:
         return CAPTION_ROWS if self.look.selecting and not self.look.detailed else 0
 
     @property
@@ -108,10 +114,9 @@ class Stage(Lines):
 
     def choose_layout(self, columns: int) -> StageLayout:
         if self._layout is None or self._layout_columns != columns:
-            scene = Scene(
-                self.selection, self.views, self._hues, self.look._replace(plain=self._plain_look)
-            )
-            limit = max(self._limit - self._caption_rows, 2)
+            look = self.look._replace(plain=self._plain_look)
+            scene = Scene(self.selection, self.views, self._hues, look, self.past)
+            limit = max(self._limit - self.caption_rows, 2)
             self._layout = StageLayout(scene, columns, limit, self._card_rows)
             self._layout_columns = columns
         return self._layout
@@ -127,7 +132,7 @@ class Stage(Lines):
         if self.hidden or not columns or not self._limit:
             self.drawing = None
             return
-        self.drawing = self.choose_layout(columns).draw(max(rows - self._caption_rows, 0))
+        self.drawing = self.choose_layout(columns).draw(max(rows - self.caption_rows, 0))
         caption = self._draw_caption(columns)
         self._still = [*self.drawing.lines(), *caption]
         self.show(self._still)
@@ -157,7 +162,7 @@ class Stage(Lines):
         return wrap(style_prose(f"Nothing is in flight; {make_visible(why)}."), columns)
 
     def _draw_caption(self, columns: int) -> list[Line]:
-        if not self._caption_rows:
+        if not self.caption_rows:
             return []
         selected = self.selection.action or self.selection.target is not None
         surface = Surface(columns, CAPTION_ROWS, self._plain_look)
@@ -222,15 +227,32 @@ class Stage(Lines):
 
     def on_click(self, event: events.Click) -> None:
         event.prevent_default()
-        target = self.drawing.find_target(event.x, event.y) if self.drawing else None
+        if self.drawing is None:
+            return
+        target = self.drawing.find_target(event.x, event.y)
         if target is not None and self.look.selecting:
             event.stop()
             again = target == self.selection.target  # else the first click closed a dialog
             self.selection.select(target)
             self.post_message(self.Selected(event.button, event.chain if again else 1, event.ctrl))
+        elif (steps := self.drawing.find_steps(event.y)) and self.travels:
+            event.stop()
+            # After the first click of two, another row is under the mouse.
+            if event.button == 1 and event.chain == 1 and steps[-1] != self.selection.state.step:
+                self.post_message(SpaceTime.Travel(steps[-1]))
 
-    def on_mouse_scroll_down(self) -> None:
-        self.action_move(1)
+    def on_mouse_scroll_down(self, event: events.MouseScrollDown) -> None:
+        self._turn_wheel(event.y, 1)
 
-    def on_mouse_scroll_up(self) -> None:
-        self.action_move(-1)
+    def on_mouse_scroll_up(self, event: events.MouseScrollUp) -> None:
+        self._turn_wheel(event.y, -1)
+
+    def _turn_wheel(self, y: int, by: int) -> None:
+        """Scroll the history if the mouse is over it, and otherwise select by age."""
+        if self.drawing is None or self.drawing.find_steps(y) is None:
+            self.action_move(by)
+            return
+        oldest, newest = self.drawing.past[0].steps, self.drawing.past[-1].steps
+        if by > 0 or oldest.start > 1:
+            self.past.until = newest.stop if by > 0 else newest.start - 1
+            self.redraw()

@@ -1,6 +1,8 @@
-"""The stage with the panes that get its spare rows. Play, lectures and comparisons all use them."""
+"""The stage with the panes below it. Play, lectures and comparisons all use them."""
 
 from __future__ import annotations
+
+from collections.abc import Callable
 
 from textual.app import ComposeResult
 from textual.geometry import Region
@@ -10,37 +12,32 @@ from playground.session.state import State
 from playground.session.waves import split_waves
 from playground.teaching.lecture.place import Wave
 from playground.text.elision import elide_line
-from playground.text.styled_text import justify, line, line_width
+from playground.text.styled_text import Cell, justify, line, line_width
 from playground.tui.keys.actions import key_of
-from playground.tui.widgets.lines import FRAME_COLUMNS, Lines
+from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.picture import PicturePane
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.tui.widgets.stage import Stage
+from playground.tui.widgets.stage_plan import (
+    MIN_PICTURE_ROWS,
+    Plan,
+    count_band_rows,
+    fix_stage_rows,
+    plan_band,
+    plan_without_history,
+)
+from playground.views.diagram import StepLog
 from playground.views.hues import Hues
 from playground.views.requests import request_lines
 from playground.views.selection import Selection
-from playground.views.stage.layout import ROOMY_ROWS, Needs
+from playground.views.stage.layout import MIN_CARD_ROWS, WIRE_ROWS, Needs, count_history_rows
+from playground.views.stage.past import Past
 
-Plan = dict[str, Region]
-"""The region of each visible pane, by its id."""
-
-MIN_PICTURE_ROWS, MIN_DIAGRAM_ROWS = 6, 6
-"""The heights below which an abridged picture and the diagram are left out."""
-
-LANE_COLUMNS, DIAGRAM_MARGINS = 9, 11
-"""The columns that the diagram needs for each node, and for its frame and step numbers."""
-
-SPARE_WIRE_ROWS = 4
-"""The most rows that the wires give up, while they need none of them, to keep the diagram."""
-
-COLUMN_STEP = 12
-"""The picture's width beside the diagram is a multiple of this, so that it rarely changes."""
+HISTORY_SCREEN_ROWS = 32
+"""The height of the screen from which the stage has a history."""
 
 MAX_MOVING = 30
 """The most steps whose messages move together."""
-
-REQUEST_ROWS = range(2, 6)
-"""The rows for requests: the fewest that are kept for them, and the most."""
 
 
 class RequestPane(Lines, can_focus=False):
@@ -49,30 +46,35 @@ class RequestPane(Lines, can_focus=False):
     def __init__(self, selection: Selection) -> None:
         super().__init__(id="requests")
         self._selection = selection
+        self.titled = False
+        """Whether the first row is a title, as that of the picture beside it is."""
 
     def fit_to_size(self) -> None:
-        if not self.hidden:
-            listed = request_lines(
-                self._selection.state, self.columns - 2, self.rows, key_of("again")
+        if self.hidden:
+            return
+        title = [line((" requests", "title"))] if self.titled and self.rows > 2 else []
+        state = self._selection.state
+        listed = request_lines(state, self.columns - 2, self.rows - len(title), key_of("again"))
+        lines = [line(" ", *cells) for _, cells in listed]
+        if lines and (hidden := len(state.requests) - len(lines)):
+            more = line(
+                (f"+{hidden}: ", "dim"), (key_of("properties"), "key"), (" lists all ", "dim")
             )
-            lines = [line(" ", *cells) for _, cells in listed]
-            if lines and (hidden := len(self._selection.state.requests) - len(lines)):
-                more = line(
-                    (f"+{hidden}: ", "dim"), (key_of("properties"), "key"), (" lists all ", "dim")
-                )
-                first = elide_line(lines[0], self.columns - line_width(more) - 1)
-                lines[0] = justify(first, more, self.columns)
-            self.show(lines)
+            first = elide_line((title or lines)[0], self.columns - line_width(more) - 1)
+            (title or lines)[0] = justify(first, more, self.columns)
+        self.show(title + lines)
 
 
 class StagePanes:
     def __init__(self, session: Session, hues: Hues, selection: Selection | None = None) -> None:
         self._session = session
         self.selection = selection or Selection(session.state)
-        self.stage = Stage(session, self.selection, hues)
+        log = StepLog(session)
+        self.stage = Stage(session, self.selection, hues, Past(log))
         self.requests = RequestPane(self.selection)
         self.picture = PicturePane(session)
-        self.diagram = SpaceTime(session)
+        self.diagram = SpaceTime(session, log)
+        self._has_picture = bool(session.protocol.pictures)
         self._drawn = session.state.step
 
     def compose(self) -> ComposeResult:
@@ -94,6 +96,19 @@ class StagePanes:
         self.stage.wave = [self.diagram.step_log[n].event for n in shown]
         self.diagram.set_title("space-time", f"{state.step} of {len(self.diagram.step_log)}")
 
+    def allow_travel(self, find_mark: Callable[[int], Cell | None]) -> None:
+        """Let a click on the history go to its step, and mark the steps that `why` cites."""
+        self.stage.travels = True
+        self.stage.past.find_mark = find_mark
+        self.diagram.find_mark = find_mark
+
+    def mark_proof(self, step: int) -> None:
+        """Point at the step that proves an answer, until the session moves."""
+        self.diagram.mark_step(step)
+        if self.stage.past.proof != step:
+            self.stage.past.proof = step
+            self.stage.redraw()
+
     def set_detailed(self, detailed: bool) -> None:
         """Choose whether the cards and the diagram show details, such as ids."""
         if detailed != self.stage.look.detailed:
@@ -109,53 +124,48 @@ class StagePanes:
         self.requests.fit_to_size()
         self.picture.fit_to_size()
 
-    def make_plan(self, area: Region, limit: int, requests: bool) -> Plan:
+    def measure_stage(self, columns: int, limit: int, screen_rows: int, band: int = 0) -> Needs:
+        """Choose the stage's layout for `limit` rows, and return what it needs.
+
+        It has a history if there is room for that above a `band`, which a small lane lacks.
+        """
+        stage = self.stage
+        nodes = len(self.selection.state.world.rules.pids)
+        least = count_history_rows(nodes, columns) + stage.caption_rows
+        history = screen_rows >= HISTORY_SCREEN_ROWS and limit - band >= least
+        if history != stage.look.history:
+            stage.show_selection(stage.look._replace(history=history))
+        return stage.measure_rows(columns, limit - band if history else limit)
+
+    def count_needed_rows(self, columns: int, limit: int, screen_rows: int) -> int:
+        """Return the rows that the stage and the whole picture need."""
+        needs = self.measure_stage(
+            columns, limit, screen_rows, self._count_band_rows(limit, screen_rows)
+        )
+        return needs.wired + self.picture.measure_size(columns)[1]
+
+    def make_plan(self, area: Region, limit: int, screen_rows: int, requests: bool) -> Plan:
         """Share an area that has `limit` rows unless a violation or a question takes some."""
         state = self.selection.state
-        return share_rows(
-            area,
-            self.stage.measure_rows(area.width, limit),
-            len(state.requests) if requests else 0,
-            (0, 0) if self.diagram.annotated else self.picture.measure_size(area.width),
-            DIAGRAM_MARGINS + LANE_COLUMNS * len(state.world.rules.pids),
-        )
+        listed = len(state.requests) if requests else 0
+        band = self._count_band_rows(limit, screen_rows)
+        needs = self.measure_stage(area.width, limit, screen_rows, band)
+        picture = self.picture.measure_size(area.width)
+        self.requests.titled = self.stage.look.history
+        if not self.stage.look.history:
+            picture = (0, 0) if self.diagram.annotated else picture
+            lanes = len(state.world.rules.pids) if screen_rows < HISTORY_SCREEN_ROWS else 0
+            return plan_without_history(area, needs, listed, picture, lanes)
+        if self.stage.look.selecting:
+            stage_rows = fix_stage_rows(area.height, limit, band, self._has_picture)
+        else:  # there is no preview to keep in place, so the picture takes what it needs
+            stage_rows = area.height - max(picture[1], min(listed, band))
+        return plan_band(area, max(stage_rows, needs.least), listed, picture)
 
-
-def share_rows(
-    area: Region, needs: Needs, requests: int, picture: tuple[int, int], diagram_columns: int
-) -> Plan:
-    """Place the stage, the requests, the picture and the diagram, in this order of priority.
-
-    The picture is abridged only when the stage has given up all rows that it does not need for
-    its wires. Rows that no other pane can use go to the stage.
-    """
-    spare = min(area.height - needs.least, area.height // 6)
-    requests = min(requests, max(min(spare, REQUEST_ROWS[-1]), REQUEST_ROWS[0]))
-    gap = int(area.height - requests - needs.wired - picture[1] > 1 and area.height >= ROOMY_ROWS)
-    rows = max(area.height - requests - gap, 0)
-    picture_columns, picture_rows = picture
-    if picture_rows > rows - needs.wired:
-        picture_rows = rows - needs.wired if rows - needs.wired >= MIN_PICTURE_ROWS else 0
-    lower = max(rows - needs.usual, picture_rows)
-    split = -(-(picture_columns + FRAME_COLUMNS) // COLUMN_STEP) * COLUMN_STEP
-    # Rather than leave rows or columns blank, the diagram takes closer lanes or the wires' rows.
-    if area.width - split < diagram_columns and lower - picture_rows < MIN_DIAGRAM_ROWS:
-        split, diagram_columns = picture_columns + FRAME_COLUMNS, diagram_columns * 5 // 6
-        lower = max(min(lower, rows - needs.wired), picture_rows)
-    beside = picture_rows and area.width - split >= diagram_columns
-    needed = max(picture_rows, MIN_DIAGRAM_ROWS) if beside else picture_rows + MIN_DIAGRAM_ROWS
-    if needed <= max(lower, rows - max(needs.wired, needs.usual - SPARE_WIRE_ROWS)):
-        lower = max(lower, needed)
-    else:
-        lower, beside = picture_rows, False
-    if not lower:
-        rows, gap = rows + gap, 0
-    stage, rest = area.split_horizontal(rows - lower)
-    plan = {"stage": stage}
-    plan["requests"], rest = rest.split_horizontal(requests)
-    rest = rest.shrink((gap, 0, 0, 0))
-    if beside:
-        plan["picture"], plan["diagram"] = rest.split_vertical(split)
-    else:
-        plan["picture"], plan["diagram"] = rest.split_horizontal(picture_rows)
-    return {name: region for name, region in plan.items() if region}
+    def _count_band_rows(self, limit: int, screen_rows: int) -> int:
+        """Return the rows below the stage that its layout must do without."""
+        if self.stage.look.selecting:
+            return count_band_rows(screen_rows, self._has_picture)
+        # The picture comes before the history, unless there is no room for it either way.
+        fits = limit - MIN_PICTURE_ROWS >= MIN_CARD_ROWS + WIRE_ROWS
+        return MIN_PICTURE_ROWS if self._has_picture and fits else 0

@@ -6,17 +6,17 @@ from collections.abc import Iterable, Sequence
 
 from playground.session.schedule import why_not_deliverable
 from playground.session.state import InFlightMessage
-from playground.text.styled_text import Line, clip, dim, line, line_width
+from playground.text.styled_text import Line, clip, dim, line, line_width, width
 from playground.values import naturally
-from playground.views.message_labels import fit_content, fit_message, split_label
+from playground.views.message_labels import Label, Payload
 from playground.views.partitions import node_list
 from playground.views.selection import is_blocked
 from playground.views.stage.scene import Scene, identify_pile
 from playground.views.stage.surface import Chip
 from playground.views.view import group_by, is_refusal
 
-ORIGIN_SIGNS = {"forged": "☠", "edited": "☠", "copy": "‶", "replay": "‶"}
-"""The sign of a message that no node sent, by the first word of its origin."""
+PADDING = 2
+"""The columns that a chip has besides its text."""
 
 
 class ChipMaker:
@@ -24,9 +24,19 @@ class ChipMaker:
 
     def __init__(self, scene: Scene) -> None:
         self._scene = scene
-        flights = (flight for send in scene.traffic.sends for flight in send)
-        labels = {split_label(flight.envelope.message) for flight in flights}
-        self._labels = group_by(lambda label: label[0], labels)
+
+    def is_shortened(self, flight: InFlightMessage, columns: int) -> bool:
+        """Check whether a chip of one line leaves out any content."""
+        label = self._find_label(flight)
+        return bool(label.whole) and width(f"{label.name} {label.whole}") + PADDING > columns
+
+    def is_incomplete(self, flights: Sequence[InFlightMessage], columns: int) -> bool:
+        """Check whether a chip of one line leaves out content that a label must keep."""
+        head = self._draw_prefix(flights[0], flights, columns, sender=False)
+        return not self._find_label(flights[0]).fits(columns - PADDING - line_width(head))
+
+    def _find_label(self, flight: InFlightMessage) -> Label:
+        return self._scene.labels[Payload.of(flight.envelope, self._scene.state.world)]
 
     def make(
         self, flights: Sequence[InFlightMessage], columns: int, sender: bool, tall: bool = False
@@ -37,12 +47,12 @@ class ChipMaker:
         flight = scene.current if current and scene.current else flights[0]
         message = flight.envelope.message
         head = self._draw_prefix(flight, flights, columns, sender)
-        name, room = split_label(message)[0], columns - 2 - line_width(head)
-        others = [parts for _, parts in self._labels.get(name, ())]
+        label = self._find_label(flight)
+        room = columns - PADDING - line_width(head)
         if tall:
-            name, content = clip(name, room), fit_content(message, columns - 2, others).text
+            name, content = clip(label.name, room), label.fit_content(columns - PADDING)
         else:
-            name, content = fit_message(message, room, others)
+            name, content = label.fit(room)
         head += line((name, "refusal" if is_refusal(message) else "strong"))
         rest = scene.hues.paint(line(content))
         rows = [head, rest] if tall else [line(*head, " " if rest else "", *rest)]
@@ -81,10 +91,10 @@ class ChipMaker:
         senders, room = node_list(sources), columns // 3
         one_each = len(sources) == len(flights)
         named = sender and (not sources[1:] or (one_each and len(senders) <= room))
-        origin = ORIGIN_SIGNS.get(flight.made, "")
         signs = line(
             ("*" if flight.key in scene.selection.marks else "", "now"),
-            (origin, "bad" if origin == "☠" else "warn"),
+            ("☠" if flight.made and scene.find_tampering(flight) else "", "bad"),
+            ("‶" if flight.made in ("copy", "replay") else "", "warn"),
             ("‖" if flight.held else "⊘" if is_blocked(scene.state, flight) else "", "warn"),
             ("↺" if envelope.src == envelope.dst and not sender else "", "dim"),
         )
@@ -95,7 +105,7 @@ class ChipMaker:
 
 def merge_equal(flights: Iterable[InFlightMessage]) -> list[list[InFlightMessage]]:
     """Group the messages whose chips would differ only in the sender."""
-    groups = group_by(lambda f: (split_label(f.envelope.message), f.made, f.held), flights)
+    groups = group_by(lambda f: (f.envelope.message, f.envelope.path, f.made, f.held), flights)
     return [*groups.values()]
 
 

@@ -25,6 +25,9 @@ CHIP_COLUMNS = 14
 ROOMY_CHIP_COLUMNS = 32
 """The width that each chip keeps when the cards take columns that the inboxes do not need."""
 
+COUNT_COLUMNS = len(" ⊘ 1,000 blocked ")
+"""The width of the chip that counts blocked messages."""
+
 PATH_COLUMNS = 4
 """The columns between a card and its inbox, in which the selected message's path runs."""
 
@@ -114,8 +117,10 @@ class InboxLayout:
     def _measure_inboxes(self, inboxes: Iterable[list[InFlightMessage]]) -> int:
         """Return the columns in which the fullest inbox shows its messages comfortably."""
         piles = max((len(set(map(identify_pile, inbox))) for inbox in inboxes), default=0)
-        chips = ceil(piles / self._step) + bool(self._scene.traffic.folded)
-        return PATH_COLUMNS + chips * ROOMY_CHIP_COLUMNS if chips else 0
+        columns = ceil(piles / self._step) * ROOMY_CHIP_COLUMNS
+        if self._scene.traffic.folded:
+            columns += COUNT_COLUMNS
+        return PATH_COLUMNS + columns if columns else 0
 
     def _draw_card(self, deck: Deck, y: int, idle: bool) -> None:
         """Draw the header, the entries that fit, and a mark that counts the others."""

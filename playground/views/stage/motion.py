@@ -1,4 +1,8 @@
-"""The frames of a wave: chips slide into their cards, then new ones leave their senders."""
+"""The frames of a wave: delivered chips slide away, then new ones leave their senders.
+
+A chip slides to its row of the history, which appears as it arrives. Without a history, it slides
+into its card.
+"""
 
 from __future__ import annotations
 
@@ -20,6 +24,10 @@ class Motion:
     def __init__(self, old: StageDrawing, new: StageDrawing, *steps: StepRecord) -> None:
         self._new = new
         self._leaving = [move for step in steps if (move := _find_leaving(old, new, step))]
+        first = steps[0].n if steps else 0
+        self._covers = [
+            Chip(0, line.y, (line.empty,), "", ()) for line in new.past if line.steps.start >= first
+        ]
         senders = {flight.key: flight.envelope.src for step in steps for flight in step.sent}
         self._starts = {
             chip.keys: new.doors[senders[chip.keys[0]]][0] - chip.columns // 2
@@ -35,6 +43,7 @@ class Motion:
         share = 0 if not self._leaving else ARRIVAL_SHARE if self._starts else 1
         chips = [chip for chip in self._new.chips if chip.keys not in self._starts]
         if self._leaving and progress < share:
+            chips += self._covers
             chips += [_move(c, (c.x, c.y), end, progress / share) for c, end in self._leaving]
         elif share < 1:
             travelled = (progress - share) / (1 - share)
@@ -55,6 +64,8 @@ def _find_leaving(
     chip = next((chip for chip in old.chips if step.done.key in chip.keys), None)
     if chip and step.action == "deliver":
         x, y = new.doors[step.dst]
+        if row := next((line for line in new.past if step.n in line.steps), None):
+            x, y = new.lifelines[step.dst], row.y
         return chip, (x - chip.columns // 2, y + 1 - len(chip.lines))
     if chip and step.action == "drop":
         lost = tuple(tuple((text, "bad") for text, _ in row) for row in chip.lines)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Sequence
+from copy import copy
 from functools import cached_property
 from typing import NamedTuple
 
@@ -11,10 +12,14 @@ from playground.protocol import Pid
 from playground.session.requests import ClientRequest
 from playground.session.state import InFlightMessage
 from playground.text.styled_text import Line, line
+from playground.views.diagram import Tampering
 from playground.views.hues import Hues
+from playground.views.message_labels import Labels, Payload
 from playground.views.partitions import node_list, partition_of
 from playground.views.selection import Selection
+from playground.views.stage.past import Past, Row
 from playground.views.view import NodeView, group_by
+from playground.views.violation import find_violation
 
 Deck = tuple[NodeView, ...]
 """The nodes that share a card: one, unless there are too many to draw."""
@@ -37,6 +42,7 @@ class Look(NamedTuple):
     selecting  the selection is shown
     numbered   the sides of a partition are named by number, as in a comparison's table
     asking     a question is open, which the sentence about the selection might answer
+    history    the past is drawn, and the now line
     """
 
     plain: bool = False
@@ -44,6 +50,7 @@ class Look(NamedTuple):
     selecting: bool = True
     numbered: bool = False
     asking: bool = False
+    history: bool = False
 
 
 class Traffic(NamedTuple):
@@ -63,8 +70,15 @@ class Scene:
     """One state with one selection."""
 
     def __init__(
-        self, selection: Selection, views: Sequence[NodeView], hues: Hues, look: Look
+        self,
+        selection: Selection,
+        views: Sequence[NodeView],
+        hues: Hues,
+        look: Look,
+        past: Past | None = None,
     ) -> None:
+        self._past = past
+        self._rows: Sequence[Row] = ()
         self.state, self.selection, self.hues, self.look = selection.state, selection, hues, look
         self.current = selection.flight if look.selecting else None
         """The message that message actions apply to."""
@@ -97,6 +111,38 @@ class Scene:
             (f"{node_list(bridges)} can reach every side " if bridges else "", "dim"),
         )
 
+    def list_past(self, most: int) -> list[Row]:
+        """Return the newest rows of the history."""
+        return self._past.list_rows(self.state, most) if self._past else []
+
+    def with_past(self, rows: Sequence[Row]) -> Scene:
+        """Return the scene with these rows in view, whose messages its labels must tell apart."""
+        scene = copy(self)
+        scene._rows = rows
+        vars(scene).pop("labels", None)
+        return scene
+
+    def find_tampering(self, flight: InFlightMessage) -> Tampering | None:
+        """Return how a message was forged or edited, if it was."""
+        if self._past is not None:
+            return self._past.log.find_tampering(flight)
+        return Tampering() if flight.made in ("forged", "edited") else None
+
+    @cached_property
+    def labels(self) -> Labels:
+        """The labels of the messages in view, and of those that edits have replaced."""
+        flights = [flight for send in self.traffic.sends for flight in send]
+        patterns = [row.stroke.pattern for row in self._rows]
+        tamperings = [self.find_tampering(flight) for flight in flights if flight.made]
+        tamperings += [pattern.tampering for pattern in patterns]
+        return Labels(
+            [
+                *(Payload.of(flight.envelope, self.state.world) for flight in flights),
+                *(pattern.payload for pattern in patterns if pattern.payload),
+                *(each.original for each in tamperings if each and each.original),
+            ]
+        )
+
     @cached_property
     def requests(self) -> dict[Pid, ClientRequest]:
         """Each node's newest pending request, or else its newest."""
@@ -115,7 +161,9 @@ class Scene:
         if not shared:
             return [(view,) for view in self.views]
         envelope = self.traced.envelope if self.traced else None
-        apart = (envelope.src, envelope.dst) if envelope else (self.node,)
+        apart = {envelope.src, envelope.dst} if envelope else {self.node}
+        if violation := find_violation(self.state):
+            apart |= {pid for pid, _ in violation.results}
 
         def describe(view: NodeView) -> Hashable:
             own = view.pid if view.pid in apart or view.pid in self.requests else ""

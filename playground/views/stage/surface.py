@@ -128,12 +128,22 @@ class Spot(NamedTuple):
     target: Target
 
 
+class PastLine(NamedTuple):
+    """A line of the history: its row, its steps, and how it looks without them."""
+
+    y: int
+    steps: range
+    empty: Line
+
+
 class StageDrawing:
     """The stage at one size. The chips are kept off the surface, so that they can move.
 
-    doors  for each node, where its messages leave and arrive
-    grid   the rows of targets that the arrow keys move through, each target with its column;
-           it includes messages that did not fit
+    doors      for each node, where its messages leave and arrive
+    grid       the rows of targets that the arrow keys move through, each target with its column;
+               it includes messages that did not fit
+    past       the lines of the history, oldest first
+    lifelines  the column of each node in the history
     """
 
     def __init__(self, surface: Surface) -> None:
@@ -142,6 +152,8 @@ class StageDrawing:
         self.spots: list[Spot] = []
         self.doors: dict[Pid, Point] = {}
         self.grid: list[list[tuple[int, Target]]] = []
+        self.past: list[PastLine] = []
+        self.lifelines: dict[Pid, int] = {}
 
     def add_chip(self, chip: Chip) -> None:
         self.chips.append(chip)
@@ -154,6 +166,10 @@ class StageDrawing:
     def find_target(self, x: int, y: int) -> Target | None:
         """Return the topmost target at a position."""
         return next((s.target for s in self.spots[::-1] if x in s.columns and y in s.rows), None)
+
+    def find_steps(self, y: int) -> range | None:
+        """Return the steps in a row of the history."""
+        return next((line.steps for line in self.past if line.y == y), None)
 
     def find_neighbour(self, target: Target | None, right: int, down: int) -> Target | None:
         """Return where an arrow key leads from `target`.

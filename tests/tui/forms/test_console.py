@@ -43,7 +43,7 @@ def test_a_digest_follows_its_request_and_what_is_signed_can_be_reused() -> None
     session = played("byzantine/pbft", *lines, setup=TWO_CLIENTS)
     form = build_console(session, {"src": "r0"})
     told = console_notes(session, form, form.values())
-    assert "can reuse  c1: Operation write A 1   c2: Operation write B 1" in map(plain_text, told)
+    assert "can reuse  c1: write A   c2: write B" in map(plain_text, told)
     _, edit = do(session, form, r2="write B")
     assert edit == "edit m4 d=write_B.c2.1 m=Signed(Operation(write, B, 1), c2)"
 

@@ -11,7 +11,7 @@ from playground.core import Fire
 from playground.session.session import Session
 from playground.session.simulate import workload
 from playground.text.styled_text import line, line_width, plain_text
-from playground.tui.widgets.stage_panes import share_rows
+from playground.tui.widgets.stage_plan import plan_without_history
 from playground.views.effect import describe_effect
 from playground.views.hues import Hues
 from playground.views.selection import Selection
@@ -183,7 +183,7 @@ def test_wide_and_combining_characters_keep_the_columns_straight():
 @pytest.mark.parametrize("picture", [(0, 0), (40, 5), (100, 30)])
 def test_the_panes_never_overlap_and_the_picture_is_whole_if_it_can_be(rows, picture):
     whole, needs = Region(0, 3, 120, rows), Needs(11, 13, 20)
-    plan = share_rows(whole, needs, 1, picture, 56)
+    plan = plan_without_history(whole, needs, 1, picture, 5)
     assert all(whole.contains_region(region) for region in plan.values())
     assert not any(a.intersection(b).area for a, b in combinations(plan.values(), 2))
     assert plan["stage"].height >= min(needs.wired, rows - 1)

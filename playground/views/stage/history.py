@@ -1,0 +1,238 @@
+"""Draws a row of the past on the nodes' lifelines.
+
+An arrow begins at its sender's name and ends in a dot. A row is drawn in order of importance: first
+the symbols on the lifelines, then the label, then the outputs. Each text goes where the earlier
+ones have left room, and covers only bare lines. A text that finds no room gets another line.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import cached_property, lru_cache
+from itertools import pairwise
+
+from playground.protocol import Pid
+from playground.text.elision import elide
+from playground.text.styled_text import Line, clip, line, line_width, width
+from playground.values import naturally
+from playground.views.diagram import Tampering
+from playground.views.message_labels import Label, Labels, Payload
+from playground.views.partitions import node_list
+from playground.views.stage.lifelines import Lifelines, list_walls, start_row
+from playground.views.stage.outputs import merge_outputs, write_beside, write_on_lifelines
+from playground.views.stage.past import Output, Row
+from playground.views.stage.strip import LEFT, RIGHT, Slot, Strip, choose_slot
+from playground.views.view import is_refusal
+
+
+def draw_row(row: Row, lifelines: Lifelines, labels: Labels) -> tuple[Line, ...]:
+    """Return the line of a row, and any that its texts need."""
+    payload = row.stroke.pattern.payload
+    return _draw_row(row, lifelines, labels[payload] if payload else None)
+
+
+@lru_cache(maxsize=512)
+def _draw_row(row: Row, lifelines: Lifelines, label: Label | None) -> tuple[Line, ...]:
+    return _RowPainter(row, lifelines, label).draw()
+
+
+def _describe_tampering(payload: Payload, tampering: Tampering) -> str:
+    """Return "forged", or what an edit has replaced: "was ATTACK"."""
+    if tampering.original is None:
+        return "forged"
+    if tampering.original == payload:
+        return "edited back"
+    replaced = Labels([payload, tampering.original])[tampering.original].difference
+    return f"was {replaced}" if replaced else "edited"
+
+
+class _RowPainter:
+    def __init__(self, row: Row, lifelines: Lifelines, label: Label | None) -> None:
+        self._row = row
+        self._stroke = row.stroke
+        self._pattern = row.stroke.pattern
+        self._lifelines = lifelines
+        self._label = label
+        self._x = dict(lifelines.places)
+        is_ordinary = self._pattern.tag in ("arrow", "wire")
+        self._tag = "now" if row.is_latest and is_ordinary else self._pattern.tag
+        self._strips: list[Strip] = []
+        self._strip = self._add_line()
+
+    def draw(self) -> tuple[Line, ...]:
+        self._draw_number()
+        unplaced = self._draw_stroke(merge_outputs(self._stroke.outputs))
+        self._explain_mark()
+        if unplaced:
+            write_on_lifelines(self._add_line(), self._lifelines, unplaced)
+        return tuple(strip.finish() for strip in self._strips)
+
+    def _add_line(self) -> Strip:
+        self._strips.append(start_row(self._lifelines, self._stroke))
+        return self._strips[-1]
+
+    def _draw_stroke(self, outputs: list[Output]) -> list[Output]:
+        """Draw the steps with their outputs, and return the outputs that have found no room."""
+        stroke = self._stroke
+        if self._pattern.shape == "rule":
+            self._draw_rule()
+            write_on_lifelines(self._strip, self._lifelines, outputs)
+            self._write_caption()
+            return []
+        if self._pattern.shape == "mark" or stroke.senders == stroke.receivers:
+            self._draw_marks()
+        else:
+            self._draw_arrow()
+        return write_beside(self._strip, self._lifelines, outputs)
+
+    def _explain_mark(self) -> None:
+        """Say why the step is pointed out, in the last room of its row that is wide enough."""
+        if self._row.mark is None:
+            return
+        text, tag = self._row.mark
+        cells = line((f" « {text} ", tag))
+        slots = (self._strip.measure_slot(x, LEFT) for x in range(self._lifelines.columns)[::-1])
+        if slot := next((each for each in slots if each.columns >= line_width(cells)), None):
+            self._strip.fill(slot, cells)
+
+    def _draw_number(self) -> None:
+        row = self._row
+        if row.violates:
+            sign, tag = "✗", "bad"
+        else:
+            sign, tag = " ", "now" if row.is_latest else "dim"
+        if row.mark:
+            sign, tag = "»", row.mark[1]
+        number = str(self._stroke.steps[-1]).rjust(self._lifelines.margin - 2)
+        self._strip.write(0, line((sign + number, tag)))
+
+    def _list_columns(self, pids: Sequence[Pid]) -> list[int]:
+        return sorted(self._x[pid] for pid in pids)
+
+    # ---- the three shapes
+
+    def _draw_rule(self) -> None:
+        char, columns = self._pattern.sign, self._x.values()
+        self._strip.draw_line(min(columns), max(columns) + 1, char, self._tag)
+        for x in list_walls(self._lifelines, self._stroke):
+            self._strip.draw_line(x, x + 1, "╦" if char == "═" else "║", "bad")
+
+    def _write_caption(self) -> None:
+        """Write what a rule stands for after its end, or else on it."""
+        strip, caption = self._strip, self._stroke.caption
+        columns = sorted(self._x.values())
+        slots = [strip.find_slot(columns[-1] + 1, RIGHT)]
+        slots += [strip.find_slot(x + 2, RIGHT) for x in columns]
+        slot = choose_slot(slots, width(caption) + 2)
+        if slot.columns > len(" … "):
+            tag = "dim" if self._tag == "wire" else self._tag
+            strip.fill(slot, line((f" {elide(caption, slot.columns - 2)} ", tag)))
+
+    def _draw_marks(self) -> None:
+        strip = self._strip
+        columns = self._list_columns(self._stroke.senders)
+        for x in columns:
+            strip.write(x, line((self._pattern.sign, self._tag)))
+        slots = [strip.measure_slot(x + 1, RIGHT) for x in columns]
+        self._write_text([*slots, strip.measure_slot(columns[0] - 1, LEFT)])
+
+    def _draw_arrow(self) -> None:
+        strip, pattern = self._strip, self._pattern
+        senders = self._list_columns(self._stroke.senders)
+        receivers = self._list_columns(self._stroke.receivers)
+        ends = sorted([*senders, *receivers])
+        strip.draw_line(ends[0], ends[-1], "╌" if pattern.late else "─", self._tag)
+        for pid in self._stroke.senders:
+            self._draw_sender(pid)
+        for x in receivers:
+            strip.write(x, line((pattern.sign, self._tag)))
+        # A label between two receivers could be taken for a message from one to the other.
+        preferred, others = list[Slot](), list[Slot]()
+        for left, right in pairwise(ends):
+            is_headed = (left in senders) != (right in senders)
+            if is_headed and pattern.sign != "×":
+                x, head = (right - 1, "▶") if left in senders else (left + 1, "◀")
+                strip.write(x, line((head, self._tag)))
+            gap = self._measure_gap(left, right, from_left=left in senders)
+            (preferred if is_headed else others).append(gap)
+        beside = strip.find_slot(ends[-1], RIGHT), strip.find_slot(ends[0], LEFT)
+        preferred.sort(key=lambda slot: -slot.columns)
+        self._write_text([*preferred, *beside, *others])
+
+    def _draw_sender(self, pid: Pid) -> None:
+        tag = "bad" if pid in self._stroke.traitors else self._tag
+        name = "┼" if self._lifelines.crowded else clip(pid, self._lifelines.names)
+        self._strip.write(self._x[pid] - width(name) // 2, line((name, tag)))
+
+    def _measure_gap(self, left: int, right: int, from_left: bool) -> Slot:
+        """Return the room on the shaft between two ends, after a piece of it if there is space."""
+        first = self._strip.find_slot(left, RIGHT)
+        columns = first.columns if first.edge < right else 0
+        stub = 1 if columns > self._measure_text() else 0
+        if from_left:
+            return Slot(first.edge + stub, RIGHT, columns - stub)
+        return Slot(first.edge + columns - 1 - stub, LEFT, columns - stub)
+
+    # ---- the text of a mark or an arrow
+
+    @cached_property
+    def _frame(self) -> tuple[Line, Line]:
+        """The text before and after the label, with a space on the outside."""
+        pattern = self._pattern
+        senders = node_list(naturally(self._stroke.senders))
+        receivers = node_list(naturally(self._stroke.receivers))
+        skull = "☠ " if pattern.tampering and pattern.sign != "☠" else ""
+        if pattern.shape == "arrow":
+            route = f"{senders} → {receivers}: "
+            before = (skull, "bad"), ("↺ " if senders == receivers else "", "dim")
+            after = ""
+        else:
+            route = f"{senders}: "
+            before = (f"{pattern.text} " if self._label else "", self._tag), (skull, "bad")
+            after = f" to {receivers}" if receivers else ""
+        named = route if self._lifelines.crowded else ""
+        return line(" ", (named, "dim"), *before), line((after, self._tag))
+
+    def _write_remark(self) -> str:
+        """Return what is said of a message after its label, such as " (forged, rejected)"."""
+        pattern, remarks = self._pattern, []
+        if pattern.payload and pattern.tampering:
+            remarks.append(_describe_tampering(pattern.payload, pattern.tampering))
+        if pattern.shape == "arrow" and pattern.text:
+            remarks.append(pattern.text)
+        is_repeated = pattern.shape == "mark" and remarks == [pattern.text]
+        return f" ({', '.join(remarks)})" if remarks and not is_repeated else ""
+
+    def _measure_text(self) -> int:
+        """Return the least width of the text, with a space on each side."""
+        before, after = self._frame
+        least = self._label.least_columns if self._label else width(self._pattern.text)
+        return line_width(before) + least + line_width(after) + 1
+
+    def _write_text(self, slots: list[Slot]) -> None:
+        """Write the text into the first slot that holds it, or else on a line of its own."""
+        before, after = self._frame
+        remark = self._write_remark()
+        least = self._measure_text()
+        strip = self._strip
+        if all(slot.columns < least for slot in slots):
+            strip = self._add_line()
+            x = self._x[self._stroke.senders[0]]
+            strip.write(x, line(("╰", self._tag)))
+            slots = [strip.measure_slot(x + 1, RIGHT), strip.measure_slot(x - 1, LEFT)]
+            if choose_slot(slots, least) is slots[1]:
+                strip.write(x, line(("╯", self._tag)))
+        if all(slot.columns < least + width(remark) for slot in slots):
+            remark = ""
+        slot = choose_slot(slots, least + width(remark))
+        tail = line(*after, (remark, "bad" if self._pattern.tag == "bad" else "dim"), " ")
+        room = slot.columns - line_width(before) - line_width(tail)
+        strip.fill(slot, line(*before, *self._fit(max(room, 1)), *tail))
+
+    def _fit(self, columns: int) -> Line:
+        payload = self._pattern.payload
+        if self._label is None or payload is None:
+            return line((elide(self._pattern.text, columns), self._tag))
+        name, content = self._label.fit(columns)
+        tag = "refusal" if is_refusal(payload.message) else "strong" if self._row.is_latest else ""
+        return line((name, tag), f" {content}" if content else "")

@@ -1,0 +1,137 @@
+"""The places of the nodes' lifelines in the history, and the lines that have no step on them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import lru_cache
+from itertools import pairwise
+from typing import NamedTuple
+
+from playground.core.network import Link
+from playground.nouns import format_count
+from playground.protocol import Pid
+from playground.text.styled_text import Line, clip, line, line_width, pad, width
+from playground.views.stage.past import Stroke
+from playground.views.stage.scene import Scene
+from playground.views.stage.strip import RIGHT, Strip
+
+MIN_DIGITS = 3
+"""The columns that step numbers get from the start, so that they seldom move."""
+
+RIGHT_MARGIN = 10
+"""The columns after the last lifeline, if the lifelines are spread over the whole width."""
+
+MIN_SHAFT_COLUMNS = 3
+"""The room that an arrow needs between a name and the next lifeline."""
+
+MAX_NAME_COLUMNS = 12
+"""The width to which names are cut if the lifelines are spread over the whole width."""
+
+
+class Lifelines(NamedTuple):
+    """The column of each node's lifeline, in a picture that is `columns` wide.
+
+    margin   the columns on the left that hold the step numbers
+    names    the most columns that a node's name may take
+    walls    the columns of the present partition's walls
+    severed  the links that cross them
+    crowded  whether the lifelines are too close for each to have its name
+    """
+
+    places: tuple[tuple[Pid, int], ...]
+    columns: int
+    margin: int
+    names: int
+    walls: tuple[int, ...]
+    severed: frozenset[Link]
+    crowded: bool = False
+
+
+def place_lifelines(
+    scene: Scene, places: Mapping[Pid, int], walls: list[int], columns: int
+) -> Lifelines:
+    """Return the lifelines that hang from the cards."""
+    margin = _measure_margin(scene)
+    pitches = [right - left - MIN_SHAFT_COLUMNS for left, right in pairwise(places.values())]
+    names = max(min([2 * (min(places.values()) - margin) + 1, *pitches]), len("p1"))
+    return Lifelines(tuple(places.items()), columns, margin, names, tuple(walls), _sever(scene))
+
+
+def spread_lifelines(scene: Scene, columns: int) -> Lifelines:
+    """Spread lifelines over the whole width, for nodes whose cards do not stand in a row."""
+    pids = [view.pid for view in scene.views]
+    margin = _measure_margin(scene)
+    names = min(max(map(width, pids)), MAX_NAME_COLUMNS)
+    first = margin + names // 2 + 1
+    room = max(columns - first - RIGHT_MARGIN, 0)
+    gaps = max(len(pids) - 1, 1)
+    places = tuple((pid, first + n * room // gaps) for n, pid in enumerate(pids))
+    walls = tuple(
+        (left + right + 1) // 2
+        for (a, left), (b, right) in pairwise(places)
+        if scene.side[a] != scene.side[b]
+    )
+    crowded = room // gaps < names + MIN_SHAFT_COLUMNS
+    return Lifelines(places, columns, margin, names, walls, _sever(scene), crowded)
+
+
+def _measure_margin(scene: Scene) -> int:
+    """Return the columns for a step's number, with a mark before it and a space after it."""
+    return max(len(str(scene.state.step)), MIN_DIGITS) + 2
+
+
+def _sever(scene: Scene) -> frozenset[Link]:
+    cuts = scene.state.world.cuts
+    return frozenset((src, dst) for src, dst in cuts if scene.side[src] != scene.side[dst])
+
+
+def list_walls(lifelines: Lifelines, stroke: Stroke) -> tuple[int, ...]:
+    """Return the present walls if they already stood after a step."""
+    return lifelines.walls if lifelines.severed <= stroke.cuts else ()
+
+
+def start_row(lifelines: Lifelines, stroke: Stroke) -> Strip:
+    """Return a line with only the lifelines and the walls, as they were after a step."""
+    strip = Strip(lifelines.columns)
+    for pid, x in lifelines.places:
+        char = "┊" if pid in stroke.down else "│"
+        strip.draw_line(x, x + 1, char, "refusal" if pid in stroke.traitors else "faint")
+    for x in list_walls(lifelines, stroke):
+        strip.draw_line(x, x + 1, "║", "bad")
+    strip.reserve(0, lifelines.margin - 1)
+    return strip
+
+
+@lru_cache(maxsize=512)
+def draw_empty_row(lifelines: Lifelines, stroke: Stroke) -> Line:
+    return start_row(lifelines, stroke).finish()
+
+
+def draw_names(scene: Scene, lifelines: Lifelines, is_now: bool) -> Line:
+    """Draw the nodes' names on their lifelines: the now line, or else a plain header."""
+    tags = ("bad" if view.corrupt else "name" if view.up else "dim" for view in scene.views)
+    return _draw_names(lifelines, tuple(tags), is_now)
+
+
+@lru_cache(maxsize=16)
+def _draw_names(lifelines: Lifelines, tags: tuple[str, ...], is_now: bool) -> Line:
+    strip = Strip(lifelines.columns)
+    if is_now:
+        strip.draw_line(0, lifelines.columns, "─", "wire")
+        strip.write(0, line((" now ", "dim")))
+    for x in lifelines.walls:
+        strip.draw_line(x, x + 1, "╫" if is_now else "║", "bad")
+    for (pid, x), tag in zip(lifelines.places, tags, strict=True):
+        name = clip(pid, lifelines.names)
+        start = x - width(name) // 2
+        if strip.measure_slot(start, RIGHT).columns:  # in a crowd, another name may be there
+            cells = line(" ", (name, tag), " ")
+            strip.write(start - 1, cells)
+            strip.reserve(0, start - 1 + line_width(cells))
+    return strip.finish()
+
+
+def draw_gap(lifelines: Lifelines, steps: int) -> Line:
+    """Draw the line that stands for the newest steps while earlier ones are in view."""
+    text = f"{'↓':>{lifelines.margin - 1}} {format_count(steps, 'later step')}"
+    return line((pad(text, lifelines.columns), "dim"))

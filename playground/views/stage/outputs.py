@@ -1,0 +1,74 @@
+"""Writes the outputs of a row of the history at their nodes' lifelines."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from playground.protocol.labels import SEPARATOR
+from playground.text.styled_text import clip, line, line_width, width
+from playground.views.stage.lifelines import Lifelines
+from playground.views.stage.past import Output
+from playground.views.stage.strip import LEFT, RIGHT, Slot, Strip
+from playground.views.view import group_by
+
+
+def merge_outputs(outputs: Iterable[Output]) -> list[Output]:
+    """Return one output for each node that has any."""
+    merged = []
+    for own in group_by(lambda output: output.pid, outputs).values():
+        texts = dict.fromkeys(output.text for output in own)
+        merged.append(own[-1]._replace(text=", ".join(texts)))
+    return merged
+
+
+def write_beside(strip: Strip, lifelines: Lifelines, outputs: Sequence[Output]) -> list[Output]:
+    """Write outputs beside the symbols on their lifelines, and return those that find no room.
+
+    An output that the row already shows for another node needs only its star. One that violates a
+    property is never squeezed in.
+    """
+    x_of = dict(lifelines.places)
+    unplaced = []
+    for equal in group_by(lambda output: (output.text, output.tag), outputs).values():
+        text, tag = equal[0].text, equal[0].tag
+        cells = line((f" ★ {text} ", tag))
+        columns = [x_of[output.pid] for output in equal]
+        has_room = any(_find_side(strip, x, line_width(cells)) for x in columns)
+        if tag == "alarm" or lifelines.crowded or not has_room:
+            unplaced += equal
+            continue
+        for x in columns:
+            if slot := _find_side(strip, x, line_width(cells)):
+                strip.fill(slot, cells)
+            else:
+                strip.write(x, line(("★", tag)))
+    return unplaced
+
+
+def _find_side(strip: Strip, x: int, columns: int) -> Slot | None:
+    sides = strip.measure_slot(x + 1, RIGHT), strip.measure_slot(x - 1, LEFT)
+    return next((slot for slot in sides if slot.columns >= columns), None)
+
+
+def write_on_lifelines(strip: Strip, lifelines: Lifelines, outputs: Sequence[Output]) -> None:
+    """Write each output from its lifeline up to the next output."""
+    x_of = dict(lifelines.places)
+    ordered = sorted(outputs, key=lambda output: x_of[output.pid])
+    starts = [x_of[output.pid] - 1 for output in ordered]
+    for output, start, end in zip(ordered, starts, [*starts[1:], lifelines.columns], strict=False):
+        sign = "✗" if output.tag == "alarm" else "★"
+        head = f" {sign} {output.pid}: " if lifelines.crowded else f" {sign} "
+        # Rather than be cut off by the edge, the last text begins before its lifeline.
+        spare = strip.measure_slot(start - 1, LEFT).columns if end == lifelines.columns else 0
+        room = end - start + spare - width(head) - 1
+        text = f"{head}{_shorten(output.text, room)} " if room > 1 else f" {sign}"
+        strip.write(max(min(start, end - width(text)), start - spare), line((text, output.tag)))
+
+
+def _shorten(output: str, columns: int) -> str:
+    """Shorten "Delivered A · from p1". The value goes last."""
+    first, _, rest = output.partition(SEPARATOR)
+    mark = " …" if rest else ""
+    value = first.partition(" ")[2]
+    forms = [output, first + mark, *([value + mark] if value else [])]
+    return next((form for form in forms if width(form) <= columns), clip(output, columns))

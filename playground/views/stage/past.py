@@ -1,0 +1,311 @@
+"""The past of a run as rows for the stage, whatever its size. Alike steps share a row.
+
+Each step becomes a *stroke*: an arrow, a mark on a lifeline, or a rule across all of them.
+Consecutive strokes fold into one if they differ only in their nodes, as the arrows of a broadcast
+do. Folding must not suggest anything that did not happen, so a folded arrow has one sender or one
+receiver. Nor may it hide what the reader looks for: a violation, tampering, a step that an
+explanation cites, or where the latest action began.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Literal, NamedTuple, assert_never
+
+from playground.core import (
+    Ask,
+    Corrupt,
+    Crash,
+    Cut,
+    Elapse,
+    Fire,
+    Forge,
+    Heal,
+    Recover,
+    SetClock,
+    Tick,
+)
+from playground.core.network import Link
+from playground.protocol import Pid
+from playground.protocol.detector import Oracle
+from playground.session.events import StepRecord
+from playground.session.state import State
+from playground.session.transitions import (
+    CrashInStep,
+    EditInFlight,
+    MessageAction,
+    ReplayMessage,
+    is_choice,
+)
+from playground.text.styled_text import Cell, make_visible
+from playground.views.diagram import DiagramStep, StepLog, Tampering
+from playground.views.message_labels import Payload
+from playground.views.view import event_text, is_refusal
+from playground.views.violation import find_violation
+
+MAX_SCANNED_STEPS = 200
+"""The most steps in view, however well they fold. It bounds the work for one key."""
+
+MAX_CACHED_STROKES = 2_000
+
+MESSAGE_MARKS = {
+    "hold": ("‖", "held", "dim"),
+    "release": ("‖", "released", "dim"),
+    "duplicate": ("‶", "duplicated", "warn"),
+    "replay": ("‶", "replayed", "warn"),
+    "forge": ("☠", "forged", "bad"),
+    "edit": ("☠", "edited", "bad"),
+}
+"""The sign, the word and the tag of each action that leaves a message in flight."""
+
+
+class Pattern(NamedTuple):
+    """What the steps of a row have in common.
+
+    sign  an arrow's head, a mark's symbol, or a rule's character
+    text  the words of a mark, or a remark on an arrow
+    """
+
+    shape: Literal["arrow", "mark", "rule"]
+    sign: str
+    text: str = ""
+    tag: str = "arrow"
+    payload: Payload | None = None
+    tampering: Tampering | None = None
+    late: bool = False
+
+
+class Output(NamedTuple):
+    pid: Pid
+    text: str
+    tag: str
+
+
+class Stroke(NamedTuple):
+    """One step, or several that share a row.
+
+    senders    the nodes at the tails of the arrows, or those that have the mark
+    receivers  the nodes at their heads, or the one to which a mark's message is addressed
+    caption    what a rule stands for
+    alone      whether it must not be folded
+    """
+
+    steps: range
+    pattern: Pattern
+    senders: tuple[Pid, ...] = ()
+    receivers: tuple[Pid, ...] = ()
+    caption: str = ""
+    outputs: tuple[Output, ...] = ()
+    down: frozenset[Pid] = frozenset()
+    traitors: frozenset[Pid] = frozenset()
+    cuts: frozenset[Link] = frozenset()
+    alone: bool = False
+
+
+class Row(NamedTuple):
+    """A stroke in the present view. `mark` says why its step is pointed out."""
+
+    stroke: Stroke
+    is_latest: bool
+    violates: bool
+    mark: Cell | None
+
+
+class Past:
+    """The steps that led to the state on the stage.
+
+    since  the step after which the latest action began
+    proof  the step that proves the answer to a lesson's question, if any
+    until  the newest step in view if the user has scrolled back, or else None
+    """
+
+    def __init__(self, log: StepLog) -> None:
+        self.log = log
+        self.since = 0
+        self.proof: int | None = None
+        self.until: int | None = None
+        self.find_mark: Callable[[int], Cell | None] = lambda _: None
+        """Returns a step's part in the explanation of a failure."""
+        self._strokes: dict[int, tuple[DiagramStep, Stroke]] = {}
+
+    def follow(self, since: int) -> None:
+        """Begin to show another state, which the steps after `since` have led to."""
+        self.since = since
+        self.proof = None
+        self.until = None
+
+    def list_rows(self, state: State, most: int) -> list[Row]:
+        """Return at most `most` rows, oldest first. They include the proof, unless scrolled."""
+        rows = self._list_until(state, min(self.until or state.step, state.step), most)
+        if rows and self.until is None and self.proof and self.proof < rows[0].stroke.steps.start:
+            return self._list_until(state, self.proof + most // 2, most)
+        return rows
+
+    def _list_until(self, state: State, last: int, most: int) -> list[Row]:
+        rows: list[Row] = []
+        for run in self._list_runs(state, min(last, state.step)):
+            rows[:0] = _fold(run)
+            if len(rows) >= most:
+                break
+        return rows[-most:] if most > 0 else []
+
+    def _list_runs(self, state: State, last: int) -> Iterator[list[Row]]:
+        """Yield the runs of steps that may fold, newest first.
+
+        Each run is then folded from its oldest step, so that a new step regroups no earlier ones.
+        """
+        violation = find_violation(state)
+        run: list[Row] = []
+        for step in range(last, max(last - MAX_SCANNED_STEPS, 0), -1):
+            stroke = self._find_stroke(step)
+            if violation and stroke.outputs:
+                blamed = {out.pid for out in stroke.outputs if violation.blames(out.pid, step)}
+                stroke = _blame(stroke, blamed)
+            violates = violation is not None and violation.step == step
+            row = Row(stroke, step > self.since, violates, self._find_mark(step))
+            if run and not _is_alike(row, run[-1]):
+                yield run[::-1]
+                run = []
+            run.append(row)
+        yield run[::-1]
+
+    def _find_mark(self, step: int) -> Cell | None:
+        return ("proves the answer", "key") if step == self.proof else self.find_mark(step)
+
+    def _find_stroke(self, step: int) -> Stroke:
+        moment = self.log.row(step)
+        known = self._strokes.get(step)
+        if known is None or known[0] is not moment:
+            if len(self._strokes) >= MAX_CACHED_STROKES:
+                self._strokes.clear()
+            known = self._strokes[step] = moment, _make_stroke(moment)
+        return known[1]
+
+
+def _blame(stroke: Stroke, blamed: set[Pid]) -> Stroke:
+    """Mark the outputs that contradict a violated property. The others no longer look good."""
+    outputs = (out._replace(tag="alarm" if out.pid in blamed else "dim") for out in stroke.outputs)
+    return stroke._replace(outputs=tuple(outputs), alone=stroke.alone or bool(blamed))
+
+
+def _is_alike(one: Row, other: Row) -> bool:
+    a, b = one.stroke, other.stroke
+    if a.alone or b.alone or one.mark or other.mark:
+        return False
+    return one.is_latest == other.is_latest and a.pattern == b.pattern and a.down == b.down
+
+
+def _fold(run: list[Row]) -> list[Row]:
+    rows: list[Row] = []
+    for row in run:
+        if rows and (joined := _join(rows[-1].stroke, row.stroke)):
+            rows[-1] = row._replace(stroke=joined)
+        else:
+            rows.append(row)
+    return rows
+
+
+def _join(row: Stroke, step: Stroke) -> Stroke | None:
+    """Add a step to the row before it, or return None if the row could not show it."""
+    step = step._replace(
+        steps=range(row.steps.start, step.steps.stop), outputs=row.outputs + step.outputs
+    )
+    if step.pattern.shape == "rule":
+        return step
+    new_sender = step.senders[0] not in (*row.senders, *row.receivers)
+    if new_sender and step.receivers == row.receivers:
+        return step._replace(senders=row.senders + step.senders)
+    new_receiver = step.receivers and step.receivers[0] not in (*row.senders, *row.receivers)
+    if new_receiver and step.senders == row.senders:
+        return step._replace(receivers=row.receivers + step.receivers)
+    return None
+
+
+def _make_stroke(moment: DiagramStep) -> Stroke:
+    event, pattern = moment.event, _choose_pattern(moment)
+    senders: tuple[Pid, ...] = (event.pid,) if event.pid else ()
+    receivers: tuple[Pid, ...] = ()
+    if event.src and event.dst and pattern.payload:
+        senders, receivers = (event.src,), (event.dst,)
+    outputs = []
+    for pid, output in event.told:
+        tag = "dim" if pid in moment.traitors else "refusal" if is_refusal(output) else "good"
+        outputs.append(Output(pid, event_text(output), tag))
+    # Of the rules and of the marks for messages, only those of empty rounds fold.
+    is_event = pattern.shape == "rule" and (outputs or event.mishap or pattern.sign != "┄")
+    is_handling = pattern.shape == "mark" and pattern.payload
+    return Stroke(
+        range(event.n, event.n + 1),
+        pattern,
+        senders,
+        receivers,
+        _write_caption(moment) if pattern.shape == "rule" else "",
+        tuple(outputs),
+        moment.down,
+        moment.traitors,
+        moment.cuts,
+        alone=bool(event.broken or is_event or is_handling),
+    )
+
+
+def _choose_pattern(moment: DiagramStep) -> Pattern:
+    event = moment.event
+    what = event_text(event.what) if event.what else ""
+    match event.done:
+        case MessageAction("deliver" | "drop"):
+            return _choose_arrow(moment)
+        case MessageAction() | Forge() | ReplayMessage() | EditInFlight():
+            sign, word, tag = MESSAGE_MARKS[event.action]
+            return Pattern("mark", sign, word, tag, moment.payload, moment.tampering)
+        case Ask(_, Oracle()) | SetClock():
+            return Pattern("mark", "◌", _strip_node(event), "warn")
+        case Ask(pid) | Fire(pid):
+            is_timer = isinstance(event.done, Fire) and not is_choice(event.done)
+            sign = "✖" if pid in moment.down else "◷" if is_timer else "●"
+            return Pattern("mark", sign, what, "bad" if event.mishap == "discarded" else "arrow")
+        case Crash(pid) | CrashInStep(pid) if pid in moment.down:
+            return Pattern("mark", "✖", "crashed", "bad")
+        case Crash() | CrashInStep():
+            return Pattern("mark", "✂", "will crash in its next step", "warn")
+        case Corrupt():
+            return Pattern("mark", "☠", "turned traitor", "bad")
+        case Recover(_, amnesia):
+            text = "recovered without its disk" if amnesia else "recovered"
+            return Pattern("mark", "▲", text, "good")
+        case Cut():
+            return Pattern("rule", "═", tag="bad")
+        case Heal():
+            return Pattern("rule", "─", tag="good")
+        case Tick() | Elapse():
+            return Pattern("rule", "┄", tag="wire")
+        case _:
+            assert_never(event.done)
+
+
+def _choose_arrow(moment: DiagramStep) -> Pattern:
+    event = moment.event
+    is_lost = event.action == "drop"
+    if is_lost:
+        head, remark = "×", "lost"
+    elif event.unheard:
+        head, remark = "○", event.mishap or ""
+    else:
+        head, remark = "✖" if event.dst in moment.down else "●", ""
+    has_failed = is_lost or event.rejected or event.discarded
+    tag = "bad" if has_failed or moment.tampering else "arrow"
+    return Pattern("arrow", head, remark, tag, moment.payload, moment.tampering, moment.late)
+
+
+def _strip_node(event: StepRecord) -> str:
+    """Return "suspect p2" for the command "suspect p1 p2", which stands on p1's lifeline."""
+    verb, _, *rest = event.command.split(" ")
+    return make_visible(" ".join([verb, *rest]))
+
+
+def _write_caption(moment: DiagramStep) -> str:
+    event = moment.event
+    if isinstance(event.done, Tick):
+        return f"round {moment.round}" + (f" · {event.note}" if event.note else "")
+    if isinstance(event.done, Elapse) and event.note:
+        return make_visible(event.note)
+    return make_visible(event.command)

@@ -1,0 +1,168 @@
+"""The past on the cards' lifelines: what folds, what stays marked, and where the now line is."""
+
+import re
+from itertools import chain
+
+import pytest
+
+from benchmarks.stage import list_frames
+from playground.catalog import catalog
+from playground.session.session import Session
+from playground.text.styled_text import line_width, plain_text
+from playground.views.diagram import StepLog
+from playground.views.hues import Hues
+from playground.views.selection import Selection
+from playground.views.stage.layout import FLIGHT_ROWS, MIN_PAST_ROWS, StageLayout
+from playground.views.stage.motion import Motion
+from playground.views.stage.past import Past
+from playground.views.stage.scene import Look, Scene
+from playground.views.view import node_view
+
+ROWS = 27
+PROPOSE = "ask p1 Propose value=A"
+
+
+def play(name, *commands, **setup):
+    session = Session(catalog.load(name), setup)
+    for command in commands:
+        session.say(command)
+    return session
+
+
+def draw(session, since=None, columns=120, **settings):
+    state, past = session.state, Past(StepLog(session))
+    past.follow(state.step if since is None else since)
+    vars(past).update(settings)
+    views = [node_view(pid, None, state) for pid in state.world.rules.pids]
+    scene = Scene(Selection(state), views, Hues(), Look(history=True), past)
+    return StageLayout(scene, columns, ROWS, 8).draw(ROWS)
+
+
+def text(drawing):
+    return [plain_text(cells) for cells in drawing.lines()]
+
+
+def history(session, **settings):
+    """Return the rows of the past without their lines and spaces."""
+    drawing = draw(session, **settings)
+    rows = text(drawing)
+    return [" ".join(re.sub("[─╌┄═│┊]", " ", rows[each.y]).split()) for each in drawing.past]
+
+
+def now_row(drawing):
+    return next(y for y, row in enumerate(text(drawing)) if row.startswith(" now ─"))
+
+
+def test_a_broadcast_and_its_replies_take_one_row_each():
+    session = play("paxos", PROPOSE, "deliver Prepare *", "deliver Promise *")
+    assert history(session) == [
+        "1 ● Propose A",
+        "4 p1 Prepare (1,p1) ▶● ● ●",
+        "7 ●◀ Promise (1,p1) · accepted none a1 a2 a3",
+    ]
+
+
+def test_the_latest_action_and_a_marked_step_have_rows_of_their_own():
+    session = play("paxos", PROPOSE, "deliver Prepare *")
+    assert [row[0] for row in history(session, since=3)] == ["1", "3", "4"]
+    assert history(session, proof=3)[2] == "» 3 p1 Prepare (1,p1) ▶● « proves the answer"
+
+
+def test_an_edited_message_stays_marked_with_what_it_was():
+    commands = "ask c Command value=ATTACK", "corrupt c", "tick", "edit m3 value=RETREAT"
+    rows = history(play("om", *commands, "deliver Order c>*"))
+    assert rows[-2:] == [
+        "6 c Order ATTACK · via c ▶● ●",
+        "7 c ☠ Order RETREAT · via c (was ATTACK) ▶●",
+    ]
+
+
+@pytest.mark.parametrize("again", ["duplicate m1", "replay m1"])
+def test_a_copy_of_a_forgery_is_marked_in_flight_and_afterwards(again):
+    session = play("paxos", "forge Decide p1>a1 value=X", again, "deliver m1")
+    assert "☠‶ Decide X" in "".join(text(draw(session)))
+    session.say("deliver Decide *")
+    arrows = [row for row in history(session, since=3) if "▶" in row]
+    assert len(arrows) == 2 and all("☠ Decide X (forged)" in row for row in arrows)
+
+
+def test_the_honest_reply_to_a_forgery_is_not_marked():
+    session = play("paxos", "forge Prepare p1>a1 n=(9,p1)", "deliver m1", "duplicate m2")
+    session.say("deliver Promise *")
+    assert ["☠" in row for row in history(session)] == [True, True, False, False, False]
+
+
+def test_a_lost_message_has_no_arrowhead():
+    assert history(play("paxos", PROPOSE, "drop m1"))[-1] == "2 p1 Prepare (1,p1) (lost) ×"
+
+
+def test_conflicting_decisions_are_crossed_and_the_wall_begins_at_the_cut():
+    commands = "ask c Begin", "run fifo 7", "cut {c,p1} | {p2,p3}", "run live 9"
+    rows = history(play("three_phase_commit", *commands))
+    crossed = [re.findall(r"✗ (Decided \w+)", row) for row in rows]
+    assert [*chain(*crossed)] == ["Decided commit", "Decided abort"]
+    cut = next(n for n, row in enumerate(rows) if "cut {c,p1} | {p2,p3}" in row)
+    assert "║" in rows[cut + 1] and not any("║" in row for row in rows[:cut])
+
+
+def test_the_now_line_descends_until_four_rows_remain_and_more_sends_lift_it():
+    session = play("raft")
+    assert now_row(draw(session)) == 9
+    session.say("run live 60")
+    assert now_row(draw(session)) == ROWS - 1 - FLIGHT_ROWS
+    for term in range(30):
+        session.say(f"forge Vote p1>p2 term={term} granted=true")
+    assert now_row(draw(session)) == 9 + MIN_PAST_ROWS
+
+
+def test_a_proof_that_has_scrolled_away_is_brought_into_view():
+    session = play("raft", "run live 90")
+    shown = "\n".join(text(draw(session, proof=5)))
+    assert "»  5" in shown and re.search(r"↓ \d+ later steps", shown)
+
+
+@pytest.mark.parametrize("nodes", [9, 60])
+def test_many_nodes_get_a_history_under_names_of_its_own(nodes):
+    session = play("raft", "fire p1 ElectionTimeout", "deliver RequestVote *", n=nodes)
+    drawing = draw(session)
+    assert text(drawing)[drawing.past[0].y - 1].split()[0] == "p1"
+    assert drawing.past[-1].steps == range(2, nodes + 1)
+    assert "RequestVote" in history(session)[-1]
+    assert (f"p1 → p2-p{nodes}: " in history(session)[-1]) == (nodes == 60)
+
+
+def test_a_delivered_chip_slides_to_its_row_which_appears_as_it_arrives():
+    session = play("paxos", PROPOSE, "ask p2 Propose value=B")
+    old = draw(session)
+    session.say("deliver m6")
+    new = draw(session, since=2)
+    motion, y = Motion(old, new, session.last()), new.past[-1].y
+    before, arriving, after = (plain_text(motion.draw(n)[y]) for n in (0, 0.39, 0.5))
+    assert "Prepare" not in before and "▶●" not in arriving and "▶●" in after
+    assert arriving.index("Prepare") < new.lifelines["a3"] < arriving.index("(1,p2)") + 6
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", catalog.names())
+def test_every_row_shows_exactly_its_steps_and_the_regions_stay_put(name):
+    stages = set()
+    for frame in list_frames(name, scripted=False, most=2):
+        if frame.size[1] < 32:
+            assert not frame.drawing.past
+            continue
+        drawing, log = frame.drawing, frame.panes.diagram.step_log
+        rows, step = text(drawing), frame.panes.selection.state.step
+        stages.add(frame.plan["stage"])
+        assert {line_width(cells) for cells in drawing.lines()} == {120}
+        shown = [n for steps in dict.fromkeys(each.steps for each in drawing.past) for n in steps]
+        assert shown == [*range(step - len(shown) + 1, step + 1)] and shown
+        assert all("…" in label for label, _ in frame.list_ambiguous())
+        for y, steps, _ in drawing.past:
+            events = [log[n].event for n in steps]
+            if events[0].action == "deliver" and rows[y].split()[0].strip("✗").isdigit():
+                links = {(event.src, event.dst) for event in events}
+                senders, receivers = map(set, zip(*links, strict=True))
+                assert len(links) == len(events) == len(senders) * len(receivers)
+                assert len({event.what for event in events}) == 1
+                assert all(rows[y][drawing.lifelines[pid]] in "●○★✖" for pid in receivers)
+    assert len(stages) == 1
