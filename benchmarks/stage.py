@@ -114,14 +114,18 @@ class Frame(NamedTuple):
         return len({step for each in self.drawing.past for step in each.steps})
 
     @property
+    def cuts_picture(self) -> bool:
+        rows = self.plan.get("picture", Region()).height
+        return rows < self.panes.picture.measure_size(self.size[0])[1]
+
+    @property
     def wastes_rows(self) -> bool:
         """Whether the picture is cut although the stage or the diagram could give it rows."""
         picture = self.plan.get("picture")
         if picture is None or self.panes.stage.look.history:  # whose rows are fixed
             return False
-        cut = picture.height < self.panes.picture.measure_size(self.size[0])[1]
         below = "diagram" in self.plan and self.plan["diagram"].y > picture.y
-        return cut and (below or self.plan["stage"].height > self.needed)
+        return self.cuts_picture and (below or self.plan["stage"].height > self.needed)
 
     @property
     def cards(self) -> object:
@@ -202,6 +206,7 @@ def count_faults(name: str, scripted: bool) -> dict[Size, Counter[str]]:
             alike=any("…" not in shown for shown, _ in ambiguous),
             overflows=overflows,
             steps=frame.steps_in_view if overflows else 0,
+            abridged=frame.cuts_picture,
             wasted=frame.wastes_rows,
             moved=cuts == here[0] and cards != here[1],
         )
@@ -218,8 +223,8 @@ def main() -> None:
                 f"{what}, {size[0]}x{size[1]}, {total['states']:,} states: every deliverable "
                 f"message visible in {1 - total['hidden'] / total['states']:.1%} ({wanted:.0%} "
                 f"wanted); a label fits another message in {total['ambiguous']}, without an "
-                f"ellipsis in {total['alike']}; picture cut beside spare rows in "
-                f"{total['wasted']}; cards moved in {total['moved']}",
+                f"ellipsis in {total['alike']}; picture cut in {total['abridged']}, beside spare "
+                f"rows in {total['wasted']}; cards moved in {total['moved']}",
                 flush=True,
             )
             if total["overflows"]:

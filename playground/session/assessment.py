@@ -71,8 +71,10 @@ def _find_wrong_results(
     Being named is not enough: a node may be named as the victim, or for one of its variables. Nor
     is being evidence: a committed entry is not wrong because a later leader lacks it.
     """
-    if violated.kind != "always" or not violated.sees:
+    if violated.kind != "always":
         return ()
+    if not violated.sees:
+        return _find_rival_results(state, broken.nodes)
     # In an ordered history, all was well until the last output.
     is_ordered = any(isinstance(observation, Trace) for observation in violated.sees)
     since = state.step if is_ordered or not broken.nodes else 0
@@ -90,6 +92,21 @@ def _find_wrong_results(
         for pid, record in evidence
         if record.step == state.step or kinds[type(record.output)] > 1
     )
+
+
+def _find_rival_results(state: State, nodes: frozenset[Pid]) -> tuple[_Result, ...]:
+    """Return the last outputs of the named nodes if they are rivals, as two grants of a lock are.
+
+    A property of the nodes' variables has no outputs as evidence. But equal outputs from
+    all the nodes that it names announce the violation, if one of them came in its very step.
+    """
+    last = [
+        (pid, state.told[pid])
+        for pid in state.world.rules.pids
+        if pid in nodes and pid in state.told
+    ]
+    is_shared = len(last) == len(nodes) > 1 and len({each.output for _, each in last}) == 1
+    return tuple(last) if is_shared and any(each.step == state.step for _, each in last) else ()
 
 
 def _list_outputs(state: State, pid: Pid) -> Iterator[OutputRecord]:

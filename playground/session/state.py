@@ -91,6 +91,11 @@ class BrokenProperty(Record):
     nodes: frozenset[Pid] = frozenset()
     results: tuple[tuple[Pid, OutputRecord], ...] = ()
 
+    def explain(self) -> str:
+        """Return the reason at the step of the violation, and any dispute that has followed."""
+        is_later = self.dispute not in ("", self.why)
+        return f"{self.why}; later {self.dispute}" if is_later else self.why
+
     def blames(self, pid: Pid, step: int) -> bool:
         """Return whether what a node output in this step contradicts the property."""
         return any(node == pid and record.first_step == step for node, record in self.results)

@@ -138,7 +138,8 @@ class StepLog:
         found = None
         while moment.payload is not None:
             done, flight = moment.event.done, moment.flight
-            if isinstance(done, Forge):
+            is_redirected = isinstance(done, ReplayMessage) and done.to is not None
+            if isinstance(done, Forge) or is_redirected:
                 return Tampering()
             if isinstance(done, EditInFlight) and flight:
                 found = Tampering(moment.payload._replace(message=flight.envelope.message))
@@ -341,13 +342,9 @@ def diagram_line(
         _gutter(moment),
     )
     future = future or order == "concurrent"
-    canvas = Canvas(lanes, moment.down)
     refusal = event.what is not None and is_refusal(event.what)
     tag = "now" if here else "refusal" if refusal else "arrow"
-    tag = "bad" if moment.tampering else tag
-    labels = labels or Labels(list_payloads([moment]))
-    label = ArrowLabel(labels[moment.payload], bool(moment.tampering)) if moment.payload else None
-    canvas.draw(event, "dim" if future else tag, "╌" if moment.late else "─", label)
+    canvas = _draw_step(lanes, moment, "dim" if future else tag, labels)
     late: Cell = (f"late, sent at step {moment.cause} · " if moment.late else "", "warn")
     alarms = [
         *(f"✗ {n}" for n in event.captions),
@@ -367,6 +364,16 @@ def diagram_line(
     if here and line_width((*whole, NOW_MARKER)) <= columns:
         return *whole, NOW_MARKER
     return elide_line(whole, columns) if line_width((*number, *drawn)) + 1 < columns else whole
+
+
+def _draw_step(lanes: Lanes, moment: DiagramStep, tag: str, labels: Labels | None) -> Canvas:
+    """Draw a step on the lanes. A forged or edited message is red, whatever the `tag`."""
+    labels = labels or Labels(list_payloads([moment]))
+    is_tampered = moment.tampering is not None
+    label = ArrowLabel(labels[moment.payload], is_tampered) if moment.payload else None
+    canvas = Canvas(lanes, moment.down)
+    canvas.draw(moment.event, "bad" if is_tampered else tag, "╌" if moment.late else "─", label)
+    return canvas
 
 
 def _gutter(moment: DiagramStep) -> Cell:

@@ -14,6 +14,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
+from itertools import chain, islice
 from typing import NamedTuple
 from zlib import crc32
 
@@ -23,7 +24,7 @@ from playground.protocol.execution import one_of_many
 from playground.protocol.labels import SEPARATOR, describe
 from playground.text.elision import count_common, elide
 from playground.text.styled_text import clip, format_short, make_visible, width
-from playground.values import parts_of
+from playground.values import naturally, parts_of
 from playground.views.hues import PAYLOAD_FIELDS
 from playground.views.view import event_text, group_by
 
@@ -37,6 +38,9 @@ MIN_NAME_COLUMNS = 5
 
 MAX_FIELD_COLUMNS = 12
 """The longest field that is added to a label. A longer one, such as a certificate, is hashed."""
+
+MAX_VALUES = 20
+"""The most values to look for in one message."""
 
 LOG_ENTRY = "₀"
 """The outline of a word that ends in a subscript, as a log's entry does in its term."""
@@ -102,26 +106,31 @@ def _make_label(payload: Payload, family: frozenset[Payload], shared_letters: in
 @lru_cache(maxsize=256)
 def _list_family_parts(family: frozenset[Payload]) -> dict[Payload, Parts]:
     """Return the parts of each label. Equal labels get the fields that differ."""
-
-    def list_parts(payload: Payload) -> Parts:
-        layer = [make_visible(f"for {payload.layer}")] if payload.layer else []
-        return *split_label(payload.message)[1], *layer
-
     found: dict[Payload, Parts] = {}
-    for parts, alike in group_by(list_parts, family).items():
-        extras = _tell_apart([payload.message for payload in alike])
+    for parts, alike in group_by(lambda each: split_label(each.message)[1], family).items():
+        extras = _tell_apart(alike)
         found |= {payload: parts + extra for payload, extra in zip(alike, extras, strict=True)}
     return found
 
 
-def _tell_apart(messages: list[Event]) -> list[Parts]:
-    """Return for each message the first of its fields that are needed to tell all of them apart."""
-    extras: list[Parts] = [() for _ in messages]
-    for texts in _describe_differences("", messages):
+def _tell_apart(payloads: list[Payload]) -> list[Parts]:
+    """Return each message's layer and first fields, as far as needed to tell all of them apart."""
+    extras: list[Parts] = [() for _ in payloads]
+    fields = _describe_differences("", [payload.message for payload in payloads])
+    for texts in chain([_name_layers([payload.layer for payload in payloads])], fields):
         longer = [(*extra, text) for extra, text in zip(extras, texts, strict=True)]
         if len(set(longer)) > len(set(extras)):
             extras = longer
     return extras
+
+
+def _name_layers(paths: list[str]) -> list[str]:
+    """Name layers by the ends of their paths, unless those are alike: "for slots 3"."""
+    words = [(path or "the node").replace("_", " ").split(".") for path in paths]
+    ends = [" ".join(each[-2:]) for each in words]
+    if len(set(ends)) < len(set(paths)):
+        ends = [" ".join(each) for each in words]
+    return [make_visible(f"for {end}") for end in ends]
 
 
 def _describe_differences(name: str, values: Sequence[object]) -> Iterator[list[str]]:
@@ -142,20 +151,35 @@ def _describe_differences(name: str, values: Sequence[object]) -> Iterator[list[
 def _find_value(message: Event, parts: Parts) -> Value | None:
     """Find the words that show what a message proposes, writes or orders."""
     fields = message.names()
-    carried = {getattr(message, name) for name in PAYLOAD_FIELDS if name in fields}
-    texts = {each for each in carried if isinstance(each, str) and not each.isdigit()}
-
-    def is_value(word: str) -> bool:
-        is_field_name = len(word) > 1 and word.lower() in fields  # such as ISR
-        return word.strip('"') in texts or (bool(_VALUE.fullmatch(word)) and not is_field_name)
-
+    carried = {*islice(_list_carried(message), MAX_VALUES)}
     for index, part in enumerate(parts):
         words = [*_WORD.finditer(part)]
+        values = [word[0] for word in words if _is_value(word[0], fields, carried)]
         # A log reads as another one without its other entries, such as no-op₁.
-        outlines = {_outline(word[0]) for word in words if is_value(word[0])} & {LOG_ENTRY}
-        if found := [w for w in words if is_value(w[0]) or _outline(w[0]) in outlines]:
+        outlines = {*map(_outline, values)} & {LOG_ENTRY}
+        if found := [word for word in words if word[0] in values or _outline(word[0]) in outlines]:
             return Value(index, found[0].start(), found[-1].end())
     return None
+
+
+def _list_carried(value: object, is_payload: bool = False) -> Iterator[str]:
+    """Yield the texts in the fields of a message, or of its parts, that hold what users submit."""
+    if isinstance(value, str):
+        yield from [value] if is_payload and not value.isdigit() else []
+    elif isinstance(value, tuple | frozenset) and parts_of(value) is None:
+        for item in naturally(value) if isinstance(value, frozenset) else value:
+            yield from _list_carried(item, is_payload)
+    else:
+        for name, field in (parts_of(value) or {}).items():
+            yield from _list_carried(field, name in PAYLOAD_FIELDS)
+
+
+def _is_value(word: str, fields: Sequence[str], carried: set[str]) -> bool:
+    """Check whether a word looks like a value, or shows one that its message is known to carry."""
+    if word.rpartition("=")[2].strip('",') in carried:
+        return True
+    is_field_name = len(word) > 1 and word.lower() in fields  # such as ISR
+    return bool(_VALUE.fullmatch(word)) and not is_field_name
 
 
 @lru_cache(maxsize=2048)

@@ -26,7 +26,7 @@ from playground.values import naturally, parts_of
 from playground.views.partitions import CUT_OFF_LABEL, node_list, partition_of
 from playground.views.trace import last_condition, parse_source, trace_handlers
 from playground.views.view import event_text, group_by, is_refusal
-from playground.views.violation import rank_violations
+from playground.views.violation import find_violation
 
 MAX_SCANNED_MESSAGES = 500
 """The maximum number of messages in flight to scan when checking whether a request was lost."""
@@ -89,10 +89,10 @@ def _judge_replies(
     if rule and rule.final and (split := _describe_split(request, traitors)):
         return RequestOutcome("✗", f"split: {split}", "bad")
     replies = _format_replies(request, traitors)
-    for violation in rank_violations(state):
-        if any(request.replies.get(pid) == record for pid, record in violation.results):
-            violated = make_visible(violation.caption)
-            return RequestOutcome("✗", f"{replies}, which violates {violated}", "bad")
+    violation = find_violation(state)
+    if violation and any(request.replies.get(pid) == record for pid, record in violation.results):
+        violated = make_visible(violation.caption)
+        return RequestOutcome("✗", f"{replies}, which violates {violated}", "bad")
     if is_refused(first):
         return RequestOutcome("✗", replies, "bad")
     whose = " (this or an equal request)" if request.shared else ""

@@ -16,11 +16,6 @@ def find_violation(state: State) -> Violation | None:
     return min(state.broken, key=_rank, default=None)
 
 
-def rank_violations(state: State) -> list[Violation]:
-    """Return all violations so far, beginning with the banner's."""
-    return sorted(state.broken, key=_rank)
-
-
 def _rank(violation: Violation) -> tuple[bool, int]:
     """Put bugs first, and otherwise follow the protocol's order, which is by importance."""
     return not violation.bug, violation.position
@@ -31,8 +26,9 @@ def lead_with_violation(rows: Sequence[PropertyRow], state: State) -> list[Prope
     violation = find_violation(state)
     if violation is None:
         return [*rows]
-    reason = violation.dispute or violation.why
-    chosen = (replace(row, why=reason) for row in rows if row.name == violation.property)
+    chosen = (
+        replace(row, why=violation.explain()) for row in rows if row.name == violation.property
+    )
     return [*chosen, *(row for row in rows if row.name != violation.property)]
 
 

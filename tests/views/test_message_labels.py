@@ -45,6 +45,14 @@ def test_the_value_and_the_difference_stay_and_no_list_is_cut(columns, labels, s
     assert shorten(columns, *labels) == [f"Prepare {each}" for each in shown]
 
 
+def test_a_value_in_lower_case_stays_even_inside_a_record():
+    class Version(Message):
+        value: str
+
+    message = Prepare('x="ham and milk" [w1:3] · for n3', (Version("ham and milk"),))
+    assert shorten(26, message) == ['Prepare x="ham and milk"']
+
+
 def test_the_name_is_cut_before_the_value_but_not_to_look_like_another():
     assert shorten(13, "RETREAT · via c") == ["Prep… RETREAT"]
     assert shorten(11, PrepareRefused("A"), "A") == ["PrepareR… A", "Prepare A"]
@@ -68,7 +76,7 @@ def test_different_messages_with_one_label_show_the_field_in_which_they_differ()
 
 def test_equal_messages_for_different_layers_differ():
     payloads = [Payload(Prepare("A"), f"slots.{n}") for n in (1, 2)]
-    assert Labels(payloads)[payloads[1]].fit(23) == ("Prepare", "A · for slots.2")
+    assert Labels(payloads)[payloads[1]].fit(23) == ("Prepare", "A · for slots 2")
 
 
 NUMBERS = st.integers(0, 2)

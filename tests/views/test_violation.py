@@ -96,7 +96,10 @@ def test_a_bug_comes_before_a_violation_that_the_theory_predicts():
     ("lines", "reason"),
     [
         ((*A_LEARNED, *FORGED_DECIDE), "a1 decided A, a3 decided X"),
-        ((*FORGED_DECIDE, *A_LEARNED), "a3 decided X, p1 decided A"),
+        (
+            (*FORGED_DECIDE, *A_LEARNED),
+            "ballot 1 of p1 chose A, a3 decided X; later a3 decided X, p1 decided A",
+        ),
     ],
 )
 def test_of_two_learners_that_disagree_only_that_without_the_chosen_value_is_wrong(lines, reason):
@@ -104,6 +107,48 @@ def test_of_two_learners_that_disagree_only_that_without_the_chosen_value_is_wro
     assert find_banner(session).why == reason
     assert list_alarms(session) == {"a3": "✗ Decided X"}
     assert list_outcomes(session) == [("✗", "split: A at a1,p1 · X at a3")]
+
+
+LOCK = """
+from playground.protocol import *
+
+class Take(Input): pass
+class Acquired(Decision): pass
+
+class Client(Role):
+    holds: bool = False
+
+    @upon(Take)
+    def take(self):
+        self.holds = True
+        self.output(Acquired())
+
+@always()
+def exclusion(system):
+    holders = [each.pid for each in system.all(Client) if each.holds]
+    return len(holders) < 2 or Clash(f"{' and '.join(holders)} hold the lock")
+
+def model():
+    return Model()
+
+def workload(nodes):
+    return []
+
+def setup():
+    return [Client("c1"), Client("c2")]
+"""
+
+
+def test_equal_outputs_of_the_nodes_that_a_property_of_variables_names_are_wrong(tmp_path):
+    (tmp_path / "lock.py").write_text(LOCK)
+    session = played(str(tmp_path / "lock.py"), "ask c1 Take", "ask c2 Take")
+    assert list_alarms(session) == {"c1": "✗ Acquired", "c2": "✗ Acquired"}
+
+
+def test_a_request_is_blamed_only_for_the_violation_in_the_banner():
+    amnesia = "crash a3", "recover a3 amnesia"
+    session = played("paxos", "ask p1 Propose value=A", "finish", *amnesia, *FORGED_DECIDE)
+    assert list_outcomes(session) == [("·", "decided A at a1,a2,a3,p1")]
 
 
 def test_two_chosen_values_blame_no_result_until_nodes_decide_differently():
@@ -114,7 +159,8 @@ def test_two_chosen_values_blame_no_result_until_nodes_decide_differently():
     for line in FORGED_DECIDE:
         session.say(line)
     banner = find_banner(session)
-    assert (banner.step, banner.why) == (step, "a1 decided A, a3 decided X")
+    assert banner.step == step
+    assert banner.why.endswith("ballot 9 of p2 chose X; later a1 decided A, a3 decided X")
     assert list_alarms(session) == {"a1": "✗ Decided A", "a3": "✗ Decided X"}
 
 

@@ -87,7 +87,7 @@ class LanePane(Tiles):
         stale = ", ".join(f"{each.who} read {each.answer}" for each in clients if each.stale)
         outside = ", ".join(self.session.outside(self.panes.selection.state))
         violation = find_violation(self.panes.selection.state)
-        reason = f"{violation.caption}: {violation.dispute or violation.why}" if violation else ""
+        reason = f"{violation.caption}: {violation.explain()}" if violation else ""
         verb = "waits" if len(waiting) == 1 else "wait"
         facts = (
             (f"refused: {summary.refused[0]}" if summary and summary.refused else "", "bad"),

@@ -22,6 +22,7 @@ from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.hues import Hues
 from playground.views.selection import Selection
 from playground.views.stage.captions import NOTHING_IN_FLIGHT, describe_selection, describe_wave
+from playground.views.stage.card_row import arrange_cards
 from playground.views.stage.cards import count_rows
 from playground.views.stage.layout import Needs, StageLayout
 from playground.views.stage.motion import Motion
@@ -91,7 +92,6 @@ class Stage(Lines):
             self.selection.follow(state)
         self.views = self._cache.of(before, state)
         self.past.follow(before.step)
-        self._card_rows = max(self._card_rows, *map(count_rows, self.views))
         self._layout = None
 
     def measure_rows(self, columns: int, limit: int) -> Needs:
@@ -116,6 +116,9 @@ class Stage(Lines):
         if self._layout is None or self._layout_columns != columns:
             look = self.look._replace(plain=self._plain_look)
             scene = Scene(self.selection, self.views, self._hues, look, self.past)
+            cards = arrange_cards(len(self.views), columns, 1)
+            needed = (count_rows(view, cards.columns if cards else columns) for view in self.views)
+            self._card_rows = max(self._card_rows, *needed)
             limit = max(self._limit - self.caption_rows, 2)
             self._layout = StageLayout(scene, columns, limit, self._card_rows)
             self._layout_columns = columns

@@ -140,7 +140,7 @@ class StagePanes:
     def count_needed_rows(self, columns: int, limit: int, screen_rows: int) -> int:
         """Return the rows that the stage and the whole picture need."""
         needs = self.measure_stage(
-            columns, limit, screen_rows, self._count_band_rows(limit, screen_rows)
+            columns, limit, screen_rows, self._count_band_rows(columns, limit, screen_rows)
         )
         return needs.wired + self.picture.measure_size(columns)[1]
 
@@ -148,7 +148,7 @@ class StagePanes:
         """Share an area that has `limit` rows unless a violation or a question takes some."""
         state = self.selection.state
         listed = len(state.requests) if requests else 0
-        band = self._count_band_rows(limit, screen_rows)
+        band = self._count_band_rows(area.width, limit, screen_rows)
         needs = self.measure_stage(area.width, limit, screen_rows, band)
         picture = self.picture.measure_size(area.width)
         self.requests.titled = self.stage.look.history
@@ -162,10 +162,10 @@ class StagePanes:
             stage_rows = area.height - max(picture[1], min(listed, band))
         return plan_band(area, max(stage_rows, needs.least), listed, picture)
 
-    def _count_band_rows(self, limit: int, screen_rows: int) -> int:
+    def _count_band_rows(self, columns: int, limit: int, screen_rows: int) -> int:
         """Return the rows below the stage that its layout must do without."""
         if self.stage.look.selecting:
             return count_band_rows(screen_rows, self._has_picture)
         # The picture comes before the history, unless there is no room for it either way.
-        fits = limit - MIN_PICTURE_ROWS >= MIN_CARD_ROWS + WIRE_ROWS
-        return MIN_PICTURE_ROWS if self._has_picture and fits else 0
+        rows = min(self.picture.measure_size(columns)[1], MIN_PICTURE_ROWS)
+        return rows if limit - rows >= MIN_CARD_ROWS + WIRE_ROWS else 0

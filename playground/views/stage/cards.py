@@ -83,12 +83,16 @@ def _fit_status(parts: list[str], columns: int, is_role: bool) -> tuple[str, int
     return (last, 1) if is_role and width(last) <= columns else ("", 0)
 
 
-def count_rows(view: NodeView) -> int:
-    """Return the rows that a card needs for its header, fields, a clock, a timer and a result.
+def count_rows(view: NodeView, columns: int = USUAL_COLUMNS) -> int:
+    """Return the rows that a card of this width needs, with room for a timer and a result.
 
     A declared pane is its author's summary. Without one, the card grows with the node's state.
     """
-    rows = 2 + len(view.rows) + view.has_timers + bool(view.clock)
+    timers = max(len(view.timers), 1) if view.has_timers else 0
+    sign = "☠ TRAITOR" if view.corrupt else "★" if view.leads else ""
+    header = " ".join(filter(None, [view.pid, sign, view.status or view.role, view.bug]))
+    others = [width(f" {header} ") > columns, view.clock, view.queued, view.crash_after is not None]
+    rows = 2 + len(view.rows) + timers + len([*filter(None, others)])
     if hasattr(view.node, "__pane__"):
         return rows + sum(len(row.table) for row in view.rows)
     return rows + sum(len(unfold_field(row, USUAL_COLUMNS, MAX_ITEMS)) for row in view.rows)

@@ -13,7 +13,7 @@ from itertools import pairwise
 
 from playground.protocol import Pid
 from playground.text.elision import elide
-from playground.text.styled_text import Line, clip, line, line_width, width
+from playground.text.styled_text import Line, line, line_width, width
 from playground.values import naturally
 from playground.views.diagram import Tampering
 from playground.views.message_labels import Label, Labels, Payload
@@ -161,7 +161,7 @@ class _RowPainter:
 
     def _draw_sender(self, pid: Pid) -> None:
         tag = "bad" if pid in self._stroke.traitors else self._tag
-        name = "┼" if self._lifelines.crowded else clip(pid, self._lifelines.names)
+        name = "┼" if self._lifelines.crowded else self._lifelines.fit_name(pid, self._x[pid])
         self._strip.write(self._x[pid] - width(name) // 2, line((name, tag)))
 
     def _measure_gap(self, left: int, right: int, from_left: bool) -> Slot:

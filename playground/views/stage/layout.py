@@ -14,6 +14,7 @@ from __future__ import annotations
 from functools import cached_property
 from typing import NamedTuple
 
+from playground.text.styled_text import Line
 from playground.views.stage.card_row import CardPlaces, CardRow, arrange_cards
 from playground.views.stage.history import draw_row
 from playground.views.stage.inboxes import InboxLayout
@@ -76,7 +77,7 @@ class StageLayout:
         if scene.look.detailed:
             rows = min(card_rows, limit - 1)
         elif self._has_history:
-            rows = min(card_rows, limit // 2, max(limit - 1 - LIFELINE_ROWS, MIN_CARD_ROWS))
+            rows = min(card_rows, limit // 2, max(limit - 1 - MIN_LIFELINE_ROWS, MIN_CARD_ROWS))
         else:
             rows = min(card_rows, max(limit * 3 // 8, min(limit - 3, 3)))
         self._decks: list[Deck] = scene.make_decks(shared=False)
@@ -170,10 +171,15 @@ def _draw_past(
     scene: Scene, past: list[Row], lifelines: Lifelines, drawing: StageDrawing, rows: range
 ) -> int:
     """Draw the newest lines of the past that fit into `rows`, and return the row after them."""
-    lines = [(row, cells) for row in past for cells in draw_row(row, lifelines, scene.labels)]
     later = scene.state.step - past[-1].stroke.steps[-1] if past else 0
     room = len(rows) - 1 if later else len(rows)
-    lines = lines[max(len(lines) - room, 0) :]
+    lines: list[tuple[Row, Line]] = []
+    for row in past[::-1]:
+        own = draw_row(row, lifelines, scene.labels)
+        if lines and len(lines) + len(own) > room:  # no row is shown in part
+            rows = rows[room - len(lines) :]
+            break
+        lines[:0] = [(row, cells) for cells in own[:room]]
     for y, (row, cells) in zip(rows, lines, strict=False):
         drawing.surface.put(0, y, scene.hues.paint(cells))
         drawing.past.append(PastLine(y, row.stroke.steps, draw_empty_row(lifelines, row.stroke)))

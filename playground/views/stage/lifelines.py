@@ -46,6 +46,10 @@ class Lifelines(NamedTuple):
     severed: frozenset[Link]
     crowded: bool = False
 
+    def fit_name(self, pid: Pid, x: int) -> str:
+        """Return what fits of a name that is centred on column `x`."""
+        return clip(pid, max(min(self.names, 2 * (x - self.margin) + 1), len("p1")))
+
 
 def place_lifelines(
     scene: Scene, places: Mapping[Pid, int], walls: list[int], columns: int
@@ -53,7 +57,7 @@ def place_lifelines(
     """Return the lifelines that hang from the cards."""
     margin = _measure_margin(scene)
     pitches = [right - left - MIN_SHAFT_COLUMNS for left, right in pairwise(places.values())]
-    names = max(min([2 * (min(places.values()) - margin) + 1, *pitches]), len("p1"))
+    names = min(pitches, default=columns - 2 * margin)
     return Lifelines(tuple(places.items()), columns, margin, names, tuple(walls), _sever(scene))
 
 
@@ -122,7 +126,7 @@ def _draw_names(lifelines: Lifelines, tags: tuple[str, ...], is_now: bool) -> Li
     for x in lifelines.walls:
         strip.draw_line(x, x + 1, "╫" if is_now else "║", "bad")
     for (pid, x), tag in zip(lifelines.places, tags, strict=True):
-        name = clip(pid, lifelines.names)
+        name = lifelines.fit_name(pid, x)
         start = x - width(name) // 2
         if strip.measure_slot(start, RIGHT).columns:  # in a crowd, another name may be there
             cells = line(" ", (name, tag), " ")

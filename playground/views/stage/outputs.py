@@ -8,7 +8,7 @@ from playground.protocol.labels import SEPARATOR
 from playground.text.styled_text import clip, line, line_width, width
 from playground.views.stage.lifelines import Lifelines
 from playground.views.stage.past import Output
-from playground.views.stage.strip import LEFT, RIGHT, Slot, Strip
+from playground.views.stage.strip import LEFT, RIGHT, Slot, Strip, choose_slot
 from playground.views.view import group_by
 
 
@@ -39,7 +39,7 @@ def write_beside(strip: Strip, lifelines: Lifelines, outputs: Sequence[Output]) 
             continue
         for x in columns:
             if slot := _find_side(strip, x, line_width(cells)):
-                strip.fill(slot, cells)
+                strip.fill(slot, cells if slot.direction == RIGHT else line((f" {text} ★ ", tag)))
             else:
                 strip.write(x, line(("★", tag)))
     return unplaced
@@ -51,18 +51,22 @@ def _find_side(strip: Strip, x: int, columns: int) -> Slot | None:
 
 
 def write_on_lifelines(strip: Strip, lifelines: Lifelines, outputs: Sequence[Output]) -> None:
-    """Write each output from its lifeline up to the next output."""
+    """Put each output's sign on its lifeline, and its text after it, or else before it."""
     x_of = dict(lifelines.places)
-    ordered = sorted(outputs, key=lambda output: x_of[output.pid])
-    starts = [x_of[output.pid] - 1 for output in ordered]
-    for output, start, end in zip(ordered, starts, [*starts[1:], lifelines.columns], strict=False):
-        sign = "✗" if output.tag == "alarm" else "★"
-        head = f" {sign} {output.pid}: " if lifelines.crowded else f" {sign} "
-        # Rather than be cut off by the edge, the last text begins before its lifeline.
-        spare = strip.measure_slot(start - 1, LEFT).columns if end == lifelines.columns else 0
-        room = end - start + spare - width(head) - 1
-        text = f"{head}{_shorten(output.text, room)} " if room > 1 else f" {sign}"
-        strip.write(max(min(start, end - width(text)), start - spare), line((text, output.tag)))
+    for output in outputs:
+        strip.write(x_of[output.pid], line(("✗" if output.tag == "alarm" else "★", output.tag)))
+    for output in sorted(outputs, key=lambda output: x_of[output.pid]):
+        x = x_of[output.pid]
+        who = f"{output.pid}: " if lifelines.crowded else ""
+        sides = strip.measure_slot(x + 1, RIGHT), strip.measure_slot(x - 1, LEFT)
+        padding = width(f" {who} ")
+        slot = choose_slot(sides, width(output.text) + padding)
+        if slot.columns > padding + 1:
+            text = _shorten(output.text, slot.columns - padding)
+            strip.fill(slot, line((f" {who}{text} ", output.tag)))
+            other = sides[1] if slot is sides[0] else sides[0]
+            if other.columns:  # a line that touched the sign would look like an arrow
+                strip.draw_line(other.edge, other.edge + 1, " ", output.tag)
 
 
 def _shorten(output: str, columns: int) -> str:

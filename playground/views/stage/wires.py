@@ -8,7 +8,8 @@ each inbox is a stack of chips that name their senders.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import cached_property
+from functools import cached_property, lru_cache
+from itertools import pairwise
 from typing import NamedTuple
 
 from playground.session.state import InFlightMessage
@@ -39,6 +40,28 @@ def _list_sends(scene: Scene, decks: Sequence[Deck]) -> list[Send]:
     flights = (flight for send in scene.traffic.sends for flight in send)
     alike = group_by(lambda f: (home[f.envelope.src], f.envelope.message), flights)
     return [*alike.values()]
+
+
+def _centre(columns: int, x: int, left: int, right: int) -> int:
+    """Return where a chip begins that is as close to centred on `x` as its bounds allow."""
+    return max(min(x - columns // 2, right - columns), left)
+
+
+@lru_cache(maxsize=512)
+def _fit_chips(places: tuple[tuple[int, int, int], ...], src: int, name: int, most: int) -> int:
+    """Return the greatest width at which a wire's chips touch neither each other nor its sender.
+
+    Each place is a receiver's column with its bounds. The sender's name is `name` columns wide.
+    """
+    most = min(most, *(right - left for _, left, right in places))
+    for columns in range(most, 1, -1):
+        starts = (_centre(columns, *place) for place in places)
+        spans = [(start, start + columns) for start in starts]
+        if all(x != src for x, _, _ in places):  # else the name is behind a chip
+            spans.append((src - name // 2 - 1, src - name // 2 + name + 1))
+        if all(end < start for (_, end), (start, _) in pairwise(sorted(spans))):
+            return columns
+    return 1
 
 
 class _Wire(NamedTuple):
@@ -125,7 +148,8 @@ class Wires:
         name = f"{len(senders)} nodes" if len(senders) > 1 else send[0].envelope.src
         name = f"({clip(name, self._cards.pitch - len('()─▸'))})"
         # One width for all chips, so that a broadcast reads the same at each receiver.
-        columns = min(self._find_width(x, [*inboxes], src, width(name)) for x in inboxes)
+        places = tuple((x, *self._find_bounds(x)) for x in inboxes)
+        columns = _fit_chips(places, src, width(name), 2 * self._cards.pitch - 1)
         return _Wire(send, src, name, inboxes, columns)
 
     def _draw_wire(self, wire: _Wire, y: int, tall: bool) -> None:
@@ -156,22 +180,9 @@ class Wires:
         left = max((wall + 1 for wall in walls if wall < x), default=0)
         return left, min((wall for wall in walls if wall > x), default=self._surface.columns)
 
-    def _find_width(self, x: int, ends: Sequence[int], src: int, name_columns: int) -> int:
-        """Return the width of a chip, which may grow towards its sender and into free columns."""
-        pitch = self._cards.pitch
-        left, right = self._find_bounds(x)
-        nearest = min((abs(end - x) for end in ends if end not in (x, src)), default=2 * pitch)
-        columns = min(nearest - 1, 2 * pitch - 1, right - left)
-        if src == x:
-            return columns
-        # At an edge a chip cannot be centred, and extends further to the other side.
-        reach = abs(src - x) - name_columns // 2 - len("─▸")
-        return min(columns, reach + min(reach, x - left if src > x else right - x))
-
     def _place(self, chip: Chip, x: int, y: int) -> Chip:
         """Centre a chip on a column, as far as the walls allow."""
-        left, right = self._find_bounds(x)
-        start = max(min(x - chip.columns // 2, right - chip.columns), left)
+        start = _centre(chip.columns, x, *self._find_bounds(x))
         self._drawing.add_chip(chip._replace(x=start, y=y))
         return self._drawing.chips[-1]
 

@@ -1,7 +1,7 @@
 """The past on the cards' lifelines: what folds, what stays marked, and where the now line is."""
 
 import re
-from itertools import chain
+from itertools import chain, pairwise
 
 import pytest
 
@@ -84,6 +84,37 @@ def test_a_copy_of_a_forgery_is_marked_in_flight_and_afterwards(again):
     session.say("deliver Decide *")
     arrows = [row for row in history(session, since=3) if "▶" in row]
     assert len(arrows) == 2 and all("☠ Decide X (forged)" in row for row in arrows)
+
+
+def test_a_replay_to_another_receiver_is_a_forgery():
+    session = play("paxos", PROPOSE, "replay m2 to=a1", "deliver m4")
+    assert "☠ Prepare (1,p1) (forged)" in history(session)[-1]
+
+
+@pytest.mark.parametrize("columns", [60, 80, 120])
+def test_an_outputs_star_is_at_its_own_lifeline_and_no_row_is_shown_in_part(columns):
+    session = play("raft", "run live 12")
+    for value in "ABCD":
+        session.say(f"ask p1 Submit command=a_long_command_{value}")
+        for _ in range(10):
+            session.say("run live 1")
+            drawing = draw(session, columns=columns)
+            rows, log = text(drawing), StepLog(session)
+            assert rows[drawing.past[0].y][:4].strip() == str(drawing.past[0].steps[-1])
+            for y, steps, _ in drawing.past:
+                own = [drawing.lifelines[pid] for n in steps for pid, _ in log[n].event.told]
+                stars = [found.start() for found in re.finditer("★", rows[y])]
+                assert all(any(abs(star - x) <= 2 for x in own) for star in stars)
+
+
+def test_wide_chips_at_the_edge_do_not_overlap():
+    value = "a_value_that_is_longer_than_a_card_is_wide"
+    session = play(
+        "paxos", f"ask p1 Propose value={value}", "deliver Prepare *", "deliver Promise *"
+    )
+    for columns in range(80, 130, 7):
+        chips = draw(session, columns=columns).chips
+        assert all(a.x + a.columns < b.x for a, b in pairwise(chips)) and len(chips) == 3
 
 
 def test_the_honest_reply_to_a_forgery_is_not_marked():
