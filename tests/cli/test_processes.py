@@ -37,7 +37,9 @@ def test_help_and_list_import_nothing_heavy(arguments: list[str]) -> None:
 
 @pytest.mark.parametrize("arguments", [["play", "px_happy"], ["simulate", "paxos"], ["schema"]])
 def test_only_the_screen_imports_textual(arguments: list[str]) -> None:
-    assert {m for m in imported(*arguments) if m.startswith(("textual", "rich"))} == set()
+    widths = "rich.cells", "rich._"  # its table of widths needs none of its drawing code
+    found = {m for m in imported(*arguments) if m.startswith(("textual", "rich."))}
+    assert {m for m in found if not m.startswith(widths)} == set()
 
 
 def test_a_seed_gives_the_same_runs_under_every_hash_seed() -> None:

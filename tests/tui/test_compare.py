@@ -112,7 +112,7 @@ async def test_other_protocols_show_failed_properties_and_outputs() -> None:
         assert pbft == "2 PBFT ✓ safe ✓ goals reached"
         assert "outside the model: 1 traitor > 0" in d.pane("lane-1")
     async with starting(Playground(lanes=open_comparison("where_votes_are", 4))) as d:
-        assert "Decided(abort)" in verdicts(d)[1] and "Decided(commit)" in verdicts(d)[2]
+        assert "Decided abort" in verdicts(d)[1] and "Decided commit" in verdicts(d)[2]
 
 
 @on_screen
@@ -317,9 +317,9 @@ async def test_a_click_selects_a_lane_and_a_double_click_opens_it() -> None:
 
 
 @on_screen
-async def test_spare_rows_go_to_pictures_and_histories() -> None:
+async def test_spare_rows_go_to_histories_and_a_key_shows_the_pictures() -> None:
     async with starting(Playground(lanes=open_comparison("pbft_vs_paxos", 3))) as d:
-        assert "logs by slot" in d.pane("lane-1") and d.text().count(" now ─") == 2
+        assert d.text().count(" now ─") == 2
         await d.app.screen.run_action("picture")
         await d.pilot.pause()
         assert "p1 commits A" in d.pane("lane-1") and "TRAITOR" not in d.text()
@@ -414,6 +414,6 @@ async def test_a_small_card_keeps_the_log_that_the_narration_is_about(
     async with starting(beside(name), (80, 24)) as d:
         await go_on(d, 3)
         for number, log in enumerate(logs, 1):
-            rows = d.pane(f"lane-{number}").splitlines()
+            rows = d.pane(f"lane-{number}").splitlines()[1:]
             top, left = next((y, row.index("b2")) for y, row in enumerate(rows) if "b2" in row)
             assert rows[top + 1][left:].replace("▸", " ").split()[:2] == ["log", log], d.text()

@@ -230,12 +230,12 @@ async def test_the_answer_shows_the_step_that_proves_it() -> None:
             await d.press(*keys)
             diagram = d.app.screen.query_one(SpaceTime)
             there = diagram.step
-            assert "◆" not in d.text()
+            assert "proves the answer" not in d.text()
             await d.press("space")
-            assert diagram.step == 14 and "◆" in d.text()
+            assert diagram.step == 14 and "» 14" in d.text() and "proves the answer" in d.text()
             assert diagram.step_log[14].event.kind == "Promise"
             await d.press("space")
-            assert diagram.step > there and "◆" not in d.text()
+            assert diagram.step > there and "proves the answer" not in d.text()
 
 
 @on_screen

@@ -18,7 +18,7 @@ async def test_a_script_opens_on_its_narration() -> None:
 @on_screen
 async def test_without_a_script_the_messages_are_below_the_cards() -> None:
     async with playing("consensus/paxos", SMALL) as d:
-        assert d.find("a1 acceptor")[1] < d.find("Prepare")[1] and "1 of 3 in flight" in d.text()
+        assert d.find("a1 acceptor")[1] < d.find("▸ Prepare")[1] and "1 of 3 in flight" in d.text()
 
 
 @on_screen

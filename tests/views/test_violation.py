@@ -128,7 +128,7 @@ def exclusion(system):
     holders = [each.pid for each in system.all(Client) if each.holds]
     return len(holders) < 2 or Clash(f"{' and '.join(holders)} hold the lock")
 
-def model():
+def model(nodes):
     return Model()
 
 def workload(nodes):

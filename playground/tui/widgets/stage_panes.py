@@ -19,6 +19,7 @@ from playground.tui.widgets.picture import PicturePane
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.tui.widgets.stage import Stage
 from playground.tui.widgets.stage_plan import (
+    MIN_BAND_ROWS,
     MIN_PICTURE_ROWS,
     Plan,
     count_band_rows,
@@ -30,7 +31,7 @@ from playground.views.diagram import StepLog
 from playground.views.hues import Hues
 from playground.views.requests import request_lines
 from playground.views.selection import Selection
-from playground.views.stage.layout import MIN_CARD_ROWS, WIRE_ROWS, Needs, count_history_rows
+from playground.views.stage.layout import Needs, count_history_rows
 from playground.views.stage.past import Past
 
 HISTORY_SCREEN_ROWS = 32
@@ -159,13 +160,14 @@ class StagePanes:
         if self.stage.look.selecting:
             stage_rows = fix_stage_rows(area.height, limit, band, self._has_picture)
         else:  # there is no preview to keep in place, so the picture takes what it needs
-            stage_rows = area.height - max(picture[1], min(listed, band))
+            stage_rows = area.height - (picture[1] if band else 0)
         return plan_band(area, max(stage_rows, needs.least), listed, picture)
 
     def _count_band_rows(self, columns: int, limit: int, screen_rows: int) -> int:
         """Return the rows below the stage that its layout must do without."""
         if self.stage.look.selecting:
             return count_band_rows(screen_rows, self._has_picture)
-        # The picture comes before the history, unless there is no room for it either way.
-        rows = min(self.picture.measure_size(columns)[1], MIN_PICTURE_ROWS)
-        return rows if limit - rows >= MIN_CARD_ROWS + WIRE_ROWS else 0
+        # In a small lane the history comes first, and the picture gets the rows that it leaves.
+        spare = limit - count_history_rows(len(self.selection.state.world.rules.pids), columns)
+        rows = min(self.picture.measure_size(columns)[1], MIN_PICTURE_ROWS, spare)
+        return rows if spare >= MIN_BAND_ROWS else 0

@@ -16,8 +16,8 @@ MIN_PICTURE_ROWS, MIN_DIAGRAM_ROWS = 6, 6
 VERDICT_ROWS = 2
 """The rows that a violation takes."""
 
-MIN_BAND_ROWS = 3
-"""The height at which a picture in the band has one row below its title and its header."""
+MIN_BAND_ROWS = 4
+"""The height at which an abridged picture has two rows below its title and its header."""
 
 COLUMN_STEP = 12
 """The picture's width beside another pane is a multiple of this, so that it rarely changes."""
@@ -52,7 +52,7 @@ def plan_band(area: Region, stage_rows: int, requests: int, picture: tuple[int, 
     picture_columns, picture_rows = picture
     plan: Plan = {}
     plan["stage"], rest = area.split_horizontal(min(stage_rows, area.height))
-    if not picture_rows or rest.height < MIN_BAND_ROWS:
+    if not picture_rows or rest.height < min(picture_rows, MIN_BAND_ROWS):
         plan["requests"] = rest if requests else Region()
     elif not requests:
         plan["picture"] = rest

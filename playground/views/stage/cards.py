@@ -90,7 +90,8 @@ def count_rows(view: NodeView, columns: int = USUAL_COLUMNS) -> int:
     """
     timers = max(len(view.timers), 1) if view.has_timers else 0
     sign = "☠ TRAITOR" if view.corrupt else "★" if view.leads else ""
-    header = " ".join(filter(None, [view.pid, sign, view.status or view.role, view.bug]))
+    status = (view.status or view.role).replace(SEPARATOR, " ")
+    header = " ".join(filter(None, [view.pid, sign, status, view.bug]))
     others = [width(f" {header} ") > columns, view.clock, view.queued, view.crash_after is not None]
     rows = 2 + len(view.rows) + timers + len([*filter(None, others)])
     if hasattr(view.node, "__pane__"):
