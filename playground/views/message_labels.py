@@ -125,12 +125,17 @@ def _tell_apart(payloads: list[Payload]) -> list[Parts]:
 
 
 def _name_layers(paths: list[str]) -> list[str]:
-    """Name layers by the ends of their paths, unless those are alike: "for slots 3"."""
+    """Name layers by the first piece of their paths in which all differ: "for slots 3"."""
     words = [(path or "the node").replace("_", " ").split(".") for path in paths]
-    ends = [" ".join(each[-2:]) for each in words]
-    if len(set(ends)) < len(set(paths)):
-        ends = [" ".join(each) for each in words]
-    return [make_visible(f"for {end}") for end in ends]
+    for start in range(max(map(len, words))):
+        pieces = [" ".join(each[start : start + 2] or each[-2:]) for each in words]
+        if len(set(pieces)) == len(set(paths)):
+            return [make_visible(f"for {piece}") for piece in pieces]
+    return [f"for layer {_hash(path)}" for path in paths]
+
+
+def _hash(text: str) -> str:
+    return f"h{crc32(text.encode()) % 16**4:04x}"
 
 
 def _describe_differences(name: str, values: Sequence[object]) -> Iterator[list[str]]:
@@ -144,7 +149,7 @@ def _describe_differences(name: str, values: Sequence[object]) -> Iterator[list[
         return
     texts = [describe(value) for value in values]
     if len(set(texts)) < len(set(values)) or max(map(width, texts)) > MAX_FIELD_COLUMNS:
-        texts = [f"h{crc32(format_short(value).encode()) % 16**4:04x}" for value in values]
+        texts = [_hash(format_short(value)) for value in values]
     yield [make_visible(f"{name.replace('_', ' ')} {text}".strip()) for text in texts]
 
 
@@ -259,12 +264,21 @@ class Label:
     def fit(self, columns: int) -> tuple[str, str]:
         """Return the name and the content that fit on one line."""
         if columns not in self._fitted:
-            fits = self.least_columns <= columns
-            room = columns - 1 - (width(self.name) if fits else self._least_name)
-            content = self.fit_content(room, grow=fits)
-            name = clip(self.name, columns - width(content) - 1 if content else columns)
-            self._fitted[columns] = name, content
+            self._fitted[columns] = self._fit(columns)
         return self._fitted[columns]
+
+    def _fit(self, columns: int) -> tuple[str, str]:
+        is_roomy = self.least_columns <= columns
+        if is_roomy:
+            name_columns = width(self.name)
+        elif self.fits(columns):
+            name_columns = self._least_name
+        else:
+            name_columns = min(MIN_NAME_COLUMNS, width(self.name))
+        content = self.fit_content(columns - name_columns - 1, grow=is_roomy)
+        if not content and any(self._least):  # not even an ellipsis has room after the name
+            return clip(f"{self.name}…", columns), ""
+        return clip(self.name, columns - width(content) - 1 if content else columns), content
 
     def fit_content(self, columns: int, grow: bool = True) -> str:
         """Return the content that fits, which with `grow` may be more than the minimum."""
@@ -277,7 +291,9 @@ class Label:
             if width(text) <= columns:
                 return text
         valued = self._join(self._nothing, value)
-        return clip(valued, columns) if valued else elide(tight, columns)
+        if valued and not self._list_alike(self._nothing, value, self._siblings):
+            return clip(valued, columns)
+        return clip(f"{valued}…", columns) if valued else elide(tight, columns)
 
     def _list_last_resorts(self) -> Iterator[str]:
         """Yield what still sets the label apart, with an ellipsis for what else it should keep."""
