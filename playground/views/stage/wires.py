@@ -48,15 +48,19 @@ def _centre(columns: int, x: int, left: int, right: int) -> int:
 
 
 @lru_cache(maxsize=512)
-def _fit_chips(places: tuple[tuple[int, int, int], ...], src: int, name: int, most: int) -> int:
+def _fit_chips(places: tuple[tuple[int, int, int], ...], src: int, name: int, pitch: int) -> int:
     """Return the greatest width at which a wire's chips touch neither each other nor its sender.
 
     Each place is a receiver's column with its bounds. The sender's name is `name` columns wide.
+    No chip reaches the next lifeline, `pitch` columns away, or it would seem to be for that node.
     """
-    most = min(most, *(right - left for _, left, right in places))
+    most = min(2 * pitch - 3, *(right - left for _, left, right in places))
     for columns in range(most, 1, -1):
         starts = (_centre(columns, *place) for place in places)
         spans = [(start, start + columns) for start in starts]
+        pairs = zip(places, spans, strict=True)
+        if any(max(x - start, end - x) >= pitch for (x, _, _), (start, end) in pairs):
+            continue
         if all(x != src for x, _, _ in places):  # else the name is behind a chip
             spans.append((src - name // 2 - 1, src - name // 2 + name + 1))
         if all(end < start for (_, end), (start, _) in pairwise(sorted(spans))):
@@ -149,7 +153,7 @@ class Wires:
         name = f"({clip(name, self._cards.pitch - len('()─▸'))})"
         # One width for all chips, so that a broadcast reads the same at each receiver.
         places = tuple((x, *self._find_bounds(x)) for x in inboxes)
-        columns = _fit_chips(places, src, width(name), 2 * self._cards.pitch - 1)
+        columns = _fit_chips(places, src, width(name), self._cards.pitch)
         return _Wire(send, src, name, inboxes, columns)
 
     def _draw_wire(self, wire: _Wire, y: int, tall: bool) -> None:
