@@ -73,7 +73,7 @@ class Stage(Lines):
         """The steps that the caption describes instead of the selection, while a script moves."""
         self._cache = NodeViews()
         self.views = self._cache.of(session.state, session.state)
-        self._card_rows = 0  # it never shrinks, so that nothing jumps
+        self._card_rows = 0  # at one width it never shrinks, so that nothing jumps
         self._limit = 0
         self._layout: StageLayout | None = None
         self._layout_columns = 0
@@ -118,7 +118,8 @@ class Stage(Lines):
             scene = Scene(self.selection, self.views, self._hues, look, self.past)
             cards = arrange_cards(len(self.views), columns, 1)
             needed = (count_rows(view, cards.columns if cards else columns) for view in self.views)
-            self._card_rows = max(self._card_rows, *needed)
+            so_far = self._card_rows if self._layout_columns == columns else 0
+            self._card_rows = max(so_far, *needed)
             limit = max(self._limit - self.caption_rows, 2)
             self._layout = StageLayout(scene, columns, limit, self._card_rows)
             self._layout_columns = columns
