@@ -200,6 +200,10 @@ class Monitor:
             clocks=clocks,
             moved=before.down is not after.down or before.corrupt is not after.corrupt,
         )
+        if change.moved and _changes_layers(before, after):
+            # A new strategy changes no field, and a property of a step expects the same layers
+            # on both sides of it.
+            before = after
         verdicts = []
         for watch in self._watches:
             if watch.role is not None and not (change.moved or after.tampered):
@@ -209,6 +213,11 @@ class Monitor:
             if verdict is not None:
                 verdicts.append((watch.property, verdict))
         return verdicts
+
+
+def _changes_layers(before: World, after: World) -> bool:
+    """Check whether a traitor lost or regained its layers, which a silent node does not have."""
+    return any(before.nodes[pid].layers != after.nodes[pid].layers for pid in after.corrupt)
 
 
 def evaluate_measure(measure: Measure, world: World) -> tuple[Number, ...]:
