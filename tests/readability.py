@@ -157,7 +157,8 @@ def problems(session):
         for flight in sent:
             with excused:
                 check_labels(flight.envelope.message)
-            unabridged = f"{queue_text(state, flight, 1000)} full not first"
+            whole = [queue_text(state, flight, 1000), *chip(maker, flight, 1000)]
+            unabridged = " ".join([*whole, "full not first"])
             yield from text_problems([queue_text(state, flight), *chip(maker, flight)], unabridged)
         for pid, node in state.world.nodes.items():
             if before is not None and node is before.world.nodes[pid]:

@@ -12,7 +12,7 @@ nor inside a list. So a shortened label is a length for each part, which this mo
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
 from itertools import chain, islice
 from typing import NamedTuple
@@ -138,14 +138,21 @@ def _hash(text: str) -> str:
     return f"h{crc32(text.encode()) % 16**4:04x}"
 
 
-def _describe_differences(name: str, values: Sequence[object]) -> Iterator[list[str]]:
-    """Yield a text such as "seq 4" for each value, for each field in which the values differ."""
+def _describe_differences(
+    name: str, values: Sequence[object], outer_fields: Collection[str] = ()
+) -> Iterator[list[str]]:
+    """Yield a text such as "seq 4" for each value, for each field in which the values differ.
+
+    A field that has the name of one of the `outer_fields` follows its record's name: "config term".
+    """
     if len(set(values)) == 1:
         return
     records = [parts_of(value) or {} for value in values]
     if records[0] and len({type(value) for value in values}) == 1:
         for field in records[0]:
-            yield from _describe_differences(field, [record[field] for record in records])
+            title = f"{name} {field}" if field in outer_fields else field
+            held = [record[field] for record in records]
+            yield from _describe_differences(title, held, {*outer_fields, *records[0]})
         return
     texts = [describe(value) for value in values]
     if len(set(texts)) < len(set(values)) or max(map(width, texts)) > MAX_FIELD_COLUMNS:
@@ -209,6 +216,12 @@ def _outline(word: str) -> str:
     for pattern, sign in (("[A-Z]+", "A"), ("[a-z]+", "a"), ("[0-9]+", "0")):
         word = re.sub(pattern, sign, word)
     return word
+
+
+def _cut_value(text: str, columns: int) -> str:
+    """Cut a long value after a word, or inside its first word if not even that fits."""
+    words = elide(text, columns)
+    return clip(text, columns) if words == "…" else words
 
 
 class Label:
@@ -292,8 +305,8 @@ class Label:
                 return text
         valued = self._join(self._nothing, value)
         if valued and not self._list_alike(self._nothing, value, self._siblings):
-            return clip(valued, columns)
-        return clip(f"{valued}…", columns) if valued else elide(tight, columns)
+            return _cut_value(valued, columns)
+        return _cut_value(f"{valued}…", columns) if valued else elide(tight, columns)
 
     def _list_last_resorts(self) -> Iterator[str]:
         """Yield what still sets the label apart, with an ellipsis for what else it should keep."""

@@ -91,3 +91,18 @@ def test_a_label_fits_its_room_and_no_sibling_unless_it_is_marked(labels, column
         assert width(shown) <= columns
         if "…" not in shown.partition(" ")[2]:
             assert [each for each in labels if fits(shown, f"Prepare {each}")] == [own]
+
+
+def test_a_long_value_is_cut_after_a_word():
+    class Put(Message):
+        value: str
+
+    assert shorten(22, Put("eggs, ham and milk")) == ['Put "eggs, ham and …']
+
+
+def test_an_inner_field_with_the_name_of_an_outer_one_follows_its_record():
+    class Config(Message):
+        text: str
+
+    messages = [Prepare("1", Config(text)) for text in "ab"]
+    assert shorten(40, *messages) == ["Prepare 1 · hidden text a", "Prepare 1 · hidden text b"]
