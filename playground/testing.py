@@ -14,11 +14,11 @@ from playground.core import CannotStep, Fire, NotEnabled, why_undeliverable
 from playground.fuzz import campaign
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
+from playground.library.search import search
 from playground.protocol import Map, Pid
 from playground.protocol.execution import can_handle
 from playground.search import Bounds, Faults, Result
 from playground.search import inputs as search_inputs
-from playground.search.library import search
 from playground.session import simulate as simulation
 from playground.session.events import spell
 from playground.session.schedule import Odds, enabled_timers
