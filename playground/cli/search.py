@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import shlex
 import sys
+from collections.abc import Collection
 from contextlib import redirect_stdout
 from dataclasses import replace
-from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -22,7 +21,7 @@ from playground.text.shell import quote
 
 if TYPE_CHECKING:
     from playground.model_checker.result import Progress
-    from playground.search.outcome import SearchOutcome
+    from playground.portfolio.outcome import PortfolioOutcome
 
 
 @flags.with_search_options
@@ -42,18 +41,20 @@ def command(
 ) -> int:
     """Explore every run within the bounds, and show the shortest one that violates a property.
 
+    Without bounds or inputs, a complete search goes on to fuzz the safety properties briefly.
+    --auto is the most thorough check: it also raises the bounds, and checks the goals.
     If --property names a goal, look for states from which it is unreachable, and for livelocks.
-    With --auto, or if there are only goals, look for dead ends within each goal's assumptions.
     Exits with 0 if no violation is found, with 1 if one is, and with 2 on bad input.
     """
-    from playground.search.auto import run_search
+    from playground.portfolio.check import check_protocol
     from playground.search.failing_run import FailingRun
-    from playground.search.options import SearchOptions
-    from playground.search.save_run import save_counterexample
+    from playground.search.options import GIVEN_INPUTS, SearchOptions
 
     shared.check_options(given["time"], save, force)
     values = {name: OPTIONS[name].read(value) for name, value in given.items()}
     typed = frozenset(name for name in given if _is_typed(ctx, name))
+    if ask:
+        typed |= {GIVEN_INPUTS}
     options = SearchOptions.of(values, properties=tuple(property_ or ()), given=typed)
     session, asked, spent = shared.starting_point(
         target, set_ or [], ask or [], until, auth, options.bounds
@@ -64,11 +65,10 @@ def command(
     try:
         # The redirection keeps a protocol's print() calls out of the report.
         with shared.progress_line(_format_progress) as progress, redirect_stdout(sys.stderr):
-            found = run_search(session, options, progress, spent)
+            found = check_protocol(session, options, progress, spent)
     except FailingRun as failing:
         return shared.print_exception(failing, save, verbose, as_json)
-    saving = partial(save_counterexample, found)
-    saved = not found.result.violation or shared.try_saving(saving, save)
+    saved = not found.result.violation or shared.try_saving(found.save, save)
     shared.warn_if_unsaved(save, force, found.result.violation is not None)
     again = _spell_command(ctx, found)
     if as_json:
@@ -79,15 +79,13 @@ def command(
             report["odds_of_a_miss"] = 0.0
         print_json(report)
     else:
-        sets = [word for setting in set_ or () for word in ("--set", setting)]
-        fuzz = shlex.join(["playground", "fuzz", target, *sets])
-        _print_result(found, save if saved else None, fuzz, verbose)
+        _print_result(found, save if saved else None, _spell_fuzz(ctx), verbose)
         if again and found.result.violation:
             print_text()
             print_text("To repeat this search:")
             print(f"  {again}")  # unwrapped, so that it can be pasted
         shared.print_mask(session, target)
-    if "interrupt" in (found.result.stopped, found.auto and found.auto.stopped):
+    if found.is_interrupted:
         return 130
     if found.result.stopped == "cluster":
         return 2
@@ -99,46 +97,77 @@ def _is_typed(ctx: typer.Context, name: str) -> bool:
     return source is not None and source.name == "COMMANDLINE"
 
 
-def _spell_command(ctx: typer.Context, found: SearchOutcome) -> str:
-    """Return the command that repeats the search that --auto reports, or "" without --auto."""
-    from playground.search.counterexample import spell_action
-
-    if found.auto is None:
-        return ""
-    reported, words = found.auto.reported, ["playground", "search", ctx.params["target"]]
-    fewer = reported.inputs < found.auto.inputs
-    left_out = {"target", "auto", "save", "force", "as_json", "ask" if fewer else ""}
+def _spell_typed(ctx: typer.Context, names: Collection[str]) -> list[str]:
+    """Return those of these flags that the user has typed, with their values."""
+    words = []
     for flag in ctx.command.params:
-        if flag.name and flag.name not in left_out and _is_typed(ctx, flag.name):
+        if flag.name and flag.name in names and _is_typed(ctx, flag.name):
             value = ctx.params[flag.name]
             for each in value if isinstance(value, list | tuple) else [value]:
                 text = f"{each:g}" if isinstance(each, float) else str(each)
                 words += [flag.opts[0]] if each is True else [flag.opts[0], text]
+    return words
+
+
+def _spell_fuzz(ctx: typer.Context, *further: str) -> str:
+    """Return the command that fuzzes from the same state, with some further flags if typed."""
+    typed = _spell_typed(ctx, ("set_", "until", *further))
+    return " ".join(map(quote, ["playground", "fuzz", ctx.params["target"], *typed]))
+
+
+def _spell_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:
+    """Return the command that repeats the search that --auto reports, or "" without --auto."""
+    from playground.search.counterexample import spell_action
+
+    found = outcome.search
+    if found.auto is None:
+        return ""
+    words = ["playground", "search", ctx.params["target"]]
+    kept = ctx.params.keys() - {"target", "save", "force", "as_json"}
+    if outcome.finding and ctx.params["auth"]:  # fuzz has no such flag
+        return " ".join(map(quote, [*words, *_spell_typed(ctx, kept)]))
+    if outcome.finding:
+        return _spell_fuzz(ctx, "ask", "property_", "time", "seed", "verbose")
+    reported = found.auto.reported
+    has_own_inputs = bool(reported.asks) or reported.inputs < found.auto.inputs
+    words += _spell_typed(ctx, kept - {"auto", "ask" if has_own_inputs else ""})
     words += [word for name, text in reported.list_options() for word in (f"--{name}", text)]
     if found.options.only_owed and (broken := found.result.violation):
         words += ["--property", broken.property.name]
-    for ask in found.options.asks if fewer else ():
+    for ask in found.options.asks if has_own_inputs else ():
         words += ["--ask", spell_action(found.session, ask).removeprefix("ask ")]
     return " ".join(map(quote, words))
 
 
 def _format_progress(p: Progress) -> str:
+    from playground.model_checker.result import FuzzingProgress
+
+    if isinstance(p, FuzzingProgress):
+        return f"random runs, {p.transitions:,} steps"
     return f"{p.states:,} states, {p.rate:,.0f} a second, depth {p.depth}, {p.frontier:,} queued"
 
 
-def _print_result(found: SearchOutcome, save: Path | None, fuzz: str, verbose: bool) -> None:
+def _print_result(outcome: PortfolioOutcome, save: Path | None, fuzz: str, verbose: bool) -> None:
     from playground.cli.counterexample_text import print_counterexample
+    from playground.portfolio.report import describe_verdict
     from playground.search import sentences
+    from playground.search.syntax import Syntax
 
-    print_text(f"{found.session.protocol.name}, {sentences.describe_scope(found)}.", "bold")
+    found = outcome.search
+    scope = sentences.describe_scope(found)
+    if outcome.finding:
+        scope += ", then random runs"
+    print_text(f"{found.session.protocol.name}, {scope}.", "bold")
     shared.print_sentences(sentences.describe_effort(found))
     print_text()
     with redirect_stdout(sys.stderr):  # tracing the lines that never ran calls handlers
-        verdict = sentences.describe_verdict(found, "--{} {}", fuzz, name_first=True)
+        verdict = describe_verdict(outcome, Syntax(is_shell=True, fuzz=fuzz))
     shared.print_sentences(verdict)
-    if broken := found.result.violation:
+    if broken := outcome.result.violation:
         with redirect_stdout(sys.stderr):
-            run = found.counterexample
-        heading = "Shrunk counterexample" if run.padded else broken.heading()
+            run = (outcome.finding or found).counterexample
+        heading = "Shrunk counterexample" if run.padded or outcome.finding else broken.heading()
+        if outcome.finding and not outcome.finding.minimal:
+            heading = broken.heading()
         print_counterexample(heading, run, verbose)
         shared.print_saved(save)

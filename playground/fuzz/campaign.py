@@ -108,7 +108,7 @@ def _fuzz_protocol(
         with sampler.fuzzer.meter.lines.monitor():
             found = campaign.conclude()
     if found and healing:
-        found = replace(found, first=session.state.step)
+        found = replace(found, first=session.state.step, actions=(*healing, *found.actions))
     fuzzer, reach = sampler.fuzzer, campaign.tally.reach
     return FuzzResult(
         session=copy_session(session),

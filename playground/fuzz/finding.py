@@ -60,6 +60,7 @@ class Finding:
     doubt      why a replay has not confirmed it, which can only happen with a program
     timeline   the faults and operations of the timed run that it comes from
     sequel     the commands that confirmed a dead end, if the run is in it without them
+    actions    a protocol's run as core actions, up to the end of the faults
     """
 
     kind: Literal["safety", "dead_end", "no_progress"]
@@ -75,6 +76,7 @@ class Finding:
     doubt: str = ""
     timeline: tuple[str, ...] = ()
     sequel: tuple[str, ...] = ()
+    actions: tuple[Action, ...] = ()
 
     @cached_property
     def is_shown(self) -> bool:
@@ -243,12 +245,13 @@ class ProtocolReduction:
             with suppress(CannotStep):  # on links with a capacity, another order may be impossible
                 best = self._shrinker.find_failing_prefix(reorder(runner.start, best)) or best
             violation = _confirm_violation(self._session, name, best, minimal)
-            return replace(violation, varied=inputs.is_exceeded_by(best))
+            return replace(violation, varied=inputs.is_exceeded_by(best), actions=best)
         # The live schedule confirmed the first stall; it may get past a shorter one.
         for stall in filter(None, reversed(self._stalls)):
             shrunk = minimal and stall is self._stalls[-1]
             if found := _build_stall_finding(self._session, stall, shrunk):
-                return replace(found, varied=inputs.is_exceeded_by(stall.faulty))
+                varied = inputs.is_exceeded_by(stall.faulty)
+                return replace(found, varied=varied, actions=stall.faulty)
         raise CoreMismatch(f"the run that missed {name} cannot be replayed")
 
 

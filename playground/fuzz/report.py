@@ -8,35 +8,58 @@ from math import inf
 
 from playground.core import Ask
 from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
+from playground.fuzz.finding import Finding
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
-from playground.model_checker.result import Progress
+from playground.model_checker.result import FuzzingProgress, Progress
 from playground.search.failing_run import FailingRun
+from playground.search.lemmas import describe_lemma, is_only_lemma
 from playground.search.report import SearchReport, exception_report, list_warnings
 from playground.search.request import SearchRequest, default_limits
 from playground.search.sentences import Sentence, describe_cluster
+from playground.search.syntax import SCREEN, Syntax
 from playground.session.session import Session
 
 MAX_SHOWN_STEPS = 60
 """Steps of the live schedule that the screen lists for a run without progress."""
 
 
-def describe_verdict(result: FuzzResult) -> list[Sentence]:
+def describe_verdict(result: FuzzResult, syntax: Syntax) -> list[Sentence]:
     """Describe a result for the command line and the screen, beginning with the verdict."""
     problems = [*describe_cluster(result.cluster_problems), *map(Sentence, result.notes)]
     if found := result.violation:
-        headline = Sentence(found.headline(), "bad" if found.blame.bug else "warn")
-        return [headline, Sentence(found.assessment()), *problems]
+        return [*describe_finding(found, syntax), *problems]
     head, figures = result.headline(), result.timed.describe() if result.timed else []
     if result.stopped == "interrupt":
         head = f"Interrupted. {head}"
     return [
         Sentence(head, "bad" if result.complaints else "warn"),
         *problems,
-        *map(Sentence, result.coverage()),
+        *map(Sentence, result.coverage(syntax)),
         *(result.reached.describe() if result.reached else ()),
         *(Sentence(text, indent=2 if index else 0) for index, text in enumerate(figures)),
     ]
+
+
+def describe_finding(found: Finding, syntax: Syntax) -> list[Sentence]:
+    """Say what is violated, and whether that is a bug."""
+    headline = found.headline(name_first=syntax.is_shell)
+    verdict = [
+        Sentence(headline, "bad" if found.blame.bug else "warn"),
+        Sentence(found.assessment()),
+    ]
+    if is_only_lemma(found.session, found.property):
+        verdict.append(Sentence(describe_lemma(found.session, found.property, syntax), "warn"))
+    return verdict
+
+
+def relay_progress(progress: Callable[[Progress], None]) -> Callable[[FuzzProgress], None]:
+    """Return a function that reports the fuzzer's progress as that of a search."""
+
+    def relay(now: FuzzProgress) -> None:
+        progress(FuzzingProgress(now.effort.steps, now.effort.steps, 0, 0, now.seconds))
+
+    return relay
 
 
 def fuzz_report(
@@ -50,16 +73,13 @@ def fuzz_report(
     unused = not asks and not session.state.asks
     names, seconds = tuple(request.what.split()), limits["time"]
     scope = Scope(asks=None if unused else asks, properties=names, seed=limits["seed"] or 0)
-
-    def relay(now: FuzzProgress) -> None:
-        progress(Progress(now.effort.steps, now.effort.steps, 0, 0, now.seconds))
-
+    budget = Budget(inf if seconds is None else seconds)
     try:
-        result = fuzz(session, scope, Budget(inf if seconds is None else seconds), relay)
+        result = fuzz(session, scope, budget, relay_progress(progress))
     except FailingRun as failing:
         report = exception_report(failing)
         return replace(report, grounds=report.grounds[:1])  # it need not be a shortest run
-    head, *rest = describe_verdict(result)
+    head, *rest = describe_verdict(result, SCREEN)
     grounds = (*list_warnings(session, request), *rest, Sentence(result.summary()))
     found = result.violation
     if found is None and (outside := result.outside):
@@ -72,6 +92,11 @@ def fuzz_report(
     if not found.is_shown or found.session.setup != session.setup:  # it has moved to real time
         timeline = (Sentence(line.strip(), indent=2) for line in found.timeline)
         return SearchReport("", head.text, (*grounds, *timeline), bug=found.blame.bug)
+    return report_finding(found, grounds)
+
+
+def report_finding(found: Finding, grounds: tuple[Sentence, ...]) -> SearchReport:
+    """Arrange a counterexample for the screen."""
     run = found.fold(may_pad=False)
     settling = sum(len(line.steps) for line in found.ending if line.summary)
     limit = len(run.steps) - settling + MAX_SHOWN_STEPS if found.kind == "no_progress" else None

@@ -13,8 +13,10 @@ from playground.fuzz.finding import Finding
 from playground.model_checker.walks.campaign import Reason
 from playground.model_checker.walks.tally import Effort
 from playground.search.folding import Counterexample
+from playground.search.lemmas import is_only_lemma
 from playground.search.save_run import HOLDS_ASSERTION, NO_BUG_ASSERTION, regression_test
 from playground.search.saved_scenario import build_scenario
+from playground.search.syntax import SHELL, Syntax
 from playground.session.playback.save import write
 from playground.session.session import Session
 from playground.text.english import format_count, join_words
@@ -153,7 +155,7 @@ class FuzzResult:
             workers = f", up to {self.at_once} runs at once"
         return f"{work} in {self.seconds:.1f} s{workers}, seed {self.seed}."
 
-    def coverage(self) -> list[str]:
+    def coverage(self, syntax: Syntax = SHELL) -> list[str]:
         """Return sentences about what was and was not checked."""
         titles = full_titles(self.session.properties)
 
@@ -173,9 +175,10 @@ class FuzzResult:
         if any(self.gave_up.values()):
             reason = "" if self.verdict == "inconclusive" else f", because {self.obstacle}"
             skipped.append(f"Gave up on {list_counted(self.gave_up)}{reason}.")
+        naming = "pass --property" if syntax.is_shell else "use :fuzz"
         limited = [
             f"{name} was checked with the workload alone, because further requests violate it even "
-            f"without faults. To see how, pass --property {name}."
+            f"without faults. To see how, {naming} {name}."
             for name in self.workload_goals
         ]
         return [f"Checked: {checked}.", *limited, *skipped]
@@ -206,6 +209,7 @@ class FuzzResult:
                 "kind": found.kind,
                 "why": found.why,
                 "bug": found.blame.bug,
+                "only_lemma": is_only_lemma(found.session, found.property),
                 "confirmed": not found.doubt,
                 **({"timeline": list(found.timeline)} if found.timeline else {}),
                 "outside": found.session.outside(),

@@ -20,9 +20,9 @@ from playground.model_checker.driver import Driver, Finding, Start
 from playground.model_checker.errors import Raised, SearchError
 from playground.model_checker.faults import Faults
 from playground.model_checker.result import Bounds, Progress, Result
+from playground.portfolio.check import check_protocol
 from playground.protocol import Ask, Layers, Map, Property
 from playground.protocol.setups import Below
-from playground.search.auto import run_search
 from playground.search.options import SearchOptions
 from playground.search.second_pass import search_in_two_passes
 from playground.search.traitors import select_forgeries
@@ -161,7 +161,7 @@ def _raise_bounds(
             options, properties=[p.name for p in named], given=options.given.union(given),
             asks=tuple(start_client(*ask) for ask in asks), **given,
         )  # fmt: skip
-        found = run_search(session, options, progress)
+        found = check_protocol(session, options, progress)
     except BadInput as error:
         cause = error.__cause__
         raise cause if isinstance(cause, Raised) else SearchError(str(error)) from None

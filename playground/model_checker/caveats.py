@@ -12,6 +12,7 @@ from playground.core.perfect_detector import detector_inputs, has_detector
 from playground.core.world import in_flight_indices
 from playground.model_checker.faults import ALL_CRASH_POINTS, Faults
 from playground.model_checker.result import Result
+from playground.model_checker.scope import ScopeBound, limit_count, limit_inputs
 from playground.model_checker.symmetry.detection import AUTO_SYMMETRY
 from playground.nouns import format_count
 from playground.protocol.detector import Accuse, Oracle
@@ -29,13 +30,14 @@ def describe_untried(
         *_describe_link_bounds(start, faults, copies, liveness),
     ]
     if faults.timers is not None and sets_timers(result):
-        found.append(_format_count(faults.timers, "timeout"))
+        found.append(limit_count(faults.timers, "timeout"))
     found += _describe_time_bounds(start, faults)
     asks = [action for action in faults.extra if isinstance(action, Ask)]
     if has_detector(start):
         found += _describe_detector_bounds(start, faults, liveness)
-    inputs = sum(1 + len(ask.then) for ask in asks if not isinstance(ask.input, Oracle))
-    found.append(_format_count(inputs, "input") + (" at the start" if liveness and inputs else ""))
+    requests = [ask for ask in asks if not isinstance(ask.input, Oracle)]
+    inputs = [each for ask in requests for each in (ask.input, *ask.then)]
+    found.append(limit_inputs(inputs, at_start=liveness))
     return tuple(found)
 
 
@@ -73,21 +75,21 @@ def _describe_node_bounds(start: World, faults: Faults) -> Iterator[str]:
     # The model bounds the nodes that are down at once: with recovery, crashes are unlimited.
     if allowed and not isinstance(faults.crashes, int):
         for role, most in faults.crashes.items():
-            yield f"{_format_count(most, 'crash', 'crashes')} of {role}"
+            yield limit_count(most, "crash", "crashes", f" of {role}")
     elif allowed and (model.recovery or crashes + len(start.down) < allowed):
-        yield _format_count(crashes, "crash", "crashes")
+        yield limit_count(crashes, "crash", "crashes")
     if crashes and faults.crash_points != ALL_CRASH_POINTS:
         yield _format_count(faults.crash_points or 0, "crash point") + " per step"
     if model.recovery and faults.recoveries < crashes + len(start.down):
-        yield _format_count(faults.recoveries, "recovery", "recoveries")
+        yield limit_count(faults.recoveries, "recovery", "recoveries")
     if len(start.corrupt) < tolerated_traitors(start):
-        yield _format_count(len(start.corrupt), "traitor")
+        yield limit_count(len(start.corrupt), "traitor")
     if faults.forgeries is None:
-        yield "forgeries from a fixed list"
+        yield ScopeBound.of("forgeries from a fixed list")
     elif faults.forgeries:
-        yield f"{_format_count(faults.forgeries, 'forgery', 'forgeries')} from a fixed list"
+        yield limit_count(faults.forgeries, "forgery", "forgeries", " from a fixed list")
     elif start.corrupt:
-        yield "no forgeries"
+        yield limit_count(0, "forgery", "forgeries")
 
 
 def _describe_link_bounds(
@@ -95,9 +97,9 @@ def _describe_link_bounds(
 ) -> Iterator[str]:
     model = start.rules.model
     if "lossy" in model.links and do_losses_matter(start, liveness):
-        yield _format_count(faults.drops, "loss", "losses")
+        yield limit_count(faults.drops, "loss", "losses")
     if "duplicating" in model.links and not copies:
-        yield _format_count(faults.duplicates, "duplicate")
+        yield limit_count(faults.duplicates, "duplicate")
     if start.cuts:
         yield "no healing of the partition"
 
@@ -120,8 +122,8 @@ def _describe_time_bounds(start: World, faults: Faults) -> Iterator[str]:
     if start.rules.model.drift:
         yield _format_count(faults.drifts, "clock rate change")
     if faults.until is not None:
-        yield f"time up to {text(faults.until)}"
+        yield ScopeBound.of(f"time up to {text(faults.until)}")
     if faults.grain:
         yield f"time steps of {text(faults.grain)}"
     else:
-        yield "no events between deadlines (see --grain)"
+        yield "no events between deadlines"

@@ -174,6 +174,12 @@ class Progress(NamedTuple):
         return self.states / self.seconds if self.seconds else 0.0
 
 
+class FuzzingProgress(Progress):
+    """The progress of random runs. `states` and `transitions` both count their steps."""
+
+    __slots__ = ()
+
+
 @dataclass(frozen=True)
 class Result:
     """The outcome and statistics of a search.

@@ -104,6 +104,7 @@ class Property:
     check    takes a System, or for kind "between" the Systems before and after a step
     each     a role whose nodes the property constrains one by one; `check` then takes nodes instead
              of Systems, and only nodes that changed need to be checked
+    lemma    it is a step in the proof of the other properties, and no promise to users
     """
 
     name: str
@@ -118,6 +119,7 @@ class Property:
     excuses: frozenset[Excuse] = frozenset()  # see `unless`
     label: str = ""
     background: bool = False  # see `in_background`
+    lemma: bool = False
 
     def __post_init__(self) -> None:
         """Warn about unknown assumptions, which no action can violate."""
@@ -145,6 +147,12 @@ class Property:
         if not set(excuses) <= set(get_args(Excuse)):
             raise ValueError(f"unless() takes any of: {', '.join(get_args(Excuse))}")
         return replace(self, excuses=frozenset(excuses))
+
+    def as_lemma(self) -> Property:
+        """Return a copy of this safety property that is marked as a lemma."""
+        if self.kind == "eventually":
+            raise TypeError(f"{self.name} is a goal; only a safety property can be a lemma")
+        return replace(self, lemma=True)
 
     def in_background(self) -> Property:
         """Return a copy of this goal for which `finish` does not wait, such as slow maintenance."""
@@ -253,6 +261,7 @@ def _decorator(
         lasting: bool = True,
         each: type[Role] | None = None,
         label: str = "",
+        lemma: bool = False,
     ) -> Callable[[Callable[..., Verdict]], Property]:
         if not all(isinstance(i, str) for i in ids):
             raise TypeError(f"@{kind} needs parentheses, as in @{kind}()")
@@ -260,9 +269,10 @@ def _decorator(
         def make(check: Callable[..., Verdict]) -> Property:
             doc = cleandoc(check.__doc__ or "")
             name, needed = check.__name__, frozenset(needs)
-            return Property(
+            made = Property(
                 name, kind, check, ids, tuple(sees), needed, doc, lasting, each, label=label
             )
+            return made.as_lemma() if lemma else made
 
         return make
 
@@ -273,7 +283,8 @@ always = _decorator("always", TRUST)
 """Declare an invariant: a safety property that holds in every reachable state.
 
 Write `@always("PX.S1", sees=[votes])` above `def f(system)`, or `@always(each=Acceptor)` above `def
-f(acceptor)` to check each acceptor separately.
+f(acceptor)` to check each acceptor separately. With `lemma=True` it is a step in the proof, and a
+report says if a run violates nothing else.
 """
 
 between = _decorator("between", TRUST)

@@ -14,12 +14,16 @@ class AutoAttempt(NamedTuple):
 
     bounds  the value of each option that the series chooses
     inputs  how many of the inputs it could submit, from the first on
+    asks    the inputs, if it has others than the plain search
+    bug     the known bug whose bounds it has, if any
     """
 
     bounds: Mapping[str, Any]
     inputs: int
     states: int
     depth: int
+    asks: tuple[str, ...] = ()
+    bug: str = ""
 
     def list_options(self) -> list[tuple[str, str]]:
         """Return each option with its value as it is typed, except those left at a default 0."""
@@ -32,7 +36,9 @@ class AutoAttempt(NamedTuple):
     def to_json(self) -> dict[str, Any]:
         bounds = {name: _format_value(value) for name, value in self.bounds.items()}
         numbers = {name: int(text) for name, text in bounds.items() if text.isdecimal()}
-        return {**self._asdict(), "bounds": bounds | numbers}
+        size = {"inputs": self.inputs, "states": self.states, "depth": self.depth}
+        origin = {"asks": list(self.asks), "known_bug": self.bug} if self.bug else {}
+        return {"bounds": bounds | numbers, **size, **origin}
 
 
 def _format_value(value: Any) -> str:
@@ -41,6 +47,13 @@ def _format_value(value: Any) -> str:
     if isinstance(value, tuple):
         return ",".join(value)
     return "any" if value is None else str(value)
+
+
+class KnownReport(NamedTuple):
+    """How many searches of other known bugs fit the set-up, and how many of them were completed."""
+
+    searches: int = 0
+    completed: int = 0
 
 
 class AutoReport(NamedTuple):
@@ -53,6 +66,7 @@ class AutoReport(NamedTuple):
     stopped     that limit; None if the series ran to its end or found a violation
     inputs      the number of all inputs
     goals       the series that has searched for dead ends beside this one
+    known       the searches with the bounds of known bugs beside it
     """
 
     reported: AutoAttempt
@@ -64,6 +78,7 @@ class AutoReport(NamedTuple):
     searches: int
     seconds: float
     goals: AutoReport | None = None
+    known: KnownReport = KnownReport()
 
     def to_json(self) -> dict[str, Any]:
         return {
@@ -75,4 +90,5 @@ class AutoReport(NamedTuple):
             "searches": self.searches,
             "seconds": round(self.seconds, 3),
             **({"goals": self.goals.to_json()} if self.goals else {}),
+            **({"known_bugs": self.known._asdict()} if self.known.searches else {}),
         }

@@ -26,6 +26,7 @@ from playground.protocol.observations import NodeStep
 from playground.search.cluster import connect_cluster, search_on
 from playground.search.counterexample import narrate_steps, replay_actions, trace_lines
 from playground.search.failing_run import FailingRun
+from playground.search.lemmas import is_only_lemma
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome, is_large
 from playground.search.second_pass import search_in_two_passes
@@ -267,6 +268,7 @@ def _build_outcome(session: Session, options: SearchOptions, found: Finding) -> 
         tuple(breaches),
         blamed[0] if blamed else Blame.of(False, breaches),
         options=options,
+        is_only_lemma=is_only_lemma(session, p),
     )
     session.history.go(here)
     return outcome

@@ -160,7 +160,7 @@ EFFORT = (
 METHOD = (
     Option(
         "auto", "", False,
-        "Raise the bounds that are not given step by step, as far as the model and --time allow.",
+        "Look for any bug within --time: raise the bounds that are not given, and fuzz.",
         "auto",
     ),
     Option("exact", "", False, "Turn off reductions: explore even redundant steps.", "exact"),
@@ -169,7 +169,7 @@ METHOD = (
         "Treat the nodes of this role as interchangeable; auto detects such roles.", "symmetry",
     ),
     Option("walks", "N", 0, "Take N random walks instead of searching exhaustively.", "walks"),
-    Option("seed", "N", 0, "Seed of the random walks.", "seed", "seed of the random runs"),
+    Option("seed", "N", 0, "Seed of the random runs and walks.", "seed", "seed of the random runs"),
     Option(
         "cluster", "ADDRESS|local", "",
         "Search on a Dask cluster (needs the extra 'cluster'), or on all local cores.", "cluster",

@@ -12,7 +12,17 @@ from playground.model_checker.driver import Driver, Start
 from playground.model_checker.faults import TIME_HORIZON
 from playground.model_checker.result import Bounds, Progress
 from playground.protocol import Instant, Map, Pid, Property
+from playground.search.option_table import BUDGETS
 from playground.session.session import Session
+
+GIVEN_INPUTS = "ask"
+"""The entry of `SearchOptions.given` that says that the user has chosen the inputs."""
+
+RUN_BOUNDS = frozenset({"depth", *(each.name for each in BUDGETS)})
+"""The bounds on one run. The fuzzer can't keep to them, as it takes its faults from the model."""
+
+EXPLICIT_SCOPE = RUN_BOUNDS | {GIVEN_INPUTS, "states", "memory"}
+"""The options by which a user asks for one particular search, and nothing else."""
 
 
 @dataclass(frozen=True)
@@ -61,6 +71,11 @@ class SearchOptions:
         states, depth, seconds, megabytes = map(rest.pop, ("states", "depth", "time", "memory"))
         bounds = Bounds(states, depth, seconds, megabytes and megabytes * 1_000_000)
         return cls(bounds=bounds, **rest, **fields)
+
+    @property
+    def allows_random_runs(self) -> bool:
+        """Whether the fuzzer may look beyond the search, because the user has not bounded it."""
+        return not (self.walks or self.given & (RUN_BOUNDS if self.auto else EXPLICIT_SCOPE))
 
     def select_properties(self, session: Session) -> tuple[Property, ...]:
         return tuple(map(session.protocol.property, self.properties)) or session.properties

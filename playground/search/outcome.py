@@ -35,6 +35,7 @@ class SearchOutcome:
     blame      the cause of the violation
     unforged   the message kinds that were never forged, if forging was allowed
     options    the options of the search
+    is_only_lemma  the run violates a lemma, and no promise
     auto       the series of searches with rising bounds that this one was part of
     """
 
@@ -48,6 +49,7 @@ class SearchOutcome:
     unforged: tuple[str, ...] = ()
     options: SearchOptions = SearchOptions()
     auto: AutoReport | None = None
+    is_only_lemma: bool = False
 
     @property
     def outside(self) -> tuple[str, ...]:
@@ -124,6 +126,7 @@ class SearchOutcome:
                 "label": broken.property.label,
                 "why": broken.why(),
                 "bug": self.bug,
+                "only_lemma": self.is_only_lemma,
                 "outside": list(self.outside),
                 **self.counterexample.report(broken.minimal),
             },

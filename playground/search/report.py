@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from playground.core import Ask
-from playground.model_checker.result import HEADINGS, Progress
+from playground.model_checker.result import HEADINGS, FuzzingProgress, Progress
 from playground.model_checker.valency import Valence
 from playground.protocol import Property
 from playground.protocol.showpieces import Showpiece
@@ -18,6 +18,7 @@ from playground.search.option_table import BUDGETS, SCREEN_OPTIONS
 from playground.search.outcome import SearchOutcome
 from playground.search.request import SearchRequest, default_limits, format_limit, goal
 from playground.search.sentences import Sentence
+from playground.search.syntax import SCREEN
 from playground.session.branch import Branch
 from playground.session.session import Session
 from playground.text.english import format_count, join_words
@@ -25,9 +26,6 @@ from playground.text.errors import BadInput
 from playground.text.property_names import full_title
 from playground.text.styled_text import format_short
 from playground.why.wording import Row
-
-SPELLING = "{}={}"
-"""An option and its value, as typed on the screen."""
 
 
 @dataclass(frozen=True)
@@ -69,34 +67,49 @@ class SearchReport:
         )
 
 
-def answer(session: Session, request: SearchRequest, found: SearchOutcome) -> SearchReport:
-    broken, name = found.result.violation, ""
-    run = found.fold(may_pad=False) if broken and request.verb == "search" else None
-    if request.verb == "search":
-        head, *grounds = sentences.describe_verdict(found, SPELLING, ":fuzz")
-    else:
-        head, *grounds = _describe_path(goal(session, request), found)
-    if broken is not None:
-        if request.verb == "search":
-            name, heading = f"breaks-{broken.property.name}", broken.heading()
-        else:
-            name = "way" if request.verb == "way" else request.what
-            piece = session.protocol.showpieces[request.what] if request.verb == "show" else None
-            guided = piece is not None and bool(found.trace) and _was_guided(session, piece, found)
-            heading = HEADINGS["long" if guided else broken.minimal].format("path")
-        length = format_count(len(run.steps if run else found.trace), "step")
-        grounds.append(Sentence(f"{heading}: {length}."))
-    elif found.auto is not None:
-        grounds.insert(0, Sentence(f"Bounds: {sentences.describe_scope(found)}."))
-    else:
-        grounds.insert(0, Sentence(f"Bounds: {_list_limits(session, request)}."))
-    grounds += sentences.describe_effort(found)
-    grounds[:0] = list_warnings(session, request)
+def report_search(
+    session: Session, request: SearchRequest, found: SearchOutcome, verdict: Sequence[Sentence]
+) -> SearchReport:
+    """Arrange the result of a search for violations, whose sentences are `verdict`."""
+    broken = found.result.violation
+    if broken is None:
+        return _assemble(session, request, found, "", verdict)
+    run = found.fold(may_pad=False)
+    length = Sentence(f"{broken.heading()}: {format_count(len(run.steps), 'step')}.")
+    name = f"breaks-{broken.property.name}"
+    return _assemble(session, request, found, name, [*verdict, length]).with_run(run)
+
+
+def report_path(session: Session, request: SearchRequest, found: SearchOutcome) -> SearchReport:
+    """Arrange the result of a search for a path to a goal, a condition or a showpiece."""
+    verdict = list(_describe_path(goal(session, request), found))
+    reached = found.result.violation
+    if reached is None:
+        return _assemble(session, request, found, "", verdict)
+    piece = session.protocol.showpieces[request.what] if request.verb == "show" else None
+    guided = piece is not None and bool(found.trace) and _was_guided(session, piece, found)
+    heading = HEADINGS["long" if guided else reached.minimal].format("path")
+    length = Sentence(f"{heading}: {format_count(len(found.trace), 'step')}.")
+    name = "way" if request.verb == "way" else request.what
+    return _assemble(session, request, found, name, [*verdict, length])
+
+
+def _assemble(
+    session: Session,
+    request: SearchRequest,
+    found: SearchOutcome,
+    name: str,
+    verdict: Sequence[Sentence],
+) -> SearchReport:
+    head, *grounds = verdict
+    if found.result.violation is None:
+        bounds = sentences.describe_scope(found) if found.auto else _list_limits(session, request)
+        grounds.insert(0, Sentence(f"Bounds: {bounds}."))
+    grounds = [*list_warnings(session, request), *grounds, *sentences.describe_effort(found)]
     first = session.state.step
-    report = SearchReport(
+    return SearchReport(
         name, head.text, tuple(grounds), found.trace, found.sentences, found.bug, first
     )
-    return report.with_run(run) if run else report
 
 
 def list_warnings(session: Session, request: SearchRequest) -> list[Sentence]:
@@ -110,7 +123,8 @@ def _list_limits(session: Session, request: SearchRequest) -> str:
     budgets = {option.screen_name for option in BUDGETS}
     names = [name for name in SCREEN_OPTIONS if name in limits]
     shown = [name for name in names if limits[name] or (limits[name] is None and name in budgets)]
-    return " ".join(SPELLING.format(name, format_limit(limits[name])) for name in shown) or "none"
+    words = [SCREEN.spell_option(name, format_limit(limits[name])) for name in shown]
+    return " ".join(words) or "none"
 
 
 def _describe_path(wanted: Property, found: SearchOutcome) -> Iterator[Sentence]:
@@ -129,7 +143,7 @@ def _describe_path(wanted: Property, found: SearchOutcome) -> Iterator[Sentence]
         yield Sentence(f"Unreachable from here within these bounds: {wanted.name}.")
         yield Sentence("The search is complete, so this is a proof within the bounds.")
     else:
-        why = sentences.describe_stop(found, SPELLING)
+        why = sentences.describe_stop(found, SCREEN)
         unexplored = f"with {result.frontier:,} states unexplored"
         yield Sentence(f"No path to {wanted.name} was found: {why}, {unexplored}.")
     yield from sentences.describe_caveats(found)
@@ -165,8 +179,17 @@ def valence(found: Valence) -> str:
 
 
 def progress_text(p: Progress) -> str:
+    if isinstance(p, FuzzingProgress):
+        return f"fuzzing · {p.transitions:,} steps · {p.seconds:.0f} s"
     rate = f"{p.rate / 1000:,.0f}k" if p.rate >= 10_000 else f"{p.rate:,.0f}"
     return f"{p.states:,} states · {rate}/s · depth {p.depth} · {p.frontier:,} queued"
+
+
+def describe_progress_at_stop(p: Progress | None) -> str:
+    """Continue the word "stopped" with how far a search had come."""
+    if isinstance(p, FuzzingProgress):
+        return f" after {p.transitions:,} steps"
+    return f": nothing found in {p.states:,} states, to depth {p.depth}" if p else ""
 
 
 @dataclass(frozen=True)

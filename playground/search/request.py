@@ -2,7 +2,7 @@
 
     search                      a run that violates any property
     search agreement            a violation of this property; for a goal, a dead end or a livelock
-    search --auto               a violation, with the bounds that are not given raised step by step
+    search auto                 a violation, with rising bounds and random runs
     reach chosen                the shortest path to a goal, if it is still reachable
     way p1.phase == done        the shortest path to a condition
     show duel                   a short path to one of the protocol's notable situations
@@ -29,8 +29,7 @@ from playground.model_checker.result import Progress
 from playground.protocol import Input, Instant, Map, Pid, Property
 from playground.protocol.roles import stack
 from playground.protocol.showpieces import Showpiece
-from playground.search.auto import run_search
-from playground.search.find import convert_errors, find_path
+from playground.search.find import convert_errors, find_path, find_violation
 from playground.search.option_table import SCREEN_OPTIONS, screen_defaults
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome
@@ -63,19 +62,19 @@ class SearchRequest:
     """A search command, with the bounds that differ from the defaults.
 
     overridden  the earlier values of the bounds that were typed more than once
+    auto        the word that asks for rising bounds, as typed; "" if there is none
     """
 
     verb: Verb
     what: str = ""
     given: Limits = Map()
     overridden: tuple[Limit, ...] = ()
-    auto: bool = False
+    auto: str = ""
 
     def __str__(self) -> str:
         given = [(name, self.given[name]) for name in SCREEN_OPTIONS if name in self.given]
         limits = [f"{name}={format_limit(number)}" for name, number in (*self.overridden, *given)]
-        auto = "--auto" if self.auto else ""
-        return " ".join(filter(None, [self.verb, self.what, auto, *limits]))
+        return " ".join(filter(None, [self.verb, self.what, self.auto, *limits]))
 
     def describe_repeats(self) -> Iterator[str]:
         """Yield a warning for each bound that was typed more than once."""
@@ -92,7 +91,7 @@ def read(session: Session, line: str, stored: bool = False) -> SearchRequest:
     verb, _, rest = line.strip().partition(" ")
     if verb not in VERBS:
         raise BadInput(describe_unknown("search", verb, VERBS))
-    rest, auto = _split_auto(session, rest) if verb == "search" and not stored else (rest, False)
+    rest, auto = _split_auto(session, rest) if verb == "search" and not stored else (rest, "")
     what, limits = _split_limits(rest.strip())
     if verb in ("search", "fuzz", "reach"):
         what = _name_properties(session, what)
@@ -139,11 +138,13 @@ def run_request(
     asks: Sequence[Ask] = (),
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> SearchOutcome:
-    """Run a search request, submitting each of `asks` at most once. Raises BadInput."""
-    options = _make_options(session, request, asks)
+    """Run one search within the request's bounds, submitting each of `asks` at most once. Raises
+    BadInput.
+    """
+    options = make_options(session, request, asks)
     match request.verb:
         case "search":
-            return run_search(session, options, progress)
+            return find_violation(session, options, progress)
         case "show" if session.world.rules.model.timing == "rounds":
             return _search_with_inputs_first(session, request, options, progress)
         case "show":
@@ -230,7 +231,7 @@ def goals(session: Session) -> list[str]:
     return [p.name for p in session.properties if p.kind == "eventually"]
 
 
-def _make_options(session: Session, request: SearchRequest, asks: Sequence[Ask]) -> SearchOptions:
+def make_options(session: Session, request: SearchRequest, asks: Sequence[Ask]) -> SearchOptions:
     limits = default_limits(session, request) | request.given
     first: list[Action] = []
     if request.verb == "show":
@@ -247,7 +248,7 @@ def _make_options(session: Session, request: SearchRequest, asks: Sequence[Ask])
     properties = tuple(request.what.split()) if request.verb == "search" else ()
     asks = tuple(dict.fromkeys(asks))
     return SearchOptions.of(
-        values, properties=properties, first=first, asks=asks, auto=request.auto, given=given
+        values, properties=properties, first=first, asks=asks, auto=bool(request.auto), given=given
     )
 
 
@@ -264,11 +265,17 @@ def _accepts(session: Session, pid: Pid, asked: Input) -> bool:
     return node is not None and any(type(asked) in part.handlers for _, part in stack(node))
 
 
-def _split_auto(session: Session, rest: str) -> tuple[str, bool]:
-    """Remove the word --auto, or auto unless a property has that name, and say if there was one."""
+def spell_auto(session: Session) -> str:
+    """Return the word that asks for rising bounds: auto, unless a property has that name."""
     taken = {name for p in session.properties for name in (p.name, *p.ids)}
-    words = [word for word in rest.split() if word not in {"--auto", "auto"} - taken]
-    return " ".join(words), len(words) < len(rest.split())
+    return "--auto" if "auto" in taken else "auto"
+
+
+def _split_auto(session: Session, rest: str) -> tuple[str, str]:
+    """Remove the word that asks for rising bounds, and return it too if there was one."""
+    spellings = {"--auto", spell_auto(session)}
+    others = [word for word in rest.split() if word not in spellings]
+    return " ".join(others), next((word for word in rest.split() if word in spellings), "")
 
 
 def _name_properties(session: Session, typed: str) -> str:

@@ -12,19 +12,25 @@ from playground.model_checker.result import (
     LOST_GOAL_VERDICT,
     Bound,
     Bounds,
+    SkippedCheck,
     Violation,
     format_action,
 )
+from playground.model_checker.scope import ScopeBound, list_scope
 from playground.search.auto_report import AutoAttempt
-from playground.search.counterexample import hint_at_recovery
+from playground.search.counterexample import hint_at_recovery, spell_action
 from playground.search.idle_options import list_idle_options
+from playground.search.lemmas import describe_lemma
 from playground.search.outcome import SearchOutcome
+from playground.search.syntax import Syntax
 from playground.text.english import capitalise, format_count, join_words
 from playground.text.property_names import full_title, full_titles, verdict_phrase
 
 MAX_UNEXECUTED_LINES = 12
 
 MAX_COMPLETED_BOUNDS = 4
+
+MAX_NAMED_INPUTS = 6
 
 PLURALS = {"crash": "crashes", "forgery": "forgeries", "loss": "losses"}
 
@@ -86,64 +92,77 @@ def describe_effort(found: SearchOutcome) -> Iterator[Sentence]:
 
 
 def describe_verdict(
-    found: SearchOutcome, spelling: str, fuzz: str, *, name_first: bool = False
+    found: SearchOutcome, syntax: Syntax, beyond: Sequence[Sentence] = ()
 ) -> list[Sentence]:
     """Describe the result of a search for violations, beginning with the verdict.
 
-    spelling  formats an option and its value as the user types them, such as "--{} {}"
-    fuzz      the command that fuzzes from the same state
-
-    For `name_first`, see `verdict_phrase`.
+    beyond  what else was tried, and what to try next
     """
     unpromised = [_describe_unpromised(broken) for broken in found.given_up]
     idle = list_idle_options(found.session, found.options, found.result).items()
     series = [
         *describe_cluster(found.result.cluster_problems),
         *(
-            Sentence(f"{spelling.format(name, '').strip('= ')} has no effect: {why}.", "warn")
+            Sentence(f"{syntax.name_option(name)} has no effect: {why}.", "warn")
             for name, why in idle
         ),
-        *_describe_series(found, spelling),
+        *_describe_series(found, syntax),
     ]
     if broken := found.result.violation:
-        return [*_describe_violation(found, broken, name_first), *unpromised, *series]
+        return [*_describe_violation(found, broken, syntax), *unpromised, *series]
     if not found.session.properties:
         head = [Sentence("The protocol has no properties to check.", "warn")]
         return [*head, *describe_cluster(found.result.cluster_problems), *_describe_coverage(found)]
     return [
-        *_describe_completeness(found, spelling),
+        *_describe_completeness(found, syntax),
         *unpromised,
         *describe_caveats(found),
         *series,
-        Sentence(f"For longer runs with every fault of the model: {fuzz}"),
+        *beyond,
         *_describe_coverage(found),
     ]
+
+
+def describe_bounds(found: SearchOutcome) -> str:
+    """Put a clean search's bounds into words, as in "with one proposal and no crashes"."""
+    phrases = list_scope(found.result.untried)
+    bounds = f"with {join_words(phrases)}" if phrases else "within these bounds"
+    return f"from here {bounds}" if _has_past(found) else bounds
+
+
+def _has_past(found: SearchOutcome) -> bool:
+    """Check whether the search began after some inputs or faults, which its bounds do not count."""
+    state = found.session.state
+    return bool(state.step or state.asks or state.world.down or state.world.corrupt)
 
 
 def describe_cluster(problems: Sequence[str]) -> list[Sentence]:
     return [Sentence(f"{capitalise(problem)}.", "warn") for problem in problems]
 
 
-def _describe_series(found: SearchOutcome, spelling: str) -> Iterator[Sentence]:
-    """Say how far `auto` has raised the bounds, or suggest it after a search that found nothing."""
+def _describe_series(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
+    """Say how far `auto` has raised the bounds."""
     series = found.auto
     if series is None:
-        if not (found.result.violation or found.options.walks or found.options.cluster):
-            yield Sentence("Add --auto to raise the bounds step by step.")
         return
 
     def describe(attempt: AutoAttempt) -> str:
-        bounds = " ".join(starmap(spelling.format, attempt.list_options())) or "the initial bounds"
+        bounds = " ".join(starmap(syntax.spell_option, attempt.list_options()))
+        bounds = bounds or "the initial bounds"
+        if attempt.asks:
+            return f"{bounds}, with {_quote_inputs(attempt.asks)}"
         if attempt.inputs < series.inputs:
             return f"{bounds}, with {attempt.inputs} of the {series.inputs} inputs"
         return bounds
 
     searches = f"{format_count(series.searches, 'search', 'searches')} in {series.seconds:.1f} s"
     if found.result.violation:
-        yield Sentence(f"--auto found it after {searches}: {describe(series.reported)}.")
+        yield Sentence(f"{syntax.auto} found it after {searches}: {describe(series.reported)}.")
+        if series.reported.bug:
+            yield Sentence(f"These are the bounds of the known bug {series.reported.bug}.")
         return
     largest = "The largest bounds that it completed:" if series.completed else "It completed none."
-    yield Sentence(f"--auto ran {searches}. {largest}")
+    yield Sentence(f"{syntax.auto} ran {searches}. {largest}")
     for attempt in series.completed[:MAX_COMPLETED_BOUNDS]:
         yield Sentence(f"{describe(attempt)} ({_format_effort(attempt)})", indent=2)
     if (more := len(series.completed) - MAX_COMPLETED_BOUNDS) > 0:
@@ -157,10 +176,13 @@ def _describe_series(found: SearchOutcome, spelling: str) -> Iterator[Sentence]:
             yield Sentence(f"The goals have no dead end within their assumptions: {done}.")
         else:
             yield Sentence("No search of the goals was complete; none found a dead end.", "warn")
+    if series.known.searches:
+        done = f"{series.known.completed} of {series.known.searches}"
+        yield Sentence(f"With the bounds of other known bugs, it completed {done} searches.")
     if series.stopped is None:
         yield Sentence("It raises no bound further.")
         return
-    stop = _describe_limit(series.stopped, found.options.bounds, spelling)
+    stop = _describe_limit(series.stopped, found.options.bounds, syntax)
     stop = capitalise(stop) if series.stopped == "interrupt" else stop  # else it names an option
     last = series.unfinished
     yield Sentence(
@@ -176,16 +198,24 @@ def _format_states(number: int) -> str:
     return "1 state" if number == 1 else f"{number:,} states"
 
 
-def describe_caveats(found: SearchOutcome) -> list[Sentence]:
-    return [Sentence(caveat, "warn") for caveat in found.result.caveats()]
+def describe_caveats(found: SearchOutcome) -> Iterator[Sentence]:
+    """Qualify a clean verdict with the assumptions and limits that its own words leave out."""
+    result = found.result
+    for assumption in result.assumed:
+        yield Sentence(f"This assumes that {assumption}.", "warn")
+    limits = [entry for entry in result.untried if not isinstance(entry, ScopeBound)]
+    limits.sort(key=lambda entry: isinstance(entry, SkippedCheck))
+    if result.untried:
+        further = f" Further limits: {', '.join(limits)}." if limits else ""
+        yield Sentence(f"The model allows more than was tried.{further}", "warn")
 
 
-def describe_stop(found: SearchOutcome, spelling: str) -> str:
+def describe_stop(found: SearchOutcome, syntax: Syntax) -> str:
     """Say what stopped an incomplete search, as in "--time 20 stopped it"."""
-    return _describe_limit(found.result.stopped, found.options.bounds, spelling)
+    return _describe_limit(found.result.stopped, found.options.bounds, syntax)
 
 
-def _describe_limit(stopped: Bound | None, bounds: Bounds, spelling: str) -> str:
+def _describe_limit(stopped: Bound | None, bounds: Bounds, syntax: Syntax) -> str:
     match stopped:
         case "interrupt":
             return "it was interrupted"
@@ -194,25 +224,27 @@ def _describe_limit(stopped: Bound | None, bounds: Bounds, spelling: str) -> str
         case "dead ends":
             return "too many dead ends had to be examined; try fewer faults"
         case "memory":
-            option = spelling.format("memory", (bounds.memory or 0) // 1_000_000)
+            option = syntax.spell_option("memory", (bounds.memory or 0) // 1_000_000)
         case "seconds":
-            option = spelling.format("time", f"{bounds.seconds:g}")
+            option = syntax.spell_option("time", f"{bounds.seconds:g}")
         case "depth":
-            option = spelling.format("depth", bounds.depth)
+            option = syntax.spell_option("depth", bounds.depth)
         case _:
-            option = spelling.format("states", bounds.states)
+            option = syntax.spell_option("states", bounds.states)
     return f"{option} stopped it"
 
 
 def _describe_violation(
-    found: SearchOutcome, broken: Violation, name_first: bool
+    found: SearchOutcome, broken: Violation, syntax: Syntax
 ) -> Iterator[Sentence]:
     p = broken.property
-    phrase = verdict_phrase(p, broken.describe_failure(), name_first=name_first)
+    phrase = verdict_phrase(p, broken.describe_failure(), name_first=syntax.is_shell)
     yield Sentence(f"{phrase}: {broken.why()}.", "bad" if found.bug else "warn")
     # A dead end inside the model may be by design, as in two-phase commit, so it gets no verdict.
     if found.bug or found.blame.left or p.kind != "eventually":
         yield Sentence(found.blame.sentence(), "bad" if found.bug else "")
+    if found.is_only_lemma:
+        yield Sentence(describe_lemma(found.session, p, syntax), "warn")
     if found.bug:
         yield from map(Sentence, hint_at_recovery(broken.world, found.actions))
     if p.kind == "eventually" and broken.verdict != LOST_GOAL_VERDICT:
@@ -246,14 +278,14 @@ def _describe_unpromised(broken: Violation) -> Sentence:
     )
 
 
-def _describe_completeness(found: SearchOutcome, spelling: str) -> Iterator[Sentence]:
+def _describe_completeness(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
     result = found.result
     if result.complete:
         verdict = "Complete under an assumption" if result.assumed else "Complete"
-        yield Sentence(f"{verdict}: no violation within these bounds.", "good")
+        yield Sentence(f"{verdict}: no violation {describe_bounds(found)}.", "good")
         if result.proof:
             sets = f"{result.proof:,} sets of states"
-            yield Sentence(f"Proved with {sets} that cover every reachable state.")
+            yield Sentence(f"Proved for {_name_inputs(found)}, by {sets} that cover these runs.")
         if result.shifted:
             states = f"{result.shifted:,} states"
             yield Sentence(f"{states} were merged with others up to a shift of ballots.")
@@ -261,17 +293,33 @@ def _describe_completeness(found: SearchOutcome, spelling: str) -> Iterator[Sent
             cycle = f"A run can repeat {result.cycle} steps forever without reaching the goal"
             yield Sentence(f"{cycle}, but the goal always remains reachable.", "warn")
     elif found.options.walks:
-        early = f" Not all walks were run: {describe_stop(found, spelling)}."
+        early = f" Not all walks were run: {describe_stop(found, syntax)}."
         early = "" if result.stopped == "walks" else early
-        yield Sentence(f"No violation found.{early} Random walks do not cover every run.", "warn")
+        clean = f"No violation found {describe_bounds(found)}."
+        yield Sentence(f"{clean}{early} Random walks do not cover every run.", "warn")
     else:
         unexplored = (
             f", with {_format_states(result.frontier)} unexplored" if result.frontier else ""
         )
-        yield Sentence(f"Incomplete: {describe_stop(found, spelling)}{unexplored}.", "warn")
-        yield Sentence("No violation in the explored states.")
+        yield Sentence(f"Incomplete: {describe_stop(found, syntax)}{unexplored}.", "warn")
+        yield Sentence(f"No violation in the explored states, {describe_bounds(found)}.")
         if result.no_proof:
             yield Sentence(f"No proof for the remaining states: {result.no_proof}.")
+
+
+def _name_inputs(found: SearchOutcome) -> str:
+    asks = found.options.asks
+    if not asks:
+        return "runs without further inputs" if _has_past(found) else "runs without inputs"
+    lines = [spell_action(found.session, ask).removeprefix("ask ") for ask in asks]
+    return f"{_quote_inputs(lines)} alone"
+
+
+def _quote_inputs(lines: Sequence[str]) -> str:
+    names = [f'"{line}"' for line in lines[:MAX_NAMED_INPUTS]]
+    if more := len(lines) - len(names):
+        names.append(f"{more} more")
+    return f"the {'input' if len(lines) == 1 else 'inputs'} {join_words(names)}"
 
 
 def _describe_coverage(found: SearchOutcome) -> Iterator[Sentence]:

@@ -341,7 +341,7 @@ sequential = registers.sequential
 regular = registers.regular
 atomic = registers.atomic
 answered = registers.answered
-time_monotone = monotone(Replica, "time", label="Clock monotonicity")
+time_monotone = monotone(Replica, "time", label="Clock monotonicity").as_lemma()
 
 
 @showpiece(("p1", Put("A", "x")), ("p2", Put("B", "x")))

@@ -106,7 +106,7 @@ total_order = broadcast.total_order
 relays = sent(RB)
 
 
-@always(sees=[relays], label="Eager relay")
+@always(sees=[relays], label="Eager relay", lemma=True)
 def relayed(system: System) -> Verdict:
     """A running process has relayed every message that it has received."""
     told = {(pid, message.sender, message.seq) for pid, message in system.seen(relays)}

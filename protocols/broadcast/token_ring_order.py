@@ -216,7 +216,7 @@ total_order = broadcast.total_order
 uniform_total_order = broadcast.uniform_total_order
 
 
-@always(label="Token uniqueness")
+@always(label="Token uniqueness", lemma=True)
 def one_token(system: System) -> Verdict:
     """No two running processes hold the token in the same view."""
     views = [p.view for p in system.up(Process) if p.number]

@@ -101,7 +101,7 @@ relays = sent(RB)
 deliveries = outputs(Delivered)
 
 
-@always(sees=[relays, deliveries], label="Majority before delivery")
+@always(sees=[relays, deliveries], label="Majority before delivery", lemma=True)
 def majority_has_it(system: System) -> Verdict:
     """A process delivers a message only after a majority, including itself, has received it."""
     for pid, (m, sender) in sorted(system.seen(deliveries), key=repr):

@@ -414,7 +414,7 @@ def one_order(system: System) -> Verdict:
     return at_most_one_per("place", "executes", done)
 
 
-@always("HS.S2", sees=[certificates], label="One certificate per view")
+@always("HS.S2", sees=[certificates], label="One certificate per view", lemma=True)
 def one_certificate(system: System) -> Verdict:
     """At most one chain gets a prepare certificate in each view."""
     first: dict[View, Chain] = {}
@@ -425,7 +425,7 @@ def one_certificate(system: System) -> Verdict:
     return True
 
 
-@always("HS.S3", sees=[certificates, locks], label="No hidden lock")
+@always("HS.S3", sees=[certificates, locks], label="No hidden lock", lemma=True)
 def no_hidden_lock(system: System) -> Verdict:
     """If a correct replica locks a chain, f+1 correct replicas hold a certificate from the lock's
     view or a later one.

@@ -142,7 +142,7 @@ def honest(system: System, role: type[Role]) -> set[Pid]:
     return {node.pid for node in system.correct(role)}
 
 
-@always("BF.S1", sees=[commits], label="Unique prepared certificate")
+@always("BF.S1", sees=[commits], label="Unique prepared certificate", lemma=True)
 def one_certificate(system: System) -> Verdict:
     """No two correct replicas are prepared for different requests with the same view and number."""
     loyal = honest(system, BaseReplica)

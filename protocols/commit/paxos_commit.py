@@ -495,7 +495,7 @@ def instances(system: System) -> Table:
     return grid("instance", participants, [*acceptors, "outcome"], cells)
 
 
-@always("PX.S1", sees=[votes], label="Agreement per instance")
+@always("PX.S1", sees=[votes], label="Agreement per instance", lemma=True)
 def one_choice(system: System) -> Verdict:
     """Each Paxos instance chooses at most one value."""
     torn = [i for i, values in chosen(system).items() if len(values) > 1]

@@ -439,7 +439,9 @@ isolation = commit.isolation
 decided = commit.decided
 
 
-@always("3PC.S1", sees=[commit.decisions], needs=SILENCE, label="Non-blocking condition")
+@always(
+    "3PC.S1", sees=[commit.decisions], needs=SILENCE, label="Non-blocking condition", lemma=True
+)
 def nobody_behind(system: System) -> Verdict:
     """Once any site has committed, no running site is in a state from which it could abort."""
     committed = [pid for pid, d in system.seen(commit.decisions) if d.outcome == "commit"]

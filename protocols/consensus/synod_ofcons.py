@@ -326,7 +326,7 @@ def correct_agreement(system: System) -> Verdict:
     return at_most_one("decided", ((p, d.value) for p, d in decisions if p in up))
 
 
-@always("OF.S3", sees=[imposed], label="One value per ballot")
+@always("OF.S3", sees=[imposed], label="One value per ballot", lemma=True)
 def one_value_per_ballot(system: System) -> Verdict:
     """All IMPOSE messages of one ballot carry the same value."""
     values: dict[Ballot, Value] = {}
@@ -336,7 +336,7 @@ def one_value_per_ballot(system: System) -> Verdict:
     return True
 
 
-@between("OF.S4", label="Monotonic ballots")
+@between("OF.S4", label="Monotonic ballots", lemma=True)
 def ballots_never_fall(before: System, after: System) -> Verdict:
     """readballot and imposeballot never decrease, not even across a crash and a recovery."""
     old = {process.pid: process for process in before.all(Process)}
@@ -348,7 +348,7 @@ def ballots_never_fall(before: System, after: System) -> Verdict:
     return True
 
 
-@always("OF.S5", sees=[imposed, accepted], label="Chosen value persists")
+@always("OF.S5", sees=[imposed, accepted], label="Chosen value persists", lemma=True)
 def chosen_stays(system: System) -> Verdict:
     """When a majority has accepted one ballot's value, all later ballots impose that value."""
     said = {(m.ballot, m.value) for _, m in system.seen(imposed)}

@@ -174,7 +174,7 @@ mutual_exclusion = exclusion.mutual_exclusion
 served = exclusion.served
 
 
-@always(label="Token uniqueness")
+@always(label="Token uniqueness", lemma=True)
 def one_token(system: System) -> Verdict:
     """No two running processes hold the token."""
     return sum(process.holds for process in system.up(Process)) <= 1

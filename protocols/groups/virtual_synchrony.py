@@ -217,7 +217,7 @@ validity = broadcast.validity.unless("suspicion")  # an excluded process deliver
 views = groups.views
 
 
-@always("VS.S5", needs=CRASH_STOP, label="Unstable messages are kept")
+@always("VS.S5", needs=CRASH_STOP, label="Unstable messages are kept", lemma=True)
 def kept_while_lacking(system: System) -> Verdict:
     """A member that has a message keeps a copy as long as another member lacks it."""
     for one, other in permutations(system.up(Process), 2):

@@ -192,7 +192,7 @@ irrevocable = consensus.irrevocable
 decided = consensus.termination(Process)
 
 
-@always(sees=[proposed], label="One value per round")
+@always(sees=[proposed], label="One value per round", lemma=True)
 def one_value_per_round(system: System) -> Verdict:
     """All proposals of one round carry the same value."""
     told = ((r, pid, value) for pid, (r, value) in system.seen(proposed) if value is not None)

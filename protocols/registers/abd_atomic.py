@@ -220,7 +220,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 atomic = registers.atomic.known_as("RG.S5")
 regular = registers.regular.known_as("RG.S1")
 safe = registers.safe
-t_monotone = monotone(Server, "t", "RG.S2", label="Monotonic timestamps")
+t_monotone = monotone(Server, "t", "RG.S2", label="Monotonic timestamps").as_lemma()
 
 
 @showpiece(("w1", Write("A")), ("r1", Read()))
@@ -233,7 +233,7 @@ def helping(system: System) -> Verdict:
     return False
 
 
-@always("RG.S3", label="Durability")
+@always("RG.S3", label="Durability", lemma=True)
 def acknowledged_is_stored(system: System) -> Verdict:
     """A server that has acknowledged a write, or a write-back, stores that value or a newer one."""
     stored = {server.pid: server.t for server in system.all(Server)}
@@ -246,7 +246,7 @@ def acknowledged_is_stored(system: System) -> Verdict:
     return True
 
 
-@always("RG.S4", label="Unique timestamps")
+@always("RG.S4", label="Unique timestamps", lemma=True)
 def same_value(system: System) -> Verdict:
     """Servers that store the same timestamp store the same value."""
     stored = ((server.t, server.pid, server.v) for server in system.all(Server))

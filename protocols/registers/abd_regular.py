@@ -224,7 +224,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 regular = registers.regular.known_as("RG.S1")
 safe = registers.safe
 atomic = registers.atomic
-t_monotone = monotone(Server, "t", "RG.S2", label="Monotonic timestamps")
+t_monotone = monotone(Server, "t", "RG.S2", label="Monotonic timestamps").as_lemma()
 
 
 returns = outputs(Returned)
@@ -249,7 +249,7 @@ def inversion(system: System) -> Verdict:
     return not registers.atomic(system)
 
 
-@always("RG.S3", label="Durability")
+@always("RG.S3", label="Durability", lemma=True)
 def acknowledged_is_stored(system: System) -> Verdict:
     """A server that has acknowledged a write stores that write or a newer one.  So every completed
     write, or a newer one, is on a majority.
@@ -263,7 +263,7 @@ def acknowledged_is_stored(system: System) -> Verdict:
     return True
 
 
-@always("RG.S4", label="Unique timestamps")
+@always("RG.S4", label="Unique timestamps", lemma=True)
 def same_value(system: System) -> Verdict:
     """Servers that store the same timestamp store the same value."""
     stored = ((server.t, server.pid, server.v) for server in system.all(Server))

@@ -252,7 +252,7 @@ answered = registers.answered
 operations_over_time = registers.operations_over_time
 
 
-@always(needs=ASSUMED, label="Update Propagation Invariant")
+@always(needs=ASSUMED, label="Update Propagation Invariant", lemma=True)
 def update_propagation(system: System) -> Verdict:
     """Each running server's history is a prefix of the histories of those before it."""
     for earlier, later in pairwise(system.up(Server)):

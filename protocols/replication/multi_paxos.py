@@ -483,7 +483,7 @@ def only_chosen(system: System) -> Verdict:
     return True
 
 
-@between("MP.S4", label="Promises are kept")
+@between("MP.S4", label="Promises are kept", lemma=True)
 def promises_kept(before: System, after: System) -> Verdict:
     """The promised ballot never decreases, and no lower ballot is accepted in any slot."""
     for old, new in zip(before.all(Server), after.all(Server), strict=True):

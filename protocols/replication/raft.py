@@ -122,7 +122,7 @@ def one_leader_per_term(system: System) -> Verdict:
     return True
 
 
-@always("RF.S2", "Log Matching", label="Log Matching")
+@always("RF.S2", "Log Matching", label="Log Matching", lemma=True)
 def log_matching(system: System) -> Verdict:
     """If two logs have an entry of the same term in a slot, they are identical up to that slot."""
     for one, other in combinations(system.all(BasicServer), 2):

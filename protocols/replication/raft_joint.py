@@ -244,7 +244,7 @@ committed = raft.committed
 logs_by_slot = raft.logs_by_slot
 
 
-@always(label="Joint consensus before C_new")
+@always(label="Joint consensus before C_new", lemma=True)
 def joint_before_new(system: System) -> Verdict:
     """A log contains a new configuration C_new only after the joint configuration C_old,new, which
     majorities of both the old and the new servers must store.

@@ -249,7 +249,7 @@ def no_gaps(system: System) -> Verdict:
     return True
 
 
-@always("RF.S2", "Log Matching", label="Log Matching")
+@always("RF.S2", "Log Matching", label="Log Matching", lemma=True)
 def log_matching(system: System) -> Verdict:
     """If two logs have an entry of the same term in a slot, their retained entries up to that slot
     are identical.

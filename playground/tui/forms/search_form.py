@@ -14,6 +14,7 @@ from playground.search.request import (
     goals,
     parse_limit,
     read,
+    spell_auto,
 )
 from playground.session.playback.conditions import example_conditions
 from playground.session.playback.conditions import read as read_condition
@@ -50,7 +51,8 @@ def search_form(session: Session, values: Values) -> Form:
     what = _target_field(session, kind.value, values)
     shown = what.value if verb in ("reach", "show") else ""
     bounds = default_limits(session, SearchRequest(verb, shown))
-    if auto := kind.value == RISING:
+    auto = spell_auto(session) if kind.value == RISING else ""
+    if auto:
         bounds = Map((option.name, bounds[option.name]) for option in EFFORT)
     limits = [
         _limit_field(name, format_limit(bounds[name]), values)

@@ -120,12 +120,7 @@ class SearchGestures(GesturePart):
         search, self._search = self._search, None
         self._worker.kill()
         if search is not None:
-            seen = search.progress
-            far = (
-                f": nothing found in {seen.states:,} states, to depth {seen.depth}" if seen else ""
-            )
-            if seen and search.aim.verb == "fuzz":
-                far = f" after {seen.states:,} steps"
+            far = search_report.describe_progress_at_stop(search.progress)
             self._log(f"stopped{far}")
             self.play.notice(f"Search stopped{far}.", wrong=False)
         self.play.show_status()
@@ -141,8 +136,6 @@ class SearchGestures(GesturePart):
         seen = self._search.progress
         if brief:
             return f"⌕ {seen.states:,}" if seen else "⌕ …"
-        if seen and self._search.aim.verb == "fuzz":
-            return f"⌕ fuzzing · {seen.states:,} steps · {seen.seconds:.0f} s · esc stops"
         return f"⌕ {search_report.progress_text(seen) if seen else 'starting'} · esc stops"
 
     def take_snapshot(self) -> search_job.SessionSnapshot:

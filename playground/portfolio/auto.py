@@ -1,0 +1,153 @@
+"""`search --auto`: rising bounds, the bounds of known bugs and the fuzzer, within one time limit.
+
+Each method finds most of its bugs early, and ever fewer as time passes. So each kind of search
+first gets a short turn, which also gives a shallow bug a shortest run and a command that repeats
+it. The fuzzer then gets one long turn, because it would lose its archive of promising runs in a
+pause. The searches share the rest.
+
+If the plain search is still unfinished by then, it gets all of the rest without a limit on its
+states. So `--auto` misses nothing that a plain search finds in a third of the time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from playground.model_checker.result import Progress, SkippedCheck
+from playground.portfolio.known_bounds import KnownBounds
+from playground.portfolio.outcome import PortfolioOutcome
+from playground.portfolio.random_runs import RandomRuns, fuzz_everything
+from playground.portfolio.rising_bounds import RisingBounds
+from playground.portfolio.stopwatch import NOMINAL_SECONDS, Stopwatch
+from playground.portfolio.turns import Turn
+from playground.search.options import SearchOptions
+from playground.search.outcome import SearchOutcome
+from playground.session.session import Session
+from playground.text.errors import BadInput
+
+FIRST_TURN_SHARE = 0.04
+"""The share of the time for each first turn. It does not grow beyond that of the nominal time."""
+
+OVERRUN = 2
+"""The factor by which a turn may grow, to let its last search end."""
+
+FUZZ_UNTIL = 0.8
+"""The share of the time at which the fuzzer stops."""
+
+FUZZ_UNTIL_PLAIN = 0.65
+"""The same if the plain search is unfinished, which leaves that more than a third."""
+
+Searches = RisingBounds | KnownBounds
+
+
+def run_auto(
+    session: Session, options: SearchOptions, progress: Callable[[Progress], None], watch: Stopwatch
+) -> PortfolioOutcome:
+    """Run all methods until one finds a violation, or all are finished or out of time."""
+    if options.walks or options.cluster:
+        other = "walks" if options.walks else "cluster"
+        raise BadInput(f"auto can't be combined with {other}; leave out one of them, or use fuzz")
+    portfolio = _Portfolio(session, options, progress, watch)
+    for phase in (portfolio.take_first_turns, portfolio.fuzz, portfolio.take_last_turns):
+        if not portfolio.is_decided:
+            phase()
+    return portfolio.conclude()
+
+
+class _Portfolio:
+    def __init__(
+        self,
+        session: Session,
+        options: SearchOptions,
+        progress: Callable[[Progress], None],
+        watch: Stopwatch,
+    ) -> None:
+        self._session = session
+        self._options = options
+        self._progress = progress
+        self._watch = watch
+        self._main = RisingBounds(session, options, progress, watch)
+        self._known = KnownBounds(session, options, progress, watch)
+        self._goals: RisingBounds | None = None
+        self._random: RandomRuns | None = None
+        # A dead end is often the symptom of a safety violation, so the goals come last.
+        self._searches: list[Searches] = [self._main, self._known]
+        if names := _list_separate_goals(session, options):
+            only_goals = replace(options, properties=names, only_owed=True, symmetry="")
+            self._goals = RisingBounds(session, only_goals, progress, watch)
+            self._searches.append(self._goals)
+
+    @property
+    def is_decided(self) -> bool:
+        has_violation = any(each.violation for each in self._searches)
+        return has_violation or self._is_interrupted or bool(self._random and self._random.finding)
+
+    @property
+    def _is_interrupted(self) -> bool:
+        in_search = any(each.stopped == "interrupt" for each in self._searches)
+        return in_search or bool(self._random and self._random.is_interrupted)
+
+    def take_first_turns(self) -> None:
+        length = min(self._watch.share(FIRST_TURN_SHARE), FIRST_TURN_SHARE * NOMINAL_SECONDS)
+        for each in self._searches:
+            self._give_turn(each, length, OVERRUN * length)
+
+    def fuzz(self) -> None:
+        end = self._watch.share(FUZZ_UNTIL if self._main.covers_plain else FUZZ_UNTIL_PLAIN)
+        is_small = all(each.is_finished for each in self._searches)
+        self._random = fuzz_everything(
+            self._session, self._options, self._progress, self._watch, end, is_small
+        )
+
+    def take_last_turns(self) -> None:
+        if not self._main.covers_plain:
+            self._main.run_plain()
+        unfinished = [each for each in reversed(self._searches) if not each.is_finished]
+        for number, each in enumerate(unfinished):
+            length = self._watch.remaining / (len(unfinished) - number)
+            self._give_turn(each, length, length)
+
+    def _give_turn(self, searches: Searches, length: float, longest: float) -> None:
+        now = self._watch.elapsed
+        if not self.is_decided:
+            searches.run(Turn(now + length, now + longest))
+
+    def conclude(self) -> PortfolioOutcome:
+        if self._is_interrupted:
+            self._main.stopped = "interrupt"
+        if self._goals and self._goals.violation:
+            return PortfolioOutcome(self._goals.conclude(), self._random)
+        found = self._main.conclude()
+        assert found.auto is not None
+        series = found.auto._replace(known=self._known.report())
+        if hinted := self._known.violation:
+            series = series._replace(reported=self._known.summarize(hinted))
+            series = series._replace(searches=series.searches + self._known.searches)
+            return PortfolioOutcome(replace(hinted, auto=series), self._random)
+        found = replace(found, auto=series)
+        if self._goals and self._goals.best and not self._main.violation:
+            found = _add_goals(found, self._goals)
+        return PortfolioOutcome(found, self._random)
+
+
+def _list_separate_goals(session: Session, options: SearchOptions) -> list[str]:
+    """Return the goals that need a series of their own, because their states are often infinite."""
+    goals = [p.name for p in session.properties if p.kind == "eventually"]
+    if options.properties or len(goals) == len(session.properties):
+        return []  # the main series checks them
+    return [name for name in goals if name not in session.world.rules.model.gives_up]
+
+
+def _add_goals(found: SearchOutcome, goals: RisingBounds) -> SearchOutcome:
+    """Add what the goals' series has covered to the outcome of the main one."""
+    assert found.auto is not None
+    untried = found.result.untried
+    if goals.completed:
+        untried = (
+            *(gap for gap in untried if gap != SkippedCheck.LIVENESS),
+            SkippedCheck.LIVELOCKS,
+        )
+    excused = (*found.result.not_promised, *goals.excused.values())
+    result = replace(found.result, untried=untried, not_promised=excused)
+    return replace(found, result=result, auto=found.auto._replace(goals=goals.conclude().auto))

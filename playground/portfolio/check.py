@@ -1,0 +1,33 @@
+"""Runs a search, and looks beyond its bounds unless the user has chosen them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from playground.model_checker.result import Progress
+from playground.portfolio.auto import run_auto
+from playground.portfolio.outcome import PortfolioOutcome
+from playground.portfolio.random_runs import fuzz_safety
+from playground.portfolio.stopwatch import Stopwatch
+from playground.search.find import find_violation
+from playground.search.options import SearchOptions
+from playground.session.session import Session
+
+
+def check_protocol(
+    session: Session,
+    options: SearchOptions,
+    progress: Callable[[Progress], None] = lambda _: None,
+    spent: float = 0.0,
+) -> PortfolioOutcome:
+    """Look for a violation from the current state. `spent` seconds of the time limit are used.
+
+    Raises BadInput and FailingRun as `find_violation` does.
+    """
+    watch = Stopwatch(options.bounds.seconds, spent)
+    if options.auto:
+        return run_auto(session, options, progress, watch)
+    found = find_violation(session, options, progress, spent)
+    if not (found.result.complete and options.allows_random_runs):
+        return PortfolioOutcome(found)
+    return PortfolioOutcome(found, fuzz_safety(session, options, progress, watch))

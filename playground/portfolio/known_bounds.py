@@ -1,0 +1,173 @@
+"""Searches with the bounds and inputs that find the protocol's other known bugs.
+
+The author of a known bug has worked out a small search in which the protocol is under strain, such
+as two proposals and no timeouts. The same search often finds a different mistake, also in a user's
+variant of the protocol. Only bounds and inputs are borrowed: the set-up stays the user's, and the
+bug under test is not asked for its own search.
+"""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from math import inf
+from pathlib import PurePath
+from typing import Any, NamedTuple
+
+from playground.catalog import catalog
+from playground.catalog.catalog import Bug, ProtocolFile
+from playground.model_checker.result import Bound, Progress
+from playground.portfolio.stopwatch import Stopwatch
+from playground.portfolio.turns import FIRST_STATES, GROWTH, Turn
+from playground.protocol.roles import kinds
+from playground.search.auto_report import AutoAttempt, KnownReport
+from playground.search.counterexample import spell_action
+from playground.search.find import find_violation
+from playground.search.inputs import parse_inputs
+from playground.search.option_table import BUDGETS
+from playground.search.options import GIVEN_INPUTS, SearchOptions
+from playground.search.outcome import SearchOutcome
+from playground.session.session import Session
+from playground.text.errors import BadInput
+
+_BUDGETS = {f"--{name}": each for each in BUDGETS for name in (each.name, each.alias) if name}
+
+_IGNORED_FLAGS = ("--set", "--symmetry")
+
+
+class Hint(NamedTuple):
+    """The search of a known bug, for the user's set-up. `bounds` are those that it sets."""
+
+    bug: str
+    options: SearchOptions
+    bounds: dict[str, Any]
+
+
+class KnownBounds:
+    """Takes the hints in turn, with a limit on states that grows in each round."""
+
+    def __init__(
+        self,
+        session: Session,
+        options: SearchOptions,
+        progress: Callable[[Progress], None],
+        watch: Stopwatch,
+    ) -> None:
+        self._session = session
+        self._options = options
+        self._progress = progress
+        self._watch = watch
+        self._queue = [(hint, FIRST_STATES) for hint in list_hints(session, options)]
+        self._hints = len(self._queue)
+        self._completed = 0
+        self._last: Hint | None = None
+        self.searches = 0
+        self.violation: SearchOutcome | None = None
+        self.stopped: Bound | None = None
+
+    @property
+    def is_finished(self) -> bool:
+        return not self._queue
+
+    def run(self, turn: Turn) -> None:
+        while self._queue and not (self.violation or self.stopped):
+            if self._watch.elapsed >= turn.last_start or not self._watch.remaining:
+                return
+            try:
+                self._attempt(*self._queue.pop(0), turn)
+            except KeyboardInterrupt:
+                self.stopped = "interrupt"
+
+    def _attempt(self, hint: Hint, states: int, turn: Turn) -> None:
+        self.searches += 1
+        limited = turn.limit_search(hint.options, states)
+        try:
+            found = find_violation(self._session, limited, self._progress, self._watch.elapsed)
+        except BadInput:
+            return  # the inputs were made for another set-up, and need not make sense in this one
+        stopped = found.result.stopped
+        if found.result.violation:
+            if self._is_inside_model(found):
+                self.violation = replace(found, options=hint.options)
+                self._last = hint
+        elif stopped is None:
+            self._completed += 1
+        elif stopped == "interrupt":
+            self.stopped = stopped
+        elif stopped == "seconds":
+            self._queue.append((hint, states))
+        elif stopped == "states" and states < (self._options.bounds.states or inf):
+            self._queue.append((hint, GROWTH * states))
+
+    def _is_inside_model(self, found: SearchOutcome) -> bool:
+        """Check a violation, because some known bugs show only with faults beyond the model."""
+        is_required = found.bug or bool(self._options.properties)
+        return is_required and set(found.outside) <= set(self._session.outside())
+
+    def summarize(self, found: SearchOutcome) -> AutoAttempt:
+        """Describe the search that has found the violation."""
+        assert self._last is not None
+        asks = found.options.asks
+        lines = [spell_action(self._session, ask).removeprefix("ask ") for ask in asks]
+        own_inputs = tuple(lines) if asks != self._options.asks else ()
+        size = found.result.states, found.result.depth
+        return AutoAttempt(self._last.bounds, len(asks), *size, own_inputs, self._last.bug)
+
+    def report(self) -> KnownReport:
+        return KnownReport(self._hints, self._completed)
+
+
+def list_hints(session: Session, options: SearchOptions) -> list[Hint]:
+    """Return the distinct searches of the other known bugs, for the safety properties."""
+    selected = options.select_properties(session)
+    safety = [p.name for p in selected if p.kind != "eventually"]
+    if not safety:
+        return []
+    plain = replace(options, properties=safety if options.properties else ())
+    hints: list[Hint] = []
+    for bug in _list_other_bugs(session):
+        hint = _read_hint(session, plain, bug)
+        if hint and hint.options not in (plain, *(each.options for each in hints)):
+            hints.append(hint)
+    return hints
+
+
+def _list_other_bugs(session: Session) -> Iterator[Bug]:
+    classes = {base for node in session.nodes for part in kinds(node) for base in type(part).mro()}
+    running = {base.__name__ for base in classes}  # by name, since a user's copy has other classes
+    for protocol in (session.protocol, *_list_originals(session.protocol, classes)):
+        yield from (bug for bug in protocol.bugs.values() if bug.role.__name__ not in running)
+
+
+def _list_originals(protocol: ProtocolFile, classes: set[type]) -> Iterator[ProtocolFile]:
+    """Yield the included protocols of which this one has some roles, or the file's name."""
+    modules = {each.__module__ for each in classes}
+    stem = PurePath(protocol.name).stem
+    for name in catalog.names():
+        has_roles = f"protocols.{name.replace('/', '.')}" in modules
+        if name != protocol.name and (has_roles or PurePath(name).name == stem):
+            yield catalog.load(name)
+
+
+def _read_hint(session: Session, options: SearchOptions, bug: Bug) -> Hint | None:
+    """Apply a bug's search to the options, except for what the user has given. Return None if it
+    needs more than bounds and inputs, such as a scenario, or if the inputs do not fit the set-up.
+    """
+    bounds: dict[str, Any] = {}
+    inputs: list[str] = []
+    try:
+        words = shlex.split(bug.search)
+        for flag, text in zip(words[::2], words[1::2], strict=True):
+            if flag == "--ask":
+                inputs.append(text)
+            elif option := _BUDGETS.get(flag):
+                bounds[option.name] = option.read(text) if option.parse else int(text)
+            elif flag not in _IGNORED_FLAGS:
+                return None
+        if inputs and GIVEN_INPUTS not in options.given:
+            options = replace(options, asks=parse_inputs(session, inputs))
+    except (BadInput, ValueError):
+        return None
+    bounds = {name: value for name, value in bounds.items() if name not in options.given}
+    return Hint(bug.name, replace(options, **bounds), bounds)

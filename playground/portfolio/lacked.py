@@ -1,0 +1,86 @@
+"""Names what a random run has that the runs of a search did not, as in "a second proposal"."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+
+from playground.core import (
+    Action,
+    Ask,
+    Corrupt,
+    Crash,
+    Drop,
+    Duplicate,
+    Elapse,
+    Fire,
+    Forge,
+    Heal,
+    Recover,
+    SetClock,
+    World,
+)
+from playground.core.crash_bounds import total_crashes
+from playground.model_checker.caveats import do_losses_matter
+from playground.model_checker.scope import name_input, spell_count
+from playground.nouns import add_article
+from playground.protocol.detector import Oracle
+from playground.search.options import SearchOptions
+
+
+def list_lacked(start: World, options: SearchOptions, run: Sequence[Action]) -> list[str]:
+    """Return a noun phrase for each bound of the search that this run exceeds."""
+    asks = [action for action in run if isinstance(action, Ask)]
+    lacked = [*_compare_inputs(options, asks), *_compare_faults(start, options, run)]
+    planned = Counter((ask.pid, each) for ask in options.asks for each in (ask.input, *ask.then))
+    if not lacked and not Counter((ask.pid, ask.input) for ask in asks) <= planned:
+        return ["a different input"]
+    return lacked
+
+
+def _compare_inputs(options: SearchOptions, asks: Sequence[Ask]) -> Iterator[str]:
+    planned = Counter(name_input(each) for ask in options.asks for each in (ask.input, *ask.then))
+    used = Counter(name_input(ask.input) for ask in asks)
+    reports = {name_input(ask.input) for ask in asks if isinstance(ask.input, Oracle)}
+    exceeded = [noun for noun in used if used[noun] > planned[noun]]
+    yield from (_name_excess(used[n], planned[n], n) for n in exceeded if n not in reports)
+    if reports.intersection(exceeded):
+        yield "a report of the failure detector"
+
+
+def _compare_faults(start: World, options: SearchOptions, run: Sequence[Action]) -> Iterator[str]:
+    used = Counter(type(action) for action in run)
+    crashes = total_crashes(options.crashes)
+    # None means that the search had any number, or that it has no need of a bound.
+    bounds: list[tuple[type[Action], int | None, str, str]] = [
+        (Corrupt, 0, "traitor", ""),
+        (Forge, None if used[Corrupt] else options.forgeries, "forged message", ""),
+        (Crash, crashes, "crash", "crashes"),
+        (
+            Recover,
+            None if used[Crash] > crashes else options.recoveries or 0,
+            "recovery",
+            "recoveries",
+        ),
+        (Fire, options.timers if start.time is None else None, "timeout", ""),
+        (Drop, options.drops if do_losses_matter(start, False) else None, "lost message", ""),
+        (Duplicate, options.duplicates, "duplicate", ""),
+    ]
+    for kind, most, one, many in bounds:
+        if most is not None and used[kind] > most:
+            yield _name_excess(used[kind], most, one, many)
+    if used[SetClock] > options.drifts:
+        yield "clock drift"
+    if used[Heal]:
+        yield "the end of the partition"
+    duration = sum(action.by for action in run if isinstance(action, Elapse))
+    if options.horizon is not None and duration > options.horizon:
+        yield f"more than {options.horizon} time units"
+
+
+def _name_excess(used: int, most: int, one: str, many: str = "") -> str:
+    if used == 1:
+        return add_article(one)
+    if used == 2 and most == 1:
+        return f"a second {one}"
+    return spell_count(used, one, many)

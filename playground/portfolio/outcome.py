@@ -1,0 +1,91 @@
+"""What a search and the random runs beside it have found, as a result, as JSON and as a file."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from playground.core import Action
+from playground.fuzz.finding import Finding
+from playground.model_checker.result import Result, Violation
+from playground.portfolio.lacked import list_lacked
+from playground.portfolio.random_runs import RandomRuns
+from playground.protocol import Clash
+from playground.search.outcome import SearchOutcome
+from playground.search.save_run import save_counterexample
+
+
+@dataclass(frozen=True)
+class PortfolioOutcome:
+    """The outcome of `check_protocol`. At most one of its two parts has a violation.
+
+    random  None if no random runs were due
+    """
+
+    search: SearchOutcome
+    random: RandomRuns | None = None
+
+    @property
+    def finding(self) -> Finding | None:
+        """The violation, if a random run has found it."""
+        return self.random.finding if self.random else None
+
+    @property
+    def actions(self) -> tuple[Action, ...]:
+        """The run that violates a property."""
+        return self.finding.actions if self.finding else self.search.actions
+
+    @cached_property
+    def result(self) -> Result:
+        """The figures of the search, with the violation that either part has found."""
+        found = self.finding
+        if found is None:
+            return self.search.result
+        violation = Violation(
+            found.property, Clash(found.why), found.actions, found.session.world,
+            "1-minimal" if found.minimal else "long", tuple(found.session.outside()),
+            is_dead_end=found.kind == "dead_end",
+        )  # fmt: skip
+        return replace(
+            self.search.result, outcome="violation", stopped=None, violation=violation, untried=()
+        )
+
+    @property
+    def is_interrupted(self) -> bool:
+        series = self.search.auto
+        in_search = "interrupt" in (self.search.result.stopped, series and series.stopped)
+        return in_search or bool(self.random and self.random.is_interrupted)
+
+    def list_lacked(self) -> list[str]:
+        """Name what the random run has that the one complete search did not."""
+        if self.finding is None or self.search.auto:
+            return []
+        return list_lacked(self.search.session.world, self.search.options, self.actions)
+
+    def save(self, path: Path) -> None:
+        """Save the counterexample as a test (.py) or else as a scenario. Raises BadInput."""
+        if self.random and self.random.result and self.finding:
+            self.random.result.save(path)
+        else:
+            save_counterexample(self.search, path)
+
+    def report(self) -> dict[str, Any]:
+        """Return the output of `playground search --json`."""
+        report = self.search.report()
+        if self.random is None:
+            return report
+        fuzzed = self.random.result.report() if self.random.result else {}
+        report["fuzz"] = {
+            **{key: fuzzed.get(key, 0) for key in ("runs", "steps", "seconds")},
+            "checked": fuzzed.get("checked", []),
+            "stopped": fuzzed.get("stopped"),
+            "obstacle": self.random.obstacle or None,
+            "found": self.finding is not None,
+            "lacked": self.list_lacked(),
+        }
+        if self.finding:
+            report |= {"verdict": "violation", "complete": False, "stopped": None}
+            report |= {"violation": fuzzed["violation"], "why": fuzzed["why"]}
+        return report

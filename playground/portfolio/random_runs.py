@@ -1,0 +1,117 @@
+"""The fuzzer's part in a search: a short look beyond its bounds, or a turn of `--auto`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from math import inf
+
+from playground.core import Ask
+from playground.fuzz.campaign import Budget, fuzz
+from playground.fuzz.finding import Finding
+from playground.fuzz.planning import Scope
+from playground.fuzz.report import relay_progress
+from playground.fuzz.result import FuzzResult
+from playground.model_checker.result import Progress
+from playground.portfolio.stopwatch import Stopwatch
+from playground.protocol import Property
+from playground.search.options import GIVEN_INPUTS, SearchOptions
+from playground.session.blame import blame
+from playground.session.session import Session
+from playground.session.state import BrokenProperty
+from playground.text.errors import BadInput
+
+LOOK_STEPS = 20_000
+"""The steps after a search without bounds: about two seconds' worth. Unlike a number of seconds,
+they give the same verdict on every machine.
+"""
+
+AUTO_STEPS = 60_000
+"""The steps in `--auto` if there is no time limit, or if the searches leave nothing to explore."""
+
+
+@dataclass(frozen=True)
+class RandomRuns:
+    """What the fuzzer has done.
+
+    result    None if it has not come to an end
+    finding   the violation that counts, if any
+    obstacle  why it has not come to an end, as a clause
+    """
+
+    result: FuzzResult | None = None
+    finding: Finding | None = None
+    obstacle: str = ""
+    is_interrupted: bool = False
+
+
+def fuzz_safety(
+    session: Session, options: SearchOptions, progress: Callable[[Progress], None], watch: Stopwatch
+) -> RandomRuns | None:
+    """Fuzz the safety properties inside the model for a fixed number of steps. Return None if no
+    property is left to check. An error only qualifies the verdict of the search.
+    """
+    is_named = bool(options.properties)
+    selected = options.select_properties(session)
+    names = [p.name for p in selected if _is_due(session, p, is_named)]
+    if not names:
+        return None
+    scope = Scope(
+        asks=_select_inputs(session, options), properties=tuple(names), seed=options.seed,
+        reboots=False,
+    )  # fmt: skip
+    try:
+        runs = _run_fuzzer(session, scope, Budget(watch.remaining, LOOK_STEPS), progress)
+    except BadInput as error:
+        return RandomRuns(obstacle=error.sentence)
+    if runs.finding and runs.finding.blame.left:  # a bound on crashes may depend on the state
+        return RandomRuns(obstacle="a run has left the model")
+    return runs
+
+
+def fuzz_everything(
+    session: Session,
+    options: SearchOptions,
+    progress: Callable[[Progress], None],
+    watch: Stopwatch,
+    end: float,
+    is_small: bool,
+) -> RandomRuns | None:
+    """Make the runs of `playground fuzz` until the stopwatch reads `end`. Return None if the user
+    has given a bound that they would ignore. Raises BadInput and FailingRun.
+    """
+    if not options.allows_random_runs:
+        return None
+    scope = Scope(
+        asks=_select_inputs(session, options), vary=GIVEN_INPUTS not in options.given,
+        properties=tuple(options.properties), seed=options.seed,
+    )  # fmt: skip
+    seconds = inf if watch.limit is None else end - watch.elapsed
+    steps = AUTO_STEPS if is_small or watch.limit is None else inf
+    return _run_fuzzer(session, scope, Budget(seconds, steps), progress)
+
+
+def _is_due(session: Session, p: Property, is_named: bool) -> bool:
+    """Check whether a safety property must hold from here on, in every run inside the model."""
+    state = session.state
+    if p.kind == "eventually" or any(each.property == p.name for each in state.broken):
+        return False
+    if_violated = blame(state, p, BrokenProperty(state.step, p.name, ""))
+    return if_violated.bug or (is_named and not if_violated.left)
+
+
+def _select_inputs(session: Session, options: SearchOptions) -> tuple[Ask, ...] | None:
+    """Return the search's inputs, or None for the workload if there have been none so far."""
+    return tuple(options.asks) if options.asks or session.state.asks else None
+
+
+def _run_fuzzer(
+    session: Session, scope: Scope, budget: Budget, progress: Callable[[Progress], None]
+) -> RandomRuns:
+    if budget.seconds <= 0:
+        return RandomRuns(obstacle="the time was up")
+    try:
+        result = fuzz(session, scope, budget, relay_progress(progress))
+    except KeyboardInterrupt:
+        return RandomRuns(obstacle="they were interrupted", is_interrupted=True)
+    return RandomRuns(result, result.violation, is_interrupted=result.stopped == "interrupt")

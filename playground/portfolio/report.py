@@ -1,0 +1,92 @@
+"""The outcome of a search and its random runs as sentences, and as a page of the screen."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+
+from playground.core import Ask
+from playground.fuzz.finding import Finding
+from playground.fuzz.report import describe_finding, report_finding
+from playground.model_checker.result import Progress
+from playground.portfolio.check import check_protocol
+from playground.portfolio.outcome import PortfolioOutcome
+from playground.portfolio.random_runs import RandomRuns
+from playground.search import sentences
+from playground.search.options import RUN_BOUNDS
+from playground.search.outcome import SearchOutcome
+from playground.search.report import SearchReport, list_warnings, report_search
+from playground.search.request import SearchRequest, make_options
+from playground.search.sentences import Sentence
+from playground.search.syntax import SCREEN, Syntax
+from playground.session.session import Session
+from playground.text.english import format_count, join_words
+
+
+def describe_verdict(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
+    """Describe an outcome for the command line and the screen, beginning with the verdict."""
+    if found.finding:
+        verdict = describe_finding(found.finding, syntax)
+        return [*verdict, Sentence(_describe_origin(found, syntax)), *_list_hints(found.finding)]
+    beyond = [*_describe_clean_runs(found.random), *_recommend(found, syntax)]
+    return sentences.describe_verdict(found.search, syntax, beyond)
+
+
+def answer_search(
+    session: Session,
+    request: SearchRequest,
+    asks: Sequence[Ask],
+    progress: Callable[[Progress], None] = lambda _: None,
+) -> SearchReport:
+    """Run the screen's command `search`, and describe the outcome. Raises BadInput."""
+    found = check_protocol(session, make_options(session, request, asks), progress)
+    verdict = describe_verdict(found, SCREEN)
+    if found.finding is None:
+        return report_search(session, request, found.search, verdict)
+    grounds = (*list_warnings(session, request), *verdict[1:])
+    return report_finding(found.finding, grounds)
+
+
+def _describe_origin(found: PortfolioOutcome, syntax: Syntax) -> str:
+    if series := found.search.auto:
+        return f"{syntax.auto} found it in a random run, after {series.seconds:.1f} s."
+    clean = f"The search found no violation {sentences.describe_bounds(found.search)}."
+    if lacked := found.list_lacked():
+        return f"{clean} A random run found this one with {join_words(lacked)}."
+    return f"{clean} A random run found this one."
+
+
+def _list_hints(finding: Finding) -> Iterator[Sentence]:
+    return map(Sentence, replace(finding, varied=False).hints())  # the origin names the inputs
+
+
+def _describe_clean_runs(runs: RandomRuns | None) -> Iterator[Sentence]:
+    if runs is None:
+        return
+    if runs.result is None:
+        yield Sentence(f"Random runs beyond these bounds did not finish: {runs.obstacle}.", "warn")
+        return
+    effort = runs.result.effort
+    work = f"{format_count(effort.runs, 'random run')} ({effort.steps:,} steps)"
+    early = ", until they were interrupted" if runs.is_interrupted else ""
+    yield Sentence(f"Beyond these bounds, {work} found no violation{early}. That is no proof.")
+    if outside := runs.result.outside:
+        yield from (Sentence(text, "warn") for text in outside.describe())
+
+
+def _recommend(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
+    """Say how to look further after a clean verdict."""
+    options = found.search.options
+    if not (options.auto or options.walks or options.cluster):
+        yield Sentence(f"To look further, with rising bounds: {syntax.auto}")
+    if options.auto and (given := sorted(options.given & RUN_BOUNDS)):
+        names = join_words(map(syntax.name_option, given))
+        yield Sentence(f"It made no random runs, because those do not keep to {names}.")
+    if _skips_instants(found.search) and syntax.is_shell:
+        yield Sentence("For events between deadlines: --grain")
+    if not (options.auto and found.random and found.random.result):
+        yield Sentence(f"For longer runs with every fault of the model: {syntax.fuzz}")
+
+
+def _skips_instants(found: SearchOutcome) -> bool:
+    return found.session.world.time is not None and not found.options.grain

@@ -1,0 +1,29 @@
+"""The time limit that several searches share."""
+
+from __future__ import annotations
+
+from math import inf
+from time import monotonic
+
+NOMINAL_SECONDS = 20
+"""The time that is divided into turns if there is no limit."""
+
+
+class Stopwatch:
+    """Measures the seconds since the work began. `limit` is None if the user has set none."""
+
+    def __init__(self, limit: float | None, spent: float = 0.0) -> None:
+        self.limit = limit
+        self._began = monotonic() - spent
+
+    @property
+    def elapsed(self) -> float:
+        return monotonic() - self._began
+
+    @property
+    def remaining(self) -> float:
+        return inf if self.limit is None else max(0.0, self.limit - self.elapsed)
+
+    def share(self, fraction: float) -> float:
+        """Return this fraction of the whole time, in seconds."""
+        return fraction * (NOMINAL_SECONDS if self.limit is None else self.limit)

@@ -1,0 +1,30 @@
+"""Tells the violation of a lemma from that of a promise."""
+
+from __future__ import annotations
+
+from playground.protocol import Property
+from playground.search.syntax import Syntax
+from playground.session.blame import is_guaranteed
+from playground.session.session import Session
+from playground.text.property_names import full_title
+
+
+def is_only_lemma(ended: Session, broken: Property) -> bool:
+    """Check whether the run that a session has ended violates lemmas, and nothing else."""
+    violated = {each.property for each in ended.state.broken}
+    return broken.lemma and violated.isdisjoint(_list_promises(ended))
+
+
+def describe_lemma(session: Session, lemma: Property, syntax: Syntax) -> str:
+    """Say that a run has broken no promise yet, and how to look for one that does."""
+    title = full_title(lemma.name, lemma.label)
+    fact = f"{title} is a lemma: the proof relies on it, but this run breaks no promise yet."
+    if promises := _list_promises(session):
+        return f"{fact} To look for a broken promise, use {syntax.spell_auto_search(promises)}."
+    return fact
+
+
+def _list_promises(session: Session) -> list[str]:
+    model = session.world.rules.model
+    safety = (p for p in session.properties if p.kind != "eventually")
+    return [p.name for p in safety if not p.lemma and is_guaranteed(model, p)]

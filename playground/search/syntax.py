@@ -1,0 +1,37 @@
+"""How a report writes the options and commands that it recommends."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+
+class Syntax(NamedTuple):
+    """The syntax of the shell or of the screen, which has no flags.
+
+    fuzz  the command that fuzzes from the same state
+    """
+
+    is_shell: bool
+    fuzz: str = "playground fuzz"
+
+    def name_option(self, name: str) -> str:
+        return f"--{name}" if self.is_shell else name
+
+    def spell_option(self, name: str, value: object) -> str:
+        return f"--{name} {value}" if self.is_shell else f"{name}={value}"
+
+    @property
+    def auto(self) -> str:
+        """The name of the search that chooses its own bounds."""
+        return "--auto" if self.is_shell else ":search auto"
+
+    def spell_auto_search(self, properties: Iterable[str]) -> str:
+        """Write that search for only these properties."""
+        words = (f"--property {name}" if self.is_shell else name for name in properties)
+        return " ".join([self.auto, *words])
+
+
+SHELL = Syntax(is_shell=True)
+
+SCREEN = Syntax(is_shell=False, fuzz=":fuzz")
