@@ -19,15 +19,18 @@ from playground.portfolio.known_bounds import KnownBounds
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.random_runs import RandomRuns, fuzz_everything
 from playground.portfolio.rising_bounds import RisingBounds
-from playground.portfolio.stopwatch import NOMINAL_SECONDS, Stopwatch
+from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import Turn
 from playground.search.options import SearchOptions
 from playground.search.outcome import SearchOutcome
 from playground.session.session import Session
 from playground.text.errors import BadInput
 
+FIRST_TURN_STATES = 60_000
+"""The states of each first turn, so that a generous time limit does not delay the fuzzer."""
+
 FIRST_TURN_SHARE = 0.04
-"""The share of the time for each first turn. It does not grow beyond that of the nominal time."""
+"""The share of the time after which a first turn ends in any case."""
 
 OVERRUN = 2
 """The factor by which a turn may grow, to let its last search end."""
@@ -89,9 +92,10 @@ class _Portfolio:
         return in_search or bool(self._random and self._random.is_interrupted)
 
     def take_first_turns(self) -> None:
-        length = min(self._watch.share(FIRST_TURN_SHARE), FIRST_TURN_SHARE * NOMINAL_SECONDS)
+        length = self._watch.share(FIRST_TURN_SHARE)
         for each in self._searches:
-            self._give_turn(each, length, OVERRUN * length)
+            now = self._watch.elapsed
+            self._give_turn(each, Turn(now + length, now + OVERRUN * length, FIRST_TURN_STATES))
 
     def fuzz(self) -> None:
         end = self._watch.share(FUZZ_UNTIL if self._main.covers_plain else FUZZ_UNTIL_PLAIN)
@@ -105,13 +109,12 @@ class _Portfolio:
             self._main.run_plain()
         unfinished = [each for each in reversed(self._searches) if not each.is_finished]
         for number, each in enumerate(unfinished):
-            length = self._watch.remaining / (len(unfinished) - number)
-            self._give_turn(each, length, length)
+            end = self._watch.elapsed + self._watch.remaining / (len(unfinished) - number)
+            self._give_turn(each, Turn(end, end))
 
-    def _give_turn(self, searches: Searches, length: float, longest: float) -> None:
-        now = self._watch.elapsed
+    def _give_turn(self, searches: Searches, turn: Turn) -> None:
         if not self.is_decided:
-            searches.run(Turn(now + length, now + longest))
+            searches.run(turn)
 
     def conclude(self) -> PortfolioOutcome:
         if self._is_interrupted:

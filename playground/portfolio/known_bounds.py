@@ -61,6 +61,7 @@ class KnownBounds:
         self._queue = [(hint, FIRST_STATES) for hint in list_hints(session, options)]
         self._hints = len(self._queue)
         self._completed = 0
+        self._explored = 0
         self._last: Hint | None = None
         self.searches = 0
         self.violation: SearchOutcome | None = None
@@ -72,7 +73,7 @@ class KnownBounds:
 
     def run(self, turn: Turn) -> None:
         while self._queue and not (self.violation or self.stopped):
-            if self._watch.elapsed >= turn.last_start or not self._watch.remaining:
+            if turn.is_over(self._watch.elapsed, self._explored) or not self._watch.remaining:
                 return
             try:
                 self._attempt(*self._queue.pop(0), turn)
@@ -86,6 +87,7 @@ class KnownBounds:
             found = find_violation(self._session, limited, self._progress, self._watch.elapsed)
         except BadInput:
             return  # the inputs were made for another set-up, and need not make sense in this one
+        self._explored += found.result.states
         stopped = found.result.stopped
         if found.result.violation:
             if self._is_inside_model(found):

@@ -86,9 +86,8 @@ def fuzz_everything(
         asks=_select_inputs(session, options), vary=GIVEN_INPUTS not in options.given,
         properties=tuple(options.properties), seed=options.seed,
     )  # fmt: skip
-    seconds = inf if watch.limit is None else end - watch.elapsed
     steps = AUTO_STEPS if is_small or watch.limit is None else inf
-    return _run_fuzzer(session, scope, Budget(seconds, steps), progress)
+    return _run_fuzzer(session, scope, Budget(end - watch.elapsed, steps), progress)
 
 
 def _is_due(session: Session, p: Property, is_named: bool) -> bool:

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 
 from playground.core import Ask
 from playground.fuzz.finding import Finding
-from playground.fuzz.report import describe_finding, report_finding
+from playground.fuzz.report import describe_finding, fuzz_report, report_finding
 from playground.model_checker.result import Progress
 from playground.portfolio.check import check_protocol
 from playground.portfolio.outcome import PortfolioOutcome
@@ -15,12 +15,12 @@ from playground.portfolio.random_runs import RandomRuns
 from playground.search import sentences
 from playground.search.options import RUN_BOUNDS
 from playground.search.outcome import SearchOutcome
-from playground.search.report import SearchReport, list_warnings, report_search
-from playground.search.request import SearchRequest, make_options
+from playground.search.report import SearchReport, list_warnings, report_path, report_search
+from playground.search.request import SearchRequest, make_options, run_request
 from playground.search.sentences import Sentence
 from playground.search.syntax import SCREEN, Syntax
 from playground.session.session import Session
-from playground.text.english import format_count, join_words
+from playground.text.english import join_words
 
 
 def describe_verdict(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
@@ -32,13 +32,17 @@ def describe_verdict(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
     return sentences.describe_verdict(found.search, syntax, beyond)
 
 
-def answer_search(
+def answer_request(
     session: Session,
     request: SearchRequest,
-    asks: Sequence[Ask],
+    asks: tuple[Ask, ...] = (),
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> SearchReport:
-    """Run the screen's command `search`, and describe the outcome. Raises BadInput."""
+    """Run a search command of the screen, and describe the outcome. Raises BadInput."""
+    if request.verb == "fuzz":
+        return fuzz_report(session, request, asks, progress)
+    if request.verb != "search":
+        return report_path(session, request, run_request(session, request, asks, progress))
     found = check_protocol(session, make_options(session, request, asks), progress)
     verdict = describe_verdict(found, SCREEN)
     if found.finding is None:
@@ -50,10 +54,9 @@ def answer_search(
 def _describe_origin(found: PortfolioOutcome, syntax: Syntax) -> str:
     if series := found.search.auto:
         return f"{syntax.auto} found it in a random run, after {series.seconds:.1f} s."
-    clean = f"The search found no violation {sentences.describe_bounds(found.search)}."
     if lacked := found.list_lacked():
-        return f"{clean} A random run found this one with {join_words(lacked)}."
-    return f"{clean} A random run found this one."
+        return f"A random run found it. The search lacked {join_words(lacked)}."
+    return f"A random run found it. The search, {sentences.describe_bounds(found.search)}, did not."
 
 
 def _list_hints(finding: Finding) -> Iterator[Sentence]:
@@ -67,7 +70,7 @@ def _describe_clean_runs(runs: RandomRuns | None) -> Iterator[Sentence]:
         yield Sentence(f"Random runs beyond these bounds did not finish: {runs.obstacle}.", "warn")
         return
     effort = runs.result.effort
-    work = f"{format_count(effort.runs, 'random run')} ({effort.steps:,} steps)"
+    work = f"random runs of {effort.steps:,} steps in all"
     early = ", until they were interrupted" if runs.is_interrupted else ""
     yield Sentence(f"Beyond these bounds, {work} found no violation{early}. That is no proof.")
     if outside := runs.result.outside:
@@ -78,13 +81,14 @@ def _recommend(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
     """Say how to look further after a clean verdict."""
     options = found.search.options
     if not (options.auto or options.walks or options.cluster):
-        yield Sentence(f"To look further, with rising bounds: {syntax.auto}")
+        verb = "Add" if syntax.is_shell else "Use"
+        yield Sentence(f"{verb} {syntax.auto} to look further, with rising bounds.")
     if options.auto and (given := sorted(options.given & RUN_BOUNDS)):
         names = join_words(map(syntax.name_option, given))
         yield Sentence(f"It made no random runs, because those do not keep to {names}.")
     if _skips_instants(found.search) and syntax.is_shell:
-        yield Sentence("For events between deadlines: --grain")
-    if not (options.auto and found.random and found.random.result):
+        yield Sentence("Add --grain for events between deadlines.")
+    if not (found.random and found.random.result):
         yield Sentence(f"For longer runs with every fault of the model: {syntax.fuzz}")
 
 

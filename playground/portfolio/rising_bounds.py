@@ -76,6 +76,7 @@ class RisingBounds:
         self.best: SearchOutcome | None = None
         self.rank = False, -inf, 0
         self.searches = 0
+        self.explored = 0
         self.can_forge: bool | None = None
         self.violation: SearchOutcome | None = None
         self.stopped: Bound | None = None
@@ -100,7 +101,7 @@ class RisingBounds:
     def run(self, turn: Turn) -> None:
         """Continue the series for a turn. The first search runs in any case, to give an outcome."""
         while self.queue and not self.is_final and self.stopped != "seconds":
-            if self.searches and self.watch.elapsed >= turn.last_start:
+            if self.searches and turn.is_over(self.watch.elapsed, self.explored):
                 return
             point = min(self.queue, key=self._estimate_cost)
             limit = self.queue.pop(point)
@@ -152,6 +153,7 @@ class RisingBounds:
         self.searches += 1
         limited = turn.limit_search(options, limit)
         found = find_violation(self.session, limited, self.progress, self.watch.elapsed)
+        self.explored += found.result.states
         return replace(found, options=options)
 
     def _has_too_many_down(self, found: SearchOutcome) -> bool:

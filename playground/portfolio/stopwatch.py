@@ -5,9 +5,6 @@ from __future__ import annotations
 from math import inf
 from time import monotonic
 
-NOMINAL_SECONDS = 20
-"""The time that is divided into turns if there is no limit."""
-
 
 class Stopwatch:
     """Measures the seconds since the work began. `limit` is None if the user has set none."""
@@ -26,4 +23,4 @@ class Stopwatch:
 
     def share(self, fraction: float) -> float:
         """Return this fraction of the whole time, in seconds."""
-        return fraction * (NOMINAL_SECONDS if self.limit is None else self.limit)
+        return inf if self.limit is None else fraction * self.limit

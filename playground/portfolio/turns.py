@@ -19,14 +19,19 @@ PROOF_WORK = 15
 
 
 class Turn(NamedTuple):
-    """Two readings of the stopwatch. An interrupted search has to start again, so it may overrun.
+    """When a turn ends. An interrupted search has to start again, so the last one may overrun.
 
-    last_start  no search begins after this
-    end         a running search is interrupted, unless there is no time limit
+    last_start  the reading of the stopwatch after which no search begins
+    end         the reading at which a running search is interrupted
+    states      no search begins once the method has explored this many
     """
 
     last_start: float = inf
     end: float = inf
+    states: float = inf
+
+    def is_over(self, elapsed: float, explored: int) -> bool:
+        return elapsed >= self.last_start or explored >= self.states
 
     def limit_search(self, options: SearchOptions, states: int | None) -> SearchOptions:
         """Return the options of a search in this turn, with a limit on its states if any."""

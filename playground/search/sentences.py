@@ -118,8 +118,8 @@ def describe_verdict(
         *unpromised,
         *describe_caveats(found),
         *series,
-        *beyond,
         *_describe_coverage(found),
+        *beyond,
     ]
 
 

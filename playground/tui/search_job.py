@@ -12,13 +12,12 @@ from playground.catalog import catalog, program_names
 from playground.catalog.catalog import ProtocolFile
 from playground.children import connect_to_parent
 from playground.core import Ask
-from playground.fuzz.report import fuzz_report
 from playground.model_checker.result import Progress
-from playground.portfolio.report import answer_search
+from playground.portfolio.report import answer_request
 from playground.search.failing_run import FailingRun
 from playground.search.find import compute_valence as find_valence
-from playground.search.report import exception_report, report_path, valence
-from playground.search.request import read, run_request
+from playground.search.report import exception_report, valence
+from playground.search.request import read
 from playground.search.snapshot import SessionSnapshot as SessionSnapshot
 from playground.session.session import Session
 from playground.text.errors import BadInput
@@ -58,12 +57,7 @@ class Searcher:
             session, asks = self._begin(request.moment)
             if not request.line:
                 return SearchUpdate("valence", valence(find_valence(session, asks)))
-            parsed = read(session, request.line)
-            if parsed.verb == "fuzz":
-                return SearchUpdate("answer", fuzz_report(session, parsed, asks, progress))
-            if parsed.verb == "search":
-                return SearchUpdate("answer", answer_search(session, parsed, asks, progress))
-            result = report_path(session, parsed, run_request(session, parsed, asks, progress))
+            result = answer_request(session, read(session, request.line), asks, progress)
         except FailingRun as failing:
             return SearchUpdate("answer", exception_report(failing))
         except BadInput as error:

@@ -6,12 +6,13 @@ from dataclasses import replace
 import pytest
 
 from playground.catalog.catalog import names
-from playground.search import Bounds, Faults, SearchError, auto, search
-from playground.search.auto import run_search
+from playground.portfolio import auto, random_runs, rising_bounds, stopwatch
+from playground.portfolio.check import check_protocol
+from playground.portfolio.report import answer_request
+from playground.search import Bounds, Faults, SearchError, search
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
-from playground.search.report import answer
-from playground.search.request import read, run_request
+from playground.search.request import read
 from playground.session.session import Session
 from playground.testing import load
 from playground.tui.forms.search_form import RISING, search_form
@@ -54,6 +55,12 @@ def calm(s): return not any(BUG for n in s.correct(Node))
 '''
 
 
+@pytest.fixture(autouse=True)
+def few_random_steps(monkeypatch):
+    monkeypatch.setattr(random_runs, "AUTO_STEPS", 1_000)
+    monkeypatch.setattr(random_runs, "LOOK_STEPS", 1_000)
+
+
 def counter(folder, bug, model=""):
     return write(folder, COUNTER.replace("BUG", bug), model)
 
@@ -73,7 +80,7 @@ def test_each_kind_is_raised_and_the_printed_command_repeats_the_search(
     cli, tmp_path, bug, model, options
 ):
     path = counter(tmp_path, bug, model)
-    assert "Add --auto" in cli("search", path).out
+    assert "Add --auto" in cli("search", path, "--timers", "1").out
     ran = cli("search", path, "--auto")
     command = ran.out.splitlines()[-1].strip()
     assert ran.status == 1 and "BUG" in ran.out and options in command
@@ -120,8 +127,8 @@ def test_an_interrupted_series_keeps_what_was_completed(tmp_path):
         if progress.states > 50:
             raise KeyboardInterrupt
 
-    found = run_search(session, SearchOptions(asks=parse_inputs(session), auto=True), interrupt)
-    assert found.auto.stopped == "interrupt" and found.auto.completed and found.result.complete
+    found = check_protocol(session, SearchOptions(asks=parse_inputs(session), auto=True), interrupt)
+    assert found.is_interrupted and found.search.auto.completed and found.result.complete
 
 
 @pytest.mark.parametrize("line", ["search --auto", "search auto time=100", "search calm --auto"])
@@ -129,13 +136,13 @@ def test_the_screen_raises_the_bounds_too(tmp_path, line):
     session = Session(load(counter(tmp_path, "n.boots > 1", "crashes=1")))
     request = read(session, line)
     assert request.auto and read(session, str(request)) == request
-    report = answer(session, request, run_request(session, request, parse_inputs(session)))
+    report = answer_request(session, request, parse_inputs(session))
     assert report.bug and any("crashes=2" in each.text for each in report.grounds)
 
 
 def test_the_form_offers_it_without_fixing_a_bound(tmp_path):
     session, values = Session(load(counter(tmp_path, "False", "crashes=1"))), {"kind": RISING}
-    assert search_form(session, values).spell(values) == "search --auto"
+    assert search_form(session, values).spell(values) == "search auto"
 
 
 @pytest.mark.slow
@@ -143,7 +150,7 @@ def test_the_form_offers_it_without_fixing_a_bound(tmp_path):
 def test_it_raises_no_alarm_on_a_bundled_protocol(name):
     session = Session(load(name))
     options = SearchOptions(asks=parse_inputs(session), auto=True, bounds=Bounds(states=300))
-    assert run_search(session, options).result.violation is None
+    assert check_protocol(session, options).result.violation is None
 
 
 def test_what_cannot_be_raised_is_refused(cli, tmp_path):
@@ -157,27 +164,31 @@ def test_what_cannot_be_raised_is_refused(cli, tmp_path):
 def test_the_screen_spells_the_limit_that_stopped_the_series_as_it_is_typed(tmp_path):
     session = Session(load(counter(tmp_path, "False")))
     request = read(session, "search --auto states=1")
-    report = answer(session, request, run_request(session, request, parse_inputs(session)))
+    report = answer_request(session, request, parse_inputs(session))
     assert any(each.text.startswith("states=1 stopped it") for each in report.grounds)
 
 
 def test_the_plain_search_gets_a_third_of_the_time(tmp_path, monkeypatch):
-    """The clock of the series advances by a second with each search, whatever the machine."""
+    """The stopwatch advances by a second with each search, whatever the machine."""
     session = Session(load(counter(tmp_path, "n.alarms > 20", "crashes=1")))
-    searches, search_once = [], auto.find_violation
+    now, search_once, starts = [0.0], rising_bounds.find_violation, []
 
     def note(session, options, progress, spent):
-        searches.append(spent)
-        return search_once(
-            session, replace(options, bounds=Bounds(options.bounds.states)), progress
-        )
+        starts.append(spent)
+        now[0] += 1
+        unhurried = replace(options, bounds=Bounds(options.bounds.states))
+        return search_once(session, unhurried, progress)
 
-    monkeypatch.setattr(auto, "find_violation", note)
-    monkeypatch.setattr(auto, "monotonic", lambda: len(searches))
-    monkeypatch.setattr(auto, "FIRST_STATES", 1)
-    monkeypatch.setattr(auto, "GROWTH", 2)
+    def fuzz_in_vain(session, options, progress, watch, end, is_small):
+        now[0] = end
+
+    monkeypatch.setattr(rising_bounds, "find_violation", note)
+    monkeypatch.setattr(rising_bounds, "FIRST_STATES", 1)
+    monkeypatch.setattr(stopwatch, "monotonic", lambda: now[0])
+    monkeypatch.setattr(auto, "fuzz_everything", fuzz_in_vain)
     options = SearchOptions(
-        asks=parse_inputs(session), timers=30, given=frozenset({"timers"}), auto=True,
-        bounds=Bounds(seconds=5),
-    )  # fmt: skip
-    assert run_search(session, options).result.violation and searches[-1] <= 5 * 2 / 3
+        asks=parse_inputs(session), timers=30, auto=True, bounds=Bounds(seconds=30)
+    )
+    monkeypatch.setattr(rising_bounds, "list_ladders", lambda *_: [])
+    assert check_protocol(session, options).result.violation
+    assert 10 < starts[-1] <= 20

@@ -16,10 +16,11 @@ from playground.model_checker.errors import Stopped
 from playground.model_checker.traces import minimise
 from playground.model_checker.traces.minimise import shrink_trace
 from playground.model_checker.walks.campaign import Status
+from playground.portfolio.report import answer_request
 from playground.search.counterexample import replay_actions
 from playground.search.folding import Counterexample, fold_run
 from playground.search.inputs import parse_inputs
-from playground.search.report import answer, walk
+from playground.search.report import walk
 from playground.search.request import read, run_request
 from playground.search.save_run import is_saved_run
 from playground.session.playback.playback import Playback
@@ -189,7 +190,7 @@ def test_a_choice_is_never_folded() -> None:
 def test_the_screen_lists_every_step_under_the_numbers_that_why_cites() -> None:
     session = played("paxos", "ask p1 Propose value=A", setup={"bug": "decide_on_accept"})
     request = read(session, "search")
-    report = answer(session, request, run_request(session, request))
+    report = answer_request(session, request)
     page = [(plain_text(item.text).strip(), item.value) for item in answer_page(report)]
     assert ("6 deliver Accept p1>a1", "5") in page
     assert any(text.startswith("6  a1 outputs Decided") and to == "5" for text, to in page)

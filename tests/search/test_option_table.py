@@ -7,13 +7,13 @@ from inspect import signature
 
 import pytest
 
+from playground.portfolio.report import answer_request
 from playground.protocol import Map
 from playground.search import Bounds, Faults, search
 from playground.search.inputs import parse_inputs
 from playground.search.option_table import OPTIONS
 from playground.search.options import SearchOptions
-from playground.search.report import answer
-from playground.search.request import SearchRequest, default_limits, read, run_request
+from playground.search.request import SearchRequest, default_limits, read
 from tests.cli.conftest import Cli
 from tests.cli.conftest import cli as cli
 from tests.helpers import played, session
@@ -60,7 +60,7 @@ def test_the_screen_and_the_command_report_in_the_same_words(cli: Cli, bug: dict
     printed = cli("search", "paxos", *sets, "--timers", "0").out
     run = played("paxos", setup=setup)
     request = read(run, "search crashes=0 timers=0")
-    report = answer(run, request, run_request(run, request, parse_inputs(run)))
+    report = answer_request(run, request, parse_inputs(run))
     own = ("Bounds: ", "For longer runs", "Shortest counterexample: ")
     shared = [each.text for each in report.grounds[:-1] if not each.text.startswith(own)]
     head = report.head.rpartition(": ")[2]  # the command begins with the property's name
@@ -70,7 +70,7 @@ def test_the_screen_and_the_command_report_in_the_same_words(cli: Cli, bug: dict
 def test_the_screen_lists_the_bounds_of_a_search_that_found_nothing() -> None:
     run = session()
     request = read(run, "reach chosen depth=1")
-    bounds = answer(run, request, run_request(run, request)).grounds[0].text
+    bounds = answer_request(run, request).grounds[0].text
     assert bounds == "Bounds: crashes=1 recoveries=1 timers=any depth=1 time=20 memory=500."
 
 

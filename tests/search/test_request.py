@@ -9,9 +9,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from playground.fuzz.report import fuzz_report
+from playground.portfolio.report import answer_request
 from playground.protocol import Map
 from playground.search.option_table import SCREEN_OPTIONS
-from playground.search.report import answer, walk
+from playground.search.report import walk
 from playground.search.request import (
     SearchRequest,
     default_limits,
@@ -51,7 +52,7 @@ def test_the_last_value_of_a_repeated_bound_counts_with_a_warning(verb: str) -> 
     if verb == "fuzz":
         report = fuzz_report(run, request, (), lambda _: None)
     else:
-        report = answer(run, request, run_request(run, request))
+        report = answer_request(run, request)
     assert report.grounds[0].text == "The bound time is given 3 times; using the last, time=0."
 
 
@@ -136,7 +137,7 @@ def test_an_answer_from_a_moment_alone_is_the_same() -> None:
     for line in ("search", "reach chosen", "way p1.phase == done"):
         aim = read(here, line)
         there = asked(here, line).what
-        assert there.lines == answer(here, aim, run_request(here, aim)).lines
+        assert there.lines == answer_request(here, aim).lines
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from playground.core import begin, perform
 from playground.protocol import Map
 from playground.protocol.showpieces import Showpiece
 from playground.search.outcome import SearchOutcome
-from playground.search.report import answer
+from playground.search.report import report_path
 from playground.search.request import read, run_request
 from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session
@@ -182,7 +182,7 @@ def test_an_unreachable_showpiece_is_reported_in_one_sentence(
     protocol: str, setup: dict[str, Any], name: str
 ) -> None:
     session = set_up(protocol, Map(setup))
-    said = answer(session, read(session, f"show {name}"), shown(session, name))
+    said = report_path(session, read(session, f"show {name}"), shown(session, name))
     assert said.head == f"Unreachable from here within these bounds: {name}."
     assert not said.lines and session.state.step == 0
 
@@ -198,7 +198,7 @@ def test_a_showpiece_uses_the_crashes_that_the_model_still_allows() -> None:
 
 def test_the_answer_describes_the_showpiece_and_the_violated_assumption() -> None:
     session = set_up("detectors/ping_ack")
-    said = answer(session, read(session, "show misled"), shown(session, "misled"))
+    said = report_path(session, read(session, "show misled"), shown(session, "misled"))
     assert said.head == (
         "Reachable in 13 steps: A heartbeat is lost, although the model assumes reliable links, "
         "causing a false suspicion."
@@ -213,7 +213,7 @@ def test_a_waypoint_is_reached_first() -> None:
     session = set_up("leases/fencing")
     found = shown(session, "fenced")
     assert len(found.trace) == 13 and found.result.states < 100  # after that moment
-    said = answer(session, read(session, "show fenced"), found)
+    said = report_path(session, read(session, "show fenced"), found)
     assert any("may not be the shortest" in ground.text for ground in said.grounds)
     for line in found.trace[:-1]:
         session.say(line)
@@ -225,7 +225,7 @@ def test_a_showpiece_that_already_holds_needs_no_waypoint() -> None:
     for line in shown(session, "inversion").trace:
         session.say(line)
     found = shown(session, "inversion")
-    said = answer(session, read(session, "show inversion"), found)
+    said = report_path(session, read(session, "show inversion"), found)
     assert (found.trace, said.head) == ((), "This already holds: inversion.")
 
 

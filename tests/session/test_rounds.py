@@ -13,7 +13,7 @@ from playground.protocol import Model, Signed
 from playground.search.find import find_violation
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
-from playground.search.report import answer
+from playground.search.report import report_path
 from playground.search.request import read, run_request
 from playground.session.playback.playback import Playback
 from playground.session.schedule import Odds, RandomSchedule
@@ -252,4 +252,4 @@ def test_what_is_shown_begins_with_what_is_asked() -> None:
     aim = read(om, "show outvoted")
     found = run_request(om, aim)
     assert found.trace[:3] == ("corrupt l3 turncoat", "ask c Command value=ATTACK", "tick")
-    assert "may not be the shortest" in answer(om, aim, found).grounds[0].text
+    assert "may not be the shortest" in report_path(om, aim, found).grounds[0].text
