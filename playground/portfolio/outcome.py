@@ -78,7 +78,7 @@ class PortfolioOutcome:
             return report
         fuzzed = self.random.result.report() if self.random.result else {}
         report["fuzz"] = {
-            **{key: fuzzed.get(key, 0) for key in ("runs", "steps", "seconds")},
+            **{key: fuzzed.get(key, 0) for key in ("runs", "steps")},
             "checked": fuzzed.get("checked", []),
             "stopped": fuzzed.get("stopped"),
             "obstacle": self.random.obstacle or None,

@@ -39,7 +39,7 @@ def test_a_clean_search_is_complete_and_says_what_it_never_tried(cli: Cli) -> No
 
 
 def test_the_flag_fast_is_accepted_and_changes_nothing(cli: Cli) -> None:
-    tiny = ("search", "paxos", "--set", "acceptors=1", "--json")
+    tiny = ("search", "paxos", "--set", "acceptors=1", "--timers", "1", "--json")
     plain, fast = (cli(*tiny, *flag).json for flag in ((), ("--fast",)))
     timed = {"seconds": 0, "states_per_s": 0}
     assert fast.pop("odds_of_a_miss") == 0 and list(fast.pop("no_effect")) == ["fast"]
@@ -408,7 +408,7 @@ def test_the_search_reports_an_unguaranteed_property_and_continues(cli: Cli) -> 
     """The search stops at such a violation only if the property was named."""
     search = ("search", "detectors/eventually_perfect", "--set", "n=2", "--horizon", "12")
     ran = cli(*search)
-    assert ran.status == 0 and "Complete: no violation within these bounds." in ran.out
+    assert ran.status == 0 and "Complete: no violation with no inputs, " in ran.out
     assert (
         "(accuracy) is not guaranteed here, and is violated after 3 steps: p1 suspects p2"
         in ran.out

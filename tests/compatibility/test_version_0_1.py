@@ -94,4 +94,4 @@ def test_a_config_file_may_name_every_action_and_a_theme(
 def test_a_package_offers_its_protocol() -> None:
     path = os.pathsep.join(map(str, (ROOT, HERE / "plugin")))
     searched = process("search", "rings/chang_roberts", PYTHONPATH=path)
-    assert "Complete: no violation within these bounds." in searched.out, searched.err
+    assert "Complete: no violation" in searched.out, searched.err

@@ -6,8 +6,9 @@ from dataclasses import replace
 import pytest
 
 from playground.catalog.catalog import names
-from playground.portfolio import auto, random_runs, rising_bounds, stopwatch
+from playground.portfolio import auto, rising_bounds, stopwatch
 from playground.portfolio.check import check_protocol
+from playground.portfolio.known_bounds import list_hints
 from playground.portfolio.report import answer_request
 from playground.search import Bounds, Faults, SearchError, search
 from playground.search.inputs import parse_inputs
@@ -16,53 +17,8 @@ from playground.search.request import read
 from playground.session.session import Session
 from playground.testing import load
 from playground.tui.forms.search_form import RISING, search_form
-from tests.cli.conftest import cli as cli
 from tests.cli.test_fault_models import CLUSTER, write
-
-COUNTER = '''"""Counter: a node counts what happens to it."""
-from playground.protocol import *
-
-class Go(Input): pass
-class Ping(Message): pass
-class Alarm(Timer): pass
-
-class Node(Role):
-    boots: int = stable(0)
-    alarms: int = 0
-    pings: int = 0
-
-    def recover(self): self.boots += 1
-
-    @upon(Go)
-    def go(self):
-        self.set_timer(Alarm())
-        self.send(Ping(), to="b")
-
-    @upon(Alarm)
-    def ring(self):
-        self.alarms += 1
-        self.set_timer(Alarm())
-
-    @upon(Ping)
-    def count(self, src): self.pings += 1
-
-def setup(): return [Node("a"), Node("b")]
-def model(nodes): return Model(MODEL)
-def workload(nodes): return [("a", Go())]
-
-@always()
-def calm(s): return not any(BUG for n in s.correct(Node))
-'''
-
-
-@pytest.fixture(autouse=True)
-def few_random_steps(monkeypatch):
-    monkeypatch.setattr(random_runs, "AUTO_STEPS", 1_000)
-    monkeypatch.setattr(random_runs, "LOOK_STEPS", 1_000)
-
-
-def counter(folder, bug, model=""):
-    return write(folder, COUNTER.replace("BUG", bug), model)
+from tests.portfolio.subjects import OWN_VALUE, counter
 
 
 @pytest.mark.parametrize(
@@ -91,7 +47,7 @@ def test_each_kind_is_raised_and_the_printed_command_repeats_the_search(
 
 
 def test_faults_that_the_model_excludes_are_not_tried(cli, tmp_path):
-    ran = cli("search", counter(tmp_path, "n.boots or n.pings > 1"), "--auto")
+    ran = cli("search", counter(tmp_path, "n.boots or n.pings > 1"), "--auto", "--ask", "a Go")
     assert ran.status == 0 and "Add --auto" not in ran.out
     assert "that it completed:\n  --timers 32 (" in ran.out and "no bound further" in ran.out
 
@@ -192,3 +148,62 @@ def test_the_plain_search_gets_a_third_of_the_time(tmp_path, monkeypatch):
     monkeypatch.setattr(rising_bounds, "list_ladders", lambda *_: [])
     assert check_protocol(session, options).result.violation
     assert 10 < starts[-1] <= 20
+
+
+def test_the_fuzzer_finds_what_no_bound_of_the_workload_reaches(cli, tmp_path):
+    path = counter(tmp_path, "n.pings > 2")
+    ran = cli("search", path, "--auto", "--seed", "3")
+    assert ran.status == 1 and "--auto found it in a random run" in ran.out
+    command = shlex.split(ran.out.splitlines()[-1])
+    report = cli("search", path, "--auto", "--seed", "3", "--json").json
+    assert command[1] == "fuzz" and report["fuzz"]["found"]
+    assert cli(*command[1:], "--json").json["violation"] == report["violation"]
+    with pytest.raises(AssertionError, match="calm is violated"):
+        search(load(path), auto=True).check()
+
+
+def test_given_inputs_bind_the_fuzzer_and_a_given_bound_leaves_it_out(cli, tmp_path):
+    path = counter(tmp_path, "n.pings > 2")
+    report = cli("search", path, "--auto", "--ask", "a Go", "--json").json
+    assert report["verdict"] == "complete" and report["fuzz"]["steps"] > 0
+    assert search(load(path), asks=["a Go"], auto=True).violation is None
+    ran = cli("search", path, "--auto", "--timers", "1")
+    assert ran.status == 0 and "no random runs, because those do not keep to --timers" in ran.out
+
+
+def test_a_variant_is_searched_with_the_bounds_of_the_known_bugs(cli, tmp_path, monkeypatch):
+    monkeypatch.setattr(auto, "FIRST_TURN_SHARE", 1)
+    monkeypatch.setattr(auto.RisingBounds, "_list_successors", lambda *_: ())
+    report = cli("search", write(tmp_path, OWN_VALUE), "--auto", "--json").json
+    reported = report["auto"]["reported"]
+    assert reported["known_bug"] in load("paxos").bugs and len(reported["asks"]) == 2
+    again = cli(*shlex.split(report["auto"]["command"])[1:], "--json").json
+    assert again["violation"] == report["violation"]
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", names())
+def test_a_bug_gives_no_hint_to_its_own_search(name):
+    protocol = load(name)
+    for bug in protocol.bugs:
+        session = Session(protocol, {"bug": bug, **protocol.find_mask({"bug": bug}).needs})
+        hints = list_hints(session, SearchOptions(asks=parse_inputs(session)))
+        assert bug not in [hint.bug for hint in hints]
+
+
+def test_a_hint_keeps_what_the_user_has_given():
+    session = Session(load("paxos"))
+    options = SearchOptions(asks=parse_inputs(session), given=frozenset({"crashes", "ask"}))
+    hints = list_hints(session, options)
+    assert hints and {(h.options.crashes, h.options.asks) for h in hints} == {(0, options.asks)}
+
+
+def test_a_hint_that_leaves_the_model_accuses_nobody(cli, tmp_path):
+    path = counter(tmp_path, "n.boots")
+    (tmp_path / "mine_wrong.py").write_text(
+        "from mine import *\n"
+        "@breaks('calm', search='--crashes 1 --recoveries 1')\n"
+        "class Other(Node): pass\n"
+    )
+    report = cli("search", path, "--auto", "--json").json
+    assert report["verdict"] == "complete" and report["auto"]["known_bugs"]["searches"] == 1

@@ -163,8 +163,8 @@ async def test_a_search_without_a_result_reports_its_bounds() -> None:
         await d.command("search crashes=0 recoveries=0 timers=0")
         await answered(d)
         text = d.text()
-        assert "Complete: no violation within these bounds." in text
-        assert "The model allows more than was tried: no crashes" in text and "states" in text
+        assert "Complete: no violation from here with no inputs, no crashes" in text
+        assert "The model allows more than was tried." in text and "states" in text
         await d.press("enter", "escape")
         assert d.where == "Play" and d.step == 1
 

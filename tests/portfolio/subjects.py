@@ -1,0 +1,58 @@
+"""Small protocols whose bugs lie just beyond the bounds of a plain search."""
+
+from tests.cli.test_fault_models import write
+
+COUNTER = '''"""Counter: a node counts what happens to it."""
+from playground.protocol import *
+
+class Go(Input): pass
+class Ping(Message): pass
+class Alarm(Timer): pass
+
+class Node(Role):
+    boots: int = stable(0)
+    alarms: int = 0
+    pings: int = 0
+
+    def recover(self): self.boots += 1
+
+    @upon(Go)
+    def go(self):
+        self.set_timer(Alarm())
+        self.send(Ping(), to="b")
+
+    @upon(Alarm)
+    def ring(self):
+        self.alarms += 1
+        self.set_timer(Alarm())
+
+    @upon(Ping)
+    def count(self, src): self.pings += 1
+
+def setup(): return [Node("a"), Node("b")]
+def model(nodes): return Model(MODEL)
+def workload(nodes): return [("a", Go())]
+
+@always()
+def calm(s): return not any(BUG for n in s.correct(Node))
+'''
+
+
+OWN_VALUE = '''"""Paxos with a proposer that ignores the values that acceptors report."""
+from protocols.consensus import paxos
+from protocols.consensus.paxos import *
+from typing_extensions import override
+
+class Stubborn(paxos.Proposer):
+    @override
+    def highest_accepted_value(self):
+        return self.value
+
+def setup():
+    a = pids("a", 3)
+    return [*(Stubborn(p, a, a) for p in pids("p", 2)), *(Acceptor(pid, a, a) for pid in a)]
+'''
+
+
+def counter(folder, bug, model=""):
+    return write(folder, COUNTER.replace("BUG", bug), model)
