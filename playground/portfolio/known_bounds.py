@@ -136,15 +136,19 @@ def list_hints(session: Session, options: SearchOptions) -> list[Hint]:
 
 
 def _list_other_bugs(session: Session) -> Iterator[Bug]:
-    classes = {base for node in session.nodes for part in kinds(node) for base in type(part).mro()}
-    running = {base.__name__ for base in classes}  # by name, since a user's copy has other classes
-    for protocol in (session.protocol, *_list_originals(session.protocol, classes)):
+    parts = (part for node in session.nodes for part in kinds(node))
+    # Classes are compared by name, since a user's copy of a protocol has classes of its own.
+    running = {base.__name__ for part in parts for base in type(part).mro()}
+    for protocol in (session.protocol, *_list_originals(session)):
         yield from (bug for bug in protocol.bugs.values() if bug.role.__name__ not in running)
 
 
-def _list_originals(protocol: ProtocolFile, classes: set[type]) -> Iterator[ProtocolFile]:
-    """Yield the included protocols of which this one has some roles, or the file's name."""
-    modules = {each.__module__ for each in classes}
+def _list_originals(session: Session) -> Iterator[ProtocolFile]:
+    """Yield the included protocols of which this one has some roles, or the file's name. Those of
+    its layers do not count, since the inputs of a layer belong to the role above it.
+    """
+    protocol = session.protocol
+    modules = {base.__module__ for node in session.nodes for base in type(node).mro()}
     stem = PurePath(protocol.name).stem
     for name in catalog.names():
         has_roles = f"protocols.{name.replace('/', '.')}" in modules

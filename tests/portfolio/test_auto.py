@@ -207,3 +207,9 @@ def test_a_hint_that_leaves_the_model_accuses_nobody(cli, tmp_path):
     )
     report = cli("search", path, "--auto", "--json").json
     assert report["verdict"] == "complete" and report["auto"]["known_bugs"]["searches"] == 1
+
+
+def test_the_known_bugs_of_a_layer_give_no_hints():
+    session = Session(load("consensus_from_abcast"))
+    hints = list_hints(session, SearchOptions(asks=parse_inputs(session)))
+    assert {hint.bug for hint in hints} <= session.protocol.bugs.keys()
