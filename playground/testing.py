@@ -3,22 +3,19 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
-from math import inf
-from pathlib import Path
+from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
-from playground.catalog import catalog, program_names
 from playground.catalog.catalog import ProtocolFile
 from playground.core import CannotStep, Fire, NotEnabled, why_undeliverable
-from playground.fuzz import campaign
-from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
+from playground.library.arguments import Inputs, check_setup, read_lines, spell_inputs
+from playground.library.fuzz import fuzz
+from playground.library.protocols import ProtocolLike, load, read_protocol
 from playground.library.search import search
 from playground.protocol import Map, Pid
 from playground.protocol.execution import can_handle
 from playground.search import Bounds, Faults, Result
-from playground.search import inputs as search_inputs
 from playground.session import simulate as simulation
 from playground.session.events import spell
 from playground.session.schedule import Odds, enabled_timers
@@ -52,21 +49,12 @@ Word = Status
 """The earlier name of the type of a verdict."""
 
 
-def load(name: str, beside: str | Path = "") -> ProtocolFile:
-    """Load a protocol from the catalog or from a file. Raises BadInput.
-
-    `load("ring.py", __file__)` loads ring.py from the test's folder.
-    """
-    program_names.allow(name, Path(beside).parent)
-    return catalog.load(name, Path(beside).parent)
-
-
 def simulate(
-    protocol: ProtocolFile,
+    protocol: ProtocolLike,
     runs: int = 1,
     *,
     setup: Mapping[str, Any] = Map(),
-    asks: Sequence[str] = (),
+    asks: Inputs = (),
     schedule: Policy = "fifo",
     loss: float = 0,
     duplicate: float = 0,
@@ -77,47 +65,17 @@ def simulate(
     BadInput.
 
     setup     arguments of the protocol's setup(); `bug` selects a known bug
-    asks      inputs such as "p1 Propose value=A"; by default the protocol's workload
+    asks      inputs such as "p1 Propose value=A" or ("p1", Propose("A")); by default the workload
     schedule  "fifo", "live", "random" or "rounds"
     loss      the probability that a message is lost; `duplicate` likewise
     crash     the maximum number of crashes per run
     seed      the seed of the first run; later runs count up from it
     """
-    plan = Plan(protocol, setup, asks, schedule, Odds(loss, duplicate, crash))
-    protocol.find_mask(setup).warn()
+    check_setup(setup)
+    loaded = read_protocol(protocol)
+    plan = Plan(loaded, setup, spell_inputs(asks), schedule, Odds(loss, duplicate, crash))
+    loaded.find_mask(setup).warn()
     return simulation.simulate(plan, runs, seed)
-
-
-def fuzz(
-    protocol: ProtocolFile,
-    steps: int | None = None,
-    *,
-    seconds: float | None = None,
-    setup: Mapping[str, Any] = Map(),
-    asks: Sequence[str] = (),
-    properties: Sequence[str] = (),
-    seed: int = 0,
-) -> FuzzResult:
-    """Look for bugs as `playground fuzz` does, in this process.  `check()` on the result fails with
-    the counterexample.  Raises BadInput, also if a handler raises an exception.
-
-    steps       the budget, which gives the same result on every machine; 20,000 without `seconds`
-    asks        exactly these inputs, such as "p1 Propose value=A", instead of the varied workload
-    properties  names; by default all that the model promises
-    """
-    if not isinstance(protocol, ProtocolFile):
-        raise BadInput("fuzz takes a protocol as load() returns it, not its module or its name")
-    if any(limit is not None and not limit > 0 for limit in (steps, seconds)):
-        raise BadInput("steps and seconds must be positive")
-    session = Session(protocol, setup)
-    session.mask.warn()
-    inputs = search_inputs.parse_inputs(session, asks)
-    scope = Scope(asks=inputs, vary=not asks, properties=tuple(properties), seed=seed)
-    budget = campaign.Budget(seconds or inf, steps or (inf if seconds else 20_000))
-    result = campaign.fuzz(session, scope, budget)
-    if result.stopped == "interrupt":  # an interrupted test must not pass
-        raise KeyboardInterrupt
-    return result
 
 
 class Replayed(NamedTuple):
@@ -138,8 +96,8 @@ class Replayed(NamedTuple):
 
 
 def replay(
-    protocol: ProtocolFile,
-    lines: Iterable[str],
+    protocol: ProtocolLike,
+    lines: str | Iterable[str],
     setup: Mapping[str, Any] = Map(),
     *,
     adapt: bool = False,
@@ -151,9 +109,11 @@ def replay(
            happen, such as the delivery of a message that was not sent, and then `finish`. Any
            other refusal, such as an unknown name or an exception in a handler, raises BadInput
     """
-    session = Session(protocol, setup)
+    check_setup(setup)
+    session = Session(read_protocol(protocol), setup)
     session.mask.warn()
-    refused, lines = None, list(lines)
+    refused = None
+    lines = read_lines(lines)
     named = set(re.findall(r"\w+", " ".join(lines)))
     for line in lines:
         try:

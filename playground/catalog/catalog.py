@@ -28,7 +28,7 @@ from playground.catalog.modules import (
     report_errors,
 )
 from playground.catalog.program_names import is_program, refuse_bare_program
-from playground.catalog.protocol_index import bundled_files, plugin_modules
+from playground.catalog.protocol_index import bundled_files, name_module, plugin_modules
 from playground.catalog.protocol_index import names as names
 from playground.catalog.protocol_index import read_title as read_title
 from playground.catalog.protocol_index import titles as titles
@@ -123,7 +123,9 @@ class ProtocolFile:
     @property
     def place(self) -> str:
         """The name or absolute path that loads the protocol from any folder."""
-        return str(Path(self.name).resolve()) if self.name.lower().endswith(".py") else self.name
+        if not self.name.lower().endswith(".py"):
+            return self.name
+        return str(Path(getattr(self.module, "__file__", None) or self.name).resolve())
 
     @property
     def doc(self) -> str:
@@ -340,11 +342,18 @@ class ProtocolFile:
                 f"setup argument {name}: {error.sentence}", keys=("setup", name)
             ) from None
 
-    def _load_layers(self, layers: Layers | str) -> Below:
-        """Load a protocol that supplies layers to this one."""
-        name = layers.protocol if isinstance(layers, Layers) else str(layers)
-        below = load(name, Path(str(self.module.__file__)).parent, again=False)
+    def _load_layers(self, layers: Any) -> Below:
+        below = self._find_layers(layers)
+        name = str(layers) if isinstance(layers, Layers | str) else below.name
         return Below(name, below.parameters, below.setup)
+
+    def _find_layers(self, layers: Any) -> ProtocolFile:
+        """Return a protocol that supplies layers to this one, from its name, path or module."""
+        if isinstance(layers, ProtocolFile):
+            return layers
+        if isinstance(layers, ModuleType):
+            return ProtocolFile(name_module(layers), layers)
+        return load(str(layers), Path(str(self.module.__file__)).parent, again=False)
 
     def over(self, nodes: Nodes) -> ProtocolFile:
         """Return this protocol extended with the roles of the layers in these nodes."""
@@ -411,8 +420,7 @@ def load(name: str, folder: Path | None = None, again: bool = True) -> ProtocolF
         beside = (folder or Path()) / name
         path = beside if beside.is_file() else Path(name)
         protocol = _validate_module(str(path), import_file(path, again))
-        _warn_of_addresses(protocol)
-        warn_of_lost_messages(protocol.module, protocol.roles)
+        warn_of_mistakes(protocol)
         return protocol
     ours = bundled_files()
     if full := _find_full_name(name, ours):
@@ -427,6 +435,12 @@ def load(name: str, folder: Path | None = None, again: bool = True) -> ProtocolF
     short = [full.split("/")[-1] for full in known] if "/" not in name else []
     known = [*known, *short] if nearest_name(name, short) else known
     raise BadInput(describe_unlisted("protocol", name, known, ".py"))
+
+
+def warn_of_mistakes(protocol: ProtocolFile) -> None:
+    """Give every warning about the source of a user's protocol, however that was loaded."""
+    _warn_of_addresses(protocol)
+    warn_of_lost_messages(protocol.module, protocol.roles)
 
 
 def _list_classes(module: ModuleType | None, base: type) -> list[type[Any]]:
@@ -465,7 +479,10 @@ def _warn_of_addresses(protocol: ProtocolFile) -> None:
     for kind in kinds:
         own = isinstance(kind, type) and kind.__module__ == protocol.module.__name__
         if own and kind.__repr__ is object.__repr__ and not kind.__subclasses__():
-            name, line = kind.__name__, inspect.getsourcelines(kind)[1]
+            name = kind.__name__
+            line = 1
+            with suppress(OSError, TypeError):  # an imported module may have no source
+                line = inspect.getsourcelines(kind)[1]
             message = f"{name} does not print its contents, so runs can't be saved or repeated"
             advice = f"make it a Record, as in class {name}(Record): term: int"
             warn_explicit(f"{message}; {advice}", UserWarning, protocol.name, line, registry=shown)

@@ -17,6 +17,7 @@ from traceback import extract_tb
 from types import CodeType, ModuleType
 from typing import Any, cast
 
+from playground.catalog.packages import Member, find_member, needs_package
 from playground.catalog.set_order import HELPER_NAME, in_order, with_ordered_sets
 from playground.protocol.containment import describe_exception, find_line, name_exception
 from playground.text.errors import BadInput, Place
@@ -86,22 +87,34 @@ class _Loader(SourceFileLoader):
 
 
 class _SiblingFinder:
-    """Finds the modules that a file imports from its own folder."""
+    """Finds the modules that a file imports from its own folder, or from its own package."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, member: Member | None) -> None:
         self._folder = folder
+        self._member = member
 
     def find_spec(
         self, name: str, path: Sequence[str] | None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
+        if self._member and name.partition(".")[0] == self._member.top:
+            return _find_in_package(name, self._member.root)
         file = self._folder / f"{name}.py"
         if path is not None or name in sys.stdlib_module_names or name in RESERVED_MODULES:
             return None
-        return _make_spec(file) if file.is_file() else None
+        return _make_spec(file, name) if file.is_file() else None
+
+
+def _find_in_package(name: str, root: Path) -> ModuleSpec | None:
+    place = root.joinpath(*name.split("."))
+    if (place / "__init__.py").is_file():
+        return importlib.util.spec_from_file_location(name, place / "__init__.py")
+    file = place.with_suffix(".py")
+    return _make_spec(file, name) if file.is_file() else None
 
 
 def import_file(path: Path, again: bool = True) -> ModuleType:
     """Import a protocol file under its plain name, which sibling files and pickle use to find it.
+    A file that imports from its own package gets its dotted name instead.
 
     Modules from the same folder are re-imported only if any of them has changed. The same holds
     for the file itself unless `again` is set.
@@ -115,17 +128,39 @@ def import_file(path: Path, again: bool = True) -> ModuleType:
     if path.stem in sys.stdlib_module_names:
         raise BadInput(f"{path} has the name of a standard Python module; rename it")
     folder = path.resolve().parent
+    own_name = _choose_name(path, again)
+    if "." in own_name and own_name in sys.modules and not _source_file(sys.modules[own_name]):
+        return sys.modules[own_name]  # Python has imported it, and its package refers to that copy
     ours = {name: file for name, module in sys.modules.items() if (file := _source_file(module))}
     here = [name for name, file in ours.items() if file.parent == folder]
     if any(_has_changed(sys.modules[name]) for name in here):
         for name in here:
             del sys.modules[name]
-    elif _module_name(path) in here and not again:
-        return sys.modules[_module_name(path)]
+    elif own_name in here and not again:
+        return sys.modules[own_name]
     for name, file in ours.items():
-        if file.parent != folder and (folder / file.name).is_file():
+        if "." not in name and file.parent != folder and (folder / file.name).is_file():
             del sys.modules[name]  # a module of the same name from another folder
-    return _import_path(path)
+    return _import_path(path, own_name)
+
+
+def _choose_name(path: Path, again: bool) -> str:
+    """Return the name under which to import a file: its plain name, unless it needs its package,
+    or may be reused and is imported as part of it.
+    """
+    plain = f"{path.stem}_protocol" if path.stem in RESERVED_MODULES else path.stem
+    member = find_member(path)
+    if member is None or member.root == ROOT.resolve():
+        return plain
+    if member.top in RESERVED_MODULES or member.top in sys.stdlib_module_names:
+        return plain
+    if member.name in sys.modules:
+        file = getattr(sys.modules[member.name], "__file__", None) or ""
+        if Path(file).resolve() != path.resolve():
+            return plain
+        if not again:
+            return member.name
+    return member.name if needs_package(path, member) else plain
 
 
 @contextmanager
@@ -175,15 +210,18 @@ def _is_edited(module: ModuleType) -> bool:
     )
 
 
-def _import_path(path: Path) -> ModuleType:
-    module = importlib.util.module_from_spec(_make_spec(path))
-    sys.modules[_module_name(path)] = module
-    finder = _SiblingFinder(path.resolve().parent)
+def _import_path(path: Path, name: str) -> ModuleType:
+    module = importlib.util.module_from_spec(_make_spec(path, name))
+    package, _, attribute = name.rpartition(".")
+    finder = _SiblingFinder(path.resolve().parent, find_member(path) if package else None)
     sys.meta_path.insert(0, finder)
     try:
+        if package:
+            setattr(importlib.import_module(package), attribute, module)
+        sys.modules[name] = module
         cast(_Loader, module.__loader__).exec_module(module)
     except BaseException as error:
-        del sys.modules[_module_name(path)]
+        sys.modules.pop(name, None)
         if isinstance(error, SyntaxError):
             place = Place(error.filename or str(path), error.lineno, error.offset)
             encoded = "null byte" in error.msg or "codec can't decode" in error.msg
@@ -197,12 +235,7 @@ def _import_path(path: Path) -> ModuleType:
     return module
 
 
-def _module_name(path: Path) -> str:
-    return f"{path.stem}_protocol" if path.stem in RESERVED_MODULES else path.stem
-
-
-def _make_spec(path: Path) -> ModuleSpec:
-    name = _module_name(path)
+def _make_spec(path: Path, name: str) -> ModuleSpec:
     loader = _Loader(name, str(path.absolute()))
     return cast(ModuleSpec, importlib.util.spec_from_file_location(name, path, loader=loader))
 
@@ -227,10 +260,11 @@ def import_sibling(module: ModuleType, ending: str) -> ModuleType | None:
     path = path.with_name(path.stem + ending + ".py")
     if not path.is_file():
         return None
-    if "." in module.__name__:
+    if "." in module.__name__ and not _source_file(module):
         return import_from_package(module.__name__, module.__name__ + ending)
     sys.modules[module.__name__] = module  # the sibling must import this version
-    return _import_path(path)
+    package, dot, _ = module.__name__.rpartition(".")
+    return _import_path(path, package + dot + path.stem)
 
 
 @contextmanager

@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping
 from functools import cache
 from pathlib import Path
+from types import ModuleType
 
 from playground.catalog import plugins
 from playground.text.encodings import try_read_text
@@ -41,6 +42,18 @@ def _read_family_words(family: str) -> tuple[str, ...]:
 def is_known(name: str) -> bool:
     """Check whether `name` is a protocol's name, with or without its family."""
     return any(name in (full, full.split("/")[-1]) for full in names())
+
+
+def name_module(module: ModuleType) -> str:
+    """Return the name that loads an imported protocol: that in the catalog, or else its path."""
+    if not (file := getattr(module, "__file__", None)):
+        return module.__name__
+    path = Path(file).resolve()
+    bundled = f"{path.parent.name}/{path.stem}"
+    if bundled_files().get(bundled) == path:
+        return bundled
+    plugged = (name for name, target in plugin_modules().items() if target == module.__name__)
+    return next(plugged, str(path))
 
 
 def files() -> dict[str, Path]:

@@ -6,14 +6,21 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
+from warnings import warn
 
 from playground.catalog.program_names import is_program
 from playground.fuzz.coverage import Reached
 from playground.fuzz.finding import Finding
+from playground.model_checker.result import NO_PROPERTIES_WARNING
 from playground.model_checker.walks.campaign import Reason
 from playground.model_checker.walks.tally import Effort
 from playground.search.folding import Counterexample
-from playground.search.save_run import HOLDS_ASSERTION, NO_BUG_ASSERTION, regression_test
+from playground.search.save_run import (
+    HOLDS_ASSERTION,
+    NO_BUG_ASSERTION,
+    check_destination,
+    regression_test,
+)
 from playground.search.saved_scenario import build_scenario
 from playground.session.playback.save import write
 from playground.session.session import Session
@@ -118,10 +125,14 @@ class FuzzResult:
         return f"Inconclusive: {what} gave up, because {self.obstacle}."
 
     def check(self) -> FuzzResult:
-        """Raise AssertionError with the counterexample, or with why the runs are no pass."""
+        """Raise AssertionError with the counterexample, or with why the runs are no pass. Warn if
+        the protocol has no properties.
+        """
         __tracebackhide__ = True  # pytest shows the line that called it
         if self.verdict != "bounded":
             raise AssertionError(str(self))
+        if not (self.session.properties or is_program(self.session.protocol.name)):
+            warn(NO_PROPERTIES_WARNING, stacklevel=2)
         return self
 
     def __str__(self) -> str:
@@ -226,9 +237,10 @@ class FuzzResult:
 
     def save(self, path: str | Path) -> None:
         """Write the counterexample as a pytest test (.py) or as a scenario.  Raises BadInput."""
-        found, path = self.violation, Path(path)
+        found = self.violation
         if found is None:
             raise BadInput("the fuzzer found no run to save")
+        path = check_destination(path, found.counterexample)
         name = found.property.name
         if path.suffix.lower() == ".py":
             trace = found.counterexample.unfold()

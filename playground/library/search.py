@@ -2,45 +2,66 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
-from importlib import import_module
+from os import PathLike
 from time import monotonic
 from types import ModuleType
 from typing import Any
 
 from playground.catalog.catalog import ProtocolFile
-from playground.catalog.lost_messages import warn_of_lost_messages
 from playground.catalog.program_names import is_program
-from playground.core import World, begin
+from playground.core import Ask, World, begin
 from playground.core.client_programs import start_client
+from playground.library.arguments import (
+    Inputs,
+    Properties,
+    check_setup,
+    read_inputs,
+    read_properties,
+)
+from playground.library.protocols import (
+    LibraryProtocol,
+    ProtocolLike,
+    extend_protocol,
+    read_protocol_to_check,
+    refuse_argument,
+)
 from playground.model_checker.driver import Driver, Finding, Start
 from playground.model_checker.errors import Raised, SearchError
 from playground.model_checker.faults import Faults
-from playground.model_checker.result import Bounds, Progress, Result
-from playground.protocol import Ask, Layers, Map, Property
-from playground.protocol.setups import Below
+from playground.model_checker.result import NO_PROPERTIES_WARNING, Bounds, Progress, Result
+from playground.protocol import Map, Nodes, Property
 from playground.search.auto import run_search
+from playground.search.counterexample import copy_session, replay_actions
 from playground.search.options import SearchOptions
+from playground.search.outcome import SearchOutcome
+from playground.search.save_run import check_destination, save_counterexample
 from playground.search.second_pass import search_in_two_passes
 from playground.search.traitors import select_forgeries
 from playground.session.session import Session
-from playground.session.verdicts import is_guaranteed
+from playground.session.verdicts import Blame, bugs, is_guaranteed
 from playground.text.errors import BadInput
 
 __all__ = ["Bounds", "Faults", "Progress", "Result", "SearchError", "search"]
 
+EMPTY_SELECTION_WARNING = "no property was checked, because `properties` is empty; leave it out"
+
+
+class BadSearch(BadInput, SearchError):
+    """An invalid search. Programs catch it as SearchError, or as BadInput like those of `fuzz`."""
+
 
 def search(
-    start: World | ModuleType | ProtocolFile,
-    properties: Iterable[Property] | None = None,
+    start: World | ProtocolLike,
+    properties: Properties = None,
     faults: Faults | None = None,
     bounds: Bounds = Bounds(seconds=60),
     *,
     setup: Mapping[str, Any] = Map(),
-    asks: Iterable[Ask] | None = None,
+    asks: Inputs = None,
     auto: bool = False,
     exact: bool = False,
     copies: bool = False,
@@ -59,19 +80,21 @@ def search(
         def test_paxos() -> None:
             search(paxos, faults=Faults(crashes=1, timers=1), setup={"acceptors": 2}).check()
 
-    start       a protocol as `load` returns it, its module, or a world that observes what the
-                properties see
-    properties  by default all of the module's.  Goals that are selected explicitly are searched
-                for dead ends and livelocks, as with `--property`. If the module has only goals,
-                they are searched for dead ends within their own assumptions
+    start       a protocol's name, path or module, the result of `load`, or a world that observes
+                what the properties see
+    properties  names, ids or objects; by default all of the protocol's. Goals that are selected
+                explicitly are searched for dead ends and livelocks, as with `--property`. If the
+                protocol has only goals, they are searched for dead ends within their own
+                assumptions
     faults      by default one timeout and no other fault; crashes also happen in the middle of a
                 step, unless `crash_points` is set
     setup       arguments of the module's setup(), and `bug`; for layers, the module that supplies
                 them, or its name
-    asks        inputs that may each occur once, at any time; by default the module's workload
+    asks        inputs that may each occur once, at any time, such as "p1 Propose value=A" or
+                ("p1", Propose("A")); by default the protocol's workload
     auto        raise the bounds that `faults` leaves at their defaults step by step, within the
                 time limit, as `--auto` does. The result is that of the search that found a
-                violation, or else of the largest one. Needs a module and its own properties
+                violation, or else of the largest one. Needs a protocol, not a world
     exact       turn off reductions: explore even steps that can't affect a safety property
     copies      links duplicate: any sent message may arrive any number of times
     symmetry    a role whose nodes are interchangeable (not for walks)
@@ -80,95 +103,186 @@ def search(
     cluster     the address of a Dask scheduler.  Its workers must be able to import the protocol,
                 and the properties must be defined at module level.  Needs the extra `cluster`
 
-    Raises SearchError for invalid arguments, and Raised, with the run, if a handler raises.
+    For invalid arguments it raises an error that is both a BadInput and a SearchError. If a handler
+    raises an exception, it raises Raised, a SearchError with the run.
     """
-    if isinstance(start, ProtocolFile):
-        if is_program(start.name):
-            raise SearchError("a program is too slow for an exhaustive search; use fuzz")
-        start = start.module
-    elif not isinstance(start, World | ModuleType):
-        raise SearchError(f"search takes a protocol as load() returns it, not {start!r}")
-    if isinstance(start, ModuleType) and not start.__name__.startswith("protocols."):
-        warn_of_lost_messages(start, ProtocolFile(start.__name__, start).roles)
-    with suppress(BadInput):  # setting up reports it
-        if isinstance(start, ModuleType):
-            _ImportedProtocol(start.__name__, start).find_mask(setup).warn()
     options = SearchOptions(bounds=bounds, exact=exact, symmetry=symmetry, walks=walks, seed=seed)
+    options = replace(options, cluster=cluster, auto=auto)
     if copies:
         options = replace(options, duplicates=None, given=frozenset(["duplicates"]))
-    if auto:
-        options = replace(options, cluster=cluster, auto=True)
-        return _raise_bounds(start, properties, faults or Faults(), options, setup, asks, progress)
-    faults = Faults(timers=SearchOptions.timers) if faults is None else faults
-    named, liveness = properties is not None, False
-    checked = tuple(properties or ())
-    forging: Session | None = None
-    if isinstance(start, ModuleType):
-        protocol = _ImportedProtocol(start.__name__, start)
-        checked = checked if named else protocol.properties
-        goals_only = all(p.kind == "eventually" for p in checked)
-        liveness = named and (goals_only or any(p not in checked for p in protocol.properties))
-        try:
-            nodes = protocol.setup(setup)
-            asks = protocol.workload(nodes) if asks is None else asks
-            world = begin(nodes, protocol.model(nodes), (o for p in checked for o in p.sees))
-            if faults.forgeries != 0 and not faults.forgeable:
-                forging = Session(protocol, setup)
-                faults = replace(faults, forgeable=select_forgeries(forging))
-        except BadInput as error:
-            raise SearchError(str(error)) from error
-    else:
-        world, liveness = start, not walks and all(p.kind == "eventually" for p in checked)
-    extra = tuple(start_client(*ask) for ask in asks or ())
-    first = Start(world, replace(faults, extra=(*faults.extra, *extra)))
-    local = options.make_driver(lambda: [first], progress)
-    with _use_cluster(cluster, local, [start] if isinstance(start, ModuleType) else []) as driver:
-        model = world.rules.model
-
-        def ask(asked: Driver) -> Finding:
-            return asked.verify(checked, liveness, lambda p: named or is_guaranteed(model, p))
-
-        if forging is None:
-            found = driver.retry_past_failures(ask)
+    with _unify_errors():
+        _check_limits(faults, bounds)
+        check_setup(setup)
+        protocol = None if isinstance(start, World) else _read_searchable(start)
+        selected = None if properties is None else read_properties(properties, protocol)
+        if protocol is None:
+            assert isinstance(start, World)
+            result = _search_world(start, selected, faults, options, asks, progress)
         else:
-            found = search_in_two_passes(forging, driver, ask)
+            protocol.find_mask(setup).warn()
+            run = _raise_bounds if auto else _search_protocol
+            result = run(protocol, selected, faults, options, setup, asks, progress)
+    if protocol is not None:
+        result = replace(result, warning=_describe_vacuity(protocol, selected, auto))
+    if fast and not auto:
+        result = replace(result, odds=0.0)
+    used_setup = dict(setup)  # the caller may change its own before saving
+    return replace(result, saver=lambda path: _save(result, protocol, used_setup, path))
+
+
+@contextmanager
+def _unify_errors() -> Iterator[None]:
+    """Raise the errors of the arguments and of the model checker as one kind, except `Raised`."""
+    try:
+        yield
+    except BadInput as error:
+        if isinstance(error.__cause__, Raised):
+            raise error.__cause__ from None
+        raise BadSearch(error.sentence, error.place, error.keys) from error
+    except SearchError as error:
+        if type(error) is not SearchError:
+            raise
+        raise BadSearch(str(error)) from error
+
+
+def _check_limits(faults: object, bounds: object) -> None:
+    if not isinstance(faults, Faults | None):
+        raise refuse_argument("faults", "a Faults, such as Faults(crashes=1)", faults)
+    if not isinstance(bounds, Bounds):
+        raise refuse_argument("bounds", "a Bounds, such as Bounds(seconds=10)", bounds)
+
+
+def _read_searchable(given: ProtocolLike) -> ProtocolFile:
+    protocol = read_protocol_to_check(given)
+    if is_program(protocol.name):
+        raise BadInput("a program is too slow for an exhaustive search; use fuzz")
+    return LibraryProtocol(protocol.name, protocol.module, takes_anything=True)
+
+
+def _describe_vacuity(
+    protocol: ProtocolFile, selected: tuple[Property, ...] | None, auto: bool
+) -> str:
+    """Return the warning for a search that checks no property, or ""."""
+    if selected:
+        return ""
+    if not protocol.properties:
+        return NO_PROPERTIES_WARNING
+    return "" if selected is None or auto else EMPTY_SELECTION_WARNING
+
+
+def _search_world(
+    world: World, selected: tuple[Property, ...] | None, faults: Faults | None,
+    options: SearchOptions, asks: Inputs, progress: Callable[[Progress], None],
+) -> Result:  # fmt: skip
+    if options.auto:
+        raise BadInput("auto needs a protocol, not a world")
+    checked = selected or ()
+    liveness = not options.walks and all(p.kind == "eventually" for p in checked)
+    first = Start(world, _add_inputs(faults, read_inputs(asks, None, world)))
+    verify = _make_verifier(world, checked, liveness, named=selected is not None)
+    return _drive(first, verify, options, progress)
+
+
+def _search_protocol(
+    protocol: ProtocolFile, selected: tuple[Property, ...] | None, faults: Faults | None,
+    options: SearchOptions, setup: Mapping[str, Any], asks: Inputs,
+    progress: Callable[[Progress], None],
+) -> Result:  # fmt: skip
+    named = selected is not None
+    checked = protocol.properties if selected is None else selected
+    goals_only = all(p.kind == "eventually" for p in checked)
+    liveness = named and (goals_only or any(p not in protocol.properties for p in checked))
+    nodes = protocol.setup(setup)
+    world = begin(nodes, protocol.model(nodes), (o for p in checked for o in p.sees))
+    faults = _add_inputs(faults, _choose_inputs(asks, protocol, nodes, world))
+    forging = None
+    if faults.forgeries != 0 and not faults.forgeable:
+        forging = Session(protocol, setup)
+        faults = replace(faults, forgeable=select_forgeries(forging))
+    verify = _make_verifier(world, checked, liveness, named)
+    return _drive(Start(world, faults), verify, options, progress, [protocol.module], forging)
+
+
+def _choose_inputs(asks: Inputs, protocol: ProtocolFile, nodes: Nodes, world: World) -> list[Ask]:
+    if asks is None:
+        return [start_client(*ask) for ask in protocol.workload(nodes)]
+    return read_inputs(asks, protocol.over(nodes), world)
+
+
+def _add_inputs(faults: Faults | None, inputs: Sequence[Ask]) -> Faults:
+    faults = faults or Faults(timers=SearchOptions.timers)
+    return replace(faults, extra=(*faults.extra, *inputs))
+
+
+def _make_verifier(
+    world: World, checked: tuple[Property, ...], liveness: bool, named: bool
+) -> Callable[[Driver], Finding]:
+    def is_required(p: Property) -> bool:
+        return named or is_guaranteed(world.rules.model, p)
+
+    return lambda driver: driver.verify(checked, liveness, is_required)
+
+
+def _drive(
+    first: Start, verify: Callable[[Driver], Finding], options: SearchOptions,
+    progress: Callable[[Progress], None], homes: Sequence[ModuleType] = (),
+    forging: Session | None = None,
+) -> Result:  # fmt: skip
+    """Run one search, here or on a cluster. `forging` supplies the forgeries of a second pass."""
+    local = options.make_driver(lambda: [first], progress)
+    with _use_cluster(options.cluster, local, [*homes]) as driver:
+        if forging is None:
+            found = driver.retry_past_failures(verify)
+        else:
+            found = search_in_two_passes(forging, driver, verify)
         result = driver.review(found.result)
     if result.stopped == "cluster":
         covered = f"no violation in the {result.states:,} states until then"
         raise SearchError("; ".join((*result.cluster_problems, covered)))
-    return replace(result, odds=0.0) if fast else result
+    return result
 
 
 def _raise_bounds(
-    start: World | ModuleType, properties: Iterable[Property] | None, faults: Faults,
-    options: SearchOptions, setup: Mapping[str, Any], asks: Iterable[Ask] | None,
+    protocol: ProtocolFile, selected: tuple[Property, ...] | None, faults: Faults | None,
+    options: SearchOptions, setup: Mapping[str, Any], asks: Inputs,
     progress: Callable[[Progress], None],
 ) -> Result:  # fmt: skip
     """Run the series of searches of `--auto` in a session, which can choose traitors."""
-    if not isinstance(start, ModuleType):
-        raise SearchError("auto needs a protocol's module, not a world")
-    protocol, named = _ImportedProtocol(start.__name__, start), tuple(properties or ())
-    if foreign := [p.name for p in named if p not in protocol.properties]:
-        raise SearchError(f"auto checks only the module's own properties; add {foreign[0]} to it")
-    changed = {name: each for name, each in vars(faults).items() if each != getattr(Faults, name)}
+    named = selected or ()
+    limits = vars(faults or Faults())
+    changed = {name: each for name, each in limits.items() if each != getattr(Faults, name)}
     if other := {"crash_points", "extra", "forgeable"}.intersection(changed):
-        raise SearchError(f"auto can't be combined with Faults.{min(other)}; leave it out")
+        raise BadInput(f"auto can't be combined with Faults.{min(other)}; leave it out")
     given = {"horizon" if name == "until" else name: value for name, value in changed.items()}
-    try:
-        session = Session(protocol, setup)
-        asks = protocol.workload(session.nodes) if asks is None else asks
-        options = replace(
-            options, properties=[p.name for p in named], given=options.given.union(given),
-            asks=tuple(start_client(*ask) for ask in asks), **given,
-        )  # fmt: skip
-        found = run_search(session, options, progress)
-    except BadInput as error:
-        cause = error.__cause__
-        raise cause if isinstance(cause, Raised) else SearchError(str(error)) from None
+    session = Session(extend_protocol(protocol, named), setup)
+    inputs = _choose_inputs(asks, protocol, session.nodes, session.world)
+    options = replace(
+        options, properties=[p.name for p in named], given=options.given.union(given),
+        asks=tuple(inputs), **given,
+    )  # fmt: skip
+    found = run_search(session, options, progress)
     if (broken := found.result.violation) is None:
         return found.result
     whole = replace(broken, trace=found.actions)  # with the choice of traitors
     return replace(found.result, start=session.world, violation=whole)
+
+
+def _save(
+    result: Result, protocol: ProtocolFile | None, setup: Mapping[str, Any],
+    path: str | PathLike[str],
+) -> None:  # fmt: skip
+    """Replay the actions of a counterexample in a new session, and save that."""
+    if (broken := result.violation) is None:
+        raise BadSearch("the search found no run to save")
+    if protocol is None:
+        raise BadSearch("a saved run names its protocol; search the protocol instead of a world")
+    with _unify_errors():
+        session = Session(extend_protocol(protocol, (broken.property,)), setup)
+        end = copy_session(session)
+        replay_actions(end, broken.trace)
+        is_bug = any(b.property == broken.property.name for b in bugs(end.state, end.properties))
+        found = SearchOutcome(session, result, broken.trace, blame=Blame(is_bug))
+        save_counterexample(found, check_destination(path, found.counterexample))
 
 
 @contextmanager
@@ -184,27 +298,3 @@ def _use_cluster(address: str, driver: Driver, homes: list[ModuleType]) -> Itera
         there = partial(distribute, cluster, homes=homes)
         driver = replace(driver, distribute=there, workers=len(cluster.workers))
         yield replace(driver, review=cluster.review, began=monotonic())
-
-
-class _ImportedProtocol(ProtocolFile):
-    """A protocol module passed to `search`, whose set-up arguments may be any Python values."""
-
-    def _convert_argument(self, name: str, given: Any, kind: Any) -> Any:
-        if isinstance(given, str | list | dict) and kind not in (None, Any):
-            with suppress(BadInput):
-                read = super()._convert_argument(name, given, kind)
-                return given if type(read) is type(given) else read
-        return given
-
-    def _load_layers(self, layers: ModuleType | Layers | str) -> Below:
-        if isinstance(layers, ModuleType):
-            module, name = layers, layers.__name__
-        else:
-            name = layers.protocol if isinstance(layers, Layers) else layers
-            root = self.module.__name__.partition(".")[0]
-            try:  # a package of protocols need not be registered with the catalog
-                module = import_module(f"{root}.{name.replace('/', '.')}")
-            except ModuleNotFoundError:
-                return super()._load_layers(layers)
-        below = _ImportedProtocol(name, module)
-        return Below(name, below.parameters, below.setup)

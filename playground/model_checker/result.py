@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
+from os import PathLike
 from typing import Literal, NamedTuple, assert_never
+from warnings import warn
 
 from playground.core import (
     Action,
@@ -42,6 +45,11 @@ DETERMINISM_CHECKS = 20
 
 MAX_COVERAGE_SEARCHES = 4
 """The number of earlier searches, one per choice of Byzantine nodes, kept to report coverage."""
+
+NO_PROPERTIES_WARNING = (
+    "no property was checked, so this only shows that no handler raised an exception; "
+    "define one with @always or @eventually"
+)
 
 LOST_GOAL_VERDICT = Clash("it was reached and then became false again")
 
@@ -197,6 +205,8 @@ class Result:
     not_promised   violations of properties that the model does not promise; the search continued
     cluster_problems  the workers that were lost or refused, and why the cluster failed
     is_symmetric   `symmetry` names interchangeable nodes
+    warning        why a result without a violation says little; `check` gives it
+    saver          implements `save`, which needs the protocol and not only its worlds
     """
 
     outcome: Ending
@@ -225,6 +235,10 @@ class Result:
     not_promised: tuple[Violation, ...] = ()
     cluster_problems: tuple[str, ...] = ()
     is_symmetric: bool = False
+    warning: str = ""
+    saver: Callable[[str | PathLike[str]], None] | None = field(
+        default=None, repr=False, compare=False
+    )
 
     @property
     def complete(self) -> bool:
@@ -238,12 +252,21 @@ class Result:
 
     def check(self, complete: bool = True) -> Result:
         """Return the result if the search was complete and found no violation; otherwise raise
-        AssertionError with the trace. `complete=False` also accepts an incomplete search.
+        AssertionError with the trace. `complete=False` also accepts an incomplete search. Warn if
+        no property of the protocol was checked.
         """
         __tracebackhide__ = True  # pytest shows the line that called it
         if self.violation is not None or (complete and not self.complete):
             raise AssertionError(str(self))
+        if self.warning:
+            warn(self.warning, stacklevel=2)
         return self
+
+    def save(self, path: str | PathLike[str]) -> None:
+        """Write the counterexample as a pytest test (.py) or as a scenario. Raises BadInput."""
+        if self.saver is None:
+            raise SearchError("only a result of search() can be saved")
+        self.saver(path)
 
     def caveats(self) -> list[str]:
         """Return the sentences that qualify a verdict without a violation."""

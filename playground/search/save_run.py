@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Sequence
 from pathlib import Path
 
+from playground.catalog.catalog import ProtocolFile
+from playground.catalog.program_names import is_program
 from playground.search.failing_run import FailingRun
+from playground.search.folding import Counterexample
 from playground.search.outcome import SearchOutcome
-from playground.session.playback.save import relative_to, script_lines, write
+from playground.session.playback.portable import relate_protocol, spell_setup
+from playground.session.playback.save import script_lines, write
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.text.writing import write_text
@@ -69,8 +74,8 @@ def regression_test(
         run=run,
         name=name,
         claim=claim.format(name=name),
-        protocol=relative_to(path, session.protocol.place),
-        setup=session.setup,
+        protocol=relate_protocol(session.protocol.place, path.parent),
+        setup=spell_setup(session.protocol, session.setup),
     )
 
 
@@ -80,6 +85,29 @@ def is_saved_run(source: str) -> bool:
         return len(re.findall(r"^(?:def|class) ", source, re.MULTILINE)) == 1
     head = r'title = "How .*"\nprotocol = .*\nlesson = "+\n?(Found by (a search|fuzzing):|Then) '
     return bool(re.match(head, source)) and "[challenge]" not in source
+
+
+def check_destination(given: object, run: Counterexample) -> Path:
+    """Return the path at which a result of the library is to be saved. Raises BadInput if the file
+    could not replay the run, or would replace the protocol.
+    """
+    if not isinstance(given, str | os.PathLike):
+        raise BadInput(f"save takes the path of a .toml or .py file, not {given!r}")
+    path = Path(given)
+    protocol = run.session.protocol
+    if is_program(protocol.name):
+        return path
+    if not getattr(protocol.module, "__file__", None):
+        raise BadInput(f"this run can't be saved, because {protocol.name} has no file")
+    if os.path.realpath(path) == protocol.place:
+        raise BadInput(f"{path} is the protocol itself; choose another name")
+    failed = {broken.property for broken in run.session.state.broken}
+    in_file = ProtocolFile(protocol.name, protocol.module).properties
+    for each in run.session.properties:
+        if each not in in_file and (each == run.failed or each.name in failed):
+            problem = f"a saved run can't refer to {each.name}, which is not in {protocol.name}"
+            raise BadInput(f"{problem}; define or import it there")
+    return path
 
 
 def save_counterexample(found: SearchOutcome, path: Path) -> None:

@@ -12,13 +12,13 @@ from typing import Any
 
 import msgspec
 
-from playground.catalog import program_names
 from playground.catalog.scenario import Scenario, ScenarioStep, assumptions_of, dump
 from playground.protocol.roles import variables
 from playground.session.events import spell
 from playground.session.playback.expectations import SUMMARY_KEYS
 from playground.session.playback.fields import parse_comparison
 from playground.session.playback.outside import BreachDescriptions
+from playground.session.playback.portable import relate_protocol, spell_setup, strip_folders
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
@@ -85,11 +85,12 @@ def describe_run(
     session: Session, title: str, lesson: str, steps: list[ScenarioStep], end: dict[str, Any]
 ) -> Scenario:
     """Return a scenario with the session's protocol, set-up and model."""
+    name = session.protocol.name
     return Scenario(
-        title=title,
+        title=title.replace(name, strip_folders(name)),
         protocol=session.protocol.place,
         lesson=lesson,
-        setup=session.setup,
+        setup=spell_setup(session.protocol, session.setup),
         model=assumptions_of(session.world.rules.model),
         step=steps,
         end=end,
@@ -194,26 +195,11 @@ def save_in_slices(
 
 def write(scenario: Scenario, path: Path) -> None:
     """Write a scenario completely or not at all. Raises BadInput."""
-    protocol = relative_to(path, scenario.protocol)
-    if scenario.solves and Path(protocol).is_absolute():  # a solution goes to another machine
-        try:
-            protocol = Path(os.path.relpath(protocol, path.parent.resolve())).as_posix()
-        except ValueError:  # on another Windows drive
-            protocol = Path(protocol).name
+    is_solution = bool(scenario.solves)  # it goes to another machine
+    protocol = relate_protocol(scenario.protocol, path.parent, always=is_solution)
     # Descriptions may be reworded; the names of assumptions are stable.
     end = {k: v.names if isinstance(v, BreachDescriptions) else v for k, v in scenario.end.items()}
     write_text(dump(msgspec.structs.replace(scenario, protocol=protocol, end=end)), path)
-
-
-def relative_to(path: Path, protocol: str) -> str:
-    """Name a protocol in or below the file's folder by a relative path, so both can be moved."""
-    if program_names.is_program(protocol):
-        workload, program, arguments = program_names.split_name(protocol)
-        return program_names.program_name(workload, relative_to(path, program), arguments)
-    folder = path.parent.resolve()
-    if Path(protocol).is_absolute() and Path(protocol).is_relative_to(folder):
-        return Path(protocol).relative_to(folder).as_posix()
-    return protocol
 
 
 def _spell_action(session: Session, before: State, action: SessionAction) -> str:

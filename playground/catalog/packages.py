@@ -1,0 +1,66 @@
+"""Finds the user's package that a protocol file belongs to, and whether the file depends on it."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+from pathlib import Path
+from typing import NamedTuple
+
+from playground.shared_package import PACKAGE
+
+SIBLING_ENDINGS = ("_wrong", "_traitor")
+
+
+class Member(NamedTuple):
+    """A module of a package: its dotted name, and the folder that holds the top package."""
+
+    name: str
+    root: Path
+
+    @property
+    def top(self) -> str:
+        return self.name.partition(".")[0]
+
+    def holds(self, name: str) -> bool:
+        """Check whether a dotted name is that of a file or folder of the top package."""
+        path = self.root.joinpath(*name.split("."))
+        return name.startswith(f"{self.top}.") and (path.is_dir() or Path(f"{path}.py").is_file())
+
+
+def find_member(path: Path) -> Member | None:
+    """Return a file as a module of its package, or None if it is in none."""
+    path = path.resolve()
+    names = [path.stem]
+    root = path.parent
+    while root.name.isidentifier() and ((root / "__init__.py").is_file() or root.name == PACKAGE):
+        names.insert(0, root.name)
+        root = root.parent
+    return Member(".".join(names), root) if len(names) > 1 else None
+
+
+def needs_package(path: Path, member: Member) -> bool:
+    """Check whether a protocol, its known bugs or its strategies import from their own package.
+
+    If they import the protocol by its plain name, it has to keep that name.
+    """
+    files = [path.with_stem(path.stem + ending) for ending in ("", *SIBLING_ENDINGS)]
+    imported = [name for file in files for name in _list_imports(file)]
+    if path.stem in imported:
+        return False
+    return any(name.startswith(".") or member.holds(name) for name in imported)
+
+
+def _list_imports(file: Path) -> Iterator[str]:
+    """Yield the dotted names that a file may import as modules; a relative one starts with "."."""
+    try:
+        tree = ast.parse(file.read_bytes())
+    except (OSError, SyntaxError, ValueError):  # importing it reports that
+        return
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import):
+            yield from (alias.name for alias in node.names)
+        elif isinstance(node, ast.ImportFrom):
+            source = "." * node.level + (node.module or "")
+            yield source
+            yield from (f"{source}.{alias.name}" for alias in node.names)

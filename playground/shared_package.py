@@ -1,0 +1,34 @@
+"""Lets a project's own package `protocols` share its name with the included one.
+
+Python imports only one package of a name, so either would hide the modules of the other.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Sequence
+from importlib.machinery import ModuleSpec, PathFinder
+
+PACKAGE = "protocols"
+
+# Every command imports this module, and pathlib would slow down its start.
+_ROOT = os.path.dirname(os.path.dirname(__file__))  # noqa: PTH120
+
+
+class _NamesakeFinder:
+    """Finds a module that the imported `protocols` lacks in the other packages of that name."""
+
+    def find_spec(
+        self, name: str, path: Sequence[str] | None, target: object = None
+    ) -> ModuleSpec | None:
+        parents = name.split(".")[:-1]
+        if parents[:1] != [PACKAGE]:
+            return None
+        roots = [root for root in (_ROOT, *sys.path) if isinstance(root, str)]
+        return PathFinder.find_spec(name, [os.path.join(root, *parents) for root in roots])  # noqa: PTH118
+
+
+def share_package_name() -> None:
+    """Install the finder last, so that it changes no import that succeeds without it."""
+    sys.meta_path.append(_NamesakeFinder())
