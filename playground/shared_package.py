@@ -25,7 +25,7 @@ class _NamesakeFinder:
         parents = name.split(".")[:-1]
         if parents[:1] != [PACKAGE]:
             return None
-        roots = [root for root in (_ROOT, *sys.path) if isinstance(root, str)]
+        roots = [_ROOT, *map(str, sys.path)]
         return PathFinder.find_spec(name, [os.path.join(root, *parents) for root in roots])  # noqa: PTH118
 
 

@@ -20,6 +20,7 @@ from playground.catalog.injection import describe_foreign_base, inject_bug
 from playground.catalog.lost_messages import warn_of_lost_messages
 from playground.catalog.masks import Mask, find_mask
 from playground.catalog.modules import (
+    find_imported,
     import_bundled,
     import_file,
     import_from_package,
@@ -353,7 +354,10 @@ class ProtocolFile:
             return layers
         if isinstance(layers, ModuleType):
             return ProtocolFile(name_module(layers), layers)
-        return load(str(layers), Path(str(self.module.__file__)).parent, again=False)
+        folder = Path(str(self.module.__file__)).parent
+        if imported := find_imported(folder / str(layers)):  # this protocol uses that copy's events
+            return ProtocolFile(name_module(imported), imported)
+        return load(str(layers), folder, again=False)
 
     def over(self, nodes: Nodes) -> ProtocolFile:
         """Return this protocol extended with the roles of the layers in these nodes."""

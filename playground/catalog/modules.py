@@ -144,6 +144,19 @@ def import_file(path: Path, again: bool = True) -> ModuleType:
     return _import_path(path, own_name)
 
 
+def find_imported(path: Path) -> ModuleType | None:
+    """Return the module that Python itself has imported from a file under its plain name."""
+    module = sys.modules.get(path.stem)
+    if module is None or _source_file(module) or not _is_from_file(module, path):
+        return None
+    return module
+
+
+def _is_from_file(module: ModuleType, path: Path) -> bool:
+    file = getattr(module, "__file__", None)
+    return file is not None and Path(file).resolve() == path.resolve()
+
+
 def _choose_name(path: Path, again: bool) -> str:
     """Return the name under which to import a file: its plain name, unless it needs its package,
     or may be reused and is imported as part of it.
@@ -155,8 +168,7 @@ def _choose_name(path: Path, again: bool) -> str:
     if member.top in RESERVED_MODULES or member.top in sys.stdlib_module_names:
         return plain
     if member.name in sys.modules:
-        file = getattr(sys.modules[member.name], "__file__", None) or ""
-        if Path(file).resolve() != path.resolve():
+        if not _is_from_file(sys.modules[member.name], path):
             return plain
         if not again:
             return member.name
