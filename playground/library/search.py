@@ -175,7 +175,7 @@ def _search_world(
     options: SearchOptions, asks: Inputs, progress: Callable[[Progress], None],
 ) -> Result:  # fmt: skip
     if options.auto:
-        raise BadInput("auto needs a protocol, not a world")
+        raise BadInput("auto needs a protocol's module, name or path, not a world")
     checked = selected or ()
     liveness = not options.walks and all(p.kind == "eventually" for p in checked)
     first = Start(world, _add_inputs(faults, read_inputs(asks, None, world)))
