@@ -119,14 +119,7 @@ def import_file(path: Path, again: bool = True) -> ModuleType:
     Modules from the same folder are re-imported only if any of them has changed. The same holds
     for the file itself unless `again` is set.
     """
-    if advice := _refusal_advice.get():
-        raise BadInput(f"refusing to run the Python file {path.name}; {advice}")
-    if not all(path.resolve().is_relative_to(folder) for folder in _allowed_folders):
-        raise BadInput(f"{path.name} is not one of the protocols that are shared here")
-    if not path.is_file():
-        raise BadInput(f"there is no file {path}")
-    if path.stem in sys.stdlib_module_names:
-        raise BadInput(f"{path} has the name of a standard Python module; rename it")
+    _check_file(path)
     folder = path.resolve().parent
     own_name = _choose_name(path, again)
     if "." in own_name and own_name in sys.modules and not _source_file(sys.modules[own_name]):
@@ -142,6 +135,18 @@ def import_file(path: Path, again: bool = True) -> ModuleType:
         if "." not in name and file.parent != folder and (folder / file.name).is_file():
             del sys.modules[name]  # a module of the same name from another folder
     return _import_path(path, own_name)
+
+
+def _check_file(path: Path) -> None:
+    """Raise BadInput if a file is missing, or must not be imported."""
+    if advice := _refusal_advice.get():
+        raise BadInput(f"refusing to run the Python file {path.name}; {advice}")
+    if not all(path.resolve().is_relative_to(folder) for folder in _allowed_folders):
+        raise BadInput(f"{path.name} is not one of the protocols that are shared here")
+    if not path.is_file():
+        raise BadInput(f"there is no file {path}")
+    if path.stem in sys.stdlib_module_names:
+        raise BadInput(f"{path} has the name of a standard Python module; rename it")
 
 
 def find_imported(path: Path) -> ModuleType | None:

@@ -14,6 +14,7 @@ from tests.library.conftest import RELAY
 pytestmark = pytest.mark.usefixtures("project")
 
 FILE = "design/relay.py"
+CARELESS = RELAY + "\nclass Lost(Message): pass\ndef lose(n): n.send(Lost())\n"
 
 
 def name_violated(result):
@@ -169,9 +170,18 @@ def test_an_invalid_argument_gets_a_sentence(function, given, sentence):
 @pytest.mark.parametrize("form", ["text", "path", "module"])
 @pytest.mark.parametrize("function", FUNCTIONS)
 def test_every_form_of_a_protocol_gets_the_warnings_about_its_source(function, form):
-    Path(FILE).write_text(RELAY + "\nclass Lost(Message): pass\ndef lose(n): n.send(Lost())\n")
+    Path(FILE).write_text(CARELESS)
     with pytest.warns(UserWarning, match="no role handles Lost"):
         FUNCTIONS[function](PROTOCOLS[form]())
+
+
+@pytest.mark.parametrize("function", CHECKERS)
+def test_a_loaded_protocol_repeats_its_warnings_when_it_is_checked(function):
+    Path(FILE).write_text(CARELESS)
+    with pytest.warns(UserWarning, match="no role handles Lost"):
+        loaded = load(FILE)
+    with pytest.warns(UserWarning, match="no role handles Lost"):
+        CHECKERS[function](loaded)
 
 
 @pytest.mark.parametrize("run", [search, lambda p: fuzz(p, 50)], ids=["search", "fuzz"])
