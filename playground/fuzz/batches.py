@@ -13,6 +13,7 @@ from time import monotonic
 from playground.catalog import catalog
 from playground.core import CannotStep
 from playground.fuzz.finding import ProtocolReduction, confirm_stall
+from playground.fuzz.hang_reduction import HangReduction
 from playground.fuzz.planning import Scope, make_plan
 from playground.fuzz.runs.fuzzer import FIRST_BATCH, LATER_BATCHES, Fuzzer
 from playground.model_checker.cluster.runner import REPORT_SECONDS, Tell
@@ -57,7 +58,9 @@ class ProtocolSampler:
         finally:
             tally.reach = self.fuzzer.meter.read()
 
-    def reduce(self, failure: Failure) -> ProtocolReduction:
+    def reduce(self, failure: Failure) -> ProtocolReduction | HangReduction:
+        if failure.kind == "hang":
+            return HangReduction(self._session, self.fuzzer, failure)
         return ProtocolReduction(self._session, self.fuzzer, failure)
 
 

@@ -11,6 +11,7 @@ from playground.core import Heal
 from playground.fuzz.batches import ProtocolSampler
 from playground.fuzz.coverage import summarize_reach
 from playground.fuzz.finding import Finding
+from playground.fuzz.goal_notes import GoalNote, review_suspects
 from playground.fuzz.planning import Scope, list_fault_kinds
 from playground.fuzz.result import FuzzResult, OutsideFailure
 from playground.fuzz.workers import open_workers
@@ -107,8 +108,12 @@ def _fuzz_protocol(
         sampler, campaign, problems = _sample_protocol(start, scope, budget, progress)
         with sampler.fuzzer.meter.lines.monitor():
             found = campaign.conclude()
+            notes: tuple[GoalNote, ...] = ()
+            if found is None and campaign.stopped != "interrupt":
+                found, notes = review_suspects(start, sampler.fuzzer, campaign.tally.suspects)
     if found and healing:
         found = replace(found, first=session.state.step)
+    notes = tuple(replace(note, first=session.state.step) for note in notes)
     fuzzer, reach = sampler.fuzzer, campaign.tally.reach
     return FuzzResult(
         session=copy_session(session),
@@ -124,6 +129,7 @@ def _fuzz_protocol(
         workload_goals=tuple(sorted(fuzzer.plan.workload_goals)),
         reached=None if found or reach is None else summarize_reach(start, fuzzer, reach),
         cluster_problems=problems,
+        goal_notes=notes,
     )
 
 

@@ -10,7 +10,7 @@ from itertools import chain
 from typing import Literal
 
 from playground.catalog.program_names import is_program
-from playground.core import Action, CannotStep, FaultAction, step
+from playground.core import Action, CannotStep, FaultAction, World, step
 from playground.fuzz.liveness import LiveLine, run_live
 from playground.fuzz.runs.convergence import Stall
 from playground.fuzz.runs.fuzzer import Fuzzer, StallKind
@@ -46,6 +46,8 @@ SEARCH_STATES = 30_000
 
 PROOF_COST = 500
 """The steps charged for an attempt to prove a dead end."""
+
+DEAD_END = "the faults have stopped, and no order of messages and timeouts leads to it"
 
 
 @dataclass(frozen=True)
@@ -282,24 +284,26 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
     if dead_end and is_dead_end(stopped.world, goal) and stopped.verdicts()[goal.name] in FAILURES:
         session, ending, sequel = stopped, [], ending
     why = f"no progress in {live.steps:,} steps after the faults stopped"
-    if dead_end:
-        why = "the faults have stopped, and no order of messages and timeouts leads to it"
-    if isinstance(verdict := goal(session.world), Clash):
-        why = f"{verdict}; {why}"
     return Finding(
         "dead_end" if dead_end else "no_progress",
         goal,
-        why,
+        add_complaint(goal, session.world, DEAD_END if dead_end else why),
         Blame.of(is_guaranteed(world.rules.model, goal), left),
         steps.start - 1,
         minimal,
         session,
-        tuple(_number_lines(ending, steps.stop)),
+        tuple(number_lines(ending, steps.stop)),
         sequel=tuple(line.command for line in sequel),
     )
 
 
-def _number_lines(lines: Iterable[LiveLine], first: int) -> Iterator[ScriptLine]:
+def add_complaint(goal: Property, world: World, why: str) -> str:
+    """Put the goal's own explanation, if it gives one, before another."""
+    verdict = goal(world)
+    return f"{verdict}; {why}" if isinstance(verdict, Clash) else why
+
+
+def number_lines(lines: Iterable[LiveLine], first: int) -> Iterator[ScriptLine]:
     """Yield the lines of a live run that begins at this step, with the steps that each takes."""
     for command, sentence in lines:
         run = parse(command)

@@ -33,45 +33,60 @@ class LiveRun(NamedTuple):
     steps: int
 
 
-def run_live(session: Session, stall: Stall) -> LiveRun | None:
-    """Continue a session whose faults have stopped.  Return None if it reaches the goal."""
-    lines: list[LiveLine] = []
+class LiveContinuation:
+    """Continues a session whose faults have stopped, towards a goal. `lines` are its commands."""
 
-    def say(command: str, sentence: str) -> None:
-        session.say(command)
-        lines.append(LiveLine(command, sentence))
+    def __init__(self, session: Session, goal: Property) -> None:
+        self._session = session
+        self._goal = goal
+        self.lines: list[LiveLine] = []
+        for flight in session.state.in_flight():
+            if flight.held:
+                self._say(f"release {flight.name}", "A held message is released.")
 
-    def settle() -> bool:
-        steps, reached = _settle(session, stall.goal)
-        if steps:
-            outcome = "holds" if reached else "is not reached"
-            goal = caption(stall.goal.name, stall.goal.label)
-            sentence = f"The live schedule runs without faults, and {goal} {outcome}."
-            lines.append(LiveLine(f"run live {steps}", sentence))
+    def advance(self, requests: Iterable[Ask] = ()) -> bool:
+        """Submit requests, and let the run settle. Return whether it reaches the goal."""
+        self._submit(requests, "a new request")
+        reached = self._run_schedule()
+        for _ in range(OWED_PER_NODE * len(self._session.nodes)):
+            if reached or not (owed := required_inputs(self._session.world)):
+                break
+            self._submit(owed, "the input that its user owes")
+            reached = self._run_schedule()
         return reached
 
-    def submit(asks: Iterable[Ask], what: str) -> None:
-        for ask in asks:
-            if session.refusal(command := spell_action(session, ask)) is None:
-                say(command, f"{ask.pid} gets {what}.")
+    def _say(self, command: str, sentence: str) -> None:
+        self._session.say(command)
+        self.lines.append(LiveLine(command, sentence))
 
-    for flight in session.state.in_flight():
-        if flight.held:
-            say(f"release {flight.name}", "A held message is released.")
-    since, reached = session.state.step, False
-    for number, requests in enumerate(((), *stall.requests)):
-        submit(requests, "a new request")
-        reached = settle()
-        for _ in range(OWED_PER_NODE * len(session.nodes)):
-            if reached or not (owed := required_inputs(session.world)):
-                break
-            submit(owed, "the input that its user owes")
-            reached = settle()
-        if reached and number:
+    def _submit(self, asks: Iterable[Ask], what: str) -> None:
+        for ask in asks:
+            command = spell_action(self._session, ask)
+            if self._session.refusal(command) is None:
+                self._say(command, f"{ask.pid} gets {what}.")
+
+    def _run_schedule(self) -> bool:
+        steps, reached = _settle(self._session, self._goal)
+        if steps:
+            outcome = "holds" if reached else "is not reached"
+            goal = caption(self._goal.name, self._goal.label)
+            sentence = f"The live schedule runs without faults, and {goal} {outcome}."
+            self.lines.append(LiveLine(f"run live {steps}", sentence))
+        return reached
+
+
+def run_live(session: Session, stall: Stall) -> LiveRun | None:
+    """Continue a session whose faults have stopped.  Return None if it reaches the goal."""
+    live = LiveContinuation(session, stall.goal)
+    since = session.state.step
+    reached = live.advance()
+    if reached:
+        since = session.state.step
+    for requests in stall.requests:
+        if live.advance(requests):
             return None
-        if reached:
-            since = session.state.step
-    return None if reached else LiveRun(lines, session.state.step - since)
+        reached = False
+    return None if reached else LiveRun(live.lines, session.state.step - since)
 
 
 def _settle(session: Session, goal: Property) -> tuple[int, bool]:

@@ -8,6 +8,7 @@ from math import inf
 
 from playground.core import Ask
 from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
+from playground.fuzz.goal_notes import GoalNote
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import Progress
@@ -61,10 +62,13 @@ def fuzz_report(
         return replace(report, grounds=report.grounds[:1])  # it need not be a shortest run
     head, *rest = describe_verdict(result)
     grounds = (*list_warnings(session, request), *rest, Sentence(result.summary()))
+    grounds = (*(Sentence(note.describe()) for note in result.goal_notes), *grounds)
     found = result.violation
     if found is None and (outside := result.outside):
         grounds = (*map(Sentence, outside.describe()), *grounds)
         return SearchReport("outside-the-model", head.text, grounds).with_run(outside.run)
+    if found is None and result.goal_notes:
+        return _report_note(result.goal_notes[0], head, grounds)
     if found is None:
         return SearchReport("", head.text, grounds)
     if found.doubt:
@@ -78,3 +82,10 @@ def fuzz_report(
     headline = found.headline(name_first=False)
     report = SearchReport(f"breaks-{found.property.name}", headline, grounds, bug=found.blame.bug)
     return report.with_run(run, limit)
+
+
+def _report_note(note: GoalNote, head: Sentence, grounds: tuple[Sentence, ...]) -> SearchReport:
+    """Return a clean result, with the run of a note as its path."""
+    report = SearchReport(f"waits-{note.property.name}", head.text, grounds)
+    settling = sum(len(line.steps) for line in note.ending if line.summary)
+    return report.with_run(note.run, len(note.run.steps) - settling + MAX_SHOWN_STEPS)

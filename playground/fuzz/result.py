@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from playground.catalog.program_names import is_program
 from playground.fuzz.coverage import Reached
 from playground.fuzz.finding import Finding
+from playground.fuzz.goal_notes import GoalNote
 from playground.model_checker.walks.campaign import Reason
 from playground.model_checker.walks.tally import Effort
 from playground.search.folding import Counterexample
@@ -58,6 +59,7 @@ class FuzzResult:
     checked  the properties checked; `workload_goals` only in runs without further inputs
     reached  the values that the runs reached and the lines they missed, if nothing was found
     outside  a failure that is no violation, because it needs a fault that the model lacks
+    goal_notes        the goals that some run reached only after further requests, without a bug
     cluster_problems  the workers that were lost or refused, and why the cluster failed
 
     Only for programs:
@@ -92,6 +94,7 @@ class FuzzResult:
     outside: OutsideFailure | None = None
     cluster_problems: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
+    goal_notes: tuple[GoalNote, ...] = ()
 
     @property
     def verdict(self) -> str:
@@ -127,9 +130,9 @@ class FuzzResult:
     def __str__(self) -> str:
         if self.violation is None:
             head = "No violation found." if self.verdict == "bounded" else self.headline()
-            return "\n".join(
-                [f"{head} {self.summary()}", *(self.outside.describe() if self.outside else ())]
-            )
+            outside = self.outside.describe() if self.outside else []
+            notes = [line for note in self.goal_notes for line in note.format_lines()]
+            return "\n".join([f"{head} {self.summary()}", *outside, *notes])
         found = self.violation
         steps = found.counterexample.format_lines() if found.is_shown else found.timeline
         return "\n".join([found.headline(), found.assessment(), *steps, *found.hints()])
@@ -213,6 +216,7 @@ class FuzzResult:
             },
             "why": found.counterexample.report_why() if found else None,
             "outside_model": self.outside and self.outside.report(),
+            "goal_notes": [note.report() for note in self.goal_notes],
         }
 
     def _report_checks(self) -> dict[str, Any]:

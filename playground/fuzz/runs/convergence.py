@@ -3,7 +3,7 @@
 Rules
 -----
 
-`stall` takes a run through these phases:
+`converge` takes a run through these phases:
 
 1. The faults stop. Pending choices are made, crashed nodes recover unless the model tolerates their
    absence or forbids recovery, and what is left of the workload is submitted.
@@ -11,12 +11,14 @@ Rules
    the model allows at once, or if all clients are down. A goal is not owed after a fault that it
    names as an excuse, and a workload goal is not owed after inputs beyond the workload.
 3. The oracles report the truth, and the run settles: messages are delivered, and a random timer
-   fires whenever they have drained or have used up their share of the steps.
+   fires whenever they have drained or have used up their share of the steps. Users give the inputs
+   that they owe. A goal that is missed now is a *hang*.
 4. The clients make new requests, and the run settles again. If a goal is missed then, there are up
    to RETRIES more rounds of requests.
 
-A goal is reported if it is missed in the first round of requests and in every later one. If no
-request is possible, the result of phase 3 stands.
+A goal that is missed in the first round of requests and in every later one is a *stall*. If no
+request is possible, every hang is one. `playground.fuzz.runs.hangs` judges the other hangs, since a
+request can also wake a protocol that should not have needed it.
 
 Theory of operation
 -------------------
@@ -36,7 +38,7 @@ Limits
 This is a fast filter, not a proof in either direction. It tries one finite schedule, and timers in
 random order can starve a correct protocol. So the fuzzer reports a stall only if the live schedule
 misses the goal as well, and calls it a dead end only if an exhaustive search agrees
-(`playground.fuzz.liveness`). A goal counts as reached once it holds at any pause in the deliveries.
+(`playground.fuzz.finding`). A goal counts as reached once it holds at any pause in the deliveries.
 A run with a pending crash point is not judged, since its faults have not stopped.
 """
 
@@ -48,6 +50,7 @@ from random import Random
 from typing import NamedTuple
 
 from playground.core import Action, Ask, Crash, Deliver
+from playground.core.client_programs import owed_input
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.inputs import AskTemplate
 from playground.fuzz.runs.limits import Limits
@@ -87,25 +90,59 @@ class Stall(NamedTuple):
     requests: tuple[tuple[Ask, ...], ...]
 
 
+class Hang(NamedTuple):
+    """A goal that a run did not reach before any further request.
+
+    faulty   the run until the faults stopped, with the final recoveries
+    settled  the run until it had settled, which begins with `faulty`
+    bodies   the numbers of the nodes' states then
+    """
+
+    goal: Property
+    faulty: tuple[Action, ...]
+    settled: tuple[Action, ...]
+    bodies: tuple[int, ...]
+
+
+class Convergence(NamedTuple):
+    """What became of a run's goals. `requests` are the rounds of inputs that followed the hangs."""
+
+    hangs: tuple[Hang, ...] = ()
+    stall: Stall | None = None
+    requests: tuple[tuple[Ask, ...], ...] = ()
+
+    def find_hang(self, name: str) -> Hang | None:
+        return next((hang for hang in self.hangs if hang.goal.name == name), None)
+
+
 def stall(run: Run, limits: Limits) -> Stall | None:
     """Stop the faults, continue `run` in place, and return a goal that stays unreached."""
+    return converge(run, limits).stall
+
+
+def converge(run: Run, limits: Limits, *, retry: bool = True) -> Convergence:
+    """Stop the faults, and continue `run` in place. Without `retry`, make no further requests."""
     if any(run.body(pid).crash_point is not None for pid in run.pids):
-        return None
+        return Convergence()
     adversary = Adversary(run, limits, Random(0))
     _stop_faults(adversary)
     owed = _owed_goals(run, limits)
     if not (owed and _expects_progress(adversary)):
-        return None
+        return Convergence()
     faulty = tuple(run.log)
     for report in _reports(run, limits):
         adversary.handle_event(report)
     missed = settle(adversary, owed)
+    hangs = tuple(Hang(goal, faulty, tuple(run.log), tuple(run.bodies)) for goal in missed)
+    if not retry:
+        return Convergence(hangs)
     of_workload = limits.plan.workload_goals
     retested = [g for g in owed if g.property.name not in of_workload or g.property in missed]
     missed, requests = _retry(adversary, retested, missed)
     if not missed:
-        return None
-    return Stall(missed[0], faulty, () if missed[0].name in of_workload else requests)
+        return Convergence(hangs, None, requests)
+    stalled = Stall(missed[0], faulty, () if missed[0].name in of_workload else requests)
+    return Convergence(hangs, stalled, requests)
 
 
 def _stop_faults(adversary: Adversary) -> None:
@@ -222,10 +259,23 @@ def settle(adversary: Adversary, goals: list[Check]) -> list[Property]:
         before = run.bodies[:]
         _drain(adversary, min(end, len(run.log) + STEPS // 4))
         state = run.snapshot()
-        if missed := [goal for goal in missed if not goal.holds(state)]:
+        missed = [goal for goal in missed if not goal.holds(state)]
+        if missed and not _give_owed_inputs(adversary):
             adversary.trigger_timeout(run.pids)
         quiet = quiet + 1 if run.bodies == before else 0
     return [goal.property for goal in missed]
+
+
+def _give_owed_inputs(adversary: Adversary) -> bool:
+    """Give idle clients the inputs that their users owe. Return whether that changed a node."""
+    run = adversary.run
+    before = run.bodies[:]
+    for pid in adversary.limits.debtors:
+        body = run.body(pid)
+        is_idle = not (body.down or body.program or pid in run.corrupt)
+        if is_idle and (owed := owed_input(body.role)) is not None:
+            adversary.handle_event(Ask(pid, owed))
+    return run.bodies != before
 
 
 def _drain(adversary: Adversary, end: int) -> None:

@@ -11,12 +11,13 @@ from functools import partial
 from random import Random
 from typing import Literal
 
-from playground.core import Ask, Corrupt, Crash, Drop
+from playground.core import Action, Ask, Corrupt, Crash, Drop
 from playground.fuzz.runs.adversary import Adversary
-from playground.fuzz.runs.convergence import Stall, stall
+from playground.fuzz.runs.convergence import Convergence, Stall, converge
 from playground.fuzz.runs.epochs import run_epoch
 from playground.fuzz.runs.failures import run_failures
 from playground.fuzz.runs.guidance.guide import Guide
+from playground.fuzz.runs.hangs import HangFilter
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Plan
 from playground.fuzz.runs.strategies import Strategy
@@ -27,7 +28,7 @@ from playground.model_checker.errors import Raised
 from playground.model_checker.walks.reach import Meter
 from playground.model_checker.walks.runner import Run, Runner
 from playground.model_checker.walks.safety import Checker, Violated
-from playground.model_checker.walks.tally import Failure, Tally
+from playground.model_checker.walks.tally import Failure, Suspect, Tally
 from playground.model_checker.walks.transitions import Transitions
 
 FIRST_BATCH, LATER_BATCHES = (3_000, 0.4), (200_000, 0.1)
@@ -99,6 +100,7 @@ class Fuzzer:
         self._confirm = confirm
         self._stalled = False
         self._size = 0
+        self._hangs = HangFilter(plan)
         self._is_reliable = "lossy" not in self.limits.model.links
         pids, needs_workload = plan.start.rules.pids, self.limits.model.timing == "rounds"
         self._operations = [] if needs_workload else plan.inputs.list_operations(pids)
@@ -110,6 +112,7 @@ class Fuzzer:
         self.runner = Runner(Transitions(self.plan.start, self.meter), poll)
         self.runner.steps = steps
         self._checker = Checker(self.runner.behaviour, self.plan.properties)
+        self._hangs.forget_states()
 
     def run_batch(self, seed: int, number: int, tally: Tally, poll: Callable[[], None]) -> None:
         """Run a batch up to its first safety violation.  `poll` may raise an exception to stop it;
@@ -120,6 +123,7 @@ class Fuzzer:
             effort.steps = self.runner.steps
             poll()
 
+        self._hangs = HangFilter(self.plan)
         self._empty_caches(0, report)
         guide, emptied = Guide(self.plan, self.runner, random), 0
         self._size, liveness = LATER_BATCHES if number else FIRST_BATCH
@@ -289,14 +293,28 @@ class Fuzzer:
                 adversary.attempt(Drop(envelope))
         tally.effort.liveness_checks += 1
         actions = tuple(run.log)
-        found = stall(run, self.limits)
+        found = converge(run, self.limits)
         run.check()
-        if found and not self._stalled and (kind := self._confirm(found)):
-            self._stalled = True  # only the first is reported, and confirming is slow
-            tally.note(Failure("liveness", found.goal.name, actions))
-            if kind == "dead_end" or not self._has_safety:
-                tally.settled = True
-                self._size = self.runner.steps + (STEPS_AFTER_DEAD_END if self._has_safety else 0)
+        if not self._stalled:  # only the first is reported, and confirming is slow
+            self._judge_goals(found, actions, tally)
+
+    def _judge_goals(self, found: Convergence, actions: tuple[Action, ...], tally: Tally) -> None:
+        if found.stall and (kind := self._confirm(found.stall)):
+            self._report(Failure("liveness", found.stall.goal.name, actions), kind, tally)
+            return
+        for hang in found.hangs:
+            if self.meter.lines.trace(self._hangs.is_bug, hang, self.runner.steps):
+                self._report(Failure("hang", hang.goal.name, actions), "dead_end", tally)
+                return
+            if found.requests:
+                tally.suspect(Suspect(self._hangs.rank(hang), hang.goal.name, actions))
+
+    def _report(self, failure: Failure, kind: StallKind, tally: Tally) -> None:
+        self._stalled = True
+        tally.note(failure)
+        if kind == "dead_end" or not self._has_safety:
+            tally.settled = True
+            self._size = self.runner.steps + (STEPS_AFTER_DEAD_END if self._has_safety else 0)
 
 
 def _describe_failure(error: Violated | Raised, run: Run) -> Failure:

@@ -64,6 +64,15 @@ class Inputs:
         planned = Counter((a.pid, each) for a in self.workload for each in (a.input, *a.then))
         return not Counter((a.pid, a.input) for a in asks) <= planned
 
+    def is_reordered_by(self, actions: Iterable[Action]) -> bool:
+        """Return whether some node gets its part of the workload in another order."""
+        given = [a for a in actions if isinstance(a, Ask) and a in self.workload]
+        for pid in {ask.pid for ask in given}:
+            listed = (ask for ask in self.workload if ask.pid == pid)
+            if not all(ask in listed for ask in given if ask.pid == pid):  # `in` consumes `listed`
+                return True
+        return False
+
     def list_texts(self) -> list[str]:
         """Return the texts in the workload, and the payloads of further requests."""
         given = [each for ask in self.workload for each in (ask.input, *ask.then)]

@@ -65,6 +65,7 @@ class Limits:
     crashable  the nodes that may crash without being traitors
     replays    a message that was delivered may arrive again at any later time
     takers     the nodes that accept each kind of oracle report
+    debtors    the nodes whose users may owe them an input
     """
 
     def __init__(self, plan: Plan) -> None:
@@ -92,6 +93,7 @@ class Limits:
         self._workload: dict[Pid, list[Input]] = {}
         for ask in plan.inputs.workload:
             self._workload.setdefault(ask.pid, []).extend((ask.input, *ask.then))
+        self.debtors = [pid for pid in self.processes if hasattr(start.nodes[pid], "__owes__")]
         self.takers: dict[type[Input], list[Pid]] = {
             kind: pids
             for kind in (Appoint, Accuse, Clear, NewView)

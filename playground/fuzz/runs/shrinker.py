@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from copy import copy
 
 from playground.core import Action, Ask, Envelope, Fire, Tick
-from playground.fuzz.runs.convergence import Stall, stall
+from playground.fuzz.runs.convergence import Hang, Stall, converge, stall
 from playground.fuzz.runs.fuzzer import Fuzzer
 from playground.model_checker.errors import Raised
 from playground.model_checker.traces.minimise import shrink_run
@@ -18,17 +18,22 @@ from playground.protocol import Pid
 
 
 class Shrinker:
-    """Replays parts of a failed run. `stall` and `raised` describe the latest failed replay.
+    """Replays parts of a failed run. `stall`, `hang` and `raised` describe the last that failed.
 
-    `accept` may demand more of a stall than that it misses the same goal.
+    `accept` and `accept_hang` may demand more than that a run misses the same goal.
     """
 
     def __init__(
-        self, fuzzer: Fuzzer, failure: Failure, accept: Callable[[Stall], bool] = lambda _: True
+        self,
+        fuzzer: Fuzzer,
+        failure: Failure,
+        accept: Callable[[Stall], bool] = lambda _: True,
+        accept_hang: Callable[[Hang], bool] = lambda _: True,
     ) -> None:
         self.accept = accept
+        self.accept_hang = accept_hang
         self._runner, self.limits, self.failure = fuzzer.runner, fuzzer.limits, failure
-        liveness = failure.kind == "liveness"
+        liveness = failure.kind in ("liveness", "hang")
         properties = [
             p
             for p in fuzzer.plan.properties
@@ -36,6 +41,7 @@ class Shrinker:
         ]
         self._checker = Checker(self._runner.behaviour, properties)
         self.stall: Stall | None = None
+        self.hang: Hang | None = None
         self.raised: Raised | None = None
 
     def shrink(self, actions: Actions) -> Iterator[Actions]:
@@ -88,6 +94,8 @@ class _Attempt:
 
     def conclude(self) -> Actions | None:
         failure = self._shrinker.failure
+        if failure.kind == "hang":
+            return self._conclude_hang()
         if failure.kind != "liveness":
             return None
         try:
@@ -97,6 +105,17 @@ class _Attempt:
         if found is None or found.goal.name != failure.name or not self._shrinker.accept(found):
             return None
         self._shrinker.stall = found
+        return tuple(self._run.log)
+
+    def _conclude_hang(self) -> Actions | None:
+        try:
+            found = converge(self._run.fork(), self._shrinker.limits, retry=False)
+        except Raised:
+            return None
+        hang = found.find_hang(self._shrinker.failure.name)
+        if hang is None or not self._shrinker.accept_hang(hang):
+            return None
+        self._shrinker.hang = hang
         return tuple(self._run.log)
 
     def _is_in_turn(self, action: Action) -> bool:

@@ -8,6 +8,7 @@ from functools import reduce
 from math import ceil
 from random import Random
 from time import monotonic
+from typing import Literal
 
 from playground import values
 from playground.core import (
@@ -43,6 +44,7 @@ from playground.protocol.detector import Accuse
 from playground.protocol.events import Emit
 from playground.protocol.execution import can_handle
 from playground.protocol.membership import NewView
+from playground.protocol.observations import NodeStep
 from playground.protocol.properties import Excuse
 from playground.protocol.replies import reply_rule
 
@@ -52,6 +54,13 @@ fewer. The time for a state grows with about the square of that number."""
 
 RETRIES, RETRY_STEPS = 3, 300
 """How often clients repeat their requests after a fault, and the steps that follow each time."""
+
+NODE_FAULTS: frozenset[Excuse] = frozenset({"crash", "traitor"})
+"""The faults after which a client has to repeat its request, because a node may have lost it."""
+
+Exemption = Literal["not_promised", "failed_node", "refused_request"]
+"""Why a dead end is no bug: the goal's assumptions exclude the run, or a repeated request ends it
+after a node has failed, or after a request was refused or ignored."""
 
 
 def is_dead_end(world: World, goal: Property, recoveries: int = 0) -> bool:
@@ -109,42 +118,72 @@ def list_excuses(
 
 
 def is_owed(start: World, missed: Violation, inputs: Sequence[Action]) -> bool:
-    """Check whether a dead end lies within the goal's own assumptions.
+    """Check whether a search's dead end lies within the goal's own assumptions."""
+    return find_exemption(start, missed.trace, missed.world, missed.property, inputs) is None
+
+
+def find_exemption(
+    start: World, trace: Sequence[Action], end: World, goal: Property, inputs: Sequence[Action]
+) -> Exemption | None:
+    """Return why a goal need not be reachable at the end of a run, or None if it is owed there.
 
     Progress is due only once crashed nodes have recovered, if they can, oracles have reported the
-    others, and clients have repeated a request that was refused, or that a failed node had.
+    others, and clients have repeated a request that was refused or ignored, or that a failed node
+    had.
     """
-    goal, end, model = missed.property, missed.world, start.rules.model
-    left = list_violated_assumptions(start, missed.trace)
+    model = start.rules.model
+    left = list_violated_assumptions(start, trace)
     left |= {breach.assumption for breach in [find_excess_faults(start)] if breach}
-    faults = list_excuses(missed.trace, start.down, end.down, end.corrupt)
+    faults = list_excuses(trace, start.down, end.down, end.corrupt)
     if left & goal.needs or faults & goal.excuses or goal.name in model.gives_up:
-        return False
+        return "not_promised"
     asks = [action for action in inputs if isinstance(action, Ask)]
     gone = end.corrupt if model.recovery else end.corrupt | end.down
     if asks and all(ask.pid in gone for ask in asks):
-        return False
-    if not (faults & {"crash", "traitor"} or _has_refusal(start, missed.trace)):
-        return True
-    try:
-        return not _is_reached_by_retries(end, goal, asks)
-    except CannotStep:  # a handler need not accept a request twice
-        return True
+        return "not_promised"
+    if faults & NODE_FAULTS:
+        return "failed_node" if _do_retries_help(end, goal, asks) else None
+    if _has_refusal(start, trace):
+        return "refused_request" if _do_retries_help(end, goal, asks) else None
+    ignored = _list_ignored(start, trace, asks)
+    return "refused_request" if ignored and _do_retries_help(end, goal, ignored) else None
 
 
-def _has_refusal(world: World, trace: Iterable[Action]) -> bool:
+def is_refusal(node_steps: Iterable[NodeStep]) -> bool:
+    """Check whether one of these steps answers a request by refusing it."""
+    outputs = (e.output for each in node_steps for e in each.effects if type(e) is Emit)
+    return any(rule and rule.refusal for rule in map(reply_rule, outputs))
+
+
+def _has_refusal(world: World, actions: Sequence[Action]) -> bool:
     """Check whether a request is refused in this run, or by the messages in flight at its end."""
-    actions = list(trace)
     for n in range(len(actions) + RETRY_STEPS):
         action = actions[n] if n < len(actions) else next(enabled_actions(world), None)
         if action is None:
             break
         done = perform(world, action)
-        outputs = (e.output for each in done.node_steps for e in each.effects if type(e) is Emit)
-        if any(rule and rule.refusal for rule in map(reply_rule, outputs)):
+        if is_refusal(done.node_steps):
             return True
         world = done.world
     return False
+
+
+def _list_ignored(world: World, trace: Iterable[Action], asks: Sequence[Ask]) -> list[Ask]:
+    """Return those of `asks` that change nothing in this run, as at a node that no longer leads."""
+    ignored = []
+    for action in trace:
+        done = perform(world, action)
+        if isinstance(action, Ask) and action in asks and not done.has_effect(world, action.pid):
+            ignored.append(action)
+        world = done.world
+    return ignored
+
+
+def _do_retries_help(world: World, goal: Property, asks: Sequence[Ask]) -> bool:
+    try:
+        return _is_reached_by_retries(world, goal, asks)
+    except CannotStep:  # a handler need not accept a request twice
+        return False
 
 
 def _is_reached_by_retries(world: World, goal: Property, asks: Sequence[Ask]) -> bool:

@@ -2,20 +2,32 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple, get_args
 
 from playground.core import Action
 from playground.model_checker.walks.reach import Reach
 
-Kind = Literal["safety", "exception", "liveness"]
-"""Kinds of failure, the most serious first."""
+Kind = Literal["safety", "exception", "liveness", "hang"]
+"""Kinds of failure, the most serious first. A hang is a dead end that further requests may end."""
+
+MAX_SUSPECTS = 3
+"""The number of suspects that a tally keeps for each property."""
 
 
 class Failure(NamedTuple):
     """A failed run. `name` is the violated property, or empty if a handler raised."""
 
     kind: Kind
+    name: str
+    actions: tuple[Action, ...]
+
+
+class Suspect(NamedTuple):
+    """A run that is no failure, but may deserve a note. A lower `rank` is more telling."""
+
+    rank: tuple[int, ...]
     name: str
     actions: tuple[Action, ...]
 
@@ -44,15 +56,27 @@ class Tally:
     failure: Failure | None = None
     reach: Reach | None = None
     settled: bool = False  # no later batch is needed, although the failure is not one of safety
+    suspects: list[Suspect] = field(default_factory=list)
 
     def note(self, failure: Failure | None) -> None:
         found = filter(None, (self.failure, failure))
         self.failure = min(found, key=lambda f: get_args(Kind).index(f.kind), default=None)
 
+    def suspect(self, *found: Suspect) -> None:
+        """Keep the most telling suspects of each property, and among equals the earliest."""
+        counts = Counter[str]()
+        kept = []
+        for each in sorted([*self.suspects, *found], key=lambda each: each.rank):
+            counts[each.name] += 1
+            if counts[each.name] <= MAX_SUSPECTS:
+                kept.append(each)
+        self.suspects = kept
+
     def __add__(self, later: Tally) -> Tally:
         reach = self.reach.merge(later.reach) if self.reach and later.reach else None
         total = Tally(self.effort + later.effort, self.failure, reach or self.reach or later.reach)
         total.note(later.failure)
+        total.suspect(*self.suspects, *later.suspects)
         return total
 
     def has_found(self, kind: Kind) -> bool:

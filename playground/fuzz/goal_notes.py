@@ -1,0 +1,194 @@
+"""Notes on goals that a run reached only after further requests, where that is no proven bug."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+from playground.core import Action, Ask, CannotStep
+from playground.fuzz.finding import Finding, number_lines
+from playground.fuzz.hang_reduction import HangReduction, shrink_hang
+from playground.fuzz.liveness import LiveContinuation
+from playground.fuzz.runs.convergence import Hang, converge
+from playground.fuzz.runs.fuzzer import Fuzzer
+from playground.fuzz.runs.hangs import Acquittal, has_other_inputs, judge_hang
+from playground.model_checker.alarm import pause_alarms
+from playground.model_checker.errors import Raised, Stopped
+from playground.model_checker.walks.runner import Run
+from playground.model_checker.walks.safety import Checker
+from playground.model_checker.walks.tally import Failure, Suspect
+from playground.protocol import Clash, Property
+from playground.search.counterexample import copy_session, replay_actions
+from playground.search.folding import Counterexample, ScriptLine, fold_run
+from playground.session.session import Session
+from playground.session.verdicts import look_ahead, run_to_end
+from playground.text.errors import BadInput
+from playground.text.property_names import verdict_phrase
+
+NOTE_SHRINK_STEPS = 5_000
+"""The step budget for shrinking the run of a note. It is small, because the campaign has passed."""
+
+REASONS: dict[Acquittal, str] = {
+    "not_promised": "Not a bug: its assumptions exclude this run.",
+    "failed_node": "Not a bug: after a node has failed, clients may have to ask again.",
+    "refused_request": "Not a bug: a client whose request is refused or ignored has to ask again.",
+    "other_inputs": "Not counted as a bug: the run's inputs differ from the workload.",
+    "unproved": "This may be a bug, but a search proved no dead end.",
+}
+
+
+@dataclass(frozen=True)
+class GoalNote:
+    """A run that misses a goal until clients make further requests.
+
+    why      the goal's own explanation, or ""
+    reason   why this is no failure
+    first    the step of the session after which the run begins
+    session  a copy of the fuzzed session, at the end of the run
+    ending   the commands after the faults have stopped
+    sequel   the further requests and the commands that then reach the goal
+    """
+
+    property: Property
+    why: str
+    reason: Acquittal
+    first: int
+    session: Session
+    ending: tuple[ScriptLine, ...]
+    sequel: tuple[str, ...]
+
+    @cached_property
+    def run(self) -> Counterexample:
+        return fold_run(self.session, self.first, None, self.ending)
+
+    def describe(self) -> str:
+        verb = "was reached in one run only after further requests"
+        phrase = verdict_phrase(self.property, verb, name_first=True)
+        complaint = f": {self.why}" if self.why else ""
+        return f"Note: {phrase}{complaint}. {REASONS[self.reason]}"
+
+    def format_run(self) -> list[str]:
+        """Return the commands up to the hang, and those that end it, as one line each."""
+        trace = "; ".join(self.run.trace) or "no further step"
+        return [f"The run: {trace}", f"Reached after: {'; '.join(self.sequel)}"]
+
+    def format_lines(self) -> list[str]:
+        return [self.describe(), *(f"  {line}" for line in self.format_run())]
+
+    def report(self) -> dict[str, Any]:
+        return {
+            "property": self.property.name,
+            "label": self.property.label,
+            "why": self.why or None,
+            "reason": self.reason,
+            "trace": list(self.run.trace),
+            "sequel": list(self.sequel),
+        }
+
+
+@pause_alarms()
+def review_suspects(
+    session: Session, fuzzer: Fuzzer, suspects: Iterable[Suspect]
+) -> tuple[Finding | None, tuple[GoalNote, ...]]:
+    """Return a note for each goal with a suspect that a replay confirms, or else a failure, if
+    shrinking shows that a suspect is a bug after all. Ctrl-C leaves out the remaining ones.
+    """
+    notes: dict[str, GoalNote] = {}
+    with suppress(KeyboardInterrupt):
+        for suspect in suspects:
+            if suspect.name in notes:
+                continue
+            found = _review(session, fuzzer, Failure("hang", suspect.name, suspect.actions))
+            if isinstance(found, Finding):
+                return found, ()
+            if found:
+                notes[suspect.name] = found
+    return None, tuple(notes.values())
+
+
+def _review(session: Session, fuzzer: Fuzzer, failure: Failure) -> Finding | GoalNote | None:
+    hangs = _shrink_briefly(fuzzer, failure)
+    for hang in dict.fromkeys([*hangs[-1:], *hangs[:1]]):  # requests may not end the simplest
+        reason = judge_hang(fuzzer.plan, hang)
+        if reason is None:
+            return _reduce_bug(session, fuzzer, failure._replace(actions=hang.faulty))
+        with suppress(Raised, CannotStep, BadInput):  # the random runs report a handler that raises
+            if note := _confirm(session, hang, _list_requests(fuzzer, hang), reason):
+                return note
+    return None
+
+
+def _shrink_briefly(fuzzer: Fuzzer, failure: Failure) -> list[Hang]:
+    """Return the hang of a run and ever simpler ones, which keep to the workload if it does."""
+    runner = fuzzer.runner
+    hangs: list[Hang] = []
+
+    def poll() -> None:
+        if hangs and runner.steps > NOTE_SHRINK_STEPS:
+            raise Stopped
+
+    def accept(hang: Hang) -> bool:
+        may_differ = not hangs or has_other_inputs(fuzzer.plan, hangs[-1])
+        return may_differ or not has_other_inputs(fuzzer.plan, hang)
+
+    runner.steps = 0
+    runner.poll = poll
+    with suppress(Stopped):
+        for hang in shrink_hang(fuzzer, failure, accept):
+            hangs.append(hang)  # noqa: PERF402 - `poll` and `accept` read the list meanwhile
+    runner.poll = lambda: None
+    return hangs
+
+
+def _reduce_bug(session: Session, fuzzer: Fuzzer, failure: Failure) -> Finding:
+    reduction = HangReduction(session, fuzzer, failure)
+    try:
+        for _ in reduction.shrink(lambda: None):
+            pass
+    except (KeyboardInterrupt, Stopped):
+        return reduction.confirm(minimal=False)
+    return reduction.confirm(minimal=True)
+
+
+def _list_requests(fuzzer: Fuzzer, hang: Hang) -> tuple[tuple[Ask, ...], ...]:
+    """Return the rounds of further requests that the fuzzer makes after this hang."""
+    run = Run(fuzzer.runner, Checker(fuzzer.runner.behaviour, [hang.goal]))
+    for action in hang.faulty:
+        run.apply(action)
+    return converge(run, fuzzer.limits).requests
+
+
+def _confirm(
+    start: Session, hang: Hang, rounds: tuple[tuple[Ask, ...], ...], reason: Acquittal
+) -> GoalNote | None:
+    """Return the note, if a session misses the goal without the requests and reaches it with them.
+
+    The live schedule may avoid a hang that began while the fuzzer's run settled.
+    """
+    stuck = _replay_hang(start, hang.goal, hang.faulty)
+    stuck = stuck or _replay_hang(start, hang.goal, hang.settled)
+    if stuck is None:
+        return None
+    session, ending = stuck
+    sequel = LiveContinuation(copy_session(session), hang.goal)
+    if not any(sequel.advance(requests) for requests in rounds):
+        return None
+    verdict = hang.goal(session.world)
+    why = str(verdict) if isinstance(verdict, Clash) else ""
+    commands = tuple(line.command for line in sequel.lines)
+    return GoalNote(hang.goal, why, reason, start.state.step, session, ending, commands)
+
+
+def _replay_hang(
+    start: Session, goal: Property, actions: tuple[Action, ...]
+) -> tuple[Session, tuple[ScriptLine, ...]] | None:
+    """Replay a run and let it settle. Return None if it reaches the goal, or a fair run would."""
+    session = copy_session(start)
+    steps = replay_actions(session, actions)
+    live = LiveContinuation(session, goal)
+    if live.advance() or goal.name in run_to_end(look_ahead(session.state, (goal,))).goals:
+        return None
+    return session, tuple(number_lines(live.lines, steps.stop))

@@ -1,0 +1,98 @@
+"""Decides whether a run that misses a goal until clients make further requests shows a bug.
+
+It does if a search would say so: the run has had exactly the workload, the goal is owed at its end,
+and no order of messages and timers leads to it. The last two tests are the search's own
+(`playground.model_checker.liveness.dead_ends`).
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from functools import reduce
+from typing import Literal
+
+from playground.core import Action, Ask, CannotStep, Corrupt, Crash, FaultAction, World, step
+from playground.fuzz.runs.convergence import Hang
+from playground.fuzz.runs.plan import Plan
+from playground.model_checker.errors import SearchError
+from playground.model_checker.liveness.dead_ends import Exemption, find_exemption, is_dead_end
+from playground.protocol import Property
+
+Acquittal = Exemption | Literal["other_inputs", "unproved"]
+"""Why a hang is no failure: an exemption, inputs that differ from the workload, or no proof."""
+
+FREE_TRIALS, STEPS_PER_TRIAL = 4, 1_000
+"""How many hangs of one sort are judged at once, and the steps of a batch that earn another."""
+
+_Sort = tuple[str, bool, bool]
+
+
+def find_acquittal(plan: Plan, goal: Property, trace: Sequence[Action]) -> Acquittal | None:
+    """Return why the end of this run is no bug, or None if it is a dead end that is owed."""
+    if exemption := plan.exemptions.get(goal.name):
+        return exemption
+    try:
+        end = reduce(step, trace, plan.start)
+        if _has_rest_of_workload(plan, trace, end):
+            return "other_inputs"
+        if exemption := find_exemption(plan.start, trace, end, goal, plan.inputs.workload):
+            return exemption
+        return None if is_dead_end(end, goal) else "unproved"
+    except (SearchError, CannotStep):  # the random runs report a handler that raises
+        return "unproved"
+
+
+def judge_hang(plan: Plan, hang: Hang) -> Acquittal | None:
+    """Return why a hang is no bug, or None if it is one."""
+    if has_other_inputs(plan, hang):
+        return "other_inputs"
+    return find_acquittal(plan, hang.goal, hang.settled)
+
+
+def has_other_inputs(plan: Plan, hang: Hang) -> bool:
+    """Check for inputs that may rightly wait for more, like one arrival too many at a barrier."""
+    return plan.inputs.is_exceeded_by(hang.faulty) or plan.inputs.is_reordered_by(hang.faulty)
+
+
+def _has_rest_of_workload(plan: Plan, trace: Sequence[Action], end: World) -> bool:
+    """Check whether a client that is free to do so has yet to make a request of the workload."""
+    unasked = Counter(plan.inputs.workload) - Counter(a for a in trace if isinstance(a, Ask))
+    return any(ask.pid not in {*end.down, *end.corrupt, *end.programs} for ask in unasked)
+
+
+class HangFilter:
+    """Judges the hangs of one batch, as far as its steps pay for that.
+
+    Each sort of hang has an allowance of its own, so that the common and harmless ones, such as
+    those after a crash, cannot crowd out one without faults.
+    """
+
+    def __init__(self, plan: Plan) -> None:
+        self._plan = plan
+        self._trials = Counter[_Sort]()
+        self._judged: set[tuple[_Sort, tuple[int, ...]]] = set()
+
+    def forget_states(self) -> None:
+        """Call this when the states of nodes get other numbers."""
+        self._judged.clear()
+
+    def is_bug(self, hang: Hang, steps: int) -> bool:
+        """Judge a hang, unless one like it was, or the batch's `steps` so far allow no more."""
+        has_failed_node = any(isinstance(action, Crash | Corrupt) for action in hang.faulty)
+        sort = hang.goal.name, _has_fault(hang), has_failed_node
+        if self._trials[sort] >= FREE_TRIALS + steps // STEPS_PER_TRIAL:
+            return False
+        if (sort, hang.bodies) in self._judged or has_other_inputs(self._plan, hang):
+            return False
+        self._trials[sort] += 1
+        self._judged.add((sort, hang.bodies))
+        return find_acquittal(self._plan, hang.goal, hang.settled) is None
+
+    def rank(self, hang: Hang) -> tuple[int, ...]:
+        """Rank a hang for a note. One without faults is the least expected."""
+        return _has_fault(hang), has_other_inputs(self._plan, hang), len(hang.settled)
+
+
+def _has_fault(hang: Hang) -> bool:
+    return any(isinstance(action, FaultAction) for action in hang.faulty)
