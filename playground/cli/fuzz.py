@@ -21,7 +21,6 @@ from playground.text.english import join_words
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.fuzz.goal_notes import GoalNote
     from playground.fuzz.result import FuzzResult
     from playground.maelstrom.timed.schedule import Load
 
@@ -193,8 +192,6 @@ def _print_result(result: FuzzResult, save: Path | None, verbose: bool) -> None:
             for sentence in outside.describe():
                 print_text(sentence, "warn", hang=2)
             print_counterexample("The run outside the model", outside.run, verbose)
-        for note in result.goal_notes:
-            _print_note(note, verbose)
         return
     for hint in found.hints():
         print_text(hint, hang=2)
@@ -215,17 +212,3 @@ def _print_result(result: FuzzResult, save: Path | None, verbose: bool) -> None:
         print_text(f"Saved as {save}, with the steps of that replay, which may not show the bug.")
     else:
         shared.print_saved(save)
-
-
-def _print_note(note: GoalNote, verbose: bool) -> None:
-    """Print a note with its commands, or its full trace if that is asked for."""
-    from playground.cli.counterexample_text import print_trace
-
-    print_text()
-    print_text(note.describe(), hang=2)
-    with redirect_stdout(sys.stderr):  # the handlers run again, and may print
-        lines = note.format_run()
-    if verbose:
-        print_trace(note.run, verbose)
-    for line in lines[-1:] if verbose else lines:
-        print_text(line, "dim", indent=2, hang=2)

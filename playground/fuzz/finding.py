@@ -62,6 +62,7 @@ class Finding:
     doubt      why a replay has not confirmed it, which can only happen with a program
     timeline   the faults and operations of the timed run that it comes from
     sequel     the commands that confirmed a dead end, if the run is in it without them
+    advice     a further hint
     """
 
     kind: Literal["safety", "dead_end", "no_progress"]
@@ -77,6 +78,7 @@ class Finding:
     doubt: str = ""
     timeline: tuple[str, ...] = ()
     sequel: tuple[str, ...] = ()
+    advice: str = ""
 
     @cached_property
     def is_shown(self) -> bool:
@@ -140,6 +142,8 @@ class Finding:
                 f"If the goal is not promised without {join_words(down)}, declare "
                 f'{name} = {name}.unless("permanent crash").'
             )
+        if self.advice:
+            hints.append(self.advice)
         return hints
 
 

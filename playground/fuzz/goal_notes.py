@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
@@ -14,7 +14,7 @@ from playground.fuzz.hang_reduction import HangReduction, shrink_hang
 from playground.fuzz.liveness import LiveContinuation
 from playground.fuzz.runs.convergence import Hang, converge
 from playground.fuzz.runs.fuzzer import Fuzzer
-from playground.fuzz.runs.hangs import Acquittal, has_other_inputs, judge_hang
+from playground.fuzz.runs.hangs import Acquittal, has_other_inputs, has_request, judge_hang
 from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.errors import Raised, Stopped
 from playground.model_checker.walks.runner import Run
@@ -23,8 +23,10 @@ from playground.model_checker.walks.tally import Failure, Suspect
 from playground.protocol import Clash, Property
 from playground.search.counterexample import copy_session, replay_actions
 from playground.search.folding import Counterexample, ScriptLine, fold_run
+from playground.search.sentences import Sentence
 from playground.session.session import Session
 from playground.session.verdicts import look_ahead, run_to_end
+from playground.text.english import join_words
 from playground.text.errors import BadInput
 from playground.text.property_names import verdict_phrase
 
@@ -32,12 +34,17 @@ NOTE_SHRINK_STEPS = 5_000
 """The step budget for shrinking the run of a note. It is small, because the campaign has passed."""
 
 REASONS: dict[Acquittal, str] = {
-    "not_promised": "Not a bug: its assumptions exclude this run.",
-    "failed_node": "Not a bug: after a node has failed, clients may have to ask again.",
-    "refused_request": "Not a bug: a client whose request is refused or ignored has to ask again.",
-    "other_inputs": "Not counted as a bug: the run's inputs differ from the workload.",
     "unproved": "This may be a bug, but a search proved no dead end.",
+    "reachable": "Not a dead end: another order of messages and timeouts reaches it.",
+    "other_inputs": "Not counted as a bug: the run's inputs differ from the workload.",
+    "refused_request": "Not a bug: a client whose request is refused or ignored has to ask again.",
+    "failed_node": "Not a bug: after a node has failed, clients may have to ask again.",
+    "not_promised": "Not a bug: the model does not promise this goal.",
 }
+"""Why a note is no failure, the most suspicious reason first."""
+
+
+_VERB = "was reached only after further requests"
 
 
 @dataclass(frozen=True)
@@ -65,18 +72,14 @@ class GoalNote:
         return fold_run(self.session, self.first, None, self.ending)
 
     def describe(self) -> str:
-        verb = "was reached in one run only after further requests"
-        phrase = verdict_phrase(self.property, verb, name_first=True)
+        phrase = verdict_phrase(self.property, _VERB, name_first=True)
         complaint = f": {self.why}" if self.why else ""
-        return f"Note: {phrase}{complaint}. {REASONS[self.reason]}"
+        return f"Note: in one run, {phrase}{complaint}. {REASONS[self.reason]}"
 
     def format_run(self) -> list[str]:
         """Return the commands up to the hang, and those that end it, as one line each."""
         trace = "; ".join(self.run.trace) or "no further step"
         return [f"The run: {trace}", f"Reached after: {'; '.join(self.sequel)}"]
-
-    def format_lines(self) -> list[str]:
-        return [self.describe(), *(f"  {line}" for line in self.format_run())]
 
     def report(self) -> dict[str, Any]:
         return {
@@ -87,6 +90,18 @@ class GoalNote:
             "trace": list(self.run.trace),
             "sequel": list(self.sequel),
         }
+
+
+def describe_notes(notes: Sequence[GoalNote]) -> list[Sentence]:
+    """Describe the first note and those that may be bugs, each with its run, and name the rest."""
+    shown = [note for note in notes if note is notes[0] or note.reason == "unproved"]
+    sentences = []
+    for note in shown:
+        sentences.append(Sentence(note.describe(), "warn" if note.reason == "unproved" else ""))
+        sentences += [Sentence(line, indent=2) for line in note.format_run()]
+    if others := [note.property.name for note in notes if note not in shown]:
+        sentences.append(Sentence(f"Further requests were also needed for {join_words(others)}."))
+    return sentences
 
 
 @pause_alarms()
@@ -106,7 +121,7 @@ def review_suspects(
                 return found, ()
             if found:
                 notes[suspect.name] = found
-    return None, tuple(notes.values())
+    return None, tuple(sorted(notes.values(), key=lambda note: [*REASONS].index(note.reason)))
 
 
 def _review(session: Session, fuzzer: Fuzzer, failure: Failure) -> Finding | GoalNote | None:
@@ -115,6 +130,8 @@ def _review(session: Session, fuzzer: Fuzzer, failure: Failure) -> Finding | Goa
         reason = judge_hang(fuzzer.plan, hang)
         if reason is None:
             return _reduce_bug(session, fuzzer, failure._replace(actions=hang.faulty))
+        if reason == "not_promised" and hang.goal.name not in fuzzer.limits.model.gives_up:
+            continue  # as when all clients have failed; the fuzzer never reports such runs
         with suppress(Raised, CannotStep, BadInput):  # the random runs report a handler that raises
             if note := _confirm(session, hang, _list_requests(fuzzer, hang), reason):
                 return note
@@ -131,6 +148,8 @@ def _shrink_briefly(fuzzer: Fuzzer, failure: Failure) -> list[Hang]:
             raise Stopped
 
     def accept(hang: Hang) -> bool:
+        if not has_request(fuzzer.plan, hang):
+            return False
         may_differ = not hangs or has_other_inputs(fuzzer.plan, hangs[-1])
         return may_differ or not has_other_inputs(fuzzer.plan, hang)
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from itertools import chain
 
-from playground.core import Action
+from playground.core import Action, Drop
 from playground.fuzz.finding import DEAD_END, PROOF_COST, SHRINK_STEPS, Finding, add_complaint
 from playground.fuzz.runs.convergence import Hang
 from playground.fuzz.runs.fuzzer import Fuzzer
@@ -97,4 +97,10 @@ def _build_finding(session: Session, goal: Property, trace: tuple[Action, ...]) 
     replay_actions(session, trace)
     why = add_complaint(goal, session.world, DEAD_END)
     left = [each.breach for each in session.state.outside if each.breach.assumption in goal.needs]
-    return Finding("dead_end", goal, why, Blame.of(True, left), first, False, session)
+    found = Finding("dead_end", goal, why, Blame.of(True, left), first, False, session)
+    if not any(isinstance(action, Drop) for action in trace):
+        return found
+    declaration = f'{goal.name} = {goal.name}.unless("loss")'
+    return replace(
+        found, advice=f"If clients have to ask again after a loss, declare {declaration}."
+    )

@@ -8,7 +8,7 @@ from math import inf
 
 from playground.core import Ask
 from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
-from playground.fuzz.goal_notes import GoalNote
+from playground.fuzz.goal_notes import GoalNote, describe_notes
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import Progress
@@ -34,6 +34,7 @@ def describe_verdict(result: FuzzResult) -> list[Sentence]:
     return [
         Sentence(head, "bad" if result.complaints else "warn"),
         *problems,
+        *describe_notes(result.goal_notes),
         *map(Sentence, result.coverage()),
         *(result.reached.describe() if result.reached else ()),
         *(Sentence(text, indent=2 if index else 0) for index, text in enumerate(figures)),
@@ -62,7 +63,6 @@ def fuzz_report(
         return replace(report, grounds=report.grounds[:1])  # it need not be a shortest run
     head, *rest = describe_verdict(result)
     grounds = (*list_warnings(session, request), *rest, Sentence(result.summary()))
-    grounds = (*(Sentence(note.describe()) for note in result.goal_notes), *grounds)
     found = result.violation
     if found is None and (outside := result.outside):
         grounds = (*map(Sentence, outside.describe()), *grounds)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from playground.catalog.program_names import is_program
 from playground.fuzz.coverage import Reached
 from playground.fuzz.finding import Finding
-from playground.fuzz.goal_notes import GoalNote
+from playground.fuzz.goal_notes import GoalNote, describe_notes
 from playground.model_checker.walks.campaign import Reason
 from playground.model_checker.walks.tally import Effort
 from playground.search.folding import Counterexample
@@ -131,7 +131,7 @@ class FuzzResult:
         if self.violation is None:
             head = "No violation found." if self.verdict == "bounded" else self.headline()
             outside = self.outside.describe() if self.outside else []
-            notes = [line for note in self.goal_notes for line in note.format_lines()]
+            notes = [" " * each.indent + each.text for each in describe_notes(self.goal_notes)]
             return "\n".join([f"{head} {self.summary()}", *outside, *notes])
         found = self.violation
         steps = found.counterexample.format_lines() if found.is_shown else found.timeline

@@ -17,7 +17,7 @@ from playground.fuzz.runs.convergence import Convergence, Stall, converge
 from playground.fuzz.runs.epochs import run_epoch
 from playground.fuzz.runs.failures import run_failures
 from playground.fuzz.runs.guidance.guide import Guide
-from playground.fuzz.runs.hangs import HangFilter
+from playground.fuzz.runs.hangs import HangFilter, has_request
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Plan
 from playground.fuzz.runs.strategies import Strategy
@@ -306,7 +306,7 @@ class Fuzzer:
             if self.meter.lines.trace(self._hangs.is_bug, hang, self.runner.steps):
                 self._report(Failure("hang", hang.goal.name, actions), "dead_end", tally)
                 return
-            if found.requests:
+            if found.requests and has_request(self.plan, hang):
                 tally.suspect(Suspect(self._hangs.rank(hang), hang.goal.name, actions))
 
     def _report(self, failure: Failure, kind: StallKind, tally: Tally) -> None:

@@ -16,14 +16,18 @@ from playground.core import Action, Ask, CannotStep, Corrupt, Crash, FaultAction
 from playground.fuzz.runs.convergence import Hang
 from playground.fuzz.runs.plan import Plan
 from playground.model_checker.errors import SearchError
-from playground.model_checker.liveness.dead_ends import Exemption, find_exemption, is_dead_end
+from playground.model_checker.liveness.dead_ends import Exemption, find_exemption, find_prospect
 from playground.protocol import Property
+from playground.protocol.detector import Oracle
 
-Acquittal = Exemption | Literal["other_inputs", "unproved"]
-"""Why a hang is no failure: an exemption, inputs that differ from the workload, or no proof."""
+Acquittal = Exemption | Literal["other_inputs", "reachable", "unproved"]
+"""Why a hang is no failure: an exemption, inputs that differ from the workload, or no dead end."""
 
 FREE_TRIALS, STEPS_PER_TRIAL = 4, 1_000
 """How many hangs of one sort are judged at once, and the steps of a batch that earn another."""
+
+STEPS_PER_FAILED_PROOF = 50_000
+"""The steps after which a sort is judged again once a search has given up on it, which is slow."""
 
 _Sort = tuple[str, bool, bool]
 
@@ -38,7 +42,8 @@ def find_acquittal(plan: Plan, goal: Property, trace: Sequence[Action]) -> Acqui
             return "other_inputs"
         if exemption := find_exemption(plan.start, trace, end, goal, plan.inputs.workload):
             return exemption
-        return None if is_dead_end(end, goal) else "unproved"
+        prospect = find_prospect(end, goal)
+        return None if prospect == "dead_end" else prospect
     except (SearchError, CannotStep):  # the random runs report a handler that raises
         return "unproved"
 
@@ -53,6 +58,12 @@ def judge_hang(plan: Plan, hang: Hang) -> Acquittal | None:
 def has_other_inputs(plan: Plan, hang: Hang) -> bool:
     """Check for inputs that may rightly wait for more, like one arrival too many at a barrier."""
     return plan.inputs.is_exceeded_by(hang.faulty) or plan.inputs.is_reordered_by(hang.faulty)
+
+
+def has_request(plan: Plan, hang: Hang) -> bool:
+    """Check that a goal is not missed merely because no client has got to make its request."""
+    asks = (action for action in hang.faulty if isinstance(action, Ask))
+    return not plan.inputs.workload or any(not isinstance(ask.input, Oracle) for ask in asks)
 
 
 def _has_rest_of_workload(plan: Plan, trace: Sequence[Action], end: World) -> bool:
@@ -71,6 +82,7 @@ class HangFilter:
     def __init__(self, plan: Plan) -> None:
         self._plan = plan
         self._trials = Counter[_Sort]()
+        self._paused_until = Counter[_Sort]()
         self._judged: set[tuple[_Sort, tuple[int, ...]]] = set()
 
     def forget_states(self) -> None:
@@ -81,13 +93,17 @@ class HangFilter:
         """Judge a hang, unless one like it was, or the batch's `steps` so far allow no more."""
         has_failed_node = any(isinstance(action, Crash | Corrupt) for action in hang.faulty)
         sort = hang.goal.name, _has_fault(hang), has_failed_node
-        if self._trials[sort] >= FREE_TRIALS + steps // STEPS_PER_TRIAL:
+        allowance = FREE_TRIALS + steps // STEPS_PER_TRIAL
+        if self._trials[sort] >= allowance or steps < self._paused_until[sort]:
             return False
         if (sort, hang.bodies) in self._judged or has_other_inputs(self._plan, hang):
             return False
         self._trials[sort] += 1
         self._judged.add((sort, hang.bodies))
-        return find_acquittal(self._plan, hang.goal, hang.settled) is None
+        acquittal = find_acquittal(self._plan, hang.goal, hang.settled)
+        if acquittal == "unproved":
+            self._paused_until[sort] = steps + STEPS_PER_FAILED_PROOF
+        return acquittal is None
 
     def rank(self, hang: Hang) -> tuple[int, ...]:
         """Rank a hang for a note. One without faults is the least expected."""

@@ -58,6 +58,9 @@ RETRIES, RETRY_STEPS = 3, 300
 NODE_FAULTS: frozenset[Excuse] = frozenset({"crash", "traitor"})
 """The faults after which a client has to repeat its request, because a node may have lost it."""
 
+Prospect = Literal["dead_end", "reachable", "unproved"]
+"""Whether a goal can still be reached; unproved if the search ran into its limit."""
+
 Exemption = Literal["not_promised", "failed_node", "refused_request"]
 """Why a dead end is no bug: the goal's assumptions exclude the run, or a repeated request ends it
 after a node has failed, or after a request was refused or ignored."""
@@ -65,6 +68,11 @@ after a node has failed, or after a request was refused or ignored."""
 
 def is_dead_end(world: World, goal: Property, recoveries: int = 0) -> bool:
     """Check by exhaustive search that no order of messages and timers reaches the goal."""
+    return find_prospect(world, goal, recoveries) == "dead_end"
+
+
+def find_prospect(world: World, goal: Property, recoveries: int = 0) -> Prospect:
+    """Search for an order of messages and timers that reaches the goal."""
     world = narrow_observations(world, (goal,))
     model = world.rules.model
     counts_messages = model.capacity or in_flight_indices(goal.sees)
@@ -73,14 +81,14 @@ def is_dead_end(world: World, goal: Property, recoveries: int = 0) -> bool:
         rules = values.replace(world.rules, model=replace(model, links=()))
         loose = values.replace(world, rules=rules, network=reduce(Bag.put, world.network, Bag()))
         try:
-            if _is_unreachable(loose, goal, recoveries, copies=True):
-                return True
+            if _search_goal(loose, goal, recoveries, copies=True) == "dead_end":
+                return "dead_end"
         except Raised:  # in a run that the model may exclude
             pass
-    return _is_unreachable(world, goal, recoveries, copies=False)
+    return _search_goal(world, goal, recoveries, copies=False)
 
 
-def _is_unreachable(world: World, goal: Property, recoveries: int, copies: bool) -> bool:
+def _search_goal(world: World, goal: Property, recoveries: int, copies: bool) -> Prospect:
     behaviour, faults, widths = Behaviour(world), Faults(recoveries=recoveries), Widths()
     crowding = max(len(world.network) / PROOF_MESSAGES, 1) ** 2
     bounds = Bounds(states=ceil(PROOF_STATES / crowding))
@@ -89,7 +97,9 @@ def _is_unreachable(world: World, goal: Property, recoveries: int, copies: bool)
             space = GoalSpace(behaviour, faults, copies, widths, len(world.nodes))
             search = _SearchForGoal(space, (goal,), bounds, lambda _: None, monotonic(), None)
             search.explore()
-            return not (search.stopped or search.checks.reached)
+            if search.checks.reached:
+                return "reachable"
+            return "unproved" if search.stopped else "dead_end"
         except Overflow as overflow:
             widths = widths.widen(str(overflow))
 
