@@ -1,4 +1,4 @@
-"""Confirms a stall with the live schedule."""
+"""Confirms a stall or a hang with the live schedule."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from playground.core.client_programs import required_inputs
 from playground.fuzz.runs.convergence import Stall
 from playground.protocol import Property
 from playground.search.counterexample import spell_action
-from playground.session.live import LiveSchedule, SteadyStateDetector
+from playground.session.live import SettlingSchedule
 from playground.session.session import Session
 from playground.text.property_names import caption
 
@@ -91,10 +91,7 @@ def run_live(session: Session, stall: Stall) -> LiveRun | None:
 
 def _settle(session: Session, goal: Property) -> tuple[int, bool]:
     """Return how many steps the live schedule took, and whether it reached the goal."""
-    steady = SteadyStateDetector()
-    live = LiveSchedule(
-        session.properties, session.seed, lambda s: goal.name in s.goals or steady(s)
-    )
+    live = SettlingSchedule(session.properties, lambda s: goal.name in s.goals, session.seed)
     steps, reached = 0, False
     while steps < MAX_LIVE_STEPS and (action := live.next(session.state)) is not None:
         session.history.do(action)

@@ -56,6 +56,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from playground.core import Ask, Elapse, Fire, Tick, World, step
 from playground.core.enabled import time_until_due
+from playground.core.ranks import canonical_key
 from playground.protocol import Input, Pid, Property, Timer
 from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.protocol.execution import can_handle
@@ -146,10 +147,35 @@ class SteadyStateDetector:
         self._since: State | None = None
 
     def __call__(self, state: State) -> bool:
+        if state.world.time is not None:
+            return False
         if self._since is None or self._nodes(self._since.world) != self._nodes(state.world):
             self._since = state
         longest = max((each.duration for each in state.clock.running.values()), default=0)
-        return state.world.time is None and state.clock.now - self._since.clock.now > 2 * longest
+        return state.clock.now - self._since.clock.now > 2 * longest
+
+
+class SettlingSchedule(LiveSchedule):
+    """The live schedule until `is_done` holds or the nodes no longer change.
+
+    by_rank  ballots that only grow are no change, as at an isolated candidate. A verdict needs this
+             to end; a run that the user sees goes on, since a higher ballot may yet win
+    """
+
+    def __init__(
+        self,
+        properties: Iterable[Property],
+        is_done: Callable[[State], bool],
+        seed: int = 0,
+        *,
+        by_rank: bool = False,
+    ) -> None:
+        super().__init__(properties, seed, lambda state: is_done(state) or self.is_steady(state))
+        self.is_steady = SteadyStateDetector(_rank_nodes) if by_rank else SteadyStateDetector()
+
+
+def _rank_nodes(world: World) -> object:
+    return canonical_key(world)[0]
 
 
 def _choose_idle_action(state: State) -> SessionAction | None:

@@ -14,10 +14,9 @@ from typing import NamedTuple, TypeVar
 from playground.core import Ask, CannotStep, World
 from playground.core.client_programs import required_inputs
 from playground.core.monitor import Monitor
-from playground.core.ranks import canonical_key
 from playground.protocol import Pid, Property
 from playground.protocol.detector import Oracle
-from playground.session.live import LiveSchedule, SteadyStateDetector
+from playground.session.live import SettlingSchedule
 from playground.session.requests import ClientRequest
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition
@@ -73,19 +72,16 @@ def foresee(
     if not (stuck or has_requests_at_risk(state)):
         return Outlook(words)
     monitor = Monitor([p for p in properties if p.name in stuck], state.world.rules.observed)
-    steady, reported = SteadyStateDetector(lambda world: canonical_key(world)[0]), False
+    reported = False
 
     def is_settled(now: State) -> bool:
         return stuck <= set(now.goals) and not any(each.pending for each in now.requests)
-
-    def is_over(now: State) -> bool:
-        return is_settled(now) or (now.world.time is None and steady(now))
 
     def watch(_: State, action: SessionAction, __: Transition) -> None:
         nonlocal reported
         reported |= isinstance(action, Ask) and isinstance(action.input, Oracle)
 
-    live = LiveSchedule(properties, enough=is_over)
+    live = SettlingSchedule(properties, is_settled, by_rank=True)
     end = yield from run_schedule(live, release_held(state, monitor), monitor, LIVE_STEPS, watch)
     if end.step - state.step >= LIVE_STEPS:  # as with clocks; a repeated state settles it
         fair = FairRun(is_settled)

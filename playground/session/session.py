@@ -33,7 +33,7 @@ from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
 from playground.session.events import StepRecord, step_record
 from playground.session.history import History
-from playground.session.live import LiveSchedule, SteadyStateDetector
+from playground.session.live import LiveSchedule, SettlingSchedule
 from playground.session.resolve import Resolver
 from playground.session.schedule import FairSchedule, RandomSchedule, Schedule, why_not_deliverable
 from playground.session.state import InFlightMessage, State
@@ -429,8 +429,7 @@ class Session:
         """Run the live schedule until every goal is reached, or the nodes no longer change."""
         if self._finish_program():
             return
-        steady = SteadyStateDetector()
-        live = LiveSchedule(self.properties, self.seed, lambda s: self.reached(s) or steady(s))
+        live = SettlingSchedule(self.properties, self.reached, self.seed)
         self.run(live, LIVE_STEPS if self.world.tampered else FAIR_STEPS)
         self._last_run = None  # `run live` must not resume a schedule that stops at the goals
 

@@ -16,11 +16,11 @@ from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Se
 from typing import Any, Literal, NamedTuple, TypeVar
 
 from playground import protocol
-from playground.core import Ask, CannotStep, Elapse, Fire, RepairAction, Tick, World
+from playground.core import Ask, CannotStep, Elapse, Fire, RepairAction, Tick
 from playground.core.client_programs import required_inputs
+from playground.core.cycles import CycleDetector
 from playground.core.monitor import Monitor
 from playground.core.perfect_detector import crash_reports
-from playground.core.ranks import canonical_key, is_overtaking
 from playground.protocol import Property
 from playground.protocol.detector import Oracle
 from playground.session.blame import Blame as Blame
@@ -28,7 +28,7 @@ from playground.session.blame import blame as blame
 from playground.session.blame import is_guaranteed as is_guaranteed
 from playground.session.environment import unsubmitted_requests
 from playground.session.history import History
-from playground.session.live import LiveSchedule, SteadyStateDetector
+from playground.session.live import SettlingSchedule
 from playground.session.schedule import FairSchedule, Schedule
 from playground.session.state import BrokenProperty, State
 from playground.session.transitions import (
@@ -163,7 +163,7 @@ class FairRun:
         self._progress = (0, 0)  # inputs so far, and the last round that made progress
         self._fair = FairSchedule(seed)
         self._rounds: list[Any] = []
-        self._seen: dict[Any, tuple[int, World]] = {}  # each state's round and world
+        self._cycles = CycleDetector()
         self._fired: set[Fire | Tick | Elapse] = set()
         self._discards: int | None = None  # the count before this run
 
@@ -174,7 +174,7 @@ class FairRun:
         if action is None:
             self.period = 0
         elif is_choice(action):  # the next choice may differ, so this is not a cycle
-            self._seen.clear()
+            self._cycles.clear()
         elif isinstance(action, Fire | Tick | Elapse):
             failing = state.discards - self._discards >= MAX_DISCARDS
             if self._enough(state) or self._is_repeating(state, action) or failing:
@@ -186,15 +186,13 @@ class FairRun:
         if self._fired and timer not in self._fired:  # the round is not over yet
             return False
         self._fired.clear()
-        form = canonical_key(state.world)
-        first, world = self._seen.get(form, (0, None))
-        if world is not None and not is_overtaking(world, state.world):
-            self.period = len({nodes for nodes, *_ in self._rounds[first:]})
+        visit = self._cycles.visit(len(self._rounds), state.world)
+        if visit.since is not None:
+            self.period = len({nodes for nodes, *_ in self._rounds[visit.since :]})
             return True
-        if world is not None or state.asks != self._progress[0]:
+        if visit.is_known or state.asks != self._progress[0]:
             self._progress = state.asks, len(self._rounds)
-        self._seen[form] = len(self._rounds), state.world
-        self._rounds.append(form)
+        self._rounds.append(visit.key)
         idle_rounds = len(self._rounds) - self._progress[1]
         stalled = state.world.time is None and idle_rounds > MAX_TIMEOUT_ROUNDS
         self.storm = stalled and state.clock.hinted
@@ -248,11 +246,9 @@ def look_ahead(
     end = yield from run_schedule(run, state, monitor, FAIR_STEPS, watch)
     if run.storm or (end.clock.hinted and (run.period or 0) > 1):
         # The fair run kept deposing healthy leaders, which says nothing about the protocol.
-        # Terms are compared by rank, because an isolated candidate raises its own forever.
-        steady = SteadyStateDetector(lambda world: canonical_key(world)[0])
-        live = LiveSchedule(properties, enough=lambda s: names <= set(s.goals) or steady(s))
+        live = SettlingSchedule(properties, lambda s: names <= set(s.goals), by_rank=True)
         end = yield from run_schedule(live, state, monitor, LIVE_STEPS, watch)
-        return Continuation(1 if steady(end) else run.period, end)
+        return Continuation(1 if live.is_steady(end) else run.period, end)
     return Continuation(run.period, end)
 
 
@@ -294,8 +290,8 @@ def livelocked_goals(
     memory = min(CYCLE_SEARCH_STEPS, CYCLE_SEARCH_MESSAGES // (len(history.state.flights) + 1))
     first = max(0, history.step - memory)
     world = history.at(first).world
-    last = canonical_key(world)
-    seen = {last: (first, world)}
+    cycles = CycleDetector()
+    last = cycles.visit(first, world).key
     rounds = history.state.world.rules.model.timing == "rounds"
     reached: dict[str, int] = {}  # the last step at which each goal held
     livelocked: set[str] = set()
@@ -313,20 +309,18 @@ def livelocked_goals(
             if isinstance(action.input, Oracle) and changed[action.pid] == step:
                 livelocked.difference_update(reachable)  # until a state recurs despite the report
         if not is_progress(action):  # a fault or a choice breaks the cycle
-            seen.clear()
+            cycles.clear()
             livelocked.clear()
         if rounds and not isinstance(action, Tick):  # compare only the ends of rounds
             continue
-        form = canonical_key(state.world)
-        recurs = form != last and form in seen and not is_overtaking(seen[form][1], state.world)
-        if recurs and not _find_due_report(state):
-            idle = {pid for pid, at in changed.items() if at <= seen[form][0]}
+        key, _, since = cycles.visit(step, state.world)
+        if key != last and since is not None and not _find_due_report(state):
+            idle = {pid for pid, at in changed.items() if at <= since}
             waiting = {request.pid for request in state.requests if request.pending} - world.down
-            is_idle = idle == changed.keys() or (seen[form][0] < asked and waiting & idle)
+            is_idle = idle == changed.keys() or (since < asked and waiting & idle)
             missed = goals.difference(reachable) if is_idle else goals
-            livelocked |= {g for g in missed if reached.get(g, -1) < seen[form][0]}
-        seen[form] = step, state.world
-        last = form
+            livelocked |= {g for g in missed if reached.get(g, -1) < since}
+        last = key
     return livelocked
 
 

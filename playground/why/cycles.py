@@ -8,10 +8,10 @@ the goal, or a kind of message that the cycle lacks. Both replays leave out all 
 from __future__ import annotations
 
 from itertools import takewhile
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from playground.core import Ask, Envelope, Fire
-from playground.core.ranks import canonical_key, is_overtaking
+from playground.core.cycles import CycleDetector
 from playground.protocol import Message, Pid
 from playground.session.long_run import Slices
 from playground.session.verdicts import is_progress
@@ -39,18 +39,17 @@ class Preemption(NamedTuple):
 
 def find_cycle(moves: list[Move]) -> Slices[list[Move]]:
     """Return the last moves that change a node and lead back to their first state, or []."""
-    seen: dict[Any, int] = {}
+    cycles = CycleDetector()
     cycle, changed = slice(0), 0
     for index, move in enumerate(moves):
         yield 0
         world = move.after.world
         changed = index if world.nodes != move.before.world.nodes else changed
         if not is_progress(move.action):
-            seen.clear()
-        since = seen.get(key := canonical_key(world), index)
-        if since < changed and not is_overtaking(moves[since].after.world, world):
+            cycles.clear()
+        since = cycles.visit(index, world).since
+        if since is not None and since < changed:
             cycle = slice(since + 1, index + 1)
-        seen[key] = index
     return moves[cycle]
 
 

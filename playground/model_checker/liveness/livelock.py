@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 from random import Random
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from playground.core import (
     Action,
@@ -25,9 +25,9 @@ from playground.core import (
     why_undeliverable,
 )
 from playground.core.client_programs import required_inputs
+from playground.core.cycles import CycleDetector
 from playground.core.enabled import next_inputs
 from playground.core.perfect_detector import crash_reports
-from playground.core.ranks import canonical_key, is_overtaking
 from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.result import Bounds, Violation
 from playground.protocol import Choice, Clash, Property
@@ -84,7 +84,8 @@ def find_livelock(
 
 def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | None:
     worlds, actions = [start], list[Action]()
-    been: dict[Any, int] = {canonical_key(start): 0}
+    cycles = CycleDetector()
+    cycles.visit(0, start)
     ages = dict.fromkeys(start.network, 0)
     choices = 0
     for n in range(1, steps + 1):
@@ -99,12 +100,9 @@ def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | N
             ages[envelope] = ages.get(envelope, n)
         actions.append(action)
         worlds.append(world)
-        form = canonical_key(world)
-        first = been.setdefault(form, n)
-        came_back = first < n and not is_overtaking(worlds[first], world)
-        if came_back and _is_fair(worlds[first], actions[first:]):
+        first = cycles.visit(n, world).since
+        if first is not None and _is_fair(worlds[first], actions[first:]):
             return Lasso(tuple(actions), n - first)
-        been[form] = n
     return None
 
 
