@@ -14,7 +14,8 @@ from playground.fuzz.hang_reduction import HangReduction, shrink_hang
 from playground.fuzz.liveness import LiveContinuation
 from playground.fuzz.runs.convergence import Hang, converge
 from playground.fuzz.runs.fuzzer import Fuzzer
-from playground.fuzz.runs.hangs import Acquittal, has_other_inputs, has_request, judge_hang
+from playground.fuzz.runs.hangs import has_other_inputs, has_request, judge_hang
+from playground.fuzz.runs.plan import Acquittal
 from playground.model_checker.alarm import pause_alarms
 from playground.model_checker.errors import Raised, Stopped
 from playground.model_checker.walks.runner import Run

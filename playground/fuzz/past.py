@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable
 
 from playground.core import Ask
@@ -13,6 +14,7 @@ from playground.model_checker.liveness.dead_ends import (
 )
 from playground.protocol import Property
 from playground.protocol.detector import Oracle
+from playground.search.inputs import parse_inputs
 from playground.session.session import Session
 
 
@@ -45,3 +47,15 @@ def find_past_exemptions(session: Session, properties: Iterable[Property]) -> di
         elif is_refused:
             exemptions[goal.name] = "refused_request"
     return exemptions
+
+
+def lacks_requests(session: Session, coming: Iterable[Ask]) -> bool:
+    """Check whether the inputs so far and to come leave out a part of the protocol's workload, for
+    which a goal may rightly wait. Only the node and the kind of an input count.
+    """
+    made = (action for action in session.history.actions() if isinstance(action, Ask))
+    return not _count_kinds(parse_inputs(session)) <= _count_kinds([*made, *coming])
+
+
+def _count_kinds(asks: Iterable[Ask]) -> Counter[tuple[str, type]]:
+    return Counter((ask.pid, type(ask.input)) for ask in asks)

@@ -11,10 +11,10 @@ from playground import values
 from playground.core import Ask, Corrupt, Envelope, World
 from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes
-from playground.fuzz.past import find_past_exemptions
+from playground.fuzz.past import find_past_exemptions, lacks_requests
 from playground.fuzz.runs.inputs import Inputs
 from playground.fuzz.runs.limits import Limits
-from playground.fuzz.runs.plan import Plan
+from playground.fuzz.runs.plan import Acquittal, Plan
 from playground.fuzz.runs.workload_goals import with_workload_goals
 from playground.fuzz.workload import vary_workload
 from playground.model_checker.start import narrow_observations
@@ -79,7 +79,10 @@ def make_plan(session: Session, scope: Scope) -> Plan:
     projections = tuple(each for each in declared if isinstance(each, Projection))
     start = _observe_also(start, world, [o for each in projections for o in each.sees])
     made = Plan(start, properties, inputs, perfect, traitors, forgeries, projections, scope.reboots)
-    made = replace(made, exemptions=find_past_exemptions(session, properties))
+    exemptions: dict[str, Acquittal] = {**find_past_exemptions(session, properties)}
+    if scope.vary and lacks_requests(session, workload):
+        exemptions = {p.name: exemptions.get(p.name, "other_inputs") for p in properties}
+    made = replace(made, exemptions=exemptions)
     return with_workload_goals(made) if scope.vary and not scope.properties else made
 
 

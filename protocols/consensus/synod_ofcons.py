@@ -396,6 +396,10 @@ def returns(system: System) -> Verdict:
     return all(p.phase == "idle" or p.decided is not None for p in system.up(Process))
 
 
+chosen = chosen.unless("loss")
+returns = returns.unless("loss")
+
+
 def _chosen(system: System) -> list[tuple[Ballot, Value]]:
     """Return the ballots that a majority has accepted, with their values."""
     needed = majority(system.all(Process)[0].all)

@@ -151,3 +151,15 @@ def test_notes_with_harmless_reasons_show_one_run():
 def test_only_the_order_at_one_node_counts_as_the_workloads(order, is_reordered):
     workload = Ask("a", Get("x")), Ask("a", Get("y")), Ask("b", Get("x"))
     assert Inputs(workload).is_reordered_by(workload[n] for n in order) == is_reordered
+
+
+def test_a_goal_may_wait_for_the_part_of_the_workload_that_a_session_lacks(tmp_path):
+    session = Session(Gathering("none").load(tmp_path))
+    session.say("ask p1 Join")
+    result = fuzz_session(session, Scope(asks=()), Budget(steps=500)).check()
+    assert [note.reason for note in result.goal_notes] == ["other_inputs"]
+
+
+def test_a_refused_request_may_have_to_be_replaced_by_another():
+    result = fuzz(load("atm_bank"), 5_000, setup={"balance": 100}).check()
+    assert [note.reason for note in result.goal_notes] == ["refused_request"]

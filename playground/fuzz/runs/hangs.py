@@ -10,18 +10,14 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from functools import reduce
-from typing import Literal
 
 from playground.core import Action, Ask, CannotStep, Corrupt, Crash, FaultAction, World, step
 from playground.fuzz.runs.convergence import Hang
-from playground.fuzz.runs.plan import Plan
+from playground.fuzz.runs.plan import Acquittal, Plan
 from playground.model_checker.errors import SearchError
-from playground.model_checker.liveness.dead_ends import Exemption, find_exemption, find_prospect
+from playground.model_checker.liveness.dead_ends import find_exemption, find_prospect, has_refusal
 from playground.protocol import Property
 from playground.protocol.detector import Oracle
-
-Acquittal = Exemption | Literal["other_inputs", "reachable", "unproved"]
-"""Why a hang is no failure: an exemption, inputs that differ from the workload, or no dead end."""
 
 FREE_TRIALS, STEPS_PER_TRIAL = 4, 1_000
 """How many hangs of one sort are judged at once, and the steps of a batch that earn another."""
@@ -42,6 +38,8 @@ def find_acquittal(plan: Plan, goal: Property, trace: Sequence[Action]) -> Acqui
             return "other_inputs"
         if exemption := find_exemption(plan.start, trace, end, goal, plan.inputs.workload):
             return exemption
+        if has_refusal(plan.start, trace):  # another request may succeed where the same one fails
+            return "refused_request"
         prospect = find_prospect(end, goal)
         return None if prospect == "dead_end" else prospect
     except (SearchError, CannotStep):  # the random runs report a handler that raises

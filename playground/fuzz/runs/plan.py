@@ -4,12 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import Literal
 
 from playground.core import Envelope, World
 from playground.fuzz.runs.inputs import Inputs
 from playground.model_checker.liveness.dead_ends import Exemption
 from playground.protocol import Pid, Property, Role
 from playground.protocol.projections import Projection
+
+Acquittal = Exemption | Literal["other_inputs", "reachable", "unproved"]
+"""Why a hang is no failure: an exemption, inputs that differ from the workload, or no dead end."""
 
 
 @dataclass(frozen=True)
@@ -22,7 +26,7 @@ class Plan:
     workload_goals    names of the goals that are expected only in runs without further inputs
     projections       the views of the state that the protocol declares
     reboots           a node with stable fields may crash even if the model's bound is 0
-    exemptions        for each goal, why the run before `start` already allows a repeated request
+    exemptions        for each goal, why any run from `start` may need further requests
     """
 
     start: World
@@ -34,4 +38,4 @@ class Plan:
     projections: tuple[Projection, ...] = ()
     reboots: bool = True
     workload_goals: frozenset[str] = frozenset()
-    exemptions: Mapping[str, Exemption] = field(default_factory=dict)
+    exemptions: Mapping[str, Acquittal] = field(default_factory=dict)

@@ -153,7 +153,7 @@ def find_exemption(
         return "not_promised"
     if faults & NODE_FAULTS:
         return "failed_node" if _do_retries_help(end, goal, asks) else None
-    if _has_refusal(start, trace):
+    if has_refusal(start, trace):
         return "refused_request" if _do_retries_help(end, goal, asks) else None
     ignored = _list_ignored(start, trace, asks)
     return "refused_request" if ignored and _do_retries_help(end, goal, ignored) else None
@@ -165,7 +165,7 @@ def is_refusal(node_steps: Iterable[NodeStep]) -> bool:
     return any(rule and rule.refusal for rule in map(reply_rule, outputs))
 
 
-def _has_refusal(world: World, actions: Sequence[Action]) -> bool:
+def has_refusal(world: World, actions: Sequence[Action]) -> bool:
     """Check whether a request is refused in this run, or by the messages in flight at its end."""
     for n in range(len(actions) + RETRY_STEPS):
         action = actions[n] if n < len(actions) else next(enabled_actions(world), None)
