@@ -10,7 +10,7 @@ from itertools import chain
 from typing import Literal
 
 from playground.catalog.program_names import is_program
-from playground.core import Action, CannotStep, FaultAction, step
+from playground.core import Action, CannotStep, FaultAction, World, step
 from playground.fuzz.liveness import LiveLine, run_live
 from playground.fuzz.runs.convergence import Stall
 from playground.fuzz.runs.fuzzer import Fuzzer, StallKind
@@ -47,6 +47,8 @@ SEARCH_STATES = 30_000
 PROOF_COST = 500
 """The steps charged for an attempt to prove a dead end."""
 
+DEAD_END = "the faults have stopped, and no order of messages and timeouts leads to it"
+
 
 @dataclass(frozen=True)
 class Finding:
@@ -61,6 +63,7 @@ class Finding:
     timeline   the faults and operations of the timed run that it comes from
     sequel     the commands that confirmed a dead end, if the run is in it without them
     actions    a protocol's run as core actions, up to the end of the faults
+    advice     a further hint
     """
 
     kind: Literal["safety", "dead_end", "no_progress"]
@@ -77,6 +80,7 @@ class Finding:
     timeline: tuple[str, ...] = ()
     sequel: tuple[str, ...] = ()
     actions: tuple[Action, ...] = ()
+    advice: str = ""
 
     @cached_property
     def is_shown(self) -> bool:
@@ -140,6 +144,8 @@ class Finding:
                 f"If the goal is not promised without {join_words(down)}, declare "
                 f'{name} = {name}.unless("permanent crash").'
             )
+        if self.advice:
+            hints.append(self.advice)
         return hints
 
 
@@ -285,24 +291,26 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
     if dead_end and is_dead_end(stopped.world, goal) and stopped.verdicts()[goal.name] in FAILURES:
         session, ending, sequel = stopped, [], ending
     why = f"no progress in {live.steps:,} steps after the faults stopped"
-    if dead_end:
-        why = "the faults have stopped, and no order of messages and timeouts leads to it"
-    if isinstance(verdict := goal(session.world), Clash):
-        why = f"{verdict}; {why}"
     return Finding(
         "dead_end" if dead_end else "no_progress",
         goal,
-        why,
+        add_complaint(goal, session.world, DEAD_END if dead_end else why),
         Blame.of(is_guaranteed(world.rules.model, goal), left),
         steps.start - 1,
         minimal,
         session,
-        tuple(_number_lines(ending, steps.stop)),
+        tuple(number_lines(ending, steps.stop)),
         sequel=tuple(line.command for line in sequel),
     )
 
 
-def _number_lines(lines: Iterable[LiveLine], first: int) -> Iterator[ScriptLine]:
+def add_complaint(goal: Property, world: World, why: str) -> str:
+    """Put the goal's own explanation, if it gives one, before another."""
+    verdict = goal(world)
+    return f"{verdict}; {why}" if isinstance(verdict, Clash) else why
+
+
+def number_lines(lines: Iterable[LiveLine], first: int) -> Iterator[ScriptLine]:
     """Yield the lines of a live run that begins at this step, with the steps that each takes."""
     for command, sentence in lines:
         run = parse(command)

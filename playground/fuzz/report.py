@@ -9,6 +9,7 @@ from math import inf
 from playground.core import Ask
 from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
 from playground.fuzz.finding import Finding
+from playground.fuzz.goal_notes import GoalNote, describe_notes
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import FuzzingProgress, Progress
@@ -35,6 +36,7 @@ def describe_verdict(result: FuzzResult, syntax: Syntax) -> list[Sentence]:
     return [
         Sentence(head, "bad" if result.complaints else "warn"),
         *problems,
+        *describe_notes(result.goal_notes),
         *map(Sentence, result.coverage(syntax)),
         *(result.reached.describe() if result.reached else ()),
         *(Sentence(text, indent=2 if index else 0) for index, text in enumerate(figures)),
@@ -85,6 +87,8 @@ def fuzz_report(
     if found is None and (outside := result.outside):
         grounds = (*map(Sentence, outside.describe()), *grounds)
         return SearchReport("outside-the-model", head.text, grounds).with_run(outside.run)
+    if found is None and result.goal_notes:
+        return _report_note(result.goal_notes[0], head, grounds)
     if found is None:
         return SearchReport("", head.text, grounds)
     if found.doubt:
@@ -103,3 +107,10 @@ def report_finding(found: Finding, grounds: tuple[Sentence, ...]) -> SearchRepor
     headline = found.headline(name_first=False)
     report = SearchReport(f"breaks-{found.property.name}", headline, grounds, bug=found.blame.bug)
     return report.with_run(run, limit)
+
+
+def _report_note(note: GoalNote, head: Sentence, grounds: tuple[Sentence, ...]) -> SearchReport:
+    """Return a clean result, with the run of a note as its path."""
+    report = SearchReport(f"waits-{note.property.name}", head.text, grounds)
+    settling = sum(len(line.steps) for line in note.ending if line.summary)
+    return report.with_run(note.run, len(note.run.steps) - settling + MAX_SHOWN_STEPS)

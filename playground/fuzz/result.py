@@ -11,6 +11,7 @@ from warnings import warn
 from playground.catalog.program_names import is_program
 from playground.fuzz.coverage import Reached
 from playground.fuzz.finding import Finding
+from playground.fuzz.goal_notes import GoalNote, describe_notes
 from playground.model_checker.result import NO_PROPERTIES_WARNING
 from playground.model_checker.walks.campaign import Reason
 from playground.model_checker.walks.tally import Effort
@@ -67,6 +68,7 @@ class FuzzResult:
     checked  the properties checked; `workload_goals` only in runs without further inputs
     reached  the values that the runs reached and the lines they missed, if nothing was found
     outside  a failure that is no violation, because it needs a fault that the model lacks
+    goal_notes        the goals that some run reached only after further requests, without a bug
     cluster_problems  the workers that were lost or refused, and why the cluster failed
 
     Only for programs:
@@ -101,6 +103,7 @@ class FuzzResult:
     outside: OutsideFailure | None = None
     cluster_problems: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
+    goal_notes: tuple[GoalNote, ...] = ()
 
     @property
     def verdict(self) -> str:
@@ -140,9 +143,9 @@ class FuzzResult:
     def __str__(self) -> str:
         if self.violation is None:
             head = "No violation found." if self.verdict == "bounded" else self.headline()
-            return "\n".join(
-                [f"{head} {self.summary()}", *(self.outside.describe() if self.outside else ())]
-            )
+            outside = self.outside.describe() if self.outside else []
+            notes = [" " * each.indent + each.text for each in describe_notes(self.goal_notes)]
+            return "\n".join([f"{head} {self.summary()}", *outside, *notes])
         found = self.violation
         steps = found.counterexample.format_lines() if found.is_shown else found.timeline
         return "\n".join([found.headline(), found.assessment(), *steps, *found.hints()])
@@ -228,6 +231,7 @@ class FuzzResult:
             },
             "why": found.counterexample.report_why() if found else None,
             "outside_model": self.outside and self.outside.report(),
+            "goal_notes": [note.report() for note in self.goal_notes],
         }
 
     def _report_checks(self) -> dict[str, Any]:

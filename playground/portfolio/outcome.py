@@ -81,6 +81,7 @@ class PortfolioOutcome:
             **{key: fuzzed.get(key, 0) for key in ("runs", "steps")},
             "checked": fuzzed.get("checked", []),
             "stopped": fuzzed.get("stopped"),
+            "goal_notes": fuzzed.get("goal_notes", []),
             "obstacle": self.random.obstacle or None,
             "found": self.finding is not None,
             "lacked": self.list_lacked(),

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from playground.core import Ask
 from playground.fuzz.finding import Finding
+from playground.fuzz.goal_notes import describe_notes
 from playground.fuzz.report import describe_finding, fuzz_report, report_finding
 from playground.model_checker.result import Progress
 from playground.portfolio.check import check_protocol
@@ -75,6 +76,7 @@ def _describe_clean_runs(runs: RandomRuns | None) -> Iterator[Sentence]:
     yield Sentence(f"Beyond these bounds, {work} found no violation{early}. That is no proof.")
     if outside := runs.result.outside:
         yield from (Sentence(text, "warn") for text in outside.describe())
+    yield from describe_notes(runs.result.goal_notes)
 
 
 def _recommend(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
