@@ -7,7 +7,7 @@ import sys
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 from types import ModuleType
 from typing import Any, TypeVar, get_type_hints
@@ -50,6 +50,7 @@ from playground.protocol import (
     Role,
     Timer,
 )
+from playground.protocol.accidents.calls import supervise
 from playground.protocol.containment import location
 from playground.protocol.measures import Measure
 from playground.protocol.pictures import Picture
@@ -308,7 +309,7 @@ class ProtocolFile:
         given = with_layers(self.module.setup, self.convert(arguments), self._load_layers)
         with report_errors(self.module, "setup"):
             try:
-                nodes = self.module.setup(**given)
+                nodes = supervise(self.module, partial(self.module.setup, **given))
             except ValueError as error:  # setup() rejects invalid sizes this way
                 raise self._refuse_setup(error) from None
         if not _is_sequence_of(Role, nodes):
@@ -380,7 +381,7 @@ class ProtocolFile:
     def workload(self, nodes: Nodes) -> list[Ask]:
         """Return the default inputs, which lead to one failure-free decision."""
         with report_errors(self.module, "workload"):
-            asks = self.module.workload(nodes)
+            asks = supervise(self.module, self.module.workload, nodes)
         if not _is_sequence_of(tuple, asks) or not all(
             len(a) > 1 and _is_sequence_of(Input, a[1:]) for a in asks
         ):

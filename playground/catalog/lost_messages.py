@@ -10,6 +10,7 @@ from types import ModuleType
 from warnings import warn_explicit
 
 from playground.protocol import Message, Role
+from playground.protocol.accidents.sources import name_callee
 
 WAIVER = b"# no handler"
 """The comment on the first line that sends a message which its receiver ignores on purpose."""
@@ -35,7 +36,7 @@ def _find_replaced(nodes: list[ast.AST]) -> Iterator[tuple[int, str]]:
             if first := handlers.pop(method.name, None):
                 problem = f"{role.name}.{method.name} replaces the handler of that name on line"
                 yield method.lineno, f"{problem} {first}, which never runs; rename one of them"
-            if any(_name_callee(each) == "upon" for each in method.decorator_list):
+            if any(name_callee(each) == "upon" for each in method.decorator_list):
                 handlers[method.name] = method.lineno
 
 
@@ -47,29 +48,23 @@ def _find_unhandled(
     """
     roles, calls = list(roles), [node for node in nodes if isinstance(node, ast.Call)]
     handled = {kind.__name__ for role in roles for kind in role.handlers}
-    handled |= {ast.unparse(a) for c in calls if _name_callee(c) == "upon" for a in c.args}
-    sent = {_name_callee(a) for c in calls if _name_callee(c) == "send" for a in c.args[:1]}
+    handled |= {ast.unparse(a) for c in calls if name_callee(c) == "upon" for a in c.args}
+    sent = {name_callee(a) for c in calls if name_callee(c) == "send" for a in c.args[:1]}
     hints = (getattr(n, field, None) for n in nodes for field in ("annotation", "returns"))
     plain = {call.func for call in calls} | {n for hint in hints if hint for n in ast.walk(hint)}
     mentioned = {n.id for n in nodes if isinstance(n, ast.Name) and n not in plain}
     for call in calls:
-        if isinstance(vars(module).get(_name_callee(call)), type):  # it may carry a message
-            mentioned |= {_name_callee(n) for n in ast.walk(call) if n is not call}
+        if isinstance(vars(module).get(name_callee(call)), type):  # it may carry a message
+            mentioned |= {name_callee(n) for n in ast.walk(call) if n is not call}
     for kind in vars(module).values():
         fields = vars(kind).get("__annotations__", {}) if isinstance(kind, type) else {}
         mentioned |= set(re.findall(r"\w+", str([*fields.values()])))
     is_layered = any(role.layers for role in roles)
     for call in sorted(calls, key=lambda call: call.lineno):
-        kind = vars(module).get(name := _name_callee(call))
+        kind = vars(module).get(name := name_callee(call))
         if not (isinstance(kind, type) and issubclass(kind, Message)) or name in handled:
             continue
         is_sent = name in sent or not (name in mentioned or is_layered)
         if is_sent and kind.__module__ == module.__name__:
             handled.add(name)
             yield call.lineno, f"no role handles {name}, so it has no effect; add @upon({name})"
-
-
-def _name_callee(node: ast.AST) -> str:
-    """Return the name of the function, method or class that a node calls, or ""."""
-    callee = node.func if isinstance(node, ast.Call) else None
-    return str(getattr(callee, "id", getattr(callee, "attr", "")))

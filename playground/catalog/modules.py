@@ -9,7 +9,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
-from functools import lru_cache
+from functools import lru_cache, partial
 from importlib.machinery import ModuleSpec, SourceFileLoader
 from pathlib import Path
 from time import time
@@ -18,6 +18,7 @@ from types import CodeType, ModuleType
 from typing import Any, cast
 
 from playground.catalog.set_order import HELPER_NAME, in_order, with_ordered_sets
+from playground.protocol.accidents.calls import supervise_import
 from playground.protocol.containment import describe_exception, find_line, name_exception
 from playground.text.errors import BadInput, Place
 
@@ -82,7 +83,7 @@ class _Loader(SourceFileLoader):
 
     def exec_module(self, module: ModuleType) -> None:
         setattr(module, HELPER_NAME, in_order)
-        super().exec_module(module)
+        supervise_import(self.path, partial(super().exec_module, module))
 
 
 class _SiblingFinder:

@@ -96,8 +96,9 @@ def _limit_setup(sets: list[str], bounds: Bounds) -> Iterator[None]:
         if alarm.cause is None:
             raise
         flag = "--time" if alarm.cause == "seconds" else "--memory"
+        what = ", ".join(sets) or "the nodes"
         raise BadInput(
-            f"setting up {', '.join(sets)} alone exceeds {flag}; raise it, or choose a smaller size"
+            f"setting up {what} alone exceeds {flag}; raise it, or choose a smaller size"
         ) from None
 
 

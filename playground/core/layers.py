@@ -6,7 +6,6 @@ interaction between a node's layers is part of one atomic step.
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Iterable, Iterator
 from typing import Any, assert_never
 
@@ -56,6 +55,11 @@ TICK = "the end of a round"
 """A pseudo handler name that stands for the Tick handler of each layer."""
 
 FOR_ALL_LAYERS = ("start", "recover", TICK)
+
+MAX_LAYER_ANSWERS = 2_000
+"""The longest chain of requests and outputs, each caused by the last, between a role and its layers
+in one step. Beyond it, they are assumed to be in an infinite loop.
+"""
 
 START = LayerCall("start")
 RECOVER = LayerCall("recover")
@@ -135,9 +139,12 @@ def route_effects(
     Effects with a dotted layer name belong to deeper layers, which have already processed them.
     """
     done: list[Effect] = []
-    todo = deque(effects)
+    todo = [iter(effects)]  # the effects of each handler in the present chain
     while todo:
-        effect = todo.popleft()
+        effect = next(todo[-1], None)
+        if effect is None:
+            todo.pop()
+            continue
         done.append(effect)
         more: list[Effect] = []
         if type(effect) is Request and "." not in effect.layer:
@@ -149,7 +156,11 @@ def route_effects(
                 node, more = _run_in_role(node, call, clock)
             else:
                 done[-1] = Emit(effect.output, (effect.layer, *effect.key))
-        todo.extendleft(reversed(more))
+        if more:
+            todo.append(iter(more))
+            if len(todo) > MAX_LAYER_ANSWERS:
+                problem = f"it and its layers answered each other {MAX_LAYER_ANSWERS:,} times"
+                raise RecursionError(f"{problem} in one step")
     return node, done
 
 

@@ -56,7 +56,7 @@ from playground.core.world import Rules, World
 from playground.nouns import add_article
 from playground.protocol import Choice, Event, Input, Instant, Message, Model, Pid, Role, Signed
 from playground.protocol.channels import said
-from playground.protocol.containment import bounded, in_plain_words, point_at
+from playground.protocol.containment import NotDeterministic, bounded, in_plain_words, point_at
 from playground.protocol.crypto import needed, unproved
 from playground.protocol.events import (
     CancelTimer,
@@ -262,8 +262,10 @@ def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
         return _apply(world, pid, node_steps[-1].after, node_steps)
     except NotEnabled:
         raise
-    except Exception as error:  # noqa: BLE001 - observers run the protocol's code, too
+    except Exception as error:
         cause = error.cause if isinstance(error, HandlerFailed) else error
+        if isinstance(cause, NotDeterministic):  # no forged value is to blame for that
+            raise
         return Step(world, discarded=(DiscardedStep(pid, event, in_plain_words(cause)),))
 
 

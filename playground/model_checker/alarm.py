@@ -1,19 +1,20 @@
 """Ends work that has overrun its limits without coming to a point where it checks them.
 
 With a thousand nodes, one call of a protocol's setup, handler or property can take minutes. An
-alarm ends it as Ctrl-C would. It needs a POSIX timer and the main thread; elsewhere only the
-regular checks apply.
+alarm ends it as Ctrl-C would. It needs the watchdog's thread; in a browser only the regular
+checks apply.
 """
 
 from __future__ import annotations
 
-import signal
-import sys
-import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
-from time import monotonic
+from threading import get_ident
+from time import monotonic, process_time
 from typing import Literal
+from warnings import warn
+
+from playground.protocol.accidents.watchdog import measure_peak_memory, raise_in, watchdog
 
 Cause = Literal["seconds", "memory"]
 
@@ -44,18 +45,35 @@ class Alarm:
 
     @contextmanager
     def watch(self, wanted: bool = True) -> Iterator[None]:
-        """Enforce the limits within this block, if that is `wanted` and possible."""
-        posix = sys.platform not in ("win32", "emscripten")
-        if not (wanted and posix and threading.current_thread() is threading.main_thread()):
-            yield
-            return
-        before = signal.signal(signal.SIGVTALRM, lambda *_: self.tick())
-        signal.setitimer(signal.ITIMER_VIRTUAL, TICK_SECONDS, TICK_SECONDS)
+        """Enforce the limits within this block. Unless that is `wanted`, they only end a call of
+        protocol code that has taken seconds.
+        """
+        thread = get_ident()
+        ticked = process_time()
+        long_call = ""
+
+        def listen() -> None:
+            nonlocal ticked, long_call
+            if process_time() - ticked < TICK_SECONDS:
+                return
+            ticked = max(ticked + TICK_SECONDS, process_time() - TICK_SECONDS)
+            place = watchdog.find_long_call(thread)
+            try:
+                if wanted or place:
+                    self.tick()
+            except KeyboardInterrupt:
+                long_call = place
+                if listen in watchdog.listeners:
+                    raise_in(thread, KeyboardInterrupt)
+
+        watchdog.start()
+        watchdog.listeners.append(listen)
         try:
             yield
         finally:
-            signal.setitimer(signal.ITIMER_VIRTUAL, 0)
-            signal.signal(signal.SIGVTALRM, before)
+            watchdog.listeners.remove(listen)
+            if long_call:
+                warn(f"{long_call} had not returned when the limit was reached", stacklevel=1)
 
     def tick(self) -> None:
         """Raise KeyboardInterrupt if a limit is overrun."""
@@ -70,16 +88,9 @@ class Alarm:
     def _is_full(self) -> bool:
         if self._memory is None:
             return False
-        size = _measure_peak_memory()
+        size = measure_peak_memory()
         self._baseline = self._baseline or size
         return size - self._baseline > self._memory + MEMORY_SLACK
-
-
-def _measure_peak_memory() -> int:
-    import resource  # not on Windows
-
-    unit = 1 if sys.platform == "darwin" else 1024
-    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * unit
 
 
 @contextmanager

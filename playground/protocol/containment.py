@@ -9,7 +9,7 @@ from functools import lru_cache
 from inspect import unwrap
 from traceback import walk_tb
 from types import FrameType
-from typing import Any, TypeVar
+from typing import Any, Self, TypeVar
 
 from playground.values import FixedSet, text
 
@@ -32,6 +32,25 @@ _LARGE_NUMBER = re.compile(r"\b\d{4,}\b")
 
 class Overrun(Exception):
     """Protocol code executed more lines than its limit allows."""
+
+
+class Accident(Exception):
+    """A mistake in protocol code that raises nothing itself, but that the playground noticed."""
+
+    @classmethod
+    def locate(cls, problem: str, file: str, line: int) -> Self:
+        """Create the error for a line of a protocol's file."""
+        error = cls(problem)
+        vars(error)["_location"] = file, line
+        return error
+
+
+class EndlessLoop(Accident):
+    """A loop was stopped, because it did not end within its limits."""
+
+
+class NotDeterministic(Accident):
+    """A random value or the wall clock can affect a node."""
 
 
 def bounded(run: Callable[[], T], inputs: object = None) -> T:
@@ -63,7 +82,7 @@ def _run_with_limit(run: Callable[[], T], inputs: object) -> T:
     total, frame_limit = 0, 0
 
     def enter(frame: FrameType, _event: str, _arg: Any) -> Any:
-        if not _is_protocol_module(str(frame.f_globals.get("__name__"))):  # saves a call
+        if not is_protocol_module(str(frame.f_globals.get("__name__"))):  # saves a call
             return None
         lines = 0
 
@@ -92,7 +111,8 @@ def _frame_limit(printed: str) -> int:
 
 
 @lru_cache(maxsize=1024)
-def _is_protocol_module(name: str) -> bool:
+def is_protocol_module(name: str) -> bool:
+    """Return whether a module belongs neither to the playground nor to Python."""
     package = name.partition(".")[0]
     return package != "playground" and package not in sys.stdlib_module_names
 
@@ -116,7 +136,7 @@ def find_line(error: BaseException) -> tuple[str, int]:
     found = [
         (frame.f_code.co_filename, line)
         for frame, line in walk_tb(error.__traceback__)
-        if _is_protocol_module(str(frame.f_globals.get("__name__")))
+        if is_protocol_module(str(frame.f_globals.get("__name__")))
     ]
     pointed: tuple[str, int] | None = vars(error).get("_location")
     return pointed or (found[-1] if found else ("", 0))
@@ -163,6 +183,8 @@ def _describe_error(error: BaseException) -> str:
             return "it would divide by zero"
         case OverflowError() | MemoryError():
             return "a number is too large"
+        case EndlessLoop():
+            return "it would take too long"
         case RecursionError():
             return "it would never finish"
     return problem.partition("; ")[0] or "an assumption of the code does not hold"

@@ -19,6 +19,7 @@ from collections.abc import Sized
 from contextlib import suppress
 from typing import Any
 
+from playground.protocol.accidents.calls import supervise_display
 from playground.protocol.execution import thaw
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.labels import Listing as Listing
@@ -118,7 +119,7 @@ def declared_pane(role: Role, clock: Instant | None = None) -> Pane | None:
         return None
     copy, _ = thaw(role)  # a copy can read its clock, and whatever else it does is discarded
     object.__setattr__(copy, "_clock", clock)
-    pane = declaration(copy)
+    pane = supervise_display(declaration, copy)
     if not isinstance(pane, Pane):
         raise TypeError(f"{type(role).__name__}.__pane__ must return a Pane, not {pane!r}")
     return _with_disk_marks(role, pane)

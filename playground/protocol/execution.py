@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from itertools import islice
 from typing import TYPE_CHECKING, Any, TypeVar, cast, dataclass_transform
 
+from playground.protocol.accidents.calls import supervise
 from playground.protocol.aliases import keyword_alias, link_members
 from playground.protocol.crypto import Signed
 from playground.protocol.events import Effect, Event, Path, Write, dotted
@@ -102,12 +103,22 @@ def run_handler(
     original: Signed[Any] | None = None,
 ) -> tuple[R, list[Effect]]:
     """Run a handler and return the new node and its effects. Exceptions propagate."""
+    return supervise(type(node), run_on_copy, node, handler, tuple(args), clock, original)
+
+
+def run_on_copy(
+    node: R,
+    handler: str,
+    given: tuple[Any, ...],
+    clock: Instant | None,
+    original: Signed[Any] | None,
+) -> tuple[R, list[Effect]]:
+    """Do the work of `run_handler`. Each call has its own copy, so it can be repeated."""
     copy, effects = thaw(node)
     if clock is not None:
         _clock_slot.__set__(copy, clock)
     if original is not None:
         _original_slot.__set__(copy, original)
-    given = tuple(args)
     plain = UNFIXED_TYPES.isdisjoint(map(type, given))
     getattr(copy, handler)(*(given if plain else map(fixed, given)))
     effects_slot.__set__(copy, None)  # freezes the copy
@@ -280,6 +291,10 @@ def find_unsilenced_base(role: type[R]) -> type[R]:
 
 def reset_fields(node: Role, names: Iterable[str]) -> None:
     """Reset variables to their initial values. The node must not be shared yet."""
+    supervise(type(node), _assign_first_values, node, tuple(names))
+
+
+def _assign_first_values(node: Role, names: tuple[str, ...]) -> None:
     for name in names:
         value = node._first_values[name](node)
         if type(value) in MUTABLE_TYPES:

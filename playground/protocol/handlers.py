@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection
-from inspect import signature, unwrap
+from inspect import isasyncgenfunction, iscoroutinefunction, isgeneratorfunction, signature, unwrap
 from typing import Any, Concatenate, ParamSpec, TypeVar, overload
 
 from playground.protocol.containment import point_at
@@ -65,6 +65,19 @@ def own_handlers(role: type[Any], many: Collection[str] = ()) -> dict[Heard, str
                 raise point_at(TypeError(problem), handler)
             own[heard] = name
     return own
+
+
+def check_runnable(role: type[Any]) -> None:
+    """Raise TypeError for a handler, `start` or `recover` whose body a call would not execute."""
+    for name in (*role.handlers.values(), *role._hears.values(), "start", "recover"):
+        handler = getattr(role, name)
+        if iscoroutinefunction(handler) or isasyncgenfunction(handler):
+            problem = "is declared with `async def`, so it never runs; remove `async`"
+        elif isgeneratorfunction(handler):
+            problem = "contains `yield`, so it never runs; call self.send() or self.output()"
+        else:
+            continue
+        raise point_at(TypeError(f"{role.__name__}.{name} {problem}"), handler)
 
 
 def _parameters(event: type[Event], key: list[str]) -> list[str]:

@@ -15,6 +15,8 @@ from string import Formatter
 from typing import Any, TypeVar
 
 from playground.nouns import format_count
+from playground.protocol.accidents.calls import supervise_display
+from playground.protocol.containment import EndlessLoop
 from playground.protocol.crypto import Signed
 from playground.protocol.events import Event, Message
 from playground.values import Map, Record, names_of, naturally, parts_of, replace, text
@@ -112,7 +114,8 @@ def _find_string_label(value: Any) -> str | None:
     if isinstance(value, str):
         for pattern, label in _STRING_LABELS.items():
             if pattern.fullmatch(value):
-                return label(value)
+                with suppress(EndlessLoop):
+                    return supervise_display(label, value)
     return None
 
 
@@ -131,7 +134,7 @@ def declared_label(value: Any) -> str | None:
         return None
     if isinstance(label, str):
         return _TEMPLATES.vformat(label, (), parts_of(value) or {})
-    return None if label is None else str(label(value))
+    return None if label is None else str(supervise_display(label, value))
 
 
 def describe(value: Any) -> str:

@@ -11,6 +11,7 @@ from types import FrameType
 from typing import Any, Literal, Protocol, TypeVar, get_args
 from warnings import warn
 
+from playground.protocol.accidents.calls import supervise
 from playground.protocol.containment import bounded, in_plain_words, point_at, refuse_result
 from playground.protocol.events import Output, Pid
 from playground.protocol.execution import pair_layers
@@ -171,7 +172,7 @@ class Property:
 
     def run_check(self, *arguments: Any) -> Verdict:
         """Call `check`. Raises TypeError for a result that is not the verdict it seems to be."""
-        verdict = self.check(*arguments)
+        verdict = supervise(self.check, self.check, *arguments)
         if verdict is True or not (what := _describe_non_verdict(verdict)):
             return verdict
         error = refuse_result(f'{what}; return True, False or a Clash("what is wrong")')

@@ -63,7 +63,7 @@ from playground.protocol.execution import with_strategy as with_strategy
 from playground.protocol.fields import GIVEN, First, assigned_in, first_value, is_given
 from playground.protocol.fields import layer as layer
 from playground.protocol.fields import stable as stable
-from playground.protocol.handlers import Heard, own_handlers
+from playground.protocol.handlers import Heard, check_runnable, own_handlers
 from playground.protocol.handlers import upon as upon
 from playground.values import UNFIXED_TYPES, Instant, Map, fixed, naturally
 
@@ -149,6 +149,7 @@ class Role(RoleBase):
         cls.handlers = {event: name for (of, event), name in hears.items() if not of}
         cls._hears = {heard: name for heard, name in hears.items() if heard[0]}
         cls._check_names()
+        check_runnable(cls)
         cls.__hash__ = hash_role  # type: ignore[method-assign, assignment]
 
     @classmethod

@@ -9,6 +9,7 @@ from inspect import Parameter, signature
 from types import ModuleType
 from typing import Any, NamedTuple, get_type_hints
 
+from playground.protocol.accidents.calls import supervise
 from playground.protocol.model import Model
 from playground.protocol.nodes import Layers, Nodes
 from playground.protocol.roles import Role
@@ -45,7 +46,7 @@ def with_layers(
 
 def assumed(module: ModuleType, nodes: Nodes) -> Model:
     """Return the combined model of a protocol and the protocols that it uses as layers."""
-    model: Model = module.model(nodes)
+    model: Model = supervise(module, module.model, nodes)
     carriers = {name: carrier for node in nodes for name, carrier in _transport_pairs(node)}
     layers = _layers_by_field(nodes)
     below = {

@@ -9,7 +9,8 @@ from math import inf
 from typing import Any
 
 from playground.core import World
-from playground.protocol.containment import bounded, in_plain_words
+from playground.protocol.accidents.calls import supervise_display
+from playground.protocol.containment import EndlessLoop, bounded, in_plain_words
 from playground.protocol.pictures import DOWN, LEADS, Drawing, Network, Picture, Table, Timeline
 from playground.protocol.pictures import Cell as Marked
 from playground.session.session import Session
@@ -50,9 +51,13 @@ def drawing_of(picture: Picture, world: World) -> Drawing:
     Forged or edited data may make the picture's code fail. In that case, return an error note.
     """
     try:
-        return bounded(lambda: picture.draw(world)) if world.tampered else picture.draw(world)
+        if world.tampered:
+            return bounded(lambda: picture.draw(world))
+        return supervise_display(picture.draw, world)
     except Exception as error:
         if not world.tampered:
+            if isinstance(error, EndlessLoop):
+                return Table((), (), Marked(f"{picture.name} cannot be drawn: {error}", "warn"))
             raise
         note = f"{picture.name} cannot be drawn after tampering: {in_plain_words(error)}"
         return Table((), (), Marked(note, "warn"))

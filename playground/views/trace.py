@@ -14,7 +14,7 @@ from types import CodeType, FrameType
 from typing import Any, NamedTuple, TypeVar
 
 from playground.protocol import Role
-from playground.protocol.execution import run_handler
+from playground.protocol.execution import run_on_copy
 from playground.views.guards import Guard, find_guards
 
 T = TypeVar("T")
@@ -88,7 +88,7 @@ class _Tracer:
 
     def _enter_handler(self, frame: FrameType) -> Call | None:
         caller = frame.f_back
-        if caller is None or caller.f_code is not run_handler.__code__ or _is_in_engine(frame):
+        if caller is None or caller.f_code is not run_on_copy.__code__ or _is_in_engine(frame):
             return None
         if frame.f_code.co_name.startswith("__"):
             return None

@@ -7,9 +7,9 @@ import pytest
 
 from playground.model_checker.alarm import GRACE_TICKS, Alarm, pause_alarms
 
-pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="alarms need a POSIX timer")
+pytestmark = pytest.mark.filterwarnings("ignore:.* had not returned")
 
-ENDLESS = "while True: pass"
+SLOW = "for _ in range(10**15): pass"
 PLACES = {
     "setup": "    if clients < 1:\n",
     "handler": "        self.question = text\n",
@@ -17,10 +17,11 @@ PLACES = {
 }
 
 
-def make_endless(echo: Path, place: str) -> Path:
+def make_slow(echo: Path, place: str) -> Path:
     line = PLACES[place]
     indent = line[: len(line) - len(line.lstrip())]
-    loop = "while system.seen(questions): pass" if place == "property" else ENDLESS
+    loop = "for _ in range(10**15 if system.seen(questions) else 0): pass"
+    loop = loop if place == "property" else SLOW
     echo.write_text(echo.read_text().replace(line, f"{indent}{loop}\n{line}"))
     return echo
 
@@ -35,9 +36,9 @@ def make_endless(echo: Path, place: str) -> Path:
         pytest.param("handler", "--corrupt 1 --forgeries 1", marks=pytest.mark.slow),
     ],
 )
-def test_a_step_that_never_ends_is_stopped_by_the_time_limit(cli, echo, place, more):
+def test_a_slow_step_is_stopped_by_the_time_limit(cli, echo, place, more):
     line = f"--set clients=20 --time 0.5 --json {more}"
-    ran = cli("search", make_endless(echo, place), *line.split())
+    ran = cli("search", make_slow(echo, place), *line.split())
     assert (ran.status, ran.json["verdict"], ran.json["stopped"]) == (0, "bounded", "seconds")
 
 
@@ -46,11 +47,12 @@ def test_a_step_that_never_ends_is_stopped_by_the_time_limit(cli, echo, place, m
     ("command", "place"), [("search", "setup"), ("fuzz", "setup"), ("fuzz", "handler")]
 )
 def test_a_size_that_leaves_no_time_to_search_is_refused(cli, echo, command, place):
-    ran = cli(command, make_endless(echo, place), "--set", "clients=20", "--time", "0.1")
+    ran = cli(command, make_slow(echo, place), "--set", "clients=20", "--time", "0.1")
     assert ran.status == 2 and "choose a smaller size" in ran.err
 
 
 @pytest.mark.slow
+@pytest.mark.skipif(sys.platform == "win32", reason="Windows does not report the process's size")
 def test_the_memory_limit_holds_within_the_steps_of_one_state(cli):
     ran = cli("search", "cbcast", "--set", "n=1000", "--memory", "20", "--json")
     assert ran.json["stopped"] == "memory"

@@ -1,0 +1,89 @@
+"""The way in which the playground calls a protocol's code."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Hashable
+from functools import lru_cache, partial
+from pathlib import Path
+from typing import Any, TypeVar
+from warnings import warn_explicit
+
+from playground.protocol.accidents.chance import call_checked, may_use_chance
+from playground.protocol.accidents.sources import read_file, read_files
+from playground.protocol.accidents.watchdog import ShareUsed, call_watched, watchdog
+from playground.protocol.containment import EndlessLoop, find_line
+
+T = TypeVar("T")
+
+TRACED_SHARE = 0.2
+"""The share of a loop's time limit after which a traced call is repeated at full speed."""
+
+_endless_displays: dict[Hashable, EndlessLoop] = {}
+
+
+def supervise(owner: Hashable, function: Callable[..., T], *arguments: Any) -> T:
+    """Call a function that runs the code of `owner`: a role, function or module of a protocol.
+
+    Raises EndlessLoop or NotDeterministic, and whatever the function raises. It may be called more
+    than once.
+    """
+    if files := _prepare(owner):
+        return _call_slowed(files, function, arguments)
+    if sys.gettrace() is None:
+        return call_watched(1, function, arguments)
+    return _call_slowed(None, function, arguments)
+
+
+@lru_cache(maxsize=4096)
+def _prepare(owner: Hashable) -> frozenset[str] | None:
+    """Have the owner's code watched, and return its files if they may use chance."""
+    watchdog.start()
+    files = read_files(owner)
+    return files if may_use_chance(files) else None
+
+
+def _call_slowed(
+    files: frozenset[str] | None, function: Callable[..., T], arguments: tuple[Any, ...]
+) -> T:
+    """Make a call under a tracer or profiler, which may slow a loop down a hundredfold. So only a
+    call without them can show that it takes too long.
+    """
+    tracer = sys.gettrace()
+    try:
+        if files is None:
+            return call_watched(TRACED_SHARE, function, arguments)
+        return call_checked(files, partial(call_watched, TRACED_SHARE, function, arguments))
+    except ShareUsed:
+        sys.settrace(None)
+        call_watched(1, function, arguments)
+    finally:
+        if sys.gettrace() is not tracer:  # an exception inside a tracer removes it, too
+            sys.settrace(tracer)
+    again = partial(call_watched, float("inf"), function, arguments)
+    return call_checked(files, again) if files else again()
+
+
+def supervise_import(file: str, execute: Callable[[], None]) -> None:
+    """Execute a protocol's file, which computes the defaults of its fields, exactly once."""
+    watchdog.start()
+    read_file(file)
+    files = frozenset({file})
+    watched = partial(call_watched, 1, execute, ())
+    return call_checked(files, watched) if may_use_chance(files) else watched()
+
+
+def supervise_display(function: Callable[..., T], *arguments: Any) -> T:
+    """Call a function that only draws something. Its caller has a fallback, and calls it for every
+    frame; so if it loops, it is reported in a warning and not called again.
+    """
+    if error := _endless_displays.get(function):
+        raise error.with_traceback(None)
+    try:
+        return call_watched(1, function, arguments)
+    except EndlessLoop as endless:
+        _endless_displays[function] = endless
+        file, line = find_line(endless)
+        message = f"{endless} ({Path(file).name}:{line}), so that display is switched off"
+        warn_explicit(message, UserWarning, file, line)
+        raise

@@ -1,0 +1,152 @@
+"""Notices when protocol code draws a random number or reads the wall clock.
+
+Running a handler twice shows this only by luck. A profiler sees every call of a built-in function,
+under whatever name and through whatever helper, and all randomness and time come from a few such
+functions. It slows a call down, so only protocols that import one of their modules get it.
+"""
+
+from __future__ import annotations
+
+import ast
+import re
+import sys
+from collections.abc import Callable
+from functools import lru_cache
+from itertools import islice
+from pathlib import Path
+from types import CodeType, FrameType
+from typing import Any, NamedTuple, TypeVar
+from warnings import warn_explicit
+
+from playground.protocol.accidents import sources
+from playground.protocol.accidents.influence import affects_node
+from playground.protocol.containment import NotDeterministic
+
+T = TypeVar("T")
+
+_IMPORT = re.compile(
+    r"\b(import ([\w. ]+, *)*|from )(random|secrets|uuid|time|datetime)\b"
+    r"|\b(urandom|getrandom)\b"
+)
+
+_GO_BETWEENS = frozenset({"random", "secrets", "uuid", "datetime", "_pydatetime"})
+"""The modules that pass such a value on to their caller, as `logging` does not."""
+
+_CLOCK = re.compile(r"(time|monotonic|perf_counter|process_time|thread_time|clock_gettime)(_ns)?")
+
+_TIME_POSITIONS = {"localtime": 0, "gmtime": 0, "ctime": 0, "asctime": 0, "strftime": 1}
+"""The functions that read the clock unless they are given a time as this argument."""
+
+_NAMES = frozenset({"random", "getrandbits", "urandom", "getrandom", "now", "utcnow", "today"})
+
+
+class Use(NamedTuple):
+    """A call in a protocol's file that led to a random number or to the time."""
+
+    code: CodeType
+    file: str  # equal code may be in several files
+    offset: int
+    is_clock: bool
+
+
+def may_use_chance(files: frozenset[str]) -> bool:
+    """Return whether any of these files imports a source of random numbers or of the time."""
+    return any(_has_import(sources.texts[file]) for file in files)
+
+
+@lru_cache(maxsize=256)
+def _has_import(text: str) -> bool:
+    lines = (line for line in text.splitlines() if "import " in line or "random" in line)
+    return any(map(_IMPORT.search, lines))
+
+
+def call_checked(files: frozenset[str], call: Callable[[], T]) -> T:
+    """Call the code in these files. If it uses a random number or the time, raise NotDeterministic
+    if that can affect a node, and warn otherwise.
+    """
+    if sys.getprofile() is not None:  # an outer call is checked, or another tool has the profiler
+        return call()
+    uses: dict[Use, None] = {}
+    sys.setprofile(_make_profiler(files, uses))
+    try:
+        result = call()
+    finally:
+        sys.setprofile(None)
+    for use in uses:
+        if problem := _review(use, files):
+            raise NotDeterministic.locate(*problem)
+    return result
+
+
+def _make_profiler(files: frozenset[str], uses: dict[Use, None]) -> Callable[..., None]:
+    seeded: list[object] = []  # the generators that this call has given a seed or state
+
+    def note(frame: FrameType, event: str, function: Any) -> None:
+        if event != "c_call":
+            return
+        name = function.__name__
+        if name in ("seed", "setstate") and frame.f_globals.get("__name__") == "random":
+            if name == "setstate" or frame.f_locals.get("a") is not None:
+                seeded.append(function.__self__)
+        elif name in _NAMES or function.__module__ == "time":
+            if any(function.__self__ is generator for generator in seeded):
+                return
+            source = _classify(function)
+            if source and (site := _find_call_site(frame, files)):
+                code = site.f_code
+                uses[Use(code, code.co_filename, site.f_lasti, source == "clock")] = None
+
+    return note
+
+
+def _classify(function: Any) -> str:
+    """Return "random" or "clock" for a built-in function that is such a source, and else ""."""
+    name = function.__name__
+    owner = function.__self__
+    if function.__module__ == "time":
+        return "clock" if _CLOCK.fullmatch(name) or name in _TIME_POSITIONS else ""
+    if name in ("urandom", "getrandom"):
+        return "random"
+    kind = owner if isinstance(owner, type) else type(owner)
+    modules = {base.__module__ for base in kind.__mro__}
+    if "_random" in modules:
+        return "random"
+    return "clock" if "datetime" in modules else ""
+
+
+def _find_call_site(frame: FrameType | None, files: frozenset[str]) -> FrameType | None:
+    """Return the protocol's frame that gets the value, or None if a library keeps it to itself."""
+    while frame and frame.f_code.co_filename not in files:
+        is_generated = frame.f_code.co_filename == "<string>"  # as a dataclass's constructor is
+        if not (is_generated or frame.f_globals.get("__name__") in _GO_BETWEENS):
+            return None
+        frame = frame.f_back
+    return frame
+
+
+def _review(use: Use, files: frozenset[str]) -> tuple[str, str, int] | None:
+    """Return the problem, file and line of a use that can affect a node. Warn once of any other."""
+    return _review_trees(use, tuple(sources.parse_file(file) for file in sorted(files)))
+
+
+@lru_cache(maxsize=1024)
+def _review_trees(use: Use, trees: tuple[ast.Module, ...]) -> tuple[str, str, int] | None:
+    line, end_line, _, end_column = next(islice(use.code.co_positions(), use.offset // 2, None))
+    call = _find_call(sources.parse_file(use.file), end_line, end_column)
+    if call and len(call.args) > _TIME_POSITIONS.get(sources.name_callee(call), sys.maxsize):
+        return None
+    name = f"{ast.unparse(call.func)}()" if call else use.code.co_name
+    action = "reads the wall clock" if use.is_clock else "draws a random value"
+    if call and affects_node(call, trees):
+        remedy = "self.local_time(), a timer or self.choose()" if use.is_clock else "self.choose()"
+        return f"{name} {action}, so runs can't be repeated; use {remedy}", use.file, call.lineno
+    risk = "runs can be repeated only if that affects no node and no verdict"
+    place = f"{Path(use.file).name}:{line}"
+    warn_explicit(f"{name} {action} ({place}); {risk}", UserWarning, use.file, line or 1)
+    return None
+
+
+def _find_call(tree: ast.Module, end_line: int | None, end_column: int | None) -> ast.Call | None:
+    calls = (node for node in ast.walk(tree) if isinstance(node, ast.Call))
+    end = (end_line, end_column)
+    return next((call for call in calls if (call.end_lineno, call.end_col_offset) == end), None)

@@ -1,0 +1,228 @@
+"""Decides whether the value of a call can affect a node, by following it through the source.
+
+Trying other values would miss the one in a million that matters. So the value is followed instead:
+into the expressions around it, the variables that it is assigned to, the functions that it is
+passed to or returned from, and the statements that run only under a condition on it. It affects a
+node if it reaches a field, a field's default, a method such as `send`, or a jump past one.
+The order of statements is ignored, and functions and attributes are matched by name.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterable, Iterator
+from types import UnionType
+
+from playground.protocol.accidents.sources import name_callee
+
+_Function = ast.FunctionDef | ast.Lambda
+
+_PRINTERS = frozenset({"print", "pprint", "debug", "info", "warning", "error", "write", "sleep"})
+
+
+def affects_node(call: ast.Call, trees: Iterable[ast.Module]) -> bool:
+    """Return whether a call's value can affect a node. `trees` are the protocol's files."""
+    flow = _Flow(trees)
+    todo: list[ast.AST] = [call]
+    if isinstance(flow.parents.get(call), ast.Expr):  # it changes its argument, as `shuffle` does
+        todo += [use for argument in call.args for use in flow.follow_store(argument)]
+    seen: set[ast.AST] = set()
+    while todo and not flow.is_node_affected:
+        if (node := todo.pop()) not in seen:
+            seen.add(node)
+            todo += flow.follow(node)
+    return flow.is_node_affected
+
+
+class _Flow:
+    """The `follow` methods yield what depends on a node, and note if that is part of a role."""
+
+    def __init__(self, trees: Iterable[ast.Module]) -> None:
+        self.is_node_affected = False
+        self._nodes = [node for tree in trees for node in ast.walk(tree)]
+        self.parents = {child: n for n in self._nodes for child in ast.iter_child_nodes(n)}
+
+    def follow(self, node: ast.AST) -> Iterator[ast.AST]:
+        """Follow an expression whose value varies, or a statement that may or may not run."""
+        if isinstance(node, ast.stmt):
+            yield from self._follow_statement(node)
+            return
+        match parent := self.parents.get(node):
+            case ast.Call() if node is not parent.func:
+                yield from self._follow_argument(parent, node)
+            case ast.Assign() | ast.AugAssign() | ast.AnnAssign() | ast.NamedExpr():
+                yield from self._follow_assignment(parent)
+            case ast.Return() | ast.Yield() | ast.YieldFrom():
+                yield from self._follow_result(parent)
+            case ast.arguments():  # a default value
+                yield from self._follow_parameters(self.parents[parent], parent.args)
+            case ast.For() | ast.comprehension():
+                yield from self.follow_store(parent.target)
+                yield from getattr(parent, "body", [parent])
+            case ast.If() | ast.While() | ast.Match() | ast.match_case():
+                yield from self._list_branches(parent)
+            case ast.BoolOp() | ast.IfExp():  # as in `lucky and self.send(...)`
+                yield parent
+                yield from self._follow_conditional_calls(parent, node)
+            case ast.Assert():
+                yield parent
+            case ast.expr() | ast.keyword():
+                yield parent
+
+    def _list_branches(self, choice: ast.AST) -> list[ast.AST]:
+        cases = getattr(choice, "cases", [choice])
+        return [part for case in cases for part in (*case.body, *getattr(case, "orelse", ()))]
+
+    def _follow_conditional_calls(self, choice: ast.expr, condition: ast.AST) -> Iterator[ast.AST]:
+        parts = [*ast.iter_child_nodes(choice)]
+        is_condition = isinstance(choice, ast.BoolOp) or condition is parts[0]
+        if is_condition and isinstance(self.parents[choice], ast.Expr):
+            for part in parts[parts.index(condition) + 1 :]:
+                yield from self._follow_effect(part)
+
+    def _follow_statement(self, statement: ast.stmt) -> Iterator[ast.AST]:
+        match statement:
+            case ast.Assign() | ast.AugAssign() | ast.AnnAssign():
+                yield from self._follow_assignment(statement)
+            case ast.Expr(value):
+                yield from self._follow_effect(value)
+            case ast.Return() | ast.Raise() | ast.Assert():
+                yield from self._follow_result(statement)
+                yield from self._list_skipped(statement, _Function)
+            case ast.Break() | ast.Continue():
+                yield from self._list_skipped(statement, ast.For | ast.While)
+            case _:
+                yield from (part for part in ast.walk(statement) if isinstance(part, ast.stmt))
+
+    def _list_skipped(self, jump: ast.stmt, kind: type | UnionType) -> list[ast.stmt]:
+        """Return the statements that a jump out of a function or loop may skip."""
+        block = self._find_enclosing(jump, kind)
+        inside = [part for part in ast.walk(block or jump) if isinstance(part, ast.stmt)]
+        is_loop = isinstance(block, ast.For | ast.While)
+        return [part for part in inside if is_loop or part.lineno > jump.lineno]
+
+    def _follow_effect(self, call: ast.AST) -> Iterator[ast.AST]:
+        """Follow a call that is made for its effect, and that may or may not be made."""
+        if isinstance(call, ast.Call):
+            functions = self._find_functions(call)
+            yield from (statement for function in functions for statement in function.body)
+            if not functions:
+                yield from self._follow_foreign_call(call)
+
+    def _follow_argument(self, call: ast.Call, argument: ast.AST) -> Iterator[ast.AST]:
+        functions = self._find_functions(call)
+        for function in functions:
+            parameters = _match_parameters(function, call, argument)
+            yield from self._follow_parameters(function, parameters)
+        if not functions:
+            yield from self._follow_foreign_call(call)
+
+    def _follow_foreign_call(self, call: ast.Call) -> Iterator[ast.AST]:
+        """Follow a call of a function whose source is not among the files."""
+        receiver = call.func.value if isinstance(call.func, ast.Attribute) else None
+        if receiver and self._is_role(receiver):
+            self.is_node_affected = True
+        elif name_callee(call) not in _PRINTERS:
+            yield call
+            if receiver and isinstance(self.parents[call], ast.Expr):  # as in `found.append(x)`
+                yield from self.follow_store(receiver)
+
+    def _follow_parameters(self, function: ast.AST, given: list[ast.arg]) -> Iterator[ast.AST]:
+        names = {parameter.arg for parameter in given} - {"self"}
+        return (node for node in ast.walk(function) if _name_read(node) in names)
+
+    def _follow_result(self, statement: ast.AST) -> Iterator[ast.AST]:
+        if name := getattr(self._find_enclosing(statement, _Function), "name", None):
+            yield from self._list_reads(name)
+
+    def _follow_assignment(self, assignment: ast.AST) -> Iterator[ast.AST]:
+        if isinstance(assignment, ast.NamedExpr):
+            yield assignment
+        holder = self.parents[assignment]
+        if isinstance(assignment, ast.AnnAssign) and _has_fields(holder):
+            self.is_node_affected |= "ClassVar" not in ast.unparse(assignment.annotation)
+        for target in vars(assignment).get("targets") or [vars(assignment)["target"]]:
+            yield from self.follow_store(target)
+
+    def follow_store(self, target: ast.AST) -> Iterator[ast.AST]:
+        """Follow a value into the variable, attribute or container that it is put in."""
+        match target:
+            case ast.Name(id=name):
+                yield from self._list_reads(name, self._find_scope(target, name))
+            case ast.Attribute(value=owner) if self._is_role(owner):
+                self.is_node_affected |= isinstance(target.ctx, ast.Store)
+            case ast.Attribute(attr=name):
+                yield from self._list_reads(name)
+            case ast.Subscript(value=inner) | ast.Starred(value=inner):
+                yield from self.follow_store(inner)
+            case ast.Tuple(elts=parts) | ast.List(elts=parts):
+                yield from (use for part in parts for use in self.follow_store(part))
+
+    def _list_reads(self, name: str, scope: ast.AST | None = None) -> Iterator[ast.AST]:
+        """Yield the reads of a function's variable, or of a global name or attribute."""
+        for node in ast.walk(scope) if scope else self._nodes:
+            if _name_read(node) == name and self._find_scope(node, name) is scope:
+                yield node
+            match None if scope else node:
+                case ast.Attribute(attr=attribute, ctx=ast.Load()) if attribute == name:
+                    yield node
+                case ast.alias(name=imported, asname=str(alias)) if imported == name:
+                    yield from (read for read in self._nodes if _name_read(read) == alias)
+
+    def _find_scope(self, node: ast.AST, name: str) -> ast.AST | None:
+        """Return the function to which a variable belongs, or None for a global one."""
+        while function := self._find_enclosing(node, _Function):
+            parts = list(ast.walk(function))
+            if any(isinstance(part, ast.Global) and name in part.names for part in parts):
+                return None
+            if any(_name_bound(part) == name for part in parts):
+                return function
+            node = function
+        return None
+
+    def _find_functions(self, call: ast.Call) -> list[ast.FunctionDef]:
+        """Return the functions that a call may mean: methods only if it is made on `self`."""
+        is_method = isinstance(call.func, ast.Attribute) and _is_self(call.func.value)
+        name = name_callee(call)
+        named = [n for n in self._nodes if isinstance(n, ast.FunctionDef) and n.name == name]
+        return [f for f in named if isinstance(self.parents[f], ast.ClassDef) == is_method]
+
+    def _is_role(self, node: ast.expr) -> bool:
+        """Return whether this is `self`, except in a class without bases, such as a stopwatch."""
+        holder = self._find_enclosing(node, ast.ClassDef)
+        return _is_self(node) and (holder is None or _has_fields(holder))
+
+    def _find_enclosing(self, node: ast.AST, kind: type | UnionType) -> ast.AST | None:
+        parent = self.parents.get(node)
+        while parent and not isinstance(parent, kind):
+            parent = self.parents.get(parent)
+        return parent
+
+
+def _match_parameters(function: ast.FunctionDef, call: ast.Call, given: ast.AST) -> list[ast.arg]:
+    """Return the parameter that gets an argument, or all of them if that is unclear."""
+    every = [node for node in ast.walk(function.args) if isinstance(node, ast.arg)]
+    if isinstance(given, ast.keyword):
+        return [parameter for parameter in every if parameter.arg == given.arg] or every
+    position = next(k for k, argument in enumerate(call.args) if argument is given)
+    is_method = isinstance(call.func, ast.Attribute) and _is_self(call.func.value)
+    positional = function.args.args[1:] if is_method else function.args.args
+    return positional[position : position + 1] or every
+
+
+def _has_fields(holder: ast.AST) -> bool:
+    return isinstance(holder, ast.ClassDef) and bool(holder.bases)
+
+
+def _is_self(node: ast.expr) -> bool:
+    return _name_read(node) == "self" or name_callee(node) == "super"
+
+
+def _name_read(node: ast.AST) -> str:
+    return node.id if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Load) else ""
+
+
+def _name_bound(node: ast.AST) -> str:
+    if isinstance(node, ast.arg):
+        return node.arg
+    return node.id if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store) else ""

@@ -1,0 +1,76 @@
+"""Finds the files that hold a protocol's code, and keeps their text as it was when first used."""
+
+from __future__ import annotations
+
+import ast
+import linecache
+import sys
+from collections.abc import Iterator
+from functools import lru_cache
+from types import FunctionType, ModuleType
+
+from playground.protocol.containment import is_protocol_module
+
+_INSTALLATION_FOLDERS = ("site-packages", "dist-packages")
+
+texts: dict[str, str] = {}
+"""The text of each file. An author may edit a file while its old code still runs."""
+
+
+def read_files(owner: object) -> frozenset[str]:
+    """Add the files of a role, function or module to `texts`, with the author's other files that
+    they import, and return their names. Installed libraries are left out.
+    """
+    parts = owner.__mro__ if isinstance(owner, type) else (owner,)
+    todo = [module for part in parts for module in _find_home(part)]
+    packages = {_name_package(module) for module in todo}
+    files: set[str] = set()
+    while todo:
+        module = todo.pop()
+        file = vars(module).get("__file__")
+        if not file or file in files:
+            continue
+        is_installed = any(folder in file for folder in _INSTALLATION_FOLDERS)
+        if is_installed and _name_package(module) not in packages:
+            continue
+        files.add(file)
+        read_file(file)
+        todo += {home for value in [*vars(module).values()] for home in _find_home(value)}
+    return frozenset(files)
+
+
+def read_file(file: str) -> None:
+    """Add the present text of a file to `texts`."""
+    linecache.checkcache(file)
+    texts[file] = "".join(linecache.getlines(file))
+
+
+def _find_home(value: object) -> Iterator[ModuleType]:
+    """Yield a module, or the module that defines a class or function, if it is protocol code."""
+    if isinstance(value, type | FunctionType):
+        value = sys.modules.get(value.__module__)
+    if isinstance(value, ModuleType) and is_protocol_module(value.__name__):
+        yield value
+
+
+def _name_package(module: ModuleType) -> str:
+    return module.__name__.partition(".")[0]
+
+
+def parse_file(file: str) -> ast.Module:
+    """Return the syntax tree of a file, which is empty if the file has no valid source."""
+    return _parse(texts.get(file) or "".join(linecache.getlines(file)))
+
+
+@lru_cache(maxsize=64)
+def _parse(text: str) -> ast.Module:
+    try:
+        return ast.parse(text)
+    except (SyntaxError, ValueError):
+        return ast.Module([], [])
+
+
+def name_callee(node: ast.AST) -> str:
+    """Return the name of the function, method or class that a node calls, or ""."""
+    callee = node.func if isinstance(node, ast.Call) else None
+    return str(getattr(callee, "id", getattr(callee, "attr", "")))

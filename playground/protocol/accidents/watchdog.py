@@ -1,0 +1,288 @@
+"""Stops a loop in protocol code that does not end.
+
+Counting lines would make every handler several times slower, and Windows has no timer signals. So
+a thread looks at the stacks of the others ten times a second, which costs them nothing. A function
+of a protocol that it finds again and again in one loop is charged the processor time between the
+looks, unless that loop is sure to end (see `loops`) or has only waited for one long call. At the
+limit, the watchdog raises an exception in the function's thread.
+
+Searches replay and shrink a failing step many times, and the screen previews it. So a loop that
+was stopped once gets only a moment from then on.
+
+Without threads, as in a browser, nothing is watched.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+import threading
+from collections import ChainMap
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from time import monotonic, process_time, sleep
+from types import CodeType, FrameType
+from typing import Any, NamedTuple, TypeVar
+
+from playground.protocol.accidents import sources
+from playground.protocol.accidents.loops import Loop, find_loop, measure_distance
+from playground.protocol.containment import EndlessLoop, is_protocol_module
+
+T = TypeVar("T")
+
+LIMIT_VARIABLE = "PLAYGROUND_LOOP_SECONDS"
+
+LOOP_SECONDS = 2.0
+"""The processor time after which a loop is stopped, unless LIMIT_VARIABLE gives another."""
+
+REPEAT_SECONDS = 0.02
+"""The limit for a loop that has been stopped before."""
+
+LOOP_BYTES = 400_000_000
+"""The growth of the process at which a loop is stopped before its time is up."""
+
+LOOK_SECONDS = 0.1
+CLOSE_LOOK_SECONDS = 0.005
+"""The time between two looks, normally and while a loop is under suspicion."""
+
+ALERT_SECONDS = 1.0
+"""How long the close looks go on after a loop was stopped, since its replays follow."""
+
+_stopped: dict[tuple[CodeType, int], str] = {}
+"""The loops that have been stopped, each with the reason."""
+
+
+class _Interrupt(BaseException):
+    """Unwinds the stack to `caller`. It is no Exception, which the loop might catch."""
+
+    caller: FrameType
+    error: Exception
+
+
+class ShareUsed(Exception):
+    """A loop has used the share of the limit that its call was given."""
+
+
+def call_watched(share: float, function: Callable[..., T], arguments: tuple[Any, ...]) -> T:
+    """Call protocol code. Raises EndlessLoop.
+
+    With a `share` below 1, a loop raises ShareUsed after that share of its limit. A larger one than
+    1 lifts the limit, for a call that is known to end.
+    """
+    try:
+        return function(*arguments)
+    except _Interrupt as interrupt:
+        if interrupt.caller is not sys._getframe():
+            raise
+        error = interrupt.error
+    raise error  # outside of `except`, so that it does not keep what the loop has built
+
+
+class _Running(NamedTuple):
+    """A running function of a protocol, the call of `call_watched` above it, and what it calls."""
+
+    frame: FrameType
+    caller: FrameType | None
+    callee: FrameType | None
+
+
+@dataclass
+class _Account:
+    """The time charged to one execution of a loop, and what was seen at the last look."""
+
+    identity: tuple[int, ...]
+    first_bytes: int
+    callee: FrameType | None
+    distance: int | None
+    seconds: float = 0.0
+
+
+class _Watch:
+    """What is known about the present call of protocol code in one thread."""
+
+    def __init__(self, thread: int, outermost: FrameType) -> None:
+        self.outermost = outermost
+        self.is_suspect = False
+        self.began = monotonic()
+        self.place = ""
+        self._thread = thread
+        self._accounts: dict[FrameType, _Account] = {}
+        self._looked = monotonic()
+        self._used = process_time()
+
+    def look(self, stack: list[_Running]) -> bool:
+        """Charge the loops on the stack, and return whether one was stopped."""
+        waited = monotonic() - self._looked
+        used = process_time() - self._used
+        self._looked += waited
+        self._used += used
+        self.is_suspect = False
+        self.place = _describe_place(stack[-1].frame)
+        for running in reversed(stack):
+            code = running.frame.f_code
+            tree = sources.parse_file(code.co_filename)
+            loop = find_loop(tree, code.co_firstlineno, running.frame.f_lineno or 0)
+            if loop is None:
+                continue
+            account = self._charge(running, loop, waited if loop.sleeps else min(used, waited))
+            if error := _judge(running, loop, account):
+                return self._stop(running, error)
+        return False
+
+    def _charge(self, running: _Running, loop: Loop, seconds: float) -> _Account:
+        frame = running.frame
+        names = ChainMap(dict(frame.f_locals), frame.f_globals)
+        identity = (loop.lines.start, *(id(names.get(name)) for name in loop.counters))
+        distance = measure_distance(loop.condition, names)
+        account = self._accounts.get(frame)
+        if account is None or account.identity != identity or _is_nearer(distance, account):
+            account = _Account(identity, measure_peak_memory(), running.callee, distance)
+            self._accounts[frame] = account
+        elif running.callee is None or running.callee is not account.callee or loop.sleeps:
+            account.callee = running.callee
+            account.seconds += seconds
+            self.is_suspect = True
+        return account
+
+    def _stop(self, running: _Running, error: Exception) -> bool:
+        interrupt: type[BaseException]
+        if running.caller:
+            interrupt = type("Interrupt", (_Interrupt,), {"caller": running.caller, "error": error})
+        else:  # the engines report an ordinary exception from any function of a protocol
+            interrupt = type("Interrupt", (EndlessLoop,), {"__new__": lambda *_: error})
+        now = _list_running(sys._current_frames().get(self._thread))
+        if not any(each.frame is running.frame for each in now):
+            return False
+        raise_in(self._thread, interrupt)
+        return True
+
+
+def _describe_place(frame: FrameType) -> str:
+    return f"{frame.f_code.co_qualname} ({frame.f_code.co_filename}:{frame.f_lineno})"
+
+
+def _is_nearer(distance: int | None, account: _Account) -> bool:
+    return distance is not None and account.distance is not None and distance < account.distance
+
+
+def _judge(running: _Running, loop: Loop, account: _Account) -> Exception | None:
+    """Return the error with which to stop a loop, if it has reached a limit."""
+    code = running.frame.f_code
+    key = (code, loop.lines.start)
+    limit = _read_limit()
+    share = running.caller.f_locals["share"] if running.caller else 1
+    if share > 1:
+        return None
+    if key in _stopped:
+        if account.seconds < REPEAT_SECONDS:
+            return None
+    elif account.seconds and measure_peak_memory() - account.first_bytes > LOOP_BYTES:
+        _stopped[key] = f"took {LOOP_BYTES // 10**6} MB of memory without ending"
+    elif account.seconds >= limit and share == 1:
+        _stopped[key] = f"did not end within {limit:g} s"
+    else:
+        return ShareUsed() if account.seconds >= share * limit else None
+    which = "a loop, or one inside it," if loop.is_nested else "a loop"
+    problem = f"{which} in {code.co_name} {_stopped[key]}"
+    return EndlessLoop.locate(problem, code.co_filename, loop.lines.start)
+
+
+def _read_limit() -> float:
+    with suppress(KeyError, ValueError):
+        if (seconds := float(os.environ[LIMIT_VARIABLE])) > 0:
+            return seconds
+    return LOOP_SECONDS
+
+
+def _list_running(top: FrameType | None) -> list[_Running]:
+    """Return the functions of a protocol that the playground has called, outermost first."""
+    frames = list(_walk_stack(top))[::-1]
+    found: list[_Running] = []
+    caller = None
+    is_called = False
+    for frame, callee in zip(frames, [*frames[1:], None], strict=False):
+        module = str(frame.f_globals.get("__name__"))
+        if frame.f_code is call_watched.__code__:
+            caller = frame
+        if module.startswith("playground."):
+            is_called = True
+        is_known = caller or frame.f_code.co_filename in sources.texts
+        if is_called and is_known and is_protocol_module(module):
+            found.append(_Running(frame, caller, callee))
+    return found
+
+
+def _walk_stack(frame: FrameType | None) -> Iterator[FrameType]:
+    while frame:
+        yield frame
+        frame = frame.f_back
+
+
+def raise_in(thread: int, error: type[BaseException]) -> None:
+    """Raise an exception in a thread, as soon as that executes Python code."""
+    import ctypes  # slow to import, and rarely needed
+
+    ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(error))
+
+
+def measure_peak_memory() -> int:
+    """Return the largest size that the process has had, in bytes; 0 on Windows."""
+    try:
+        import resource
+    except ImportError:
+        return 0
+    unit = 1 if sys.platform == "darwin" else 1024
+    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * unit
+
+
+class _Watchdog:
+    """The thread. After each look it calls its `listeners`, unless it is busy with a loop."""
+
+    def __init__(self) -> None:
+        self.listeners: list[Callable[[], None]] = []
+        self._watches: dict[int, _Watch] = {}
+        self._process: int | None = None
+        self._alert_until = 0.0
+
+    def start(self) -> None:
+        """Start the thread, unless this process has one or can't have any."""
+        if self._process != os.getpid():
+            self._process = os.getpid()
+            with suppress(RuntimeError):
+                threading.Thread(target=self._run, name="watchdog", daemon=True).start()
+
+    def find_long_call(self, thread: int) -> str:
+        """Name the function and line at which a thread is, if its present call of protocol code has
+        taken longer than a loop may. Otherwise return "".
+        """
+        watch = self._watches.get(thread)
+        return watch.place if watch and monotonic() - watch.began > _read_limit() else ""
+
+    def _run(self) -> None:
+        while True:
+            sleep(CLOSE_LOOK_SECONDS if self._is_busy() else LOOK_SECONDS)
+            with suppress(Exception):  # the values that it reads change meanwhile
+                self._look()
+            for listener in () if self._is_busy() else [*self.listeners]:
+                listener()
+
+    def _is_busy(self) -> bool:
+        is_suspect = any(watch.is_suspect for watch in self._watches.values())
+        return is_suspect or monotonic() < self._alert_until
+
+    def _look(self) -> None:
+        watches: dict[int, _Watch] = {}
+        for thread, top in sys._current_frames().items():
+            if not (stack := _list_running(top)):
+                continue
+            watch = self._watches.get(thread)
+            if watch is None or watch.outermost is not stack[0].frame:
+                watch = _Watch(thread, stack[0].frame)
+            elif watch.look(stack):
+                self._alert_until = monotonic() + ALERT_SECONDS
+            watches[thread] = watch
+        self._watches = watches
+
+
+watchdog = _Watchdog()
