@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from playground.core import Action
 from playground.protocol import Pid
+from playground.protocol.containment import EndlessLoop
 
 
 class SearchError(Exception):
@@ -25,6 +26,11 @@ class Raised(SearchError):
         super().__init__(said)
         self.moment: tuple[Action, ...] = (moment,)
         self.actions: tuple[Action, ...] = ()
+
+    @property
+    def is_endless(self) -> bool:
+        """Whether the handler was stopped in a loop, which takes time whenever it is repeated."""
+        return isinstance(getattr(self.__cause__, "cause", None), EndlessLoop)
 
 
 class PropertyRaised(SearchError):

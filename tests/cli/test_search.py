@@ -249,18 +249,20 @@ def forgeries(nodes):
 
 def written(folder: Path, number: str = "1", verdict: str = "True") -> Path:
     file = folder / "chance.py"
-    file.write_text(PROTOCOL.format(number=number, verdict=verdict))
+    file.write_text(
+        PROTOCOL.format(number=number, verdict=verdict) + "NUMBERS = itertools.count()\n"
+    )
     return file
 
 
 def test_a_handler_that_is_not_deterministic_is_named(cli: Cli, tmp_path: Path) -> None:
-    ran = cli("search", written(tmp_path, number="random.random()"))
+    ran = cli("search", written(tmp_path, number="next(NUMBERS)"))
     assert ran.status == 2
     assert "Node.go is not deterministic: run twice on Go() at a" in ran.err
 
 
 def test_play_names_a_handler_that_is_not_deterministic_as_well(cli: Cli, tmp_path: Path) -> None:
-    written(tmp_path, number="random.random()")
+    written(tmp_path, number="next(NUMBERS)")
     scenario = tmp_path / "chance.toml"
     scenario.write_text('title = "x"\nprotocol = "./chance.py"\n[[step]]\ndo = ["ask a Go"]')
     with pytest.warns(UserWarning, match=r"Node.go is not deterministic: run twice on Go\(\) at a"):

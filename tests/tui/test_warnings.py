@@ -10,15 +10,17 @@ from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import on_screen, starting
 
 CHANCE = """
-import random
+import itertools
 from playground.protocol import *
+
+NUMBERS = itertools.count()
 
 class Go(Input): pass
 class Hello(Message): n: float
 
 class Node(Role):
     @upon(Go)
-    def go(self): self.send(Hello(random.random()), to="b")
+    def go(self): self.send(Hello(next(NUMBERS)), to="b")
     @upon(Hello)
     def hello(self, src, n): pass
 

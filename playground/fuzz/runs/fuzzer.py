@@ -188,6 +188,9 @@ class Fuzzer:
         except (Violated, Raised) as error:
             failure = _describe_failure(error, adversary.run)
             tally.note(self._replay_twins(adversary, failure) if adversary.twins else failure)
+            if isinstance(error, Raised) and error.is_endless and tally.failure:
+                tally.settled = True
+                self._size = 0
 
     def _begin(self, adversary: Adversary, liveness: bool) -> None:
         """Choose the traitors, clock rates and inputs of a new run."""

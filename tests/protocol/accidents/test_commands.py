@@ -36,9 +36,8 @@ def line(request, tmp_path, monkeypatch):
     "command",
     [
         "play run.toml",
-        "check run.toml",
         "why run.toml",
-        "export run.toml --format mermaid",
+        "export run.toml --to mermaid",
         "compare twice.toml",
         "simulate relay.py",
         "search relay.py",
@@ -67,8 +66,8 @@ async def test_the_screen_names_the_line_and_keeps_the_session(line) -> None:
     async with starting(Playground(opened=opened)) as d:
         await d.press("enter")
         assert line in "".join(d.text().split())
-        await d.press("u")
-        assert opened.session.history.step == 0
+        await d.command("crash a")
+        assert d.step == 2
 
 
 @pytest.mark.parametrize(

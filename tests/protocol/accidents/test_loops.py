@@ -10,7 +10,9 @@ import pytest
 
 from playground.protocol.accidents import watchdog
 from playground.protocol.execution import run_handler
+from playground.session.session import Session
 from playground.testing import load, search
+from playground.views.pictures import drawing_of
 from tests.protocol.accidents.relay import locate, write_relay
 
 SPIN = "while True: pass"
@@ -45,8 +47,9 @@ def test_every_kind_of_endless_loop_is_named(cli, tmp_path, kind):
     ("place", "command"),
     [
         *((place, "search") for place in ("top", "setup", "model", "workload", "initially")),
-        *((place, "fuzz") for place in ("start", "recover", "helper", "property", "goal")),
+        *((place, "fuzz") for place in ("start", "helper", "property", "goal")),
         ("recover", "search --crashes 1 --recoveries 1"),
+        ("recover", "fuzz --property small"),
         ("property", "search"),
         ("goal", "search --property arrives"),
         ("measure", "simulate"),
@@ -59,11 +62,22 @@ def test_a_loop_in_any_function_is_named(cli, tmp_path, place, command):
     assert ran.status == 2 and locate(file, SPIN) in ran.err
 
 
-@pytest.mark.parametrize("place", ["pane", "label", "picture"])
+@pytest.mark.parametrize("place", ["pane", "label"])
 def test_a_display_that_loops_is_switched_off(cli, tmp_path, place):
     file = write_relay(tmp_path, **{place: SPIN})
     with pytest.warns(UserWarning, match=f"{locate(file, SPIN)}.* switched off"):
-        assert cli("export", tmp_path / "run.toml", "--format", "slides").status == 0
+        assert (
+            cli("export", tmp_path / "run.toml", "--to", "slides", "-o", tmp_path / "out").status
+            == 0
+        )
+
+
+def test_a_picture_that_loops_is_replaced_by_a_note(tmp_path):
+    file = write_relay(tmp_path, picture=SPIN)
+    session = Session(load(str(file)))
+    with pytest.warns(UserWarning, match=locate(file, SPIN)):
+        drawing = drawing_of(session.protocol.pictures[0], session.world)
+    assert "board cannot be drawn" in repr(drawing.note)
 
 
 @pytest.mark.parametrize(
