@@ -64,8 +64,10 @@ async def test_the_screen_names_the_line_and_keeps_the_session(line) -> None:
     opened = OpenSession.open("./relay.py")
     opened.session.say("ask a Go")
     async with starting(Playground(opened=opened)) as d:
-        await d.press("enter")
+        await d.command("deliver m1")
+        assert d.step == 1
         assert line in "".join(d.text().split())
+        await d.press("escape")
         await d.command("crash a")
         assert d.step == 2
 
