@@ -5,12 +5,11 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Hashable
 from functools import lru_cache, partial
-from pathlib import Path
 from typing import Any, TypeVar
 from warnings import warn_explicit
 
 from playground.protocol.accidents.chance import call_checked, may_use_chance
-from playground.protocol.accidents.sources import read_file, read_files
+from playground.protocol.accidents.sources import name_place, read_file, read_files
 from playground.protocol.accidents.watchdog import ShareUsed, call_watched, watchdog
 from playground.protocol.containment import EndlessLoop, find_line
 
@@ -22,7 +21,7 @@ TRACED_SHARE = 0.2
 _endless_displays: dict[Hashable, EndlessLoop] = {}
 
 
-def supervise(owner: Hashable, function: Callable[..., T], *arguments: Any) -> T:
+def supervise(owner: Hashable | type, function: Callable[..., T], *arguments: Any) -> T:
     """Call a function that runs the code of `owner`: a role, function or module of a protocol.
 
     Raises EndlessLoop or NotDeterministic, and whatever the function raises. It may be called more
@@ -70,7 +69,10 @@ def supervise_import(file: str, execute: Callable[[], None]) -> None:
     read_file(file)
     files = frozenset({file})
     watched = partial(call_watched, 1, execute, ())
-    return call_checked(files, watched) if may_use_chance(files) else watched()
+    if may_use_chance(files):
+        call_checked(files, watched)
+    else:
+        watched()
 
 
 def supervise_display(function: Callable[..., T], *arguments: Any) -> T:
@@ -84,6 +86,6 @@ def supervise_display(function: Callable[..., T], *arguments: Any) -> T:
     except EndlessLoop as endless:
         _endless_displays[function] = endless
         file, line = find_line(endless)
-        message = f"{endless} ({Path(file).name}:{line}), so that display is switched off"
+        message = f"{endless} ({name_place(file, line)}), so that display is switched off"
         warn_explicit(message, UserWarning, file, line)
         raise

@@ -13,7 +13,6 @@ import sys
 from collections.abc import Callable
 from functools import lru_cache
 from itertools import islice
-from pathlib import Path
 from types import CodeType, FrameType
 from typing import Any, NamedTuple, TypeVar
 from warnings import warn_explicit
@@ -141,7 +140,7 @@ def _review_trees(use: Use, trees: tuple[ast.Module, ...]) -> tuple[str, str, in
         remedy = "self.local_time(), a timer or self.choose()" if use.is_clock else "self.choose()"
         return f"{name} {action}, so runs can't be repeated; use {remedy}", use.file, call.lineno
     risk = "runs can be repeated only if that affects no node and no verdict"
-    place = f"{Path(use.file).name}:{line}"
+    place = sources.name_place(use.file, line or 1)
     warn_explicit(f"{name} {action} ({place}); {risk}", UserWarning, use.file, line or 1)
     return None
 

@@ -70,6 +70,12 @@ def _parse(text: str) -> ast.Module:
         return ast.Module([], [])
 
 
+def name_place(file: str, line: int) -> str:
+    """Return a line's location without the folders, as in "ring.py:12"."""
+    name = file.replace("\\", "/").rpartition("/")[2]
+    return f"{name}:{line}"
+
+
 def name_callee(node: ast.AST) -> str:
     """Return the name of the function, method or class that a node calls, or ""."""
     callee = node.func if isinstance(node, ast.Call) else None
