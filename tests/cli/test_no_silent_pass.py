@@ -166,7 +166,7 @@ def test_a_failure_outside_the_model_hides_no_bug(feed):
 
 
 @pytest.mark.parametrize(
-    "option", ["--seed 3", "--recoveries 1", "--drops 1", "--force", "--save x.toml"]
+    "option", ["--seed 3 --timers 1", "--recoveries 1", "--drops 1", "--force", "--save x.toml"]
 )
 def test_an_option_without_effect_says_so(cli, feed, option):
     ran = cli("search", feed(more=INVARIANT), *option.split())

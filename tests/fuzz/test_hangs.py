@@ -12,6 +12,7 @@ from playground.fuzz.runs.inputs import Inputs
 from playground.model_checker.liveness import dead_ends
 from playground.protocol.registers import Get
 from playground.search.request import read
+from playground.search.syntax import SHELL
 from playground.session.session import Session
 from playground.testing import fuzz, load, replay
 from tests.fuzz.gathering import Gathering
@@ -107,7 +108,7 @@ def test_a_hang_without_a_proof_is_a_note_in_every_report(tmp_path, monkeypatch)
     assert note["reason"] == "unproved" and note["why"] == "p1 still waits"
     assert replay(protocol, note["trace"]).verdicts["released"] == "blocked"
     assert replay(protocol, note["trace"] + note["sequel"]).verdicts["released"] == "reached"
-    for text in (str(result), "\n".join(each.text for each in describe_verdict(result))):
+    for text in (str(result), "\n".join(each.text for each in describe_verdict(result, SHELL))):
         assert "only after further requests: p1 still waits. This may be a bug" in text
         assert "; ".join(note["trace"]) in text
 

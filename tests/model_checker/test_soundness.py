@@ -171,8 +171,8 @@ def test_merged_rounds_qualify_the_verdict(write, capsys):
 def test_the_verdict_names_what_the_model_allows_beyond_the_bounds(capsys):
     run(["search", "paxos", "--set", "proposers=1"])
     out = " ".join(capsys.readouterr().out.split())
-    assert "no crashes, no duplicates, 1 timeout, 1 input; liveness not checked." in out
-    assert "playground fuzz paxos --set proposers=1" in out
+    assert "one proposal, no crashes, no duplicates and at most one timeout." in out
+    assert "liveness not checked" in out and "Add --auto to look further" in out
 
 
 def test_the_verdict_omits_faults_that_the_model_excludes(write):

@@ -61,9 +61,7 @@ def test_the_library_raises_and_names_the_line(line, check):
 
 @on_screen
 async def test_the_screen_names_the_line_and_keeps_the_session(line) -> None:
-    opened = OpenSession.open("./relay.py")
-    opened.session.say("ask a Go")
-    async with starting(Playground(opened=opened)) as d:
+    async with starting(Playground(opened=OpenSession.open("./relay.py"))) as d:
         await d.command("deliver m1")
         assert d.step == 1
         assert line in "".join(d.text().split())
