@@ -15,7 +15,12 @@ from playground.core import Action, Ask, CannotStep, Corrupt, Crash, FaultAction
 from playground.fuzz.runs.convergence import Hang
 from playground.fuzz.runs.plan import Acquittal, Plan
 from playground.model_checker.errors import SearchError
-from playground.model_checker.liveness.dead_ends import find_exemption, find_prospect, has_refusal
+from playground.model_checker.liveness.dead_ends import (
+    find_exemption,
+    find_prospect,
+    has_refusal,
+    list_ignored,
+)
 from playground.protocol import Property
 from playground.protocol.detector import Oracle
 
@@ -38,8 +43,8 @@ def find_acquittal(plan: Plan, goal: Property, trace: Sequence[Action]) -> Acqui
             return "other_inputs"
         if exemption := find_exemption(plan.start, trace, end, goal, plan.inputs.workload):
             return exemption
-        if has_refusal(plan.start, trace):  # another request may succeed where the same one fails
-            return "refused_request"
+        if has_refusal(plan.start, trace) or list_ignored(plan.start, trace, plan.inputs.workload):
+            return "refused_request"  # another request may succeed where the same one fails
         prospect = find_prospect(end, goal)
         return None if prospect == "dead_end" else prospect
     except (SearchError, CannotStep):  # the random runs report a handler that raises

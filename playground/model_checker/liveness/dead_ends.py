@@ -155,7 +155,7 @@ def find_exemption(
         return "failed_node" if _do_retries_help(end, goal, asks) else None
     if has_refusal(start, trace):
         return "refused_request" if _do_retries_help(end, goal, asks) else None
-    ignored = _list_ignored(start, trace, asks)
+    ignored = list_ignored(start, trace, asks)
     return "refused_request" if ignored and _do_retries_help(end, goal, ignored) else None
 
 
@@ -178,7 +178,7 @@ def has_refusal(world: World, actions: Sequence[Action]) -> bool:
     return False
 
 
-def _list_ignored(world: World, trace: Iterable[Action], asks: Sequence[Ask]) -> list[Ask]:
+def list_ignored(world: World, trace: Iterable[Action], asks: Sequence[Ask]) -> list[Ask]:
     """Return those of `asks` that change nothing in this run, as at a node that no longer leads."""
     ignored = []
     for action in trace:
