@@ -2,12 +2,13 @@
 
 import pytest
 
-from playground.core import Ask
+from playground.core import Ask, Crash, Recover
 from playground.fuzz.campaign import Budget
 from playground.fuzz.campaign import fuzz as fuzz_session
-from playground.fuzz.planning import Scope
+from playground.fuzz.planning import Scope, make_plan
 from playground.fuzz.report import describe_verdict, fuzz_report
 from playground.fuzz.runs import hangs
+from playground.fuzz.runs.hangs import find_acquittal
 from playground.fuzz.runs.inputs import Inputs
 from playground.model_checker.liveness import dead_ends
 from playground.protocol.registers import Get
@@ -164,3 +165,10 @@ def test_a_goal_may_wait_for_the_part_of_the_workload_that_a_session_lacks(tmp_p
 def test_a_refused_request_may_have_to_be_replaced_by_another():
     result = fuzz(load("atm_bank"), 5_000, setup={"balance": 100}).check()
     assert [note.reason for note in result.goal_notes] == ["refused_request"]
+
+
+def test_an_ignored_request_may_have_to_be_replaced_by_another():
+    session = Session(load("two_phase_commit"))
+    plan = make_plan(session, Scope())
+    run = (Crash("c"), Recover("c"), *plan.inputs.workload)
+    assert find_acquittal(plan, session.protocol.property("decided"), run) == "refused_request"
