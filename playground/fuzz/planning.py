@@ -79,11 +79,16 @@ def make_plan(session: Session, scope: Scope) -> Plan:
     projections = tuple(each for each in declared if isinstance(each, Projection))
     start = _observe_also(start, world, [o for each in projections for o in each.sees])
     made = Plan(start, properties, inputs, perfect, traitors, forgeries, projections, scope.reboots)
-    exemptions: dict[str, Acquittal] = {**find_past_exemptions(session, properties)}
-    if scope.vary and lacks_requests(session, workload):
-        exemptions = {p.name: exemptions.get(p.name, "other_inputs") for p in properties}
-    made = replace(made, exemptions=exemptions)
+    made = replace(made, exemptions=_find_exemptions(session, scope, made))
     return with_workload_goals(made) if scope.vary and not scope.properties else made
+
+
+def _find_exemptions(session: Session, scope: Scope, plan: Plan) -> dict[str, Acquittal]:
+    """Return the goals that may rightly wait for further requests, each with the reason."""
+    past = find_past_exemptions(session, plan.properties)
+    if scope.vary and lacks_requests(session, plan.inputs.workload):
+        return {p.name: past.get(p.name, "other_inputs") for p in plan.properties}
+    return {**past}
 
 
 def _observe_also(start: World, whole: World, wanted: Sequence[Observation[Any]]) -> World:

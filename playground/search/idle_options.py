@@ -20,7 +20,6 @@ def list_idle_options(session: Session, options: SearchOptions, result: Result) 
     has_crashes = options.auto or crashes or world.down
     no_timers = options.timers and result.complete and not sets_timers(result)
     all_stay_up = crashes and not crashable_nodes(world, options.crashes)
-    has_random_runs = options.allows_random_runs and (options.auto or result.complete)
     reasons = [
         ("timers", timed, "with clocks, timers fire when they are due"),
         ("timers", only_goals, "for a goal, timers may fire any number of times"),
@@ -37,7 +36,12 @@ def list_idle_options(session: Session, options: SearchOptions, result: Result) 
             and not (options.exact or options.walks or do_losses_matter(result.start, has_goals)),
             "every search covers the runs in which a message never arrives",
         ),
-        ("seed", not (options.walks or has_random_runs), "only random runs have a seed"),
+        ("seed", not _has_random_runs(options, result), "only random runs have a seed"),
         ("fast", True, "it is only accepted for older scripts"),
     ]
     return {name: why for name, holds, why in reversed(reasons) if holds and name in options.given}
+
+
+def _has_random_runs(options: SearchOptions, result: Result) -> bool:
+    is_fuzzed = options.allows_random_runs and (options.auto or result.complete)
+    return bool(options.walks) or is_fuzzed

@@ -190,11 +190,14 @@ class Fuzzer:
             elif "up" in guide.read:
                 self._crash_finally(adversary)
         except (Violated, Raised) as error:
-            failure = _describe_failure(error, adversary.run)
-            tally.note(self._replay_twins(adversary, failure) if adversary.twins else failure)
-            if isinstance(error, Raised) and error.is_endless and tally.failure:
-                tally.settled = True
-                self._size = 0
+            self._note_failure(error, adversary, tally)
+
+    def _note_failure(self, error: Violated | Raised, adversary: Adversary, tally: Tally) -> None:
+        failure = _describe_failure(error, adversary.run)
+        tally.note(self._replay_twins(adversary, failure) if adversary.twins else failure)
+        if isinstance(error, Raised) and error.is_endless and tally.failure:
+            tally.settled = True  # each further run into the loop would take long
+            self._size = 0
 
     def _begin(self, adversary: Adversary, liveness: bool) -> None:
         """Choose the traitors, clock rates and inputs of a new run."""
