@@ -10,14 +10,14 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from functools import lru_cache, partial
-from importlib.machinery import ModuleSpec, SourceFileLoader
+from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from pathlib import Path
 from time import time
 from traceback import extract_tb
 from types import CodeType, ModuleType
 from typing import Any, cast
 
-from playground.catalog.packages import Member, find_member, needs_package
+from playground.catalog.packages import Member, find_member, find_rival, needs_package
 from playground.catalog.set_order import HELPER_NAME, in_order, with_ordered_sets
 from playground.protocol.accidents.calls import supervise_import
 from playground.protocol.containment import describe_exception, find_line, name_exception
@@ -98,19 +98,24 @@ class _SiblingFinder:
         self, name: str, path: Sequence[str] | None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
         if self._member and name.partition(".")[0] == self._member.top:
-            return _find_in_package(name, self._member.root)
+            return _find_in_package(name, path, self._member.root)
         file = self._folder / f"{name}.py"
         if path is not None or name in sys.stdlib_module_names or name in RESERVED_MODULES:
             return None
         return _make_spec(file, name) if file.is_file() else None
 
 
-def _find_in_package(name: str, root: Path) -> ModuleSpec | None:
+def _find_in_package(name: str, path: Sequence[str] | None, root: Path) -> ModuleSpec | None:
     place = root.joinpath(*name.split("."))
     if (place / "__init__.py").is_file():
         return importlib.util.spec_from_file_location(name, place / "__init__.py")
-    file = place.with_suffix(".py")
-    return _make_spec(file, name) if file.is_file() else None
+    if (file := place.with_suffix(".py")).is_file():
+        return _make_spec(file, name)
+    if path is None or not place.is_dir() or PathFinder.find_spec(name, path):
+        return None
+    spec = ModuleSpec(name, None, is_package=True)  # a folder without __init__.py
+    spec.submodule_search_locations = [str(place)]
+    return spec
 
 
 def import_file(path: Path, again: bool = True) -> ModuleType:
@@ -173,12 +178,18 @@ def _choose_name(path: Path, again: bool) -> str:
         return plain
     if member.top in RESERVED_MODULES or member.top in sys.stdlib_module_names:
         return plain
+    is_needed = needs_package(path, member)
+    if is_needed and (rival := find_rival(member, ROOT.resolve())):
+        raise BadInput(
+            f"{path} imports from its package {member.top}, but {rival} of another copy is "
+            "already imported; load each copy in a process of its own"
+        )
     if member.name in sys.modules:
         if not _is_from_file(sys.modules[member.name], path):
             return plain
         if not again:
             return member.name
-    return member.name if needs_package(path, member) else plain
+    return member.name if is_needed else plain
 
 
 @contextmanager

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
@@ -31,12 +32,29 @@ class Member(NamedTuple):
 def find_member(path: Path) -> Member | None:
     """Return a file as a module of its package, or None if it is in none."""
     path = path.resolve()
-    names = [path.stem]
     root = path.parent
-    while root.name.isidentifier() and ((root / "__init__.py").is_file() or root.name == PACKAGE):
-        names.insert(0, root.name)
+    while root.name.isidentifier() and ((root / "__init__.py").is_file() or _is_shared(root)):
         root = root.parent
+    names = path.with_suffix("").relative_to(root).parts
     return Member(".".join(names), root) if len(names) > 1 else None
+
+
+def _is_shared(folder: Path) -> bool:
+    """Check for a `protocols` folder or a family in it, which need no `__init__.py`."""
+    return PACKAGE in (folder.name, folder.parent.name)
+
+
+def find_rival(member: Member, included: Path) -> Path | None:
+    """Return a file from another copy of the package that is imported in place of this copy's.
+
+    `included` holds the included protocols, with which a package may share its name.
+    """
+    for name, module in [*sys.modules.items()]:
+        if member.holds(name) and (file := getattr(module, "__file__", None)):
+            path = Path(file).resolve()
+            if not any(path.is_relative_to(root / member.top) for root in (member.root, included)):
+                return path
+    return None
 
 
 def needs_package(path: Path, member: Member) -> bool:

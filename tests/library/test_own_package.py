@@ -55,3 +55,21 @@ def test_its_protocols_extend_included_roles(own: Path, command: str) -> None:
     arguments = [sys.executable, "-m", *command.split()]
     ran = subprocess.run(arguments, cwd=own, env=environment(), capture_output=True, text=True)
     assert ran.returncode == 0, ran.stdout + ran.stderr
+
+
+def write_family(project: Path) -> Path:
+    """Write the variant into a folder without `__init__.py`, and return its file."""
+    family = project / "protocols" / "mine"
+    family.mkdir(parents=True)
+    (family / "sizes.py").write_text("ACCEPTORS = 1\n")
+    (family / "variant.py").write_text(VARIANT.replace("protocols.sizes", "protocols.mine.sizes"))
+    return family / "variant.py"
+
+
+def test_a_second_copy_of_a_package_is_refused(tmp_path: Path) -> None:
+    files = [str(write_family(tmp_path / name)) for name in ("one", "two")]
+    code = f"from playground.testing import *\nfor f in {files}: print(len(load(f).setup({{}})))"
+    ran = subprocess.run(
+        [sys.executable, "-c", code], env=environment(), capture_output=True, text=True
+    )
+    assert ran.stdout == "3\n" and "of another copy is already imported" in ran.stderr
