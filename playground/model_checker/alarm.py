@@ -12,9 +12,10 @@ from contextlib import contextmanager
 from threading import get_ident
 from time import monotonic, process_time
 from typing import Literal
-from warnings import warn
+from warnings import warn_explicit
 
-from playground.protocol.accidents.watchdog import measure_peak_memory, raise_in, watchdog
+from playground.protocol.accidents.sources import name_place
+from playground.protocol.accidents.watchdog import Place, measure_peak_memory, raise_in, watchdog
 
 Cause = Literal["seconds", "memory"]
 
@@ -50,7 +51,7 @@ class Alarm:
         """
         thread = get_ident()
         ticked = process_time()
-        long_call = ""
+        long_call: Place | None = None
 
         def listen() -> None:
             nonlocal ticked, long_call
@@ -73,7 +74,9 @@ class Alarm:
         finally:
             watchdog.listeners.remove(listen)
             if long_call:
-                warn(f"{long_call} had not returned when the limit was reached", stacklevel=1)
+                function, file, line = long_call
+                problem = f"{function} ({name_place(file, line)}) had not returned at the limit"
+                warn_explicit(problem, UserWarning, file, line)
 
     def tick(self) -> None:
         """Raise KeyboardInterrupt if a limit is overrun."""

@@ -15,6 +15,7 @@ from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import Progress
 from playground.portfolio.stopwatch import Stopwatch
 from playground.protocol import Property
+from playground.protocol.containment import is_accident
 from playground.search.options import GIVEN_INPUTS, SearchOptions
 from playground.session.blame import blame
 from playground.session.session import Session
@@ -49,7 +50,8 @@ def fuzz_safety(
     session: Session, options: SearchOptions, progress: Callable[[Progress], None], watch: Stopwatch
 ) -> RandomRuns | None:
     """Fuzz the safety properties inside the model for a fixed number of steps. Return None if no
-    property is left to check. An error only qualifies the verdict of the search.
+    property is left to check. An error only qualifies the verdict of the search, because the run
+    may have inputs that the protocol does not expect. No input excuses an accident, though.
     """
     is_named = bool(options.properties)
     selected = options.select_properties(session)
@@ -63,6 +65,8 @@ def fuzz_safety(
     try:
         runs = _run_fuzzer(session, scope, Budget(watch.remaining, LOOK_STEPS), progress)
     except BadInput as error:
+        if is_accident(error):
+            raise
         return RandomRuns(obstacle=error.sentence)
     if runs.finding and runs.finding.blame.left:  # a bound on crashes may depend on the state
         return RandomRuns(obstacle="a run has left the model")

@@ -53,6 +53,11 @@ class NotDeterministic(Accident):
     """A random value or the wall clock can affect a node."""
 
 
+def is_accident(error: BaseException | None) -> bool:
+    """Check whether an error is an accident, or reports one."""
+    return error is not None and (isinstance(error, Accident) or is_accident(error.__cause__))
+
+
 def bounded(run: Callable[[], T], inputs: object = None) -> T:
     """Call the pure function `run` with a limit on the number of lines that it may execute.
 

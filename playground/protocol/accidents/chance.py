@@ -24,7 +24,7 @@ from playground.protocol.containment import NotDeterministic
 T = TypeVar("T")
 
 _IMPORT = re.compile(
-    r"\b(import ([\w. ]+, *)*|from )(random|secrets|uuid|time|datetime)\b"
+    r"\b(import ([\w. ]+, *)*|from )(random|secrets|uuid|time|timeit|datetime)\b"
     r"|\b(urandom|getrandom)\b"
 )
 

@@ -17,7 +17,9 @@ from playground.protocol.accidents.sources import name_callee
 
 _Function = ast.FunctionDef | ast.Lambda
 
-_PRINTERS = frozenset({"print", "pprint", "debug", "info", "warning", "error", "write", "sleep"})
+_Definition = _Function | ast.ClassDef
+
+_PRINTERS = frozenset({"print", "pprint", "debug", "info", "warning", "error", "sleep"})
 
 
 def affects_node(call: ast.Call, trees: Iterable[ast.Module]) -> bool:
@@ -61,6 +63,7 @@ class _Flow:
                 yield from getattr(parent, "body", [parent])
             case ast.If() | ast.While() | ast.Match() | ast.match_case():
                 yield from self._list_branches(parent)
+                yield from self._follow_captures(parent)
             case ast.BoolOp() | ast.IfExp():  # as in `lucky and self.send(...)`
                 yield parent
                 yield from self._follow_conditional_calls(parent, node)
@@ -72,6 +75,12 @@ class _Flow:
     def _list_branches(self, choice: ast.AST) -> list[ast.AST]:
         cases = getattr(choice, "cases", [choice])
         return [part for case in cases for part in (*case.body, *getattr(case, "orelse", ()))]
+
+    def _follow_captures(self, choice: ast.AST) -> Iterator[ast.AST]:
+        patterns = [case.pattern for case in getattr(choice, "cases", ())]
+        names = {getattr(part, "name", None) for each in patterns for part in ast.walk(each)}
+        function = self._find_enclosing(choice, _Function) or choice
+        return (node for node in ast.walk(function) if _name_read(node) in names)
 
     def _follow_conditional_calls(self, choice: ast.expr, condition: ast.AST) -> Iterator[ast.AST]:
         parts = [*ast.iter_child_nodes(choice)]
@@ -148,7 +157,9 @@ class _Flow:
         """Follow a value into the variable, attribute or container that it is put in."""
         match target:
             case ast.Name(id=name):
-                yield from self._list_reads(name, self._find_scope(target, name))
+                reads = self._list_reads(name, self._find_scope(target, name))
+                is_member = isinstance(self._find_enclosing(target, _Definition), ast.ClassDef)
+                yield from (read for read in reads if is_member or not _is_own_attribute(read))
             case ast.Attribute(value=owner) if self._is_role(owner):
                 self.is_node_affected |= isinstance(target.ctx, ast.Store)
             case ast.Attribute(attr=name):
@@ -206,7 +217,8 @@ def _match_parameters(function: ast.FunctionDef, call: ast.Call, given: ast.AST)
         return [parameter for parameter in every if parameter.arg == given.arg] or every
     position = next(k for k, argument in enumerate(call.args) if argument is given)
     is_method = isinstance(call.func, ast.Attribute) and _is_self(call.func.value)
-    positional = function.args.args[1:] if is_method else function.args.args
+    is_static = any(_name_read(each) == "staticmethod" for each in function.decorator_list)
+    positional = function.args.args[1:] if is_method and not is_static else function.args.args
     return positional[position : position + 1] or every
 
 
@@ -216,6 +228,10 @@ def _has_fields(holder: ast.AST) -> bool:
 
 def _is_self(node: ast.expr) -> bool:
     return _name_read(node) == "self" or name_callee(node) == "super"
+
+
+def _is_own_attribute(node: ast.AST) -> bool:
+    return isinstance(node, ast.Attribute) and _is_self(node.value)
 
 
 def _name_read(node: ast.AST) -> str:

@@ -1,7 +1,7 @@
 """Finds the loops that may never end, and measures how far a running one is from its end.
 
-A `for` over a collection or a range always ends, however long it takes. That leaves every `while`,
-a `for` or comprehension over an endless iterator, and a `for` over a list that its body extends.
+A loop is *suspect* if it is a `while`, a `for` over a list that its body extends, or if it consumes
+something that is built from an endless iterator. Any other `for` or comprehension most likely ends.
 """
 
 from __future__ import annotations
@@ -18,6 +18,9 @@ from playground.protocol.accidents.sources import name_callee
 
 _COMPREHENSIONS = (ast.ListComp, ast.SetComp, ast.DictComp, ast.GeneratorExp)
 
+_SOURCES = ("count", "cycle", "repeat")
+"""The functions of `itertools` that give endless iterators."""
+
 _ARITHMETIC: dict[type, Callable[[int, int], int]] = {
     ast.Add: operator.add,
     ast.Sub: operator.sub,
@@ -27,48 +30,46 @@ _ARITHMETIC: dict[type, Callable[[int, int], int]] = {
 
 
 class Loop(NamedTuple):
-    """A loop that may never end.
+    """A loop, or a call that consumes an endless iterator.
 
     counters   the variables of the `for` loops around it, each round of which starts it anew
-    is_nested  whether it holds another such loop, which may be the one that does not end
-    sleeps     whether it waits, and so uses little processor time
+    is_nested  whether it holds a suspect loop, which may be the one that does not end
     """
 
     lines: range
     condition: ast.expr | None
     counters: tuple[str, ...]
     is_nested: bool
-    sleeps: bool
+    is_suspect: bool
 
 
 def find_loop(tree: ast.Module, first_line: int, line: int) -> Loop | None:
-    """Return the outermost such loop around a line of the function that starts at `first_line`."""
-    around = (loop for loop in _list_loops(tree) if line in loop.lines)
-    return next((loop for loop in around if loop.lines.start >= first_line), None)
+    """Return the loop around a line of the function that starts at `first_line`: the outermost
+    suspect one, or else the outermost.
+    """
+    around = [x for x in _list_loops(tree) if line in x.lines and x.lines.start >= first_line]
+    return max(around, key=lambda loop: loop.is_suspect, default=None)
 
 
 @lru_cache(maxsize=64)
 def _list_loops(tree: ast.Module) -> list[Loop]:
-    endless = {
-        ast.unparse(node.targets[0])
-        for node in ast.walk(tree)
-        if isinstance(node, ast.Assign) and _is_endless(node.value, set())
-    }
-    return list(_find_loops(tree, (), endless))
+    return list(_find_loops(tree, (), _name_endless(tree)))
 
 
 def _find_loops(node: ast.AST, counters: tuple[str, ...], endless: set[str]) -> Iterator[Loop]:
-    """Yield the loops in a node, outer ones first. `endless` names the endless iterators."""
+    """Yield the loops in a node, outer ones first."""
     inner_counters = counters
     if isinstance(node, ast.For):
         inner_counters += tuple(n.id for n in ast.walk(node.target) if isinstance(n, ast.Name))
     children = ast.iter_child_nodes(node)
     inner = [loop for child in children for loop in _find_loops(child, inner_counters, endless)]
-    if isinstance(node, ast.stmt | ast.expr) and _may_not_end(node, endless):
-        lines = range(node.lineno, (node.end_lineno or node.lineno) + 1)
-        condition = node.test if isinstance(node, ast.While) else None
-        sleeps = any(name_callee(part) == "sleep" for part in ast.walk(node))
-        yield Loop(lines, condition, counters, bool(inner), sleeps)
+    if isinstance(node, ast.stmt | ast.expr):
+        is_suspect = _may_not_end(node, endless)
+        if is_suspect or isinstance(node, (ast.For, *_COMPREHENSIONS)):
+            lines = range(node.lineno, (node.end_lineno or node.lineno) + 1)
+            condition = node.test if isinstance(node, ast.While) else None
+            is_nested = any(x.is_suspect and x.lines.start > lines.start for x in inner)
+            yield Loop(lines, condition, counters, is_nested, is_suspect)
     yield from inner
 
 
@@ -77,18 +78,56 @@ def _may_not_end(node: ast.AST, endless: set[str]) -> bool:
         return any(_is_endless(each.iter, endless) for each in node.generators)
     if isinstance(node, ast.For):
         return _is_endless(node.iter, endless) or _extends_its_list(node)
+    if isinstance(node, ast.Call):
+        return any(_is_endless(argument, endless) for argument in node.args)
     return isinstance(node, ast.While)
 
 
-def _is_endless(iterated: ast.expr, endless: set[str]) -> bool:
-    if not isinstance(iterated, ast.Call):
-        return isinstance(iterated, ast.Name) and iterated.id in endless
-    match ast.unparse(iterated.func).removeprefix("itertools."), iterated.args:
-        case ("count" | "cycle", _) | ("repeat", [_]) | ("iter", [_, _]):
+def _name_endless(tree: ast.Module) -> set[str]:
+    """Return the names in a file that stand for endless iterators, or for functions of them."""
+    endless = set(_name_imported_sources(tree))
+    bindings = [binding for node in ast.walk(tree) for binding in _list_bindings(node)]
+    while more := {name for name, value in bindings if _is_endless(value, endless)} - endless:
+        endless |= more
+    return endless
+
+
+def _name_imported_sources(tree: ast.Module) -> Iterator[str]:
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import):
+            modules = [each.asname or each.name for each in node.names if each.name == "itertools"]
+            yield from (f"{module}.{source}" for module in modules for source in _SOURCES)
+        elif isinstance(node, ast.ImportFrom) and node.module == "itertools":
+            yield from (each.asname or each.name for each in node.names if each.name in _SOURCES)
+
+
+def _list_bindings(node: ast.AST) -> Iterator[tuple[str, ast.expr]]:
+    """Yield a variable with its value, or a function with each of its results."""
+    if isinstance(node, ast.Assign):
+        yield ast.unparse(node.targets[0]), node.value
+    elif isinstance(node, ast.FunctionDef):
+        for part in ast.walk(node):
+            if isinstance(part, ast.Return | ast.YieldFrom) and part.value:
+                yield node.name, part.value
+                yield f"self.{node.name}", part.value
+
+
+def _is_endless(value: ast.expr, endless: set[str]) -> bool:
+    if isinstance(value, ast.Name | ast.Attribute):
+        return ast.unparse(value) in endless
+    if isinstance(value, ast.GeneratorExp):
+        return _may_not_end(value, endless)
+    if not isinstance(value, ast.Call):
+        return False
+    passed = [_is_endless(argument, endless) for argument in value.args]
+    match name_callee(value), passed:
+        case "iter", [_, _]:
             return True
-        case "enumerate", [inner, *_]:
-            return _is_endless(inner, endless)
-    return False
+        case ("next" | "islice", _) | ("repeat", [_, _]):
+            return False
+        case "zip", [_, *_]:
+            return all(passed)
+    return _is_endless(value.func, endless) or any(passed)
 
 
 def _extends_its_list(loop: ast.For) -> bool:

@@ -4,14 +4,19 @@ from __future__ import annotations
 
 import ast
 import linecache
+import re
 import sys
 from collections.abc import Iterator
+from contextlib import suppress
 from functools import lru_cache
+from importlib.util import resolve_name
 from types import FunctionType, ModuleType
 
 from playground.protocol.containment import is_protocol_module
 
 _INSTALLATION_FOLDERS = ("site-packages", "dist-packages")
+
+_FROM_IMPORT = re.compile(r"^ *from ([\w.]+) import", re.MULTILINE)
 
 texts: dict[str, str] = {}
 """The text of each file. An author may edit a file while its old code still runs."""
@@ -36,6 +41,7 @@ def read_files(owner: object) -> frozenset[str]:
         files.add(file)
         read_file(file)
         todo += {home for value in [*vars(module).values()] for home in _find_home(value)}
+        todo += _list_imported(module, texts[file])
     return frozenset(files)
 
 
@@ -51,6 +57,13 @@ def _find_home(value: object) -> Iterator[ModuleType]:
         value = sys.modules.get(value.__module__)
     if isinstance(value, ModuleType) and is_protocol_module(value.__name__):
         yield value
+
+
+def _list_imported(module: ModuleType, text: str) -> Iterator[ModuleType]:
+    """Yield the modules from which a module imports names: a value does not show its origin."""
+    for name in _FROM_IMPORT.findall(text):
+        with suppress(ImportError, KeyError):
+            yield from _find_home(sys.modules[resolve_name(name, module.__package__)])
 
 
 def _name_package(module: ModuleType) -> str:

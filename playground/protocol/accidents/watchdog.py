@@ -3,8 +3,9 @@
 Counting lines would make every handler several times slower, and Windows has no timer signals. So
 a thread looks at the stacks of the others ten times a second, which costs them nothing. A function
 of a protocol that it finds again and again in one loop is charged the processor time between the
-looks, unless that loop is sure to end (see `loops`) or has only waited for one long call. At the
-limit, the watchdog raises an exception in the function's thread.
+looks, unless that loop nears its end (see `loops`) or has only waited for one long call. At the
+limit, the watchdog raises an exception in the function's thread. A bare `except` inside the loop
+swallows that, so the next one also installs a tracer, which raises it again at the `except` line.
 
 Searches replay and shrink a failing step many times, and the screen previews it. So a loop that
 was stopped once gets only a moment from then on.
@@ -14,6 +15,7 @@ Without threads, as in a browser, nothing is watched.
 
 from __future__ import annotations
 
+import linecache
 import os
 import sys
 import threading
@@ -35,6 +37,9 @@ LIMIT_VARIABLE = "PLAYGROUND_LOOP_SECONDS"
 
 LOOP_SECONDS = 2.0
 """The processor time after which a loop is stopped, unless LIMIT_VARIABLE gives another."""
+
+PATIENCE = 5
+"""The factor by which a loop that is not suspect may exceed that limit."""
 
 REPEAT_SECONDS = 0.02
 """The limit for a loop that has been stopped before."""
@@ -60,6 +65,25 @@ class _Interrupt(BaseException):
     error: Exception
 
 
+class _FirmInterrupt(_Interrupt):
+    """Is raised again at the next line of `target`. Python creates it in the thread that loops."""
+
+    target: FrameType
+
+    def __init__(self, *_: object) -> None:
+        self.target.f_trace = self._raise_again
+        sys.settrace(_trace_nothing)
+
+    def _raise_again(self, _frame: FrameType, event: str, _argument: object) -> Any:
+        if event == "line":
+            raise self
+        return self._raise_again
+
+
+def _trace_nothing(*_: object) -> None:
+    """Keep tracing on, without tracing new calls."""
+
+
 class ShareUsed(Exception):
     """A loop has used the share of the limit that its call was given."""
 
@@ -76,7 +100,15 @@ def call_watched(share: float, function: Callable[..., T], arguments: tuple[Any,
         if interrupt.caller is not sys._getframe():
             raise
         error = interrupt.error
+        if sys.gettrace() is _trace_nothing:
+            sys.settrace(None)
     raise error  # outside of `except`, so that it does not keep what the loop has built
+
+
+class Place(NamedTuple):
+    function: str
+    file: str
+    line: int
 
 
 class _Running(NamedTuple):
@@ -96,6 +128,7 @@ class _Account:
     callee: FrameType | None
     distance: int | None
     seconds: float = 0.0
+    was_interrupted: bool = False
 
 
 class _Watch:
@@ -105,7 +138,7 @@ class _Watch:
         self.outermost = outermost
         self.is_suspect = False
         self.began = monotonic()
-        self.place = ""
+        self.place: Place | None = None
         self._thread = thread
         self._accounts: dict[FrameType, _Account] = {}
         self._looked = monotonic()
@@ -118,16 +151,17 @@ class _Watch:
         self._looked += waited
         self._used += used
         self.is_suspect = False
-        self.place = _describe_place(stack[-1].frame)
+        self.place = _locate(stack[-1].frame)
+        is_asleep = "sleep(" in linecache.getline(self.place.file, self.place.line)
         for running in reversed(stack):
             code = running.frame.f_code
             tree = sources.parse_file(code.co_filename)
             loop = find_loop(tree, code.co_firstlineno, running.frame.f_lineno or 0)
             if loop is None:
                 continue
-            account = self._charge(running, loop, waited if loop.sleeps else min(used, waited))
+            account = self._charge(running, loop, waited if is_asleep else min(used, waited))
             if error := _judge(running, loop, account):
-                return self._stop(running, error)
+                return self._stop(running, error, account)
         return False
 
     def _charge(self, running: _Running, loop: Loop, seconds: float) -> _Account:
@@ -139,48 +173,55 @@ class _Watch:
         if account is None or account.identity != identity or _is_nearer(distance, account):
             account = _Account(identity, measure_peak_memory(), running.callee, distance)
             self._accounts[frame] = account
-        elif running.callee is None or running.callee is not account.callee or loop.sleeps:
+        elif running.callee is None or running.callee is not account.callee:
             account.callee = running.callee
             account.seconds += seconds
-            self.is_suspect = True
+            self.is_suspect |= loop.is_suspect
         return account
 
-    def _stop(self, running: _Running, error: Exception) -> bool:
+    def _stop(self, running: _Running, error: Exception, account: _Account) -> bool:
         interrupt: type[BaseException]
         if running.caller:
-            interrupt = type("Interrupt", (_Interrupt,), {"caller": running.caller, "error": error})
+            kind = _FirmInterrupt if account.was_interrupted else _Interrupt
+            members = {"caller": running.caller, "error": error, "target": running.frame}
+            interrupt = type("Interrupt", (kind,), members)
         else:  # the engines report an ordinary exception from any function of a protocol
             interrupt = type("Interrupt", (EndlessLoop,), {"__new__": lambda *_: error})
         now = _list_running(sys._current_frames().get(self._thread))
         if not any(each.frame is running.frame for each in now):
             return False
+        account.was_interrupted = True
         raise_in(self._thread, interrupt)
         return True
 
 
-def _describe_place(frame: FrameType) -> str:
-    return f"{frame.f_code.co_qualname} ({frame.f_code.co_filename}:{frame.f_lineno})"
+def _locate(frame: FrameType) -> Place:
+    return Place(frame.f_code.co_qualname, frame.f_code.co_filename, frame.f_lineno or 0)
 
 
 def _is_nearer(distance: int | None, account: _Account) -> bool:
     return distance is not None and account.distance is not None and distance < account.distance
 
 
+def _has_grown(account: _Account) -> bool:
+    return account.seconds > 0 and measure_peak_memory() - account.first_bytes > LOOP_BYTES
+
+
 def _judge(running: _Running, loop: Loop, account: _Account) -> Exception | None:
     """Return the error with which to stop a loop, if it has reached a limit."""
     code = running.frame.f_code
     key = (code, loop.lines.start)
-    limit = _read_limit()
+    limit = _read_limit() * (1 if loop.is_suspect else PATIENCE)
     share = running.caller.f_locals["share"] if running.caller else 1
     if share > 1:
         return None
     if key in _stopped:
         if account.seconds < REPEAT_SECONDS:
             return None
-    elif account.seconds and measure_peak_memory() - account.first_bytes > LOOP_BYTES:
+    elif loop.is_suspect and _has_grown(account):
         _stopped[key] = f"took {LOOP_BYTES // 10**6} MB of memory without ending"
     elif account.seconds >= limit and share == 1:
-        _stopped[key] = f"did not end within {limit:g} s"
+        _stopped[key] = f"did not end within {limit:g} s ({LIMIT_VARIABLE} sets the limit)"
     else:
         return ShareUsed() if account.seconds >= share * limit else None
     which = "a loop, or one inside it," if loop.is_nested else "a loop"
@@ -252,12 +293,10 @@ class _Watchdog:
             with suppress(RuntimeError):
                 threading.Thread(target=self._run, name="watchdog", daemon=True).start()
 
-    def find_long_call(self, thread: int) -> str:
-        """Name the function and line at which a thread is, if its present call of protocol code has
-        taken longer than a loop may. Otherwise return "".
-        """
+    def find_long_call(self, thread: int) -> Place | None:
+        """Return where a thread is, if its call of protocol code has outlasted the limit."""
         watch = self._watches.get(thread)
-        return watch.place if watch and monotonic() - watch.began > _read_limit() else ""
+        return watch.place if watch and monotonic() - watch.began > _read_limit() else None
 
     def _run(self) -> None:
         while True:

@@ -4,7 +4,7 @@ import pytest
 
 from tests.protocol.accidents.relay import locate, write_relay
 
-TOP = """import datetime, logging, math, os, random, secrets, time, uuid
+TOP = """import datetime, logging, math, os, random, secrets, time, timeit, uuid
 import random as dice
 from random import randrange as pick
 from time import monotonic
@@ -27,6 +27,7 @@ SOURCES = [
     "os.urandom(1)",
     "time.time()",
     "monotonic()",
+    "timeit.default_timer()",
     "time.perf_counter_ns()",
     "time.strftime('%Y')",
     "datetime.datetime.now()",
@@ -59,6 +60,8 @@ def test_a_source_is_reported_even_if_it_never_makes_a_difference(cli, tmp_path,
         {"handler": "for _ in range(pick(3)): self.output(Got(0))"},
         {"handler": "self.log = (show('', pick(9)),)"},
         {"handler": "self.keep(pick(9))", "fields": "def keep(self, k): self.log = (k,)"},
+        {"handler": "n = self.up(pick(9), 0)", "fields": "@staticmethod\ndef up(a, b): return a"},
+        {"handler": "match pick(9):\n    case k: pass\nself.log = (k,)"},
         {"start": "self.seen = pick(2)"},
         {"recover": "self.seen = pick(2)"},
         {"fields": "luck: int = stable(pick(9))"},
@@ -111,3 +114,17 @@ def test_a_helper_in_another_file_is_followed(cli, tmp_path):
     (tmp_path / "luck.py").write_text("def toss():\n    import random\n    return random.random()")
     write_relay(tmp_path, top="from luck import toss as coin", handler="if coin() > 2: return")
     assert "luck.py:3" in cli("play", tmp_path / "run.toml").err
+
+
+def test_a_generator_from_another_file_is_noticed(cli, tmp_path):
+    (tmp_path / "shared.py").write_text("import random\nRNG = random.Random(1)")
+    write_relay(tmp_path, top="from shared import RNG", handler="if RNG.random() > 2: return")
+    assert "NotDeterministic" in cli("play", tmp_path / "run.toml").err
+
+
+def test_a_global_list_is_not_the_field_of_the_same_name(cli, tmp_path):
+    write_relay(
+        tmp_path, top="import time\nlog = []", handler="log.append(time.time())\nn += len(self.log)"
+    )
+    with pytest.warns(UserWarning, match="reads the wall clock"):
+        assert cli("play", tmp_path / "run.toml").status == 0

@@ -31,6 +31,12 @@ LOOPS = {
     "extends its list": "todo = [1]\nfor k in todo: todo.append(k)",
     "counts": "import itertools\nfor k in itertools.count(): pass",
     "comprehension": "from itertools import count\nany(k < 0 for k in count())",
+    "alias": "import itertools as it\nfor k in it.count(): pass",
+    "zips": "from itertools import count as c, cycle\nfor k in zip(c(), cycle('ab')): pass",
+    "helper": "from itertools import count\ndef ks(): return count(1)\nfor k in ks(): pass",
+    "sleeps in a helper": "import time\ndef wait(): time.sleep(0.01)\nwhile not self.seen: wait()",
+    "swallows": "while True:\n    try: sum(map(double, range(999)))\n    except: pass",
+    "huge range": "for k in range(10**15): pass",
     "generator": "def ones():\n    while True: yield 1\nsum(ones())",
 }
 
@@ -41,6 +47,7 @@ def test_every_kind_of_endless_loop_is_named(cli, tmp_path, kind):
     ran = cli("play", tmp_path / "run.toml")
     head = next(line for line in LOOPS[kind].splitlines() if "while" in line or "for " in line)
     assert ran.status == 2 and "EndlessLoop" in ran.err and locate(file, head) in ran.err
+    assert sys.gettrace() is not watchdog._trace_nothing
 
 
 @pytest.mark.parametrize(
@@ -49,6 +56,7 @@ def test_every_kind_of_endless_loop_is_named(cli, tmp_path, kind):
         *((place, "search") for place in ("top", "setup", "model", "workload", "initially")),
         *((place, "fuzz") for place in ("start", "helper", "property", "goal")),
         ("recover", "search --crashes 1 --recoveries 1"),
+        ("recover", "search"),
         ("recover", "fuzz --property small"),
         ("property", "search"),
         ("goal", "search --property arrives"),
@@ -90,9 +98,16 @@ def test_a_picture_that_loops_is_replaced_by_a_note(tmp_path):
         "while True:\n    [k for k in range(3_000_000) if k < 0]\n    break",
     ],
 )
-def test_a_slow_handler_that_is_sure_to_end_is_not_stopped(cli, tmp_path, code):
+def test_a_slow_handler_that_is_sure_to_end_is_not_stopped(cli, tmp_path, monkeypatch, code):
+    monkeypatch.setattr(watchdog, "PATIENCE", 1000)
     write_relay(tmp_path, handler=code)
     assert cli("play", tmp_path / "run.toml").status == 0
+
+
+def test_a_call_that_consumes_an_endless_iterator_is_named(cli, tmp_path):
+    code = "next(filter(lambda k: k < 0, count()))"
+    file = write_relay(tmp_path, top="from itertools import count", handler=code)
+    assert locate(file, code) in cli("play", tmp_path / "run.toml").err
 
 
 def test_a_loop_that_only_a_tracer_makes_slow_is_not_stopped(tmp_path, monkeypatch):
@@ -123,8 +138,10 @@ def test_a_loop_that_fills_the_memory_is_stopped_early(cli, tmp_path, monkeypatc
 
 
 def test_the_time_limit_ends_a_slow_handler_and_names_it(cli, tmp_path):
-    file = write_relay(tmp_path, handler="for _ in range(10**15): pass")
-    with pytest.warns(UserWarning, match=rf"Node.note .*{locate(file, '10**15')}.* not returned"):
+    file = write_relay(
+        tmp_path, top="def wide(n): return n and wide(n - 1) + wide(n - 1)", handler="wide(99)"
+    )
+    with pytest.warns(UserWarning, match=rf"wide .*{locate(file, 'def wide')}.* not returned"):
         assert cli("search", file, "--time", "0.1", "--json").json["stopped"] == "seconds"
 
 
