@@ -1,4 +1,7 @@
-"""What the steps before a campaign's start mean for its goals."""
+"""What the steps before a campaign's start mean for its goals.
+
+Only the state is read, because the screen's searches and the workers get no history.
+"""
 
 from __future__ import annotations
 
@@ -6,54 +9,46 @@ from collections import Counter
 from collections.abc import Iterable
 
 from playground.core import Ask
-from playground.model_checker.liveness.dead_ends import (
-    NODE_FAULTS,
-    Exemption,
-    is_refusal,
-    list_excuses,
-)
+from playground.core.excuses import list_excuses
+from playground.model_checker.liveness.dead_ends import NODE_FAULTS, Exemption
 from playground.protocol import Property
-from playground.protocol.detector import Oracle
+from playground.protocol.replies import reply_rule
 from playground.search.inputs import parse_inputs
+from playground.session.requests import ClientRequest
 from playground.session.session import Session
+from playground.session.state import State
 
 
-def find_past_exemptions(session: Session, properties: Iterable[Property]) -> dict[str, Exemption]:
-    """Return the goals that may need a further request because of the session's run so far.
+def list_past_requests(state: State) -> tuple[Ask, ...]:
+    """Return the recent requests, which their clients may repeat after a fault."""
+    return tuple(Ask(request.pid, request.input) for request in state.requests)
 
-    A world does not show that a node has crashed and recovered, or that a request was refused.
-    """
-    goals = [p for p in properties if p.kind == "eventually"]
-    if not (goals and session.state.step):
-        return {}
-    world = session.history.at(0).world
-    actions = []
-    has_crash = is_refused = False
-    for _, result in session.history.skim(1, session.state.step):
-        if isinstance(result.action, Ask) and not isinstance(result.action.input, Oracle):
-            is_refused |= not result.step.has_effect(world, result.action.pid)
-        is_refused |= is_refusal(result.step.node_steps)
-        world = result.state.world
-        has_crash |= bool(world.down)
-        if result.action is not None:
-            actions.append(result.action)
-    faults = list_excuses(actions, has_crash, world.down, world.corrupt)
+
+def find_past_exemptions(state: State, properties: Iterable[Property]) -> dict[str, Exemption]:
+    """Return the goals that may need a further request because of the run so far."""
+    world = state.world
+    faults = state.faults | list_excuses((), world.down, world.down, world.corrupt)
     exemptions: dict[str, Exemption] = {}
-    for goal in goals:
+    for goal in (p for p in properties if p.kind == "eventually"):
         if faults & goal.excuses:
             exemptions[goal.name] = "not_promised"
         elif faults & NODE_FAULTS:
             exemptions[goal.name] = "failed_node"
-        elif is_refused:
+        elif any(map(_is_refused, state.requests)):
             exemptions[goal.name] = "refused_request"
     return exemptions
+
+
+def _is_refused(request: ClientRequest) -> bool:
+    rule = None if request.reply is None else reply_rule(request.reply)
+    return request.ignored is not None or bool(rule and rule.refusal)
 
 
 def lacks_requests(session: Session, coming: Iterable[Ask]) -> bool:
     """Check whether the inputs so far and to come leave out a part of the protocol's workload, for
     which a goal may rightly wait. Only the node and the kind of an input count.
     """
-    made = (action for action in session.history.actions() if isinstance(action, Ask))
+    made = list_past_requests(session.state)
     return not _count_kinds(parse_inputs(session)) <= _count_kinds([*made, *coming])
 
 

@@ -11,7 +11,7 @@ from playground import values
 from playground.core import Ask, Corrupt, Envelope, World
 from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes
-from playground.fuzz.past import find_past_exemptions, lacks_requests
+from playground.fuzz.past import find_past_exemptions, lacks_requests, list_past_requests
 from playground.fuzz.runs.inputs import Inputs
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Acquittal, Plan
@@ -80,12 +80,13 @@ def make_plan(session: Session, scope: Scope) -> Plan:
     start = _observe_also(start, world, [o for each in projections for o in each.sees])
     made = Plan(start, properties, inputs, perfect, traitors, forgeries, projections, scope.reboots)
     made = replace(made, exemptions=_find_exemptions(session, scope, made))
+    made = replace(made, past_requests=list_past_requests(session.state))
     return with_workload_goals(made) if scope.vary and not scope.properties else made
 
 
 def _find_exemptions(session: Session, scope: Scope, plan: Plan) -> dict[str, Acquittal]:
     """Return the goals that may rightly wait for further requests, each with the reason."""
-    past = find_past_exemptions(session, plan.properties)
+    past = find_past_exemptions(session.state, plan.properties)
     if scope.vary and lacks_requests(session, plan.inputs.workload):
         return {p.name: past.get(p.name, "other_inputs") for p in plan.properties}
     return {**past}

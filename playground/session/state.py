@@ -13,6 +13,7 @@ from playground.core import Envelope, World
 from playground.core.assumptions import Breach
 from playground.core.persistent import PersistentMap
 from playground.protocol import Pid, Timer
+from playground.protocol.properties import Excuse
 from playground.session.nominal import NominalClock, Reports
 from playground.session.requests import OutputRecord as OutputRecord
 from playground.session.requests import Requests
@@ -132,6 +133,7 @@ class State(Record):
     reports: Reports = PersistentMap()
     discards: int = 0  # steps whose handler failed after tampering
     rebooted: frozenset[Pid] = frozenset()  # recovered nodes whose crash counted as Byzantine
+    faults: frozenset[Excuse] = frozenset()  # the crashes, losses and suspicions so far, by kind
     redone: int = 0  # the last step that repeated its predecessor, to interrupt it with a crash
 
     def in_flight(self) -> list[InFlightMessage]:

@@ -29,6 +29,7 @@ from playground.core import (
 )
 from playground.core.assumptions import find_breaches, find_excess_faults
 from playground.core.crash_bounds import note_reboot
+from playground.core.excuses import list_excuses
 from playground.core.monitor import Monitor
 from playground.core.step import Step, perform
 from playground.core.world import World
@@ -263,7 +264,12 @@ def _record_step(
         after = _record_effects(after, base, step, swallowed)
     if step.world.down and (crashed := step.world.down - state.world.down):
         after = replace(after, requests=record_crash(after.requests, crashed))
-    return after
+    return _record_faults(after, action)
+
+
+def _record_faults(after: State, action: Action) -> State:
+    faults = list_excuses((action,), after.world.down, down=(), corrupt=())
+    return after if faults <= after.faults else replace(after, faults=after.faults | faults)
 
 
 def _record_effects(state: State, base: Depth, step: Step, swallowed: list[Envelope]) -> State:

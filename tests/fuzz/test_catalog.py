@@ -6,11 +6,16 @@ Before a release, run longer campaigns:
 """
 
 import os
+from math import inf
 
 import pytest
 
 from playground.catalog.catalog import names
+from playground.fuzz import campaign
+from playground.fuzz.planning import Scope
+from playground.search.snapshot import SessionSnapshot
 from playground.testing import fuzz, load
+from playground.tui.session.open_session import OpenSession
 
 STEPS = int(os.environ.get("FUZZ_STEPS", "5000"))
 
@@ -58,3 +63,13 @@ def test_a_long_campaign_finds_nothing(name, size):
     protocol = load(name)
     setup = second_size(protocol) if size == "second" else {}
     fuzz(protocol, max(STEPS, LONGER.get((name, size), 0)), setup=setup, seed=0).check()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", names())
+def test_a_campaign_from_the_screens_first_state_finds_nothing(name):
+    """There the workload is in the past, and the fuzzer gets no history."""
+    opened = OpenSession.free_play(load(name), {}).session
+    session, asks = SessionSnapshot.of(opened).restore(opened.protocol)
+    scope = Scope(asks=asks if session.state.asks else None)
+    campaign.fuzz(session, scope, campaign.Budget(inf, 4 * STEPS)).check()

@@ -13,6 +13,7 @@ from playground.fuzz.runs.inputs import Inputs
 from playground.model_checker.liveness import dead_ends
 from playground.protocol.registers import Get
 from playground.search.request import read
+from playground.search.snapshot import SessionSnapshot
 from playground.search.syntax import SHELL
 from playground.session.session import Session
 from playground.testing import fuzz, load, replay
@@ -172,3 +173,22 @@ def test_an_ignored_request_may_have_to_be_replaced_by_another():
     plan = make_plan(session, Scope())
     run = (Crash("c"), Recover("c"), *plan.inputs.workload)
     assert find_acquittal(plan, session.protocol.property("decided"), run) == "refused_request"
+
+
+@pytest.mark.parametrize("has_history", [True, False], ids=["command", "screen"])
+def test_a_request_from_before_the_campaign_may_be_repeated(has_history):
+    session = Session(load("paxos"))
+    session.say("ask p1 Propose value=A")
+    if not has_history:
+        session, _ = SessionSnapshot.of(session).restore(session.protocol)
+    plan = make_plan(session, Scope(asks=()))
+    run = Crash("p1"), Recover("p1")
+    assert find_acquittal(plan, session.protocol.property("decided"), run) == "failed_node"
+
+
+def test_a_snapshot_knows_the_faults_before_it():
+    session = Session(load("paxos"))
+    for line in ("ask p1 Propose value=A", "crash p1", "recover p1"):
+        session.say(line)
+    restored, _ = SessionSnapshot.of(session).restore(session.protocol)
+    assert make_plan(restored, Scope(asks=())).exemptions["decided"] == "failed_node"

@@ -51,10 +51,10 @@ from typing import NamedTuple
 
 from playground.core import Action, Ask, Crash, Deliver
 from playground.core.client_programs import owed_input
+from playground.core.excuses import list_excuses
 from playground.fuzz.runs.adversary import Adversary
 from playground.fuzz.runs.inputs import AskTemplate
 from playground.fuzz.runs.limits import Limits
-from playground.model_checker.liveness.dead_ends import list_excuses
 from playground.model_checker.walks.runner import Run
 from playground.model_checker.walks.safety import Check
 from playground.protocol import Input, Pid, Property

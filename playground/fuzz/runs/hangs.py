@@ -41,7 +41,8 @@ def find_acquittal(plan: Plan, goal: Property, trace: Sequence[Action]) -> Acqui
         end = reduce(step, trace, plan.start)
         if _has_rest_of_workload(plan, trace, end):
             return "other_inputs"
-        if exemption := find_exemption(plan.start, trace, end, goal, plan.inputs.workload):
+        requests = (*plan.past_requests, *plan.inputs.workload)
+        if exemption := find_exemption(plan.start, trace, end, goal, requests):
             return exemption
         if has_refusal(plan.start, trace) or list_ignored(plan.start, trace, plan.inputs.workload):
             return "refused_request"  # another request may succeed where the same one fails

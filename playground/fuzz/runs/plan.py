@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Literal
 
-from playground.core import Envelope, World
+from playground.core import Ask, Envelope, World
 from playground.fuzz.runs.inputs import Inputs
 from playground.model_checker.liveness.dead_ends import Exemption
 from playground.protocol import Pid, Property, Role
@@ -27,6 +27,7 @@ class Plan:
     projections       the views of the state that the protocol declares
     reboots           a node with stable fields may crash even if the model's bound is 0
     exemptions        for each goal, why any run from `start` may need further requests
+    past_requests     the requests before `start`
     """
 
     start: World
@@ -39,3 +40,4 @@ class Plan:
     reboots: bool = True
     workload_goals: frozenset[str] = frozenset()
     exemptions: Mapping[str, Acquittal] = field(default_factory=dict)
+    past_requests: tuple[Ask, ...] = ()

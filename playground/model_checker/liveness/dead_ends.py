@@ -15,9 +15,7 @@ from playground.core import (
     Action,
     Ask,
     CannotStep,
-    Crash,
     Deliver,
-    Drop,
     Recover,
     World,
     enabled_actions,
@@ -26,6 +24,7 @@ from playground.core import (
 )
 from playground.core.assumptions import find_excess_faults
 from playground.core.client_programs import required_inputs
+from playground.core.excuses import list_excuses
 from playground.core.network import Bag
 from playground.core.perfect_detector import oracle_reports
 from playground.core.world import in_flight_indices
@@ -40,7 +39,6 @@ from playground.model_checker.result import Bounds, Violation
 from playground.model_checker.start import narrow_observations
 from playground.model_checker.traces.minimise import list_violated_assumptions
 from playground.protocol import Property
-from playground.protocol.detector import Accuse
 from playground.protocol.events import Emit
 from playground.protocol.execution import can_handle
 from playground.protocol.membership import NewView
@@ -112,21 +110,6 @@ class _SearchForGoal(Search):
         return None
 
 
-def list_excuses(
-    actions: Iterable[Action], began_down: object, down: object, corrupt: object
-) -> set[Excuse]:
-    """Name the faults of a run as `Property.unless` does, given who is down and who is corrupt."""
-    kinds = {type(action.input if isinstance(action, Ask) else action) for action in actions}
-    happened: dict[Excuse, object] = {
-        "crash": Crash in kinds or began_down,
-        "permanent crash": down,
-        "loss": Drop in kinds,
-        "suspicion": Accuse in kinds,
-        "traitor": corrupt,
-    }
-    return {excuse for excuse, found in happened.items() if found}
-
-
 def is_owed(start: World, missed: Violation, inputs: Sequence[Action]) -> bool:
     """Check whether a search's dead end lies within the goal's own assumptions."""
     return find_exemption(start, missed.trace, missed.world, missed.property, inputs) is None
@@ -159,7 +142,7 @@ def find_exemption(
     return "refused_request" if ignored and _do_retries_help(end, goal, ignored) else None
 
 
-def is_refusal(node_steps: Iterable[NodeStep]) -> bool:
+def _is_refusal(node_steps: Iterable[NodeStep]) -> bool:
     """Check whether one of these steps answers a request by refusing it."""
     outputs = (e.output for each in node_steps for e in each.effects if type(e) is Emit)
     return any(rule and rule.refusal for rule in map(reply_rule, outputs))
@@ -172,7 +155,7 @@ def has_refusal(world: World, actions: Sequence[Action]) -> bool:
         if action is None:
             break
         done = perform(world, action)
-        if is_refusal(done.node_steps):
+        if _is_refusal(done.node_steps):
             return True
         world = done.world
     return False
