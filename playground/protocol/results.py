@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
+from importlib import import_module
 from inspect import cleandoc
 from typing import Any
 
@@ -38,6 +39,22 @@ class _WrongResults(OfOutputs[Any]):
 
     def run_check(self, node: Role, output: Output) -> Verdict:
         return Property(self.check.__name__, "always", self.check).run_check(node, output)
+
+    def __getstate__(self) -> dict[str, Any]:
+        """Pickle finds a function by its name, which the decorator has given to the property."""
+        place = self.check.__module__, self.check.__qualname__
+        return vars(self) | {"check": place} if _find_check(*place) is self.check else vars(self)
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        check = state["check"]
+        vars(self).update(state, check=check if callable(check) else _find_check(*check))
+
+
+def _find_check(module: str, name: str) -> Callable[[Any, Any], bool] | None:
+    """Return the function from which `each_result` has made the property of this name."""
+    declared = getattr(import_module(module), name, None)
+    observed = declared.sees if isinstance(declared, Property) else ()
+    return next((each.check for each in observed if isinstance(each, _WrongResults)), None)
 
 
 def each_result(

@@ -70,6 +70,13 @@ def test_a_long_campaign_finds_nothing(name, size):
 def test_a_campaign_from_the_screens_first_state_finds_nothing(name):
     """There the workload is in the past, and the fuzzer gets no history."""
     opened = OpenSession.free_play(load(name), {}).session
-    session, asks = SessionSnapshot.of(opened).restore(opened.protocol)
+    session, asks = SessionSnapshot.of(opened).restore(load(name))
     scope = Scope(asks=asks if session.state.asks else None)
     campaign.fuzz(session, scope, campaign.Budget(inf, 4 * STEPS)).check()
+
+
+@pytest.mark.parametrize("name", names())
+def test_the_screen_can_send_its_first_state_to_a_search(name):
+    opened = OpenSession.free_play(load(name), {}).session
+    restored, _ = SessionSnapshot.of(opened).restore(load(name))
+    assert restored.world == opened.world
