@@ -19,11 +19,6 @@ from playground.session.session import Session
 from playground.session.state import State
 
 
-def list_past_requests(state: State) -> tuple[Ask, ...]:
-    """Return the recent requests, which their clients may repeat after a fault."""
-    return tuple(Ask(request.pid, request.input) for request in state.requests)
-
-
 def find_past_exemptions(state: State, properties: Iterable[Property]) -> dict[str, Exemption]:
     """Return the goals that may need a further request because of the run so far."""
     world = state.world
@@ -48,7 +43,7 @@ def lacks_requests(session: Session, coming: Iterable[Ask]) -> bool:
     """Check whether the inputs so far and to come leave out a part of the protocol's workload, for
     which a goal may rightly wait. Only the node and the kind of an input count.
     """
-    made = list_past_requests(session.state)
+    made = session.state.list_asks()
     return not _count_kinds(parse_inputs(session)) <= _count_kinds([*made, *coming])
 
 

@@ -11,7 +11,7 @@ from playground import values
 from playground.core import Ask, Corrupt, Envelope, World
 from playground.core.assumptions import counted_nodes, tolerated_traitors
 from playground.core.crash_bounds import reliable_nodes
-from playground.fuzz.past import find_past_exemptions, lacks_requests, list_past_requests
+from playground.fuzz.past import find_past_exemptions, lacks_requests
 from playground.fuzz.runs.inputs import Inputs
 from playground.fuzz.runs.limits import Limits
 from playground.fuzz.runs.plan import Acquittal, Plan
@@ -80,7 +80,7 @@ def make_plan(session: Session, scope: Scope) -> Plan:
     start = _observe_also(start, world, [o for each in projections for o in each.sees])
     made = Plan(start, properties, inputs, perfect, traitors, forgeries, projections, scope.reboots)
     made = replace(made, exemptions=_find_exemptions(session, scope, made))
-    made = replace(made, past_requests=list_past_requests(session.state))
+    made = replace(made, past_requests=session.state.list_asks())
     return with_workload_goals(made) if scope.vary and not scope.properties else made
 
 

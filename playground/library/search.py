@@ -253,7 +253,7 @@ def _run_auto(
     named = selected or ()
     limits = vars(faults or Faults())
     changed = {name: each for name, each in limits.items() if each != getattr(Faults, name)}
-    if other := {"crash_points", "extra", "forgeable"}.intersection(changed):
+    if other := {"crash_points", "extra", "forgeable", "past"}.intersection(changed):
         raise BadInput(f"auto can't be combined with Faults.{min(other)}; leave it out")
     given = {"horizon" if name == "until" else name: value for name, value in changed.items()}
     session = Session(extend_protocol(protocol, named), setup)

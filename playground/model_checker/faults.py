@@ -32,6 +32,7 @@ class Faults:
     until         in timed models, the limit on real time (None: unlimited)
     grain         in timed models, an additional step size; by default time jumps to the next
                   deadline
+    past          the requests from before the search, which clients may repeat to end a dead end
     """
 
     drops: int = 0
@@ -47,6 +48,12 @@ class Faults:
     until: Instant | None = None
     grain: Instant | None = None
     reports: int | None = 0
+    past: tuple[Action, ...] = ()
+
+    @property
+    def requests(self) -> tuple[Action, ...]:
+        """The inputs before and during the search."""
+        return (*self.past, *self.extra)
 
     def points(self, effects: int) -> range:
         """Return the crash points allowed in a step with this many effects."""

@@ -102,7 +102,7 @@ def _is_owed_dead_end(found: SearchOutcome, missed: Violation) -> bool:
     if not missed.is_dead_end:
         return False
     left = {each.breach.assumption for each in found.session.state.outside}
-    start, asks = found.result.start, found.options.asks
+    start, asks = found.result.start, (*found.session.state.list_asks(), *found.options.asks)
     return not left & missed.property.needs and is_owed(start, missed, asks)
 
 
@@ -298,4 +298,5 @@ def _build_faults(
         drifts=options.drifts,
         until=until,
         grain=options.grain,
+        past=session.state.list_asks(),
     )

@@ -9,7 +9,7 @@ from __future__ import annotations
 from itertools import chain
 from typing import Any, Literal
 
-from playground.core import Envelope, World
+from playground.core import Ask, Envelope, World
 from playground.core.assumptions import Breach
 from playground.core.persistent import PersistentMap
 from playground.protocol import Pid, Timer
@@ -135,6 +135,10 @@ class State(Record):
     rebooted: frozenset[Pid] = frozenset()  # recovered nodes whose crash counted as Byzantine
     faults: frozenset[Excuse] = frozenset()  # the crashes, losses and suspicions so far, by kind
     redone: int = 0  # the last step that repeated its predecessor, to interrupt it with a crash
+
+    def list_asks(self) -> tuple[Ask, ...]:
+        """Return the recent requests as actions, as their clients would repeat them."""
+        return tuple(Ask(request.pid, request.input) for request in self.requests)
 
     def in_flight(self) -> list[InFlightMessage]:
         """Return the messages in flight, oldest first, and so in the order of each FIFO link."""

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 
+from playground.catalog import catalog
 from playground.catalog.catalog import names
 from playground.portfolio import auto, rising_bounds, stopwatch
 from playground.portfolio.check import check_protocol
@@ -14,9 +15,11 @@ from playground.search import Bounds, Faults, SearchError, search
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.search.request import read
+from playground.search.snapshot import SessionSnapshot
 from playground.session.session import Session
 from playground.testing import load
 from playground.tui.forms.search_form import RISING, search_form
+from playground.tui.session.open_session import OpenSession
 from tests.cli.test_fault_models import CLUSTER, write
 from tests.portfolio.subjects import OWN_VALUE, counter
 
@@ -213,3 +216,19 @@ def test_the_known_bugs_of_a_layer_give_no_hints():
     session = Session(load("consensus_from_abcast"))
     hints = list_hints(session, SearchOptions(asks=parse_inputs(session)))
     assert {hint.bug for hint in hints} <= session.protocol.bugs.keys()
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        name if name.endswith("logical_clocks") else pytest.param(name, marks=pytest.mark.slow)
+        for name in catalog.names()
+    ],
+)
+def test_it_raises_no_alarm_from_the_screens_first_state(name):
+    """There the workload is in the past, and its clients may still ask again."""
+    opened = OpenSession.free_play(catalog.load(name), {}).session
+    session, _ = SessionSnapshot.of(opened).restore(catalog.load(name).whole())
+    asks = () if session.state.asks else parse_inputs(session)
+    options = SearchOptions(auto=True, asks=asks, bounds=Bounds(seconds=2))
+    assert check_protocol(session, options).result.violation is None

@@ -139,7 +139,7 @@ def find_dead_end(
                 behaviour, goal, faults, shallow, copies, progress, time.monotonic(), False, single,
                 len(start.nodes),
             ).violation  # fmt: skip
-            mention = (beyond,) if beyond and not is_owed(start, beyond, faults.extra) else ()
+            mention = (beyond,) if beyond and not is_owed(start, beyond, faults.requests) else ()
             return replace(inside, not_promised=inside.not_promised or mention)
     return search(len(start.nodes))
 
@@ -232,7 +232,7 @@ class _Search(Search):
             left = self.faults.recoveries - sum(isinstance(a, Recover) for a in found.trace)
             if self.skipped and not is_dead_end(found.world, self.goal, left):
                 self.stopped = self.stopped or "states"  # so the goal may or may not be reachable
-            elif self.only_owed and not is_owed(self.space.start, found, self.faults.extra):
+            elif self.only_owed and not is_owed(self.space.start, found, self.faults.requests):
                 self.excused = self.excused or (found,)
             else:
                 return broken
