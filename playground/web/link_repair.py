@@ -52,7 +52,7 @@ def _repair(key: str, value: str) -> str:
         return unquote_plus(value) if ENCODED_COMMAND.match(value) else value
     if key in ("set", "model"):
         return value if "=" in value else unquote_plus(value)
-    if key == "open" and re.search("%[0-9A-F]{2}", value):
+    if key in ("open", "part") and re.search("%[0-9A-F]{2}", value):
         value = unquote_plus(value)
     if key == "run":  # a mail program may have wrapped it
         value = "".join(value.split())

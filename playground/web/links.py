@@ -33,7 +33,7 @@ class Link:
     """The parameters of a link.
 
     open     a scenario, protocol, comparison or course; "" for the menu
-    part     of a course, counted from 1
+    part     of a course: its name (see `catalog.part_names`), or its number
     until    the step of the script, or a part such as 5a; for a protocol, 0 leaves out its workload
     set      NAME=VALUE: sizes and options of a protocol
     model    NAME=JSON: assumptions that differ from the protocol's
@@ -42,7 +42,7 @@ class Link:
     """
 
     open: str = ""
-    part: int | None = None
+    part: int | str | None = None
     until: Until | None = None
     set: tuple[str, ...] = ()
     model: tuple[str, ...] = ()
@@ -82,9 +82,7 @@ def parse(suffix: str) -> Link:
             found.setdefault(key, []).append(value)
         elif key in found:
             raise BadInput(f"{key} is given twice")
-        elif key == "until" and re.fullmatch("[0-9]{1,6}[a-z]", value):
-            found[key] = value
-        elif key in _NUMBER_KEYS:
+        elif key in _NUMBER_KEYS and not _names_part(key, value):
             if not re.fullmatch("[0-9]{1,6}", value):
                 raise BadInput(f"{key} must be a whole number, not {value[:20]!r}")
             found[key] = int(value)
@@ -95,6 +93,13 @@ def parse(suffix: str) -> Link:
     if found and not found.get("open"):
         raise BadInput("it does not say what to open; add one such as open=px_duel")
     return Link(**found | {key: tuple(found.get(key, ())) for key in _LIST_KEYS})
+
+
+def _names_part(key: str, value: str) -> bool:
+    """Check whether a value is a part of a step, such as 5a, or the name of a course's part."""
+    if key == "until":
+        return bool(re.fullmatch("[0-9]{1,6}[a-z]", value))
+    return key == "part" and not re.fullmatch("[0-9]*", value)
 
 
 def names_target(suffix: str) -> bool:

@@ -5,13 +5,15 @@ from __future__ import annotations
 from base64 import b64encode
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+import msgspec
 import pytest
 
 from playground import consent
-from playground.catalog import modules, scenarios, slides
+from playground.catalog import course, courses, modules, scenarios
 from playground.cli.run import run
 from playground.config import Config
 from playground.session.playback.save import as_scenario, script_lines
@@ -208,9 +210,43 @@ async def test_a_solution_is_downloaded_and_graded_and_nothing_else_is_written(
 
 @on_screen
 async def test_a_link_to_a_part_of_an_index_opens_the_step_of_its_slide(browser: Browser) -> None:
-    place = next(slide.place for slide in slides.find_all() if slide.title == "2PC: Phase 2")
-    async with browser.visiting(f"?open=courses/chase&part={place.number + 1}") as d:
+    async with browser.visiting("?open=courses/chase&part=tpc_plain.2pc-phase-2") as d:
         assert "4b of 5" in d.text() and "Phase 2 begins" in d.text()
+
+
+def rewrite_course(*parts: str) -> None:
+    tables = "".join(f'[[part]]\nminutes = 1\nplay = "{part}"\n' for part in parts)
+    Path("week1.toml").write_text(f'title = "Week one"\n{tables}')
+
+
+def test_a_copied_link_names_its_lesson_and_survives_changes_to_the_course(browser: Browser):
+    link = link_to_run(browser.open("?open=week1&part=2&until=1").session, browser.host).suffix()
+    assert link == "?open=week1.toml&part=labs/task.toml&until=1"
+    rewrite_course("px_happy", "px_duel", "labs/task.toml")
+    assert browser.open(link).session.place.number == 2
+    rewrite_course("px_happy")
+    alone = browser.open(link)
+    assert alone.session.playback.file.path.name == "task.toml" and alone.session.place is None
+    assert "not in this course" in alone.notice
+
+
+@pytest.mark.parametrize("part", ["page.gone", "../lecturer/week1.toml", "raft", "courses/cap"])
+def test_a_link_to_a_part_that_is_gone_opens_the_contents(browser: Browser, part: str) -> None:
+    first = browser.open(f"?open=week1&part={part}")
+    assert first.screen.func.__name__ == "Contents" and "has no part" in first.problem
+
+
+def test_a_released_number_opens_its_lesson_after_that_has_left_the_course(
+    browser: Browser, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    before = browser.open("?open=courses/inf346&part=8").session
+    assert before.playback.file.path.stem == "abd_basic" and before.session.state.step > 0
+    whole = course.load(courses.find("inf346"))
+    kept = [part for part in whole.course.part if part.play != "registers/abd_basic"]
+    cut = replace(whole, course=msgspec.structs.replace(whole.course, part=kept))
+    monkeypatch.setattr(course, "load", lambda path: cut)
+    after = browser.open("?open=courses/inf346&part=8").session
+    assert after.place is None and after.session.world == before.session.world
 
 
 @on_screen

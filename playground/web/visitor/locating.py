@@ -14,6 +14,7 @@ from textual.screen import Screen
 from playground.catalog import plugins
 from playground.catalog.arguments import as_notation
 from playground.catalog.course import CoursePlace
+from playground.catalog.part_names import name_place
 from playground.catalog.scenario import assumptions_of
 from playground.catalog.settings import format_settings
 from playground.session.session import Session
@@ -38,8 +39,8 @@ def link_to_screens(stack: Sequence[Screen[Any]]) -> Link:
         if isinstance(screen, menu.Menu):
             break
         if isinstance(screen, course.CourseScreen):
-            number = screen.place.number + 1 if isinstance(screen, course.Page) else None
-            return Link(_link_name(screen.place.file.path), number)
+            part = name_place(screen.place) if isinstance(screen, course.Page) else None
+            return Link(_link_name(screen.place.file.path), part)
         if isinstance(screen, compare.Compare):
             lanes, left = screen.side_by_side, screen.narrator.left
             done = lanes.done if left is None else left
@@ -78,7 +79,7 @@ def link_to_run(opened: OpenSession, host: VisitorHost) -> Link:
 
 
 def _link_to_script(path: Path, part: CoursePlace | None) -> Link:
-    return Link(_link_name(part.file.path), part.number + 1) if part else Link(_link_name(path))
+    return Link(_link_name(part.file.path), name_place(part)) if part else Link(_link_name(path))
 
 
 def _link_to_protocol(session: Session) -> Link:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import posixpath
 import re
 from collections.abc import Callable, Sequence
 from contextlib import suppress
@@ -26,6 +27,7 @@ from playground.catalog import (
     scenarios,
 )
 from playground.catalog.course import CoursePlace
+from playground.catalog.part_names import PartName, find_place, read_reference
 from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Assumptions
 from playground.catalog.settings import create_nodes, parse_settings
@@ -70,7 +72,7 @@ def open_link(link: Link, host: VisitorHost, journal: str = "") -> FirstScreen:
     opened, news = _resume(journal, host)
     if opened is not None:
         with suppress(BadInput):  # its course may be gone
-            opened.place = _find_part(_resolve_name(link.open, host), link.part)
+            _, opened.place = _find_part(_resolve_name(link.open, host), link.part)
         return FirstScreen(opened, problem=news)
     try:
         first = _open_named(link, host) if link.open else FirstScreen()
@@ -86,12 +88,29 @@ def open_link(link: Link, host: VisitorHost, journal: str = "") -> FirstScreen:
 def _open_named(link: Link, host: VisitorHost) -> FirstScreen:
     name = _resolve_name(link.open, host)
     exact = Path(link.open).stem == Path(name).stem
-    first = _open_exact(name, link)
+    first = _open_exact(name, link) if link.part is None else _open_part(name, link, host)
     return first if exact else replace(first, notice=f"{link.open!r} opened {name}")
 
 
-def _open_exact(name: str, link: Link) -> FirstScreen:
-    part = _find_part(name, link.part)
+def _open_part(name: str, link: Link, host: VisitorHost) -> FirstScreen:
+    """Open a part of a course, or its lesson alone if that has left the course."""
+    wanted, place = _find_part(name, link.part)
+    if link.until is None:
+        link = replace(link, until=wanted.start)
+    if place is not None:
+        return _open_exact(name, link, place)
+    lesson = wanted.lesson
+    if scenarios.is_path(lesson):
+        lesson = posixpath.normpath(f"{Path(name).parent.as_posix()}/{lesson}")
+    installed = resolver.find_exact_kind(lesson) in ("scenario", "comparison")
+    if not installed and lesson not in (*host.shared, *host.own_files()):
+        contents = _open_course(name, None, Link(name))
+        return replace(contents, problem=f"This course has no part {wanted.text[:80]!r}.")
+    first = _open_exact(lesson, link)
+    return replace(first, notice=f"{wanted.lesson} is not in this course, so it opened alone")
+
+
+def _open_exact(name: str, link: Link, part: CoursePlace | None = None) -> FirstScreen:
     if courses.exists(name):
         if part is None or part.script is None:
             return _open_course(name, part, link)
@@ -159,15 +178,15 @@ def _warn_if_ambiguous(name: str, host: VisitorHost) -> str:
     return ""
 
 
-def _find_part(name: str, number: int | None) -> CoursePlace | None:
-    if number is None:
-        return None
+def _find_part(name: str, reference: int | str | None) -> tuple[PartName, CoursePlace | None]:
+    """Return the name of the part that a link means, and its place if the course still has it."""
+    if reference is None:
+        return PartName(""), None
     if not courses.exists(name):
         raise BadInput(f"part needs a course, and {name} is not one")
     file = course.load(courses.find(name))
-    if not 1 <= number <= len(file.course.part):
-        raise BadInput(f"{name} has the parts 1 to {len(file.course.part)}")
-    return CoursePlace(file, number - 1)
+    wanted = read_reference(file, reference)
+    return wanted, find_place(file, wanted)
 
 
 def _refuse_keys(link: Link, name: str, *keys: str) -> None:
