@@ -60,6 +60,8 @@ def search(entries: Sequence[Entry], query: str) -> list[Match]:
     query = query[: resolver.MAX_NAME_LENGTH]
     parsed = _Query(query)
     openable = [entry for entry in entries if entry.kind != "continue"]
+    if resolver.is_lacking(query, openable):  # "Fast Paxos" must not find "Faster Paxos Commit"
+        return []
     best = resolver.find_candidates(query, openable)
     named = resolver.match_whole_name(query, openable)
     protocols = {e.name for e in (*named, *best[: len(best) == 1]) if e.kind == "protocol"}

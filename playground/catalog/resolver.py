@@ -13,6 +13,7 @@ case, separators, plurals and words such as "algorithm":
 
 If a name fits only an entry of a kind that the caller does not accept, a related entry stands in:
 a protocol's normal case, a scenario's protocol, or the course that covers it. A typo never matches.
+The name of a protocol that is known to be lacking matches only as a whole, by the rules 1 to 4.
 Files refer to each other by exact names, and never come here.
 """
 
@@ -29,6 +30,7 @@ from playground.catalog import (
     comparisons,
     courses,
     entries,
+    not_included,
     program_names,
     protocol_index,
     scenarios,
@@ -45,6 +47,9 @@ MAX_NAME_LENGTH = 200
 
 ALIAS_SIMILARITY = 0.8
 """How close an alias must be to be suggested. Among so many, some resemble any phrase a little."""
+
+NAME_SIMILARITY = 0.75
+"""How close a name must be: one slip in four letters. Anything less is a different word."""
 
 SUFFIXES = {"scenario": ".toml", "protocol": ".py", "comparison": ".toml", "course": ".toml"}
 
@@ -85,6 +90,8 @@ def resolve(name: str, kinds: Collection[str] = KINDS) -> Entry | None:
         return next(iter(found), None)
     if other := match_whole_name(name, listed):
         raise BadInput(f"{name!r} is the {other[0].kind} {other[0].name}, not a {what}")
+    if lacking := not_included.find(name[:MAX_NAME_LENGTH]):
+        raise BadInput(lacking.describe())
     if near := suggest(name, [entry for entry in listed if entry.kind in kinds]):
         raise BadInput(f"unknown {what} {name!r}; did you mean {near}?")
     raise BadInput(describe_unlisted(what, name[:MAX_NAME_LENGTH], (), SUFFIXES[next(iter(kinds))]))
@@ -118,7 +125,7 @@ def find_candidates(
     name: str, listed: Sequence[Entry], kinds: Collection[str] = KINDS
 ) -> list[Entry]:
     """Return the entries of these kinds that fit a name best. More than one is an ambiguity."""
-    if len(name) > MAX_NAME_LENGTH:
+    if len(name) > MAX_NAME_LENGTH or is_lacking(name, listed):
         return []
     accepted = [entry for entry in listed if entry.kind in kinds]
     others = [entry for entry in listed if entry.kind not in kinds]
@@ -144,6 +151,11 @@ def match_whole_name(name: str, listed: Sequence[Entry]) -> list[Entry]:
     return [*dict.fromkeys(e for match in matchers for e in match(name, listed))]
 
 
+def is_lacking(name: str, listed: Sequence[Entry]) -> bool:
+    """Check whether a name is that of a protocol that is not included, and of no entry."""
+    return not_included.find(name) is not None and not match_whole_name(name, listed)
+
+
 def suggest(name: str, listed: Sequence[Entry]) -> str | None:
     """Return the name or alias that is closest to a mistyped one."""
     from difflib import get_close_matches  # imported late: only errors need it
@@ -155,14 +167,43 @@ def suggest(name: str, listed: Sequence[Entry]) -> str | None:
     typed = name[:MAX_NAME_LENGTH]
     close = get_close_matches(typed.lower(), aliases, 1, ALIAS_SIMILARITY)
     mentions = [] if close else [entry.short_name for entry in _find_by_words(typed, listed)]
-    return next(iter(mentions), None) or nearest_name(
-        typed, [*map(aliases.__getitem__, close), *names]
-    )
+    similar = [*map(aliases.__getitem__, close), *names]
+    return next(iter(mentions), None) or nearest_name(typed, similar, NAME_SIMILARITY)
 
 
 def describe_choice(name: str, entry: Entry) -> str:
     """Return the sentence that tells the user what an inexact name was taken to mean."""
-    return f"taking {name!r} as the {entry.kind} {entry.name}"
+    return _add_caveat(f"taking {name!r} as the {entry.kind} {entry.name}", name, entry)
+
+
+def describe_opened(typed: str, name: str) -> str:
+    """Return the notice with which a screen says what an inexact name has opened."""
+    sentence = f"{typed!r} opened {name}"
+    entry = next((entry for entry in entries.list_installed() if entry.name == name), None)
+    return _add_caveat(sentence, typed, entry) if entry else sentence
+
+
+def _add_caveat(sentence: str, name: str, entry: Entry) -> str:
+    """Follow a sentence on what a name opened with a warning, if that may be something else."""
+    lacking = not_included.find(name)
+    if lacking and lacking.nearest == entry.protocol:
+        return f"{sentence}. {lacking._replace(nearest='').describe()}"
+    if not is_phrase(name, [entry]) and not is_phrase(name, entries.list_installed()):
+        return f"{sentence}, although nothing has that name"
+    return sentence
+
+
+def is_phrase(name: str, listed: Sequence[Entry]) -> bool:
+    """Check whether the words of a name stand in a row in some name, alias, title or slide.
+
+    Otherwise they only happen to occur together, like those of "Paxos disk".
+    """
+    words = split_words(name)
+    if len(words) < 2 or match_whole_name(name, listed) or find_slides(name):
+        return True
+    texts = (text for entry in listed for text in (entry.name, entry.headline, *entry.aliases))
+    phrase = f" {' '.join(words)} "
+    return any(phrase in f" {' '.join(split_words(text))} " for text in texts)
 
 
 def describe_candidates(name: str, candidates: Sequence[Entry]) -> str:

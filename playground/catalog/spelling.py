@@ -54,8 +54,13 @@ def squeeze(name: str) -> str:
 def split_words(name: str) -> tuple[str, ...]:
     """Return a name's words in the singular and in American spelling, without fillers."""
     text = americanize(re.sub(r"['\u2019]s\b", "", _simplify(name)).replace("_", " "))
-    words = (_make_singular(SYNONYMS.get(word, word)) for word in WORD.findall(text))
-    return tuple(word for word in words if word not in FILLERS)
+    words = [_make_singular(SYNONYMS.get(word, word)) for word in WORD.findall(text)]
+    kept = [word for word in words if word not in FILLERS]
+    if all(word.isdecimal() for word in kept) and kept:  # "Theorem 1" is not just "1"
+        return tuple(words)
+    if words[:1] == ["of"] and kept:  # as in "OF-Consensus", where it means obstruction-free
+        return ("of", *kept)
+    return tuple(kept)
 
 
 def americanize(text: str) -> str:

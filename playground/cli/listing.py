@@ -7,10 +7,10 @@ from typing import Annotated
 
 import typer
 
-from playground.catalog import entries, resolver
+from playground.catalog import entries, not_included, resolver
 from playground.catalog.entries import Entry
 from playground.cli.options import JSON, argument
-from playground.cli.out import print_json, print_text
+from playground.cli.out import print_error, print_json, print_text
 from playground.text.english import format_count
 from playground.text.errors import BadInput
 
@@ -35,9 +35,9 @@ def command(words: Filter = None, unfold: All = False, as_json: JSON = False) ->
         print_json(_report(found))
         return
     if not found:
-        near = resolver.suggest(query, installed)
-        hint = f"did you mean {near}?" if near else "playground list --all shows everything"
-        raise BadInput(f"nothing fits {query!r}; {hint}")
+        raise BadInput(_describe_miss(query, installed))
+    if caveat := _describe_caveat(query, installed):
+        print_error(caveat, 0)
     rows = [*_arrange(found, installed, unfold or bool(query))]
     width = max(indent + len(entry.name) for entry, indent, _ in rows)
     family = ""
@@ -59,6 +59,25 @@ def _select(installed: list[Entry], query: str) -> list[Entry]:
     found = search(installed, query)
     strong = [match for match in found if match.rank <= Rank.SUMMARY_PHRASE]
     return [match.entry for match in strong or found]
+
+
+def _describe_miss(query: str, installed: list[Entry]) -> str:
+    if lacking := not_included.find(query):
+        return lacking.describe()
+    near = resolver.suggest(query, installed)
+    hint = f"did you mean {near}?" if near else "playground list --all shows everything"
+    return f"nothing fits {query!r}; {hint}"
+
+
+def _describe_caveat(query: str, installed: list[Entry]) -> str:
+    """Return a warning if the matches are not what the filter names, or else ""."""
+    named = resolver.match_whole_name(query, installed)
+    lacking = not_included.find(query)
+    if lacking and named and named[0].protocol == lacking.nearest:
+        return lacking.describe()
+    if resolver.is_phrase(query, installed):
+        return ""
+    return f"nothing is called {query!r}; these entries have similar words"
 
 
 def _arrange(

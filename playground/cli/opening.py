@@ -79,7 +79,7 @@ def open_screen(
         return _play_as_text(DEFAULT_SCENARIO if name is None else name, until, setup or {})
     from playground.tui.launch import run
 
-    notice = f"{typed!r} opened {name}" if typed != name else ""
+    notice = resolver.describe_opened(typed, name) if typed and name and typed != name else ""
     return run(name, resume, until, setup=setup, notice=notice)
 
 

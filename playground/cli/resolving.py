@@ -8,7 +8,7 @@ from contextlib import redirect_stdout
 from itertools import takewhile
 from typing import Any
 
-from playground.catalog import comparisons, entries, resolver
+from playground.catalog import comparisons, entries, not_included, resolver
 from playground.catalog.entries import KINDS
 from playground.cli.out import print_error, print_text
 from playground.cli.table import COMMANDS
@@ -69,10 +69,11 @@ def join_name(arguments: Sequence[str], kinds: Collection[str], several: bool) -
         return [*arguments]
     own = [entry for end in (".toml", ".py") for entry in entries.list_local(end) if entry.aliases]
     listed, name = [*entries.list_installed(), *own], " ".join(words)
+    if not several and not resolver.match_whole_name(words[0], listed) and not exact[0]:
+        return [name, *arguments[len(words) :]]  # "Fast" alone must not stand for "Fast Paxos"
     apart = several and all(len(resolver.find_candidates(w, listed, kinds)) == 1 for w in words)
-    if resolver.match_whole_name(name, listed) or (
-        not apart and resolver.find_candidates(name, listed, kinds)
-    ):
+    is_known = resolver.match_whole_name(name, listed) or not_included.find(name)
+    if is_known or (not apart and resolver.find_candidates(name, listed, kinds)):
         return [name, *arguments[len(words) :]]
     return [*arguments]
 

@@ -86,10 +86,10 @@ def describe_unlisted(what: str, name: str, known: Iterable[str], ending: str = 
     return f"unknown {what} {name!r}; {hint}"
 
 
-def nearest_name(name: str, known: Iterable[str]) -> str | None:
+def nearest_name(name: str, known: Iterable[str], similarity: float = 0.6) -> str | None:
     """Return the known name closest to `name`, ignoring case, or None."""
     from difflib import get_close_matches  # imported late: only errors need it
 
     by_lower = {k.lower(): k for k in known}
-    near = get_close_matches(name.lower(), by_lower, 1, 0.6)
+    near = get_close_matches(name.lower(), by_lower, 1, similarity)
     return by_lower[near[0]] if near else None

@@ -128,7 +128,7 @@ def test_a_typo_or_a_stray_word_is_only_answered_with_a_suggestion(typo: str, ne
 
 
 @pytest.mark.parametrize(
-    "name", ["", " ", "the", "(", "zebra crossing", "phase king", "x" * 5000, "\0"]
+    "name", ["", " ", "the", "(", "zebra crossing", "phase queen", "x" * 5000, "\0"]
 )
 def test_what_is_not_in_the_catalog_opens_nothing(name: str) -> None:
     with pytest.raises(BadInput, match="unknown"):

@@ -86,3 +86,20 @@ def test_a_filter_keeps_the_keys_of_the_json(cli: Cli) -> None:
 def test_a_filter_without_matches_suggests_a_name(cli: Cli) -> None:
     ran = cli("list", "zookeper")
     assert ran.status == 2 and "did you mean ZooKeeper?" in ran.err
+
+
+@pytest.mark.parametrize("command", ["list", "play", "explain", "search", "fuzz", "why", "compare"])
+def test_every_command_says_that_a_protocol_is_not_included(cli: Cli, command: str) -> None:
+    ran = cli(command, "Fast Paxos")
+    assert ran.status == 2 and not ran.out and "Fast Paxos is not included" in ran.err
+
+
+def test_the_first_word_of_a_name_without_quotes_does_not_stand_for_all_of_it(cli: Cli) -> None:
+    assert "Fast Paxos is not included" in cli("play", "Fast", "Paxos").err
+    assert "unknown protocol 'Weighted Paxos'" in cli("explain", "Weighted", "Paxos").err
+
+
+def test_a_list_says_if_its_matches_are_not_what_was_named(cli: Cli) -> None:
+    assert "DynamoDB is not included" in cli("list", "DynamoDB").err
+    assert "nothing is called 'paxos disk'" in cli("list", "paxos", "disk").err
+    assert not cli("list", "two", "phase", "commit").err

@@ -199,6 +199,13 @@ async def test_an_ambiguous_name_filters_the_menu() -> None:
 
 
 @on_screen
+async def test_the_menu_says_that_a_protocol_is_not_included() -> None:
+    async with starting(Playground(first=lambda: Menu(query="Fast Paxos")), (80, 24)) as d:
+        await d.until(lambda: "Fast Paxos is not included" in d.text())
+        assert "Faster" not in d.text()
+
+
+@on_screen
 async def test_a_slide_title_leads_to_its_lesson() -> None:
     async with starting(Playground()) as d:
         assert "slide index" in " ".join(entry.more for entry in all_entries())

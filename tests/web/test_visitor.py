@@ -122,6 +122,7 @@ def test_a_link_to_a_file_of_ones_own_names_its_protocol(browser: Browser) -> No
     ("suffix", "why"),
     [
         ("?open=px_dual", "did you mean px_duel"),
+        ("?open=Fast+Paxos", "Fast Paxos is not included"),
         ("?open=../lecturer/relay.py", "nothing is called"),
         ("?open=../lecturer/week1.toml", "nothing is called"),
         ("?open=" + "é" * 300, "nothing is called"),

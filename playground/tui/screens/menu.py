@@ -13,6 +13,7 @@ from textual.containers import Container
 from textual.message import Message
 from textual.widgets import Input
 
+from playground.catalog import not_included
 from playground.catalog.entries import LOCAL_FAMILY, Entry
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, make_visible
@@ -163,7 +164,7 @@ class Menu(ActionScreen):
         if not self._looking:
             return
         entry = entry_list.entry
-        nothing = (line(("No matches; esc clears the filter.", "dim")),)
+        nothing = (*self._describe_lacking(), line(("No matches; esc clears the filter.", "dim")))
         self.query_one("#preview", Prose).set_paragraphs(
             self._describe_entry(entry) if entry else nothing
         )
@@ -176,12 +177,19 @@ class Menu(ActionScreen):
     def _describe_entry(self, entry: Entry) -> tuple[Line, ...]:
         """Return an entry's preview, after the typed term's definition or the slide it found."""
         term = term_of(self.query_one(Input).value.removeprefix("/"))
-        lines = (explain_term(term), ()) if term else ()
+        lines = (explain_term(term), ()) if term else self._describe_lacking(entry)
         if slide := self._slides.get(entry):
             deck = make_visible(slide.place.file.course.deck)
             found = line(("Slide: ", "dim"), make_visible(slide.title), (f" ({deck})", "dim"))
             return (*lines, found, (), *preview(entry))
         return (*lines, *preview(entry))
+
+    def _describe_lacking(self, entry: Entry | None = None) -> tuple[Line, ...]:
+        """Return a warning if the filter names a protocol that is not included."""
+        lacking = not_included.find(self.query_one(Input).value.removeprefix("/"))
+        if lacking is None or (entry and entry.protocol != lacking.nearest):
+            return ()
+        return line((lacking.describe(), "warn")), ()
 
     def _show_first_screen(self, entry: Entry) -> None:
         """Add the scenario's first screen below its description."""

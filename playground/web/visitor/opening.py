@@ -22,6 +22,7 @@ from playground.catalog import (
     course,
     courses,
     entries,
+    not_included,
     resolver,
     scenario,
     scenarios,
@@ -89,7 +90,7 @@ def _open_named(link: Link, host: VisitorHost) -> FirstScreen:
     name = _resolve_name(link.open, host)
     exact = Path(link.open).stem == Path(name).stem
     first = _open_exact(name, link) if link.part is None else _open_part(name, link, host)
-    return first if exact else replace(first, notice=f"{link.open!r} opened {name}")
+    return first if exact else replace(first, notice=resolver.describe_opened(link.open, name))
 
 
 def _open_part(name: str, link: Link, host: VisitorHost) -> FirstScreen:
@@ -159,6 +160,8 @@ def _resolve_name(name: str, host: VisitorHost) -> str:
         raise resolver.AmbiguousName(name, found)
     if found:
         return found[0].name
+    if lacking := not_included.find(name[:80]):
+        raise BadInput(lacking.describe())
     near = nearest_name(name[:80], short) or resolver.suggest(name[:80], listed)
     hint = f"; did you mean {near}?" if near else ""
     raise BadInput(f"nothing is called {name[:80]!r} here{hint}")

@@ -1,0 +1,97 @@
+"""The names on the two decks' slides lead to their subject, and a lacking protocol to nothing."""
+
+from __future__ import annotations
+
+import pytest
+
+from playground.catalog import entry_search, not_included, protocol_index, resolver
+from playground.catalog.entries import Entry, list_installed
+from playground.text.errors import BadInput
+
+NAMES = {
+    "spanner_style": "Google Spanner",
+    "zab_three_phases": "Yahoo Zookeeper",
+    "dynamo": "Amazon's Dynamo",
+    "lock_service": "Google Chubby",
+    "lk_frangipani": "Frangipani",
+    "rowaa": "Coda | read-one-write-all-available",
+    "bayou": "Bayou",
+    "active_replication_ca": "CATOCS",
+    "reliable_transport": "TCP",
+    "viewstamped_replication": "Viewstamped Replication",
+    "chan_log": "Theorem 1",
+    "flp_adversary": "Corollary 1 | FLP | Fischer-Lynch-Patterson",
+    "abd_basic": "Theorem 2",
+    "abd_regular": "ABD | 1W1R register",
+    "of_abort": "OF-Consensus",
+    "synod_ofcons": "OFCons | obstruction-free consensus",
+    "2pl_happy": "fine-grained locking",
+    "cap_tour": "Brewer 2000 | Fox&Brewer | partition-resilience",
+    "paxos": "The Part-Time Parliament | Paxos Made Simple",
+    "master_lease": "Paxos Made Live",
+    "px_happy": "Lampson | Leslie Lamport | How to Build a... System Using Consensus | ballot ID",
+    "px_agent_restart": "hard state",
+    "paxos_commit": "Gray and Lamport | Paxos Commit Algorithm",
+    "om": "Lamport/Pease | command consensus | attacking armies",
+    "three_generals": "Lamport82",
+    "cs_lost_ring": "Lamport 78",
+    "pbft": "Castro&Liskov | Practical BFT",
+    "sluggish": "Ken Birman",
+    "standard_assumptions": "Burrows | distributed memory",
+    "flood_clean_round": "Coulouris and Dollimore",
+    "pc_skew": "GPS satellites",
+    "fd_adaptive": "eventually synchronous",
+    "mp_read": "sequential specification",
+    "mp_steady": "ReqNum",
+    "cap_paxos_trick": "1-resilient consensus",
+    "tpc_happy": "Resource Managers | Transaction Manager",
+}
+
+
+@pytest.fixture(scope="module")
+def listed() -> list[Entry]:
+    return list_installed()
+
+
+@pytest.mark.parametrize(("entry", "names"), NAMES.items())
+def test_a_name_on_a_slide_opens_its_subject(listed: list[Entry], entry: str, names: str) -> None:
+    for name in names.split(" | "):
+        assert [e.short_name for e in resolver.find_candidates(name, listed)] == [entry], name
+        assert entry_search.search(listed, name)[0].entry.short_name == entry, name
+
+
+def test_a_lacking_protocol_opens_nothing_or_is_told_apart(listed: list[Entry]) -> None:
+    for lacking in not_included.list_all():
+        assert not lacking.nearest or lacking.nearest in protocol_index.files(), lacking
+        found = resolver.find_candidates(lacking.name, listed)
+        if not found:
+            assert not entry_search.search(listed, lacking.name), lacking
+        for entry in found:
+            assert lacking.name in entry.aliases, "it is included now, or a title has its name"
+            assert lacking.difference in resolver.describe_choice(lacking.name, entry)
+            assert lacking.difference in resolver.describe_opened(lacking.name, entry.name)
+
+
+@pytest.mark.parametrize("name", ["Fast Paxos", "swim", "Disk-Paxos", "the Berkeley algorithm"])
+def test_a_lacking_protocol_is_refused_with_the_difference(name: str) -> None:
+    with pytest.raises(BadInput, match=r"is not included\. It.*The nearest protocol is \w+/"):
+        resolver.resolve(name)
+
+
+@pytest.mark.parametrize("name", ["Speculative Paxos", "Aurora", "Marzullo's algorithm"])
+def test_an_unknown_protocol_is_not_taken_for_a_typo(name: str) -> None:
+    with pytest.raises(BadInput, match="playground list shows the names"):
+        resolver.resolve(name)
+
+
+def test_words_that_only_occur_together_are_not_called_a_name() -> None:
+    told = {n: resolver.describe_choice(n, resolver.resolve(n)) for n in ("paxos disk", "2pc")}
+    assert told["paxos disk"].endswith("although nothing has that name")
+    assert told["2pc"].endswith("commit/two_phase_commit")
+
+
+def test_a_file_of_ones_own_may_take_the_name_of_a_lacking_protocol(tmp_path, monkeypatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "mine.py").write_text('"""Mine.\n\nAliases  SWIM\n"""\n')
+    entry = resolver.resolve("SWIM")
+    assert resolver.describe_choice("SWIM", entry) == "taking 'SWIM' as the protocol mine.py"
