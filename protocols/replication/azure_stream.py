@@ -1,0 +1,634 @@
+"""Azure Storage's stream layer: append to three replicas, and seal the extent after a failure.
+
+Promise  No acknowledged append is cut off.  Each has a location of its own, and a read of that
+         location at any replica returns it.  The sealed replicas of an extent are identical, and
+         neither they nor the sealed length ever change.  Every request is eventually answered, and
+         running replicas of a sealed extent catch up, unless all nodes with its blocks are down.
+Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  Clients and extent
+         nodes crash and recover with their disks, and the stream manager never fails.  Of n extent
+         nodes, n-3 may be down at once, but at most two.  Progress also needs timeouts that are
+         eventually long enough, since each early one may seal an extent.
+How      A stream is a list of extents, and only the last is open.  An extent is a list of blocks on
+         three extent nodes.  Its primary chooses the offset of a block, and acknowledges it once it
+         is on all three disks.  If an append fails, the stream manager asks the replicas for their
+         lengths, seals the extent at the smallest that it receives, and allocates a new extent.
+Why      An acknowledged block is on every replica, so any one length includes it.  A replica that
+         has reported its length accepts no more blocks, so nothing beyond is acknowledged later.
+         An extent never changes its primary, so appends need no election and no lease.
+Paxos    The real stream manager is a cluster replicated with Paxos, which is why Azure is listed
+         among the users of Paxos.  It stores only the metadata: no append runs consensus.
+Limits   A sealed extent may keep a block that was never acknowledged.  Its client retries, so the
+         stream may hold a block twice; Azure's partition layer deals with that.
+Roles    en1, en2, .. are extent nodes, and sm is the stream manager.  Extent 1 is on en1, its
+         primary, en2 and en3.  The clients c1, c2, .. stand for partition servers.  They `Append` a
+         block, and `Read` the last one that was acknowledged to them since they started.
+Changes  Lengths count blocks.  A client notices a failure only by a timeout, and then always asks
+         for a seal.  A node creates its replica on first use, and a secondary ignores a block that
+         arrives out of order.  A new extent avoids the nodes that last failed to report a length,
+         instead of being placed at random.  The paper does not say when a replica stops accepting
+         blocks, or how it catches up.  Left out: sealing at a target size, replacing lost replicas,
+         checksums, erasure coding, and reading a whole stream.
+Cost     An append takes 4 delays and 6 messages, and a read 2 delays and 2 messages.  Neither
+         involves the stream manager.
+Source   Calder et al., "Windows Azure Storage: A Highly Available Cloud Storage Service with Strong
+         Consistency" (2011), sections 4.1 to 4.3.
+Aliases  Microsoft Azure, Azure Storage, Windows Azure Storage, Azure, stream layer, sealed extents
+"""
+
+from collections.abc import Iterable, Iterator
+from itertools import pairwise
+from typing import Literal
+
+from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
+from playground.protocol import Record, Role, System, Timer, Verdict, always, between, eventually
+from playground.protocol import from_setup, outputs, pids, stable, traces, upon
+from playground.protocol.display import OnDisk, Pane, as_list, as_pairs, describe, label_as, phrase
+from playground.protocol.events import Crashed, Event
+from playground.protocol.pictures import Cell, Mark, Table, grid, of_nodes, picture
+from playground.protocol.replies import answers
+from playground.values import replace
+
+REPLICAS = 3
+
+State = Literal["open", "frozen", "sealed"]  # frozen: closed to appends, but its length may change
+
+
+# fmt: off
+class Block(Record):        client: Pid; seq: int; value: str
+class Extent(Record):       number: int; nodes: tuple[Pid, ...]  # the primary is first
+class Location(Record):     extent: Extent; offset: int
+
+class AppendReq(Message):   extent: Extent; block: Block
+class Replicate(Message):   number: int; offset: int; block: Block
+class Stored(Message):      number: int; length: int
+class AppendOk(Message):    number: int; offset: int; seq: int
+class ReadReq(Message):     number: int; offset: int; seq: int
+class ReadOk(Message):      seq: int; value: str | None
+
+class SealReq(Message):     number: int
+class GetLength(Message):   number: int
+class Length(Message):      number: int; length: int
+class NewExtent(Message):   extent: Extent
+class Seal(Message):        extent: Extent; length: int
+class SealOk(Message):      number: int
+class Fetch(Message):       number: int
+class Copy(Message):        number: int; blocks: tuple[Block, ...]
+
+class Timeout(Timer, duration=30): pass
+class LengthTimeout(Timer):        pass
+class Sync(Timer, duration=20):    pass
+# fmt: on
+
+
+class Replica(Record):
+    """An extent node's copy of one extent."""
+
+    blocks: tuple[Block, ...] = ()
+    state: State = "open"
+    secondaries: tuple[Pid, ...] = ()  # known only to the primary
+
+
+class Append(Input):
+    """Append a block to the stream."""
+
+    value: str
+
+
+class Read(Input):
+    """Read this client's last acknowledged block from one replica."""
+
+
+@answers(Append, text="in extent {extent} at offset {offset}")
+class Appended(Decision):
+    """The append is acknowledged, with its location."""
+
+    value: str
+    extent: int
+    offset: int
+
+
+@answers(Read, text="returned {value}")
+class Returned(Decision):
+    """The result of a read; None if the replica has no block at that location."""
+
+    value: str | None
+
+
+@answers(Read, text="no acknowledged block to read", refusal=True)
+class NothingToRead(Output):
+    pass
+
+
+class Client(Role, client=True):
+    """A partition server, which sends one request at a time."""
+
+    manager: Pid
+    extent: Extent = from_setup()  # the last extent of the stream, as cached
+    seq: int = stable(0)  # the number of the latest request
+    queue: tuple[Append | Read, ...] = ()  # the first is in progress
+    last: Location | None = None  # of the last acknowledged append
+    source: int = REPLICAS - 1  # which of an extent's replicas it reads from
+
+    @upon(Append)
+    def append(self, value: str) -> None:
+        self.enqueue(Append(value))
+
+    @upon(Read)
+    def read(self) -> None:
+        """Read only at a location that a successful append has returned (section 4.3.3)."""
+        if self.last or self.queue:
+            self.enqueue(Read())
+        else:
+            self.output(NothingToRead())
+
+    def enqueue(self, operation: Append | Read) -> None:
+        self.queue += (operation,)
+        if len(self.queue) == 1:
+            self.seq += 1
+            self.send_request()
+
+    def send_request(self) -> None:
+        """Send an append to the primary of the last extent, and a read to any replica."""
+        operation = self.queue[0]
+        if isinstance(operation, Append):
+            block = Block(self.pid, self.seq, operation.value)
+            self.send(AppendReq(self.extent, block), to=self.extent.nodes[0])
+        elif self.last:
+            extent, offset = self.last.extent, self.last.offset
+            self.send(ReadReq(extent.number, offset, self.seq), to=extent.nodes[self.source])
+        self.set_timer(Timeout())
+
+    def awaits(self, kind: type[Input], seq: int) -> bool:
+        return bool(self.queue) and isinstance(self.queue[0], kind) and seq == self.seq
+
+    def answer(self, result: Decision) -> None:
+        self.queue = self.queue[1:]
+        self.output(result)
+        if self.queue:
+            self.seq += 1
+            self.send_request()
+        else:
+            self.cancel_timer(Timeout())
+
+    @upon(AppendOk)
+    def finish_append(self, src: Pid, number: int, offset: int, seq: int) -> None:
+        """Remember where the block is, unless the append has moved on to a later extent."""
+        operation = self.queue[0] if self.awaits(Append, seq) else None
+        if isinstance(operation, Append) and number == self.extent.number:
+            self.last = Location(self.extent, offset)
+            self.answer(Appended(operation.value, number, offset))
+
+    @upon(ReadOk)
+    def finish_read(self, src: Pid, seq: int, value: str | None) -> None:
+        if self.awaits(Read, seq):
+            self.answer(Returned(value))
+
+    @upon(Timeout)
+    def time_out(self) -> None:
+        """After a failed append, ask for a seal. After a failed read, try the next replica."""
+        if self.awaits(Append, self.seq):
+            self.send(SealReq(self.extent.number), to=self.manager)
+            self.set_timer(Timeout())
+        elif self.queue:
+            self.source = (self.source + 1) % REPLICAS
+            self.send_request()
+
+    @upon(NewExtent)
+    def change_extent(self, src: Pid, extent: Extent) -> None:
+        """Continue in the new extent, beginning with the append that failed."""
+        if extent.number > self.extent.number:
+            self.extent = extent
+            if self.awaits(Append, self.seq):
+                self.send_request()
+
+    def __pane__(self) -> Pane:
+        pending = as_list(op.value if isinstance(op, Append) else "read" for op in self.queue)
+        return Pane(extent=f"E{self.extent.number} at {self.extent.nodes[0]}", pending=pending)
+
+
+class ExtentNode(Role):
+    """A server that stores replicas of extents."""
+
+    manager: Pid
+    replicas: Map[int, Replica] = from_setup(stable)  # by the extent's number
+    stored: Map[tuple[int, Pid], int] = Map()  # primary: each secondary's length of an extent
+
+    def get_replica(self, number: int) -> Replica:
+        return self.replicas.get(number, Replica())
+
+    # ---- appends and reads (section 4.3.1)
+
+    @upon(AppendReq)
+    def order_append(self, src: Pid, extent: Extent, block: Block) -> None:
+        """As the primary, choose the block's offset, write it, and send it to the secondaries."""
+        replica, secondaries = self.get_replica(extent.number), extent.nodes[1:]
+        if replica.state != "open" or block in replica.blocks:
+            return
+        self.replicas |= {extent.number: Replica((*replica.blocks, block), "open", secondaries)}
+        self.send(Replicate(extent.number, len(replica.blocks), block), to=secondaries)
+
+    @upon(Replicate)
+    def store_block(self, src: Pid, number: int, offset: int, block: Block) -> None:
+        """As a secondary, write blocks in the order of their offsets."""
+        replica = self.get_replica(number)
+        if replica.state != "open" or offset != len(replica.blocks):
+            return
+        self.replicas |= {number: Replica((*replica.blocks, block))}
+        self.send(Stored(number, offset + 1), to=src)
+
+    @upon(Stored)
+    def acknowledge(self, src: Pid, number: int, length: int) -> None:
+        """As the primary, acknowledge the newly committed blocks in the order of their offsets."""
+        if length <= self.stored.get((number, src), 0):
+            return
+        before = self.count_committed(number)
+        self.stored |= {(number, src): length}
+        committed = self.get_replica(number).blocks[before : self.count_committed(number)]
+        for offset, block in enumerate(committed, before):
+            self.send(AppendOk(number, offset, block.seq), to=block.client)
+
+    def count_committed(self, number: int) -> int:
+        """A block is committed once both secondaries have written it, too."""
+        return min(self.list_lengths(number), default=0)
+
+    def list_lengths(self, number: int) -> list[int]:
+        return [self.stored.get((number, pid), 0) for pid in self.get_replica(number).secondaries]
+
+    @upon(ReadReq)
+    def serve_read(self, src: Pid, number: int, offset: int, seq: int) -> None:
+        """Any replica serves a read, even of an extent that is not sealed."""
+        self.send(ReadOk(seq, find_value(self.get_replica(number), offset)), to=src)
+
+    # ---- sealing (section 4.3.2)
+
+    @upon(GetLength)
+    def report_length(self, src: Pid, number: int) -> None:
+        """Stop accepting blocks, and report the replica's length."""
+        self.freeze(number)
+        self.send(Length(number, len(self.get_replica(number).blocks)), to=src)
+
+    def freeze(self, number: int) -> None:
+        replica = self.get_replica(number)
+        if replica.state == "open":
+            self.replicas |= {number: replace(replica, state="frozen")}
+
+    @upon(Seal)
+    def synchronize(self, src: Pid, extent: Extent, length: int) -> None:
+        """Cut the replica to the sealed length. If it is shorter, ask the others for a copy."""
+        blocks = self.get_replica(extent.number).blocks
+        if len(blocks) >= length:
+            self.seal_replica(extent.number, blocks[:length])
+        else:
+            self.freeze(extent.number)
+            self.send(Fetch(extent.number), to=set(extent.nodes) - {self.pid})
+
+    @upon(Fetch)
+    def serve_copy(self, src: Pid, number: int) -> None:
+        """Only a sealed replica is copied, since another may be too long or too short."""
+        replica = self.get_replica(number)
+        if replica.state == "sealed":
+            self.send(Copy(number, replica.blocks), to=src)
+
+    @upon(Copy)
+    def install_copy(self, src: Pid, number: int, blocks: tuple[Block, ...]) -> None:
+        if self.get_replica(number).state != "sealed":
+            self.seal_replica(number, blocks)
+
+    def seal_replica(self, number: int, blocks: tuple[Block, ...]) -> None:
+        self.replicas |= {number: Replica(blocks, "sealed")}
+        self.send(SealOk(number), to=self.manager)
+
+    def show_replicas(self, state: State) -> OnDisk:
+        numbers = [n for n in sorted(self.replicas) if self.replicas[n].state == state]
+        return OnDisk(as_list(f"E{n}: {format_blocks(self.replicas[n].blocks)}" for n in numbers))
+
+    def __pane__(self) -> Pane:
+        latest = self.replicas[max(self.replicas)] if self.replicas else None
+        status = "extent node"
+        if latest and latest.state == "open":
+            status = "primary" if latest.secondaries else "secondary"
+        return Pane(
+            status,
+            leads=status == "primary",
+            open=self.show_replicas("open"),
+            frozen=self.show_replicas("frozen"),
+            sealed=self.show_replicas("sealed"),
+        )
+
+
+class StreamManager(Role):
+    """The authority on the stream's extents. It stands for a cluster replicated with Paxos."""
+
+    nodes: tuple[Pid, ...] = from_setup(stable)  # those that last failed to report are at the end
+    extents: tuple[Extent, ...] = from_setup(stable)
+    sealed: Map[int, int] = stable(Map())  # the length of every extent but the last
+    unsynced: frozenset[tuple[int, Pid]] = stable(frozenset())  # replicas yet to confirm a seal
+    waiting: frozenset[Pid] = frozenset()  # the clients that have asked to seal the last extent
+    lengths: Map[Pid, int] = Map()  # as reported for the last extent
+
+    def recover(self) -> None:
+        self.sync_replicas()
+
+    @upon(SealReq)
+    def begin_seal(self, src: Pid, number: int) -> None:
+        """Begin to seal the last extent. A client that names an earlier one only needs the last."""
+        if number != self.extents[-1].number:
+            self.send(NewExtent(self.extents[-1]), to=src)
+            return
+        if not self.waiting:
+            self.ask_lengths()
+        self.waiting |= {src}
+
+    def ask_lengths(self) -> None:
+        self.send(GetLength(self.extents[-1].number), to=self.extents[-1].nodes)
+        self.set_timer(LengthTimeout())
+
+    @upon(Length)
+    def collect_length(self, src: Pid, number: int, length: int) -> None:
+        """Seal at once if all three replicas have reported."""
+        if not self.waiting or number != self.extents[-1].number:
+            return
+        self.lengths |= {src: length}
+        if len(self.lengths) == REPLICAS:
+            self.seal()
+
+    @upon(LengthTimeout)
+    def stop_waiting(self) -> None:
+        """Seal without the replicas that cannot be reached. One length is enough."""
+        if self.lengths:
+            self.seal()
+        else:
+            self.ask_lengths()
+
+    def choose_length(self) -> int:
+        """Choose the smallest length among the available replicas (section 4.3.2)."""
+        return min(self.lengths.values())
+
+    def seal(self) -> None:
+        """Fix the length of the last extent, and allocate a new one on available nodes."""
+        old, clients = self.extents[-1], self.waiting
+        silent = [pid for pid in old.nodes if pid not in self.lengths]
+        self.sealed |= {old.number: self.choose_length()}
+        self.unsynced |= {(old.number, pid) for pid in old.nodes}
+        self.nodes = (*(pid for pid in self.nodes if pid not in silent), *silent)
+        self.extents += (Extent(old.number + 1, self.nodes[:REPLICAS]),)
+        self.waiting, self.lengths = frozenset(), Map()
+        self.cancel_timer(LengthTimeout())
+        self.sync_replicas()
+        self.send(NewExtent(self.extents[-1]), to=clients)
+
+    @upon(Sync)
+    def sync_replicas(self) -> None:
+        """Force every replica to the sealed length, also one that becomes reachable only later."""
+        for number, pid in sorted(self.unsynced):
+            self.send(Seal(self.extents[number - 1], self.sealed[number]), to=pid)
+        if self.unsynced:
+            self.set_timer(Sync())
+
+    @upon(SealOk)
+    def confirm_seal(self, src: Pid, number: int) -> None:
+        self.unsynced -= {(number, src)}
+        if not self.unsynced:
+            self.cancel_timer(Sync())
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            "sealing" if self.waiting else "manager",
+            last=OnDisk(f"E{self.extents[-1].number} at {self.extents[-1].nodes[0]}"),
+            lengths=as_list(self.lengths[pid] for pid in sorted(self.lengths)),
+            sealed=as_pairs({f"E{n}": length for n, length in self.sealed.items()}, sign="="),
+        )
+
+
+def find_value(replica: Replica, offset: int) -> str | None:
+    return replica.blocks[offset].value if 0 <= offset < len(replica.blocks) else None
+
+
+def format_blocks(blocks: Iterable[Block]) -> str:
+    return " ".join(block.value for block in blocks) or "empty"
+
+
+label_as(Block, "{value}")
+label_as(Extent, lambda extent: f"E{extent.number} on {' '.join(extent.nodes)}")
+label_as(Location, lambda at: f"E{at.extent.number} offset {at.offset}")
+label_as(Replica, lambda replica: phrase(format_blocks(replica.blocks), replica.state))
+label_as(AppendReq, lambda m: f"{m.block.value} · E{m.extent.number}")
+label_as(Replicate, "{block} · offset {offset} · E{number}")
+label_as(Stored, "length {length} · E{number}")
+label_as(AppendOk, "offset {offset} · E{number}")
+label_as(ReadReq, "offset {offset} · E{number}")
+label_as(ReadOk, lambda m: "no block" if m.value is None else m.value)
+label_as(SealReq, "E{number}")
+label_as(GetLength, "E{number}")
+label_as(Length, "{length} · E{number}")
+label_as(NewExtent, "{extent}")
+label_as(Seal, lambda m: f"at {m.length} · E{m.extent.number}")
+label_as(SealOk, "E{number}")
+label_as(Fetch, "E{number}")
+label_as(Copy, lambda m: f"{format_blocks(m.blocks)} · E{m.number}")
+label_as(Appended, "{value} · E{extent} offset {offset}")
+label_as(Returned, lambda read: "no block" if read.value is None else read.value)
+
+
+def setup(n: int = 4, clients: int = 1) -> Nodes:
+    """The clients c1.., the extent nodes en1.. enn, and the stream manager sm."""
+    if n < REPLICAS or clients < 1:
+        raise ValueError("n must be at least 3, and clients at least 1")
+    nodes = pids("en", n)
+    first = Extent(1, nodes[:REPLICAS])
+    primary, secondaries = first.nodes[0], first.nodes[1:]
+    disks = {pid: Map({1: Replica()}) for pid in secondaries}
+    disks[primary] = Map({1: Replica(secondaries=secondaries)})
+    return [
+        *(Client(pid, "sm", first) for pid in pids("c", clients)),
+        *(ExtentNode(pid, "sm", disks.get(pid, Map())) for pid in nodes),
+        StreamManager("sm", nodes, (first,)),
+    ]
+
+
+def model(nodes: Nodes) -> Model:
+    """A new extent needs three running nodes, and a seal or a read one running replica."""
+    spare = sum(isinstance(node, ExtentNode) for node in nodes) - REPLICAS
+    clients = sum(isinstance(node, Client) for node in nodes)
+    crashes = min(spare, REPLICAS - 1)
+    return Model(
+        links=("lossy", "duplicating", "reordering"),
+        crashes=crashes,
+        groups={ExtentNode: crashes, Client: clients, StreamManager: 0},
+    )
+
+
+def workload(nodes: Nodes) -> list[Ask]:
+    """Each client appends a block, and reads it."""
+    clients = [node.pid for node in nodes if isinstance(node, Client)]
+    return [(pid, Append(chr(ord("A") + at % 26)), Read()) for at, pid in enumerate(clients)]
+
+
+def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
+    """An attacker may confirm a block in a secondary's name, or report an empty replica."""
+    return [("en3", "en1", Stored(1, 1)), ("en3", "sm", Length(1, 0))]
+
+
+acknowledgements = outputs(Appended)
+exchanges = traces(Append, Read, Appended, Returned, NothingToRead, Crashed)
+
+
+def get_manager(system: System) -> StreamManager:
+    return system.all(StreamManager)[0]
+
+
+def find_replicas(system: System, number: int) -> dict[Pid, Replica]:
+    nodes = system.all(ExtentNode)
+    return {node.pid: node.replicas[number] for node in nodes if number in node.replicas}
+
+
+@always(sees=[acknowledgements], label="No acknowledged append is cut off")
+def durable(system: System) -> Verdict:
+    """An acknowledged block lies below its extent's sealed length. It is on some disk, and in every
+    sealed replica.
+    """
+    sealed = get_manager(system).sealed
+    for _, (value, number, offset) in sorted(system.seen(acknowledgements), key=repr):
+        if number in sealed and sealed[number] <= offset:
+            return Clash(
+                f"E{number} is sealed at {sealed[number]}, without the acknowledged {value}"
+            )
+        replicas = find_replicas(system, number)
+        holders = [pid for pid, replica in replicas.items() if find_value(replica, offset) == value]
+        if not holders:
+            return Clash(f"no replica of E{number} has the acknowledged {value} at offset {offset}")
+        for pid, replica in replicas.items():
+            if replica.state == "sealed" and pid not in holders:
+                return Clash(f"{pid} has sealed E{number} without the acknowledged {value}")
+    return True
+
+
+@always(sees=[exchanges], label="Correct results")
+def results_correct(system: System) -> Verdict:
+    """Each append is acknowledged with its own value, at a location of its own. A read returns the
+    client's last acknowledged block, whichever replica serves it.
+    """
+    told = system.told(exchanges)
+    for client in system.all(Client):
+        if problem := find_wrong_result(event for pid, event in told if pid == client.pid):
+            return Clash(f"{client.pid} {problem}")
+    locations = [(event.extent, event.offset) for _, event in told if isinstance(event, Appended)]
+    for one, other in pairwise(sorted(locations)):
+        if one == other:
+            return Clash(f"two appends were acknowledged in E{one[0]} at offset {one[1]}")
+    return True
+
+
+def find_wrong_result(events: Iterable[Event]) -> str | None:
+    """Describe the first result of a client that contradicts its own requests."""
+    pending: list[Append | Read] = []
+    last: str | None = None
+    for event in events:
+        if isinstance(event, Crashed):
+            pending, last = [], None
+        elif isinstance(event, Append | Read):
+            pending.append(event)
+        else:
+            match pending.pop(0) if pending else None, event:
+                case Append(value), Appended(acknowledged) if value == acknowledged:
+                    last = value
+                case Read(), Returned(found) if last is not None:
+                    if found != last:
+                        return f"read {found or 'no block'} where {last} was acknowledged"
+                case Read(), NothingToRead() if last is None:
+                    pass
+                case asked, _:
+                    request = describe(asked) if asked else "nothing"
+                    return f"received {describe(event)} in answer to {request}"
+    return None
+
+
+def list_sealed(system: System) -> Iterator[tuple[Pid, int, Replica]]:
+    """Yield each sealed replica, with its node and the number of its extent."""
+    for node in system.all(ExtentNode):
+        yield from ((node.pid, n, r) for n, r in node.replicas.items() if r.state == "sealed")
+
+
+@always(label="Sealed replicas are identical")
+def seals_match(system: System) -> Verdict:
+    """The sealed replicas of an extent have the same blocks, and the manager's length."""
+    lengths = get_manager(system).sealed
+    first: dict[int, tuple[Pid, Replica]] = {}
+    for pid, number, replica in list_sealed(system):
+        if len(replica.blocks) != lengths.get(number):
+            return Clash(f"{pid} has sealed E{number} at {len(replica.blocks)}, but sm has not")
+        other, original = first.setdefault(number, (pid, replica))
+        if replica.blocks != original.blocks:
+            return Clash(f"{other} and {pid} have sealed E{number} with different blocks")
+    return True
+
+
+@between(label="Sealed extents are immutable")
+def seals_final(before: System, after: System) -> Verdict:
+    """Neither a sealed length nor a sealed replica ever changes."""
+    for number, length in get_manager(before).sealed.items():
+        if get_manager(after).sealed.get(number) != length:
+            return Clash(f"E{number} was sealed at {length}, and sm has changed that")
+    for pid, number, replica in list_sealed(before):
+        if find_replicas(after, number).get(pid) != replica:
+            return Clash(f"{pid} has changed its sealed replica of E{number}")
+    return True
+
+
+@eventually(sees=[exchanges], lasting=False, label="Termination")
+def answered(system: System) -> Verdict:
+    """Every request has a result, unless its client has crashed since."""
+    pending: dict[Pid, int] = {}
+    for pid, event in system.told(exchanges):
+        if isinstance(event, Crashed):
+            pending[pid] = 0
+        else:
+            pending[pid] = pending.get(pid, 0) + (1 if isinstance(event, Input) else -1)
+    return all(count <= 0 for count in pending.values())
+
+
+@eventually(lasting=False, label="Replicas catch up")
+def caught_up(system: System) -> Verdict:
+    """Every running replica of a sealed extent is sealed, unless all nodes that have its blocks are
+    down.
+    """
+    manager, up = get_manager(system), {node.pid for node in system.up(ExtentNode)}
+    for number, length in manager.sealed.items():
+        replicas = find_replicas(system, number)
+        complete = {pid for pid, replica in replicas.items() if len(replica.blocks) >= length}
+        done = {pid for pid, replica in replicas.items() if replica.state == "sealed"}
+        behind = up.intersection(manager.extents[number - 1].nodes) - done
+        unavailable = length > 0 and bool(complete) and not complete & up
+        if behind and not unavailable:
+            return False
+    return True
+
+
+MARKS: dict[State, Mark] = {"open": "", "frozen": "warn", "sealed": "strong"}
+
+
+@picture(sees=[acknowledgements])
+def stream(system: System) -> Table:
+    """The replicas of each extent, and the length at which the manager has sealed it."""
+    manager = get_manager(system)
+    cells: dict[tuple[Pid, str], Cell] = {}
+    for number, nodes in manager.extents:
+        replicas, column = find_replicas(system, number), f"E{number}"
+        for pid in nodes:
+            replica = replicas.get(pid, Replica())
+            text = phrase(format_blocks(replica.blocks), replica.state != "open" and replica.state)
+            cells[pid, column] = Cell(text, MARKS[replica.state])
+        status = f"sealed at {manager.sealed[number]}" if number in manager.sealed else "open"
+        cells[manager.pid, column] = Cell(status, "")
+    rows = [*(node.pid for node in system.all(ExtentNode)), manager.pid]
+    columns = [f"E{extent.number}" for extent in manager.extents]
+    table = grid("extent", rows, columns, cells, describe_acknowledged(system))
+    return of_nodes(system, table, manager.extents[-1].nodes[:1])
+
+
+def describe_acknowledged(system: System) -> str | Cell:
+    sealed = get_manager(system).sealed
+    told = sorted((a.extent, a.offset, a.value) for _, a in system.seen(acknowledgements))
+    if lost := [value for n, offset, value in told if n in sealed and sealed[n] <= offset]:
+        return Cell(f"acknowledged, but cut off: {' '.join(lost)}", "bad")
+    return f"acknowledged: {as_list(f'{value} in E{n}' for n, _, value in told)}" if told else ""
