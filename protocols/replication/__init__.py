@@ -13,4 +13,5 @@ kafka commits on a set of in-sync replicas instead of a majority, and mongo_reco
 members without a log entry.
 
 chain_replication is a form of primary-backup that passes updates along a chain of servers.
+azure_stream writes to all replicas, and after a failure seals them and continues on others.
 """

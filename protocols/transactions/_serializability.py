@@ -184,10 +184,16 @@ def find_unrecorded_read(database: BaseDatabase, at: int, received: list[Returne
     return None
 
 
-@eventually(lasting=False, label="Termination")
+@eventually(sees=[exchanges], lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
     """Every operation gets a result, which may be an abort."""
-    return not any(client.queue for client in system.up(Client))
+    for client in system.up(Client):
+        events = [event for pid, event in system.told(exchanges) if pid == client.pid]
+        crashed = any(isinstance(event, Crashed) for event in events)
+        unanswered = any(result is None for _, result in pair_results(events))
+        if client.queue or (unanswered and not crashed):
+            return False
+    return True
 
 
 operations = trace(Read, Write, Commit, Returned, Written, Committed, Aborted)

@@ -1,16 +1,17 @@
 """Optimistic concurrency control: transactions run without locks and are validated at commit.
 
-Promise  Serializability. No operation waits, but a transaction that conflicts with a committed one
-         is aborted, and may be aborted again each time it is retried.
+Promise  Serializability. Every operation gets a result, but a transaction that conflicts with a
+         committed one is aborted, and may be aborted again each time it is retried.
 Model    Asynchronous. Messages may be delayed, reordered and duplicated, but are not lost. No node
          crashes.
 Why      In its read phase, a transaction reads committed values and writes private copies. It is
          valid if no transaction that committed since it began has written a key in its read set.
          All its reads are then still current, as if it ran entirely at the moment of its commit.
          Validation and the write phase are one critical section (serial validation).
-Limits   A transaction that will fail validation may read inconsistent values until then. Unlike in
-         the paper, reading its own write adds nothing to its read set, and a starving transaction
-         gets no special treatment.
+Limits   A transaction that will fail validation may read inconsistent values until then, so the
+         protocol is not opaque. Unlike in the paper, reading its own write adds nothing to its read
+         set, and a starving transaction gets no special treatment. No operation waits for another
+         transaction, and only a conflict causes an abort, but no property checks either.
 Roles    db stores x, y and z, which start at 50. Each of the clients t1, t2, .. runs one
          transaction at a time: `Read` and `Write` inputs, then `Commit`. After an abort, its inputs
          fail up to the next `Commit`, and the user may then retry.

@@ -1,7 +1,8 @@
 """Snapshot isolation: transactions read from a snapshot, and the first committer wins.
 
-Promise  Every transaction reads one committed state, and no update is lost. No operation waits, and
-         a read-only transaction never aborts. Serializability is not promised: see write skew.
+Promise  Every transaction reads one committed state, and no update is lost. Every operation gets a
+         result, and a read-only transaction never aborts. Serializability is not promised: see
+         write skew.
 Model    Asynchronous. Messages may be delayed, reordered and duplicated, but are not lost. No node
          crashes.
 Why      The database keeps old versions. A transaction reads the state as of its start timestamp,
@@ -9,6 +10,8 @@ Why      The database keeps old versions. A transaction reads the state as of it
          committed since then has written a key that it also wrote.
 Anomaly  Write skew: two concurrent transactions each read a key that the other writes. Their write
          sets are disjoint, so both commit, although each missed the other's write.
+Limits   No operation waits for another transaction, and only a conflict causes an abort, but no
+         property checks either.
 Roles    db stores x, y and z, which start at 50. Each of the clients t1, t2, .. runs one
          transaction at a time: `Read` and `Write` inputs, then `Commit`. After an abort, its inputs
          fail up to the next `Commit`, and the user may then retry.
@@ -18,11 +21,14 @@ Source   Berenson et al., "A Critique of ANSI SQL Isolation Levels" (1995), sect
 Aliases  SI, MVCC, multiversion concurrency control, first committer wins
 """
 
+from collections.abc import Iterable, Iterator
+
 from playground.protocol import pids, Clash, Model, Nodes, System, Verdict, always
 from playground.protocol.display import Pane, as_list
+from playground.protocol.events import Event
 from protocols.transactions import _database, _serializability
 from protocols.transactions._database import Aborted, BaseDatabase, Client, Commit, Log, Transaction
-from protocols.transactions._database import Write, find_version
+from protocols.transactions._database import INITIAL_VALUE, KEYS, Key, Returned, Write, find_version
 from protocols.transactions._serializability import NO_CRASHES, exchanges, get_log
 from protocols.transactions._serializability import name_transactions, pair_results
 
@@ -59,17 +65,50 @@ def model(nodes: Nodes) -> Model:
     return Model(links=("duplicating", "reordering"), gives_up=("serializable",))
 
 
-@always(needs=NO_CRASHES, label="Snapshot reads")
+@always(sees=[exchanges], needs=NO_CRASHES, label="Snapshot reads")
 def snapshot_reads(system: System) -> Verdict:
-    """A committed transaction has read the versions that were current when it began. This excludes
-    read skew (A5A).
+    """A committed transaction has read the versions that were current when it began. The values
+    that any transaction receives, even one that runs or aborts, belong to one committed state. This
+    excludes read skew (A5A).
     """
     log = get_log(system)
     for name, txn in zip(name_transactions(log), log, strict=True):
         for key, version in sorted(txn.reads):
             if version != find_version(log[: txn.start], key):
                 return Clash(f"{name} read a version of {key} that is not in its snapshot")
+    states = _list_states(log)
+    for client in system.all(Client):
+        events = (event for pid, event in system.told(exchanges) if pid == client.pid)
+        for received in _group_reads(events):
+            if not any(received <= state.items() for state in states):
+                values = " and ".join(f"{key}={value}" for key, value in sorted(received))
+                return Clash(f"{client.pid} read {values}, which no committed state has")
     return True
+
+
+def _list_states(log: Log) -> list[dict[Key, int]]:
+    """Return the initial state, and the state after each commit."""
+    states = [dict.fromkeys(KEYS, INITIAL_VALUE)]
+    for txn in log:
+        states.append({**states[-1], **txn.writes})
+    return states
+
+
+def _group_reads(events: Iterable[Event]) -> Iterator[set[tuple[Key, int]]]:
+    """Yield the values that each transaction of a client has read, except its own writes."""
+    received: set[tuple[Key, int]] = set()
+    written: set[Key] = set()
+    for operation, result in pair_results(events):
+        if result is None:
+            break
+        if isinstance(operation, Commit) or isinstance(result, Aborted):
+            yield received
+            received, written = set(), set()
+        elif isinstance(operation, Write):
+            written.add(operation.key)
+        elif isinstance(result, Returned) and result.key not in written:
+            received.add((result.key, result.value))
+    yield received
 
 
 @always(needs=NO_CRASHES, label="No lost update")

@@ -1,7 +1,7 @@
 """Two-phase locking: serializable transactions with shared and exclusive locks.
 
 Promise  Serializability. Every operation gets a result, provided that clients end their
-         transactions; a deadlock aborts one of the transactions in it.
+         transactions; a deadlock is broken by an abort.
 Model    Asynchronous. Messages may be delayed, reordered and duplicated, but are not lost. No node
          crashes.
 Why      A read needs a shared lock (S) and a write an exclusive one (X). A transaction acquires no
@@ -11,10 +11,12 @@ Why      A read needs a shared lock (S) and a write an exclusive one (X). A tran
 Deadlock Transactions may wait for each other. Some time after a request begins to wait, db looks
          for a cycle in the wait-for graph, and aborts the transaction in it that waited least.
 Limits   Locks are on single keys, so there are no predicates and no phantoms. New readers may
-         overtake a waiting writer, so an endless stream of them would starve it.
+         overtake a waiting writer, so an endless stream of them would starve it. No property
+         checks that only a deadlock causes an abort, or that it causes only one.
 Roles    db stores x, y and z, which start at 50. Each of the clients t1, t2, .. runs one
          transaction at a time: `Read` and `Write` inputs, then `Commit`. After an abort, its inputs
          fail up to the next `Commit`, and the user may then retry.
+Changes  Writes are buffered until the commit, instead of being made in place and undone on abort.
 Cost     2 messages and 2 delays for each operation, and 1 disk write for each commit.
 Code     `Client` and the base class `BaseDatabase` are in `_database.py`.
 Source   Berenson et al., "A Critique of ANSI SQL Isolation Levels" (1995), section 2.3, which

@@ -5,9 +5,19 @@ from random import Random
 
 import pytest
 
+from playground.protocol import Pid, upon
 from playground.session.state import cost
 from playground.testing import Faults, load
-from protocols.transactions._database import INITIAL_VALUE, KEYS, Committed, Returned, Write
+from protocols.transactions import optimistic_concurrency, snapshot_isolation, two_phase_locking
+from protocols.transactions._database import (
+    INITIAL_VALUE,
+    KEYS,
+    Abort,
+    Client,
+    Committed,
+    Returned,
+    Write,
+)
 from protocols.transactions._serializability import operations
 from tests.helpers import played
 from tests.protocols.searches import search
@@ -127,3 +137,72 @@ def test_a_search_finds_write_skew_only_under_snapshot_isolation(name):
     result = search(run.world, [load(name).property("serializable")], Faults(timers=2))
     assert (result.violation is not None) == (name == SNAPSHOTS)
     assert result.complete or name == SNAPSHOTS
+
+
+def test_a_doomed_reader_under_snapshots_must_see_one_state_before_it_commits():
+    doomed = "r1x w2x w2y c2 r1y"
+    assert run_history(SNAPSHOTS, doomed).verdicts()["snapshot_reads"] == "holds"
+    wrong = run_history(SNAPSHOTS, doomed, bug="reads_latest")
+    assert wrong.verdicts()["snapshot_reads"] == "violated"
+
+
+def test_own_writes_and_later_transactions_are_not_part_of_a_snapshot():
+    run = run_history(SNAPSHOTS, "r1x w1y r1y w2x w2y c2 c1 r1x r1y c1 w2x c2 r1x")
+    assert run.verdicts()["snapshot_reads"] == "holds"
+
+
+# ---- planted mistakes
+
+
+class HidesAborts(Client):
+    @upon(Abort)
+    def fail(self, src: Pid, seq: int, reason: str) -> None:
+        self.state, self.queue = "aborted", ()
+
+
+class ShortWriteLocks(two_phase_locking.Database):
+    def write(self, client, key, value):
+        super().write(client, key, value)
+        self.locks -= {two_phase_locking.Lock(client, key, "X")}
+
+
+class KeepsTheVictimsLocks(two_phase_locking.Database):
+    def release(self, client):
+        if any(txn.client == client for txn in self.log):
+            super().release(client)
+        else:
+            self.waiting = tuple(each for each in self.waiting if each[0].client != client)
+
+
+class ValidatesOnlyTheLastCommit(optimistic_concurrency.Database):
+    def validate(self, txn):
+        start = max(txn.start, len(self.log) - 1)
+        return super().validate(type(txn)(txn.client, start, txn.reads, txn.writes))
+
+
+LOST_UPDATE = "r1x r2x w1x w2x c1 c2"
+MISTAKES = [
+    (two_phase_locking, HidesAborts, "answered", LOST_UPDATE),
+    (optimistic_concurrency, HidesAborts, "answered", LOST_UPDATE),
+    (snapshot_isolation, HidesAborts, "answered", LOST_UPDATE),
+    (two_phase_locking, KeepsTheVictimsLocks, "answered", LOST_UPDATE),
+    (two_phase_locking, ShortWriteLocks, "serializable", "w1x w1y r2x c1 r2y c2"),
+    (
+        optimistic_concurrency,
+        ValidatesOnlyTheLastCommit,
+        "serializable",
+        "r1x w2x c2 w3y c3 w1x c1",
+    ),
+]
+
+
+@pytest.mark.parametrize(("module", "role", "name", "history"), MISTAKES)
+def test_a_property_fails_under_a_planted_mistake(module, role, name, history, monkeypatch):
+    def judge():
+        run = run_history(module.__name__.rpartition(".")[-1], history)
+        run.say("finish")
+        return run.verdicts()[name]
+
+    assert judge() in ("holds", "reached")
+    monkeypatch.setattr(module, role.__base__.__name__, role)
+    assert judge() in ("violated", "blocked")
