@@ -2,8 +2,9 @@
 
 Promise  No acknowledged append is cut off.  Each has a location of its own, and a read of that
          location at any replica returns it.  The sealed replicas of an extent are identical, and
-         neither they nor the sealed length ever change.  Every request is eventually answered, and
-         running replicas of a sealed extent catch up, unless all nodes with its blocks are down.
+         neither they nor the sealed length ever change.  Every request is answered, unless its
+         client crashes.  Running replicas of a sealed extent catch up, unless all nodes with its
+         blocks are down.
 Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  Clients and extent
          nodes crash and recover with their disks, and the stream manager never fails.  Of n extent
          nodes, n-3 may be down at once, but at most two.  Progress also needs timeouts that are
@@ -42,7 +43,8 @@ from typing import Literal
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Record, Role, System, Timer, Verdict, always, between, eventually
 from playground.protocol import from_setup, outputs, pids, stable, traces, upon
-from playground.protocol.display import OnDisk, Pane, as_list, as_pairs, describe, label_as, phrase
+from playground.protocol.display import OnDisk, Pane, as_list, as_log, as_pairs, describe, label_as
+from playground.protocol.display import phrase
 from playground.protocol.events import Crashed, Event
 from playground.protocol.pictures import Cell, Mark, Table, grid, of_nodes, picture
 from playground.protocol.replies import answers
@@ -298,21 +300,18 @@ class ExtentNode(Role):
         self.replicas |= {number: Replica(blocks, "sealed")}
         self.send(SealOk(number), to=self.manager)
 
-    def show_replicas(self, state: State) -> OnDisk:
-        numbers = [n for n in sorted(self.replicas) if self.replicas[n].state == state]
-        return OnDisk(as_list(f"E{n}: {format_blocks(self.replicas[n].blocks)}" for n in numbers))
-
     def __pane__(self) -> Pane:
-        latest = self.replicas[max(self.replicas)] if self.replicas else None
-        status = "extent node"
-        if latest and latest.state == "open":
-            status = "primary" if latest.secondaries else "secondary"
+        if not self.replicas:
+            return Pane("spare", blocks=OnDisk(""), earlier=OnDisk(""))
+        *earlier, number = sorted(self.replicas)
+        latest = self.replicas[number]
+        role = "primary" if latest.secondaries else "secondary"
+        older = (f"E{n}: {format_blocks(self.replicas[n].blocks)}" for n in reversed(earlier))
         return Pane(
-            status,
-            leads=status == "primary",
-            open=self.show_replicas("open"),
-            frozen=self.show_replicas("frozen"),
-            sealed=self.show_replicas("sealed"),
+            f"{role if latest.state == 'open' else latest.state} · E{number}",
+            leads=latest.state == "open" and role == "primary",
+            blocks=OnDisk(as_log(latest.blocks)),
+            earlier=OnDisk(as_list(older)),
         )
 
 
@@ -426,7 +425,7 @@ label_as(Seal, lambda m: f"at {m.length} · E{m.extent.number}")
 label_as(SealOk, "E{number}")
 label_as(Fetch, "E{number}")
 label_as(Copy, lambda m: f"{format_blocks(m.blocks)} · E{m.number}")
-label_as(Appended, "{value} · E{extent} offset {offset}")
+label_as(Appended, "{value} in E{extent} · offset {offset}")
 label_as(Returned, lambda read: "no block" if read.value is None else read.value)
 
 
