@@ -142,6 +142,45 @@ def test_a_manager_that_restarts_keeps_the_extents_and_finishes_a_seal():
     assert set(played(NAME, *lines).verdicts().values()) == {"holds", "reached"}
 
 
+def list_in_flight(run, kind):
+    return [f for f in run.state.in_flight() if type(f.envelope.message).__name__ == kind]
+
+
+def test_three_lengths_seal_without_a_timeout_and_a_repeated_request_asks_for_none():
+    run = played(NAME, *PRIMARY_HAS_A, *ASK_FOR_SEAL, *ASK_FOR_SEAL)
+    assert len(list_in_flight(run, "GetLength")) == 3
+    run.say("deliver GetLength sm>*")
+    run.say("deliver Length *>sm")
+    assert run.world.nodes["sm"].sealed == {1: 0}
+
+
+def test_a_client_that_has_moved_on_ignores_an_old_acknowledgement_and_an_old_extent():
+    stored = ["ask c1 Append value=A", "run fifo 5"]
+    moved = [*seal_with("en2"), "duplicate NewExtent sm>c1", *["deliver NewExtent sm>c1"] * 2]
+    run = played(NAME, *stored, *moved, "deliver AppendOk en1>c1")
+    assert run.world.nodes["c1"].last is None
+    assert len(list_in_flight(run, "AppendReq")) == 1
+
+
+def test_a_late_confirmation_does_not_make_the_primary_acknowledge_again():
+    run = played(NAME, *APPEND_A, *APPEND_A, "replay m4", "replay m10", "run fifo 2")
+    assert not run.state.flights
+
+
+def test_a_sealed_replica_ignores_a_second_copy():
+    fetch = ["deliver Seal sm>*", "deliver Fetch en2>en1", "duplicate Copy en1>en2"]
+    lines = [*PRIMARY_HAS_A, "drop Replicate en1>*", *seal_with("en1"), *fetch]
+    run = played(NAME, *lines, *["deliver Copy en1>en2"] * 2)
+    assert [f.envelope.src for f in list_in_flight(run, "SealOk")] == ["en1", "en2"]
+
+
+def test_a_client_sends_one_request_at_a_time_and_leaves_no_timer():
+    run = played(NAME, "ask c1 Append value=A", "ask c1 Append value=B")
+    assert len(run.state.flights) == 1
+    run.say("run fifo 12")
+    assert get_values(run, "en3") == "AB" and not run.world.timers
+
+
 def test_a_read_of_the_third_replica_also_exposes_two_acks():
     lines = [*PRIMARY_HAS_A, "drop Replicate en1>en3", "run fifo 3", "ask c1 Read", "run fifo 2"]
     assert (
