@@ -1,0 +1,585 @@
+"""Megastore: a Paxos log with local reads at every replica (Baker et al.).
+
+Promise  Reads and writes are linearizable, at whichever replica they start. So a read observes the
+         last acknowledged write, and every write that an earlier read has observed. All replicas
+         apply the same entry at each log position, and only one that a majority has on disk.
+Model    Messages may be lost, delayed, reordered and duplicated. Replicas and coordinators crash
+         and recover; Chubby never fails. All clocks run at the same rate. Progress needs a majority
+         of the replicas, and that competing proposers do not preempt each other forever.
+Why      Each log position is an instance of Paxos. A chosen value becomes visible only when every
+         replica has accepted it or has had its coordinator invalidated. So a replica whose
+         coordinator is valid has missed no visible write, and can be read alone.
+Roles    r1, r2, .. are the full replicas of one entity group, which holds one register. Each also
+         runs the client library, and takes one `Read` or `Write` at a time. c1, c2, .. are their
+         coordinators. Each holds a lock at chubby, whose lease it renews after half its term.
+Stalls   A write waits if it reaches neither a replica nor its coordinator, until that coordinator's
+         lease expires. If the coordinator still reaches Chubby, the write waits until the partition
+         heals; in the paper, an operator then disables the coordinator.
+Limits   Chubby is one node, with one lock for each coordinator; in the paper, a coordinator needs a
+         majority of several locks. The coordinator's epoch is a counter on disk. A read always
+         catches up its own replica, and fetches a missing entry with the Prepare of its no-op. A
+         preempted proposer waits for a fixed timeout, not a random one. A write that loses its
+         position is retried, where the paper returns a conflict error to the application. Only a
+         later request completes an abandoned write. Left out are transactions, timestamps, snapshot
+         and inconsistent reads, and witness and read-only replicas.
+Cost     With n replicas and no failures, a read takes 2 messages, both within its datacenter. A
+         write adds 3(n-1) messages and 2 delays at the leader, and 4 delays at another replica. An
+         invalidation adds a timeout and a round trip.
+Source   Baker et al., "Megastore: Providing Scalable, Highly Available Storage for Interactive
+         Services" (2011), sections 4.4, 4.6 and 4.7.
+Aliases  Google Megastore
+"""
+
+from itertools import count
+from typing import Annotated, Literal
+
+from playground.protocol import Ask, Clash, Deadline, Instant, Map, Message, Model, Moment, Nodes
+from playground.protocol import Pid, Record, Role, System, Timer, Verdict, always, from_setup
+from playground.protocol import majority, name_fields, pids, ranked, registers, stable, upon
+from playground.protocol.display import Pane, as_log, describe, expiry_label, label_as, tally
+from playground.protocol.model import TRUST
+from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
+from playground.protocol.registers import Read, Returned, Value, Write, Written
+from protocols.consensus.paxos import NONE, Ballot, Round
+
+Position = int  # in the log, from 1
+Epoch = Annotated[int, ranked]
+Phase = Literal["idle", "query", "find", "leader", "prepare", "accept", "backoff", "invalidate"]
+
+CHUBBY = "chubby"
+
+
+class Entry(Record):
+    """A write, or a no-op if it has no value. Its writer is the leader of the next position."""
+
+    value: Value | None
+    writer: Pid
+    number: int
+
+
+Proposal = tuple[Ballot, Entry]
+
+NO_ENTRY = Entry(None, "none", 0)
+
+
+# fmt: off
+class Query(Message):         number: int
+class Status(Message):        number: int; valid: bool; epoch: Epoch
+class FindPosition(Message):  number: int
+class Highest(Message):       number: int; position: Position
+class Validate(Message):      position: Position; epoch: Epoch
+class Prepare(Message):       position: Position; n: Ballot
+class Promise(Message):       position: Position; n: Ballot; accepted: Proposal | None
+class Accept(Message):        position: Position; n: Ballot; entry: Entry
+class Accepted(Message):      position: Position; n: Ballot; entry: Entry
+class Refused(Message):       position: Position; n: Ballot; seen: Ballot
+class Invalidate(Message):    position: Position
+class Invalidated(Message):   position: Position
+class Apply(Message):         position: Position; entry: Entry
+class KeepAlive(Message):     asked: Moment
+class Extended(Message):      asked: Moment
+class CheckLock(Message):     position: Position; coordinator: Pid
+class LockLost(Message):      position: Position; coordinator: Pid
+class Retry(Timer):           pass
+class Renew(Timer):           pass
+# fmt: on
+
+
+class Acceptor(Role):
+    """A replica's log, with a Paxos acceptor for each position. It may have holes (4.6.1)."""
+
+    replicas: tuple[Pid, ...]
+    coordinators: Map[Pid, Pid]  # of each replica
+    timeout: Instant
+    promised: Map[Position, Ballot] = stable(Map())
+    accepted: Map[Position, Proposal] = stable(Map())
+    log: Map[Position, Entry] = stable(Map())  # the entries known to be visible
+
+    @upon(FindPosition)
+    def report_position(self, src: Pid, number: int) -> None:
+        self.send(Highest(number, self.find_highest()), to=src)
+
+    @upon(Prepare)
+    def promise(self, src: Pid, position: Position, n: Ballot) -> None:
+        """Send the consensus value if it is known. Otherwise promise to refuse lower proposals."""
+        if position in self.log:
+            self.send(Apply(position, self.log[position]), to=src)
+        elif n >= self.promised.get(position, NONE):
+            self.promised |= {position: n}
+            self.send(Promise(position, n, self.accepted.get(position)), to=src)
+        else:
+            self.send(Refused(position, n, self.promised[position]), to=src)
+
+    @upon(Accept)
+    def accept(self, src: Pid, position: Position, n: Ballot, entry: Entry) -> None:
+        """Accept unless a higher number was promised, or another value has this one. So the leader
+        grants proposal zero to the first writer only (4.4.2).
+        """
+        promised = self.promised.get(position, NONE)
+        last, held = self.accepted.get(position, (NONE, entry))
+        if n < promised or (n == last and entry != held):
+            self.send(Refused(position, n, promised), to=src)
+        else:
+            self.promised |= {position: n}
+            self.accepted |= {position: (n, entry)}
+            self.send(Accepted(position, n, entry), to=src)
+
+    def find_highest(self) -> Position:
+        return max((*self.accepted, *self.log), default=0)
+
+    def find_hole(self) -> Position:
+        """Return the first position whose consensus value this replica does not know."""
+        return next(position for position in count(1) if position not in self.log)
+
+
+class Proposer(Acceptor):
+    """The write algorithm (4.6.3), for one position at a time."""
+
+    round: Round = stable(0)  # the highest that it has used or seen
+    phase: Phase = "idle"
+    position: Position = 0
+    n: Ballot = NONE
+    entry: Entry = NO_ENTRY
+    promises: Map[Pid, Proposal | None] = Map()
+    accepts: frozenset[Pid] = frozenset()
+    invalidated: frozenset[Pid] = frozenset()  # coordinators
+
+    def accept_leader(self, position: Position, entry: Entry) -> None:
+        """Step 1: ask the position's leader to accept the value as proposal number zero."""
+        previous = self.log.get(position - 1)
+        leader = previous.writer if previous else self.replicas[0]
+        self.phase, self.position, self.n, self.entry = "leader", position, (0, leader), entry
+        self.accepts = self.invalidated = frozenset()
+        self.send(Accept(position, self.n, entry), to=leader)
+
+    def prepare(self, position: Position, entry: Entry) -> None:
+        """Step 2: run the Prepare phase with a higher proposal number than any seen so far."""
+        self.round += 1
+        self.phase, self.position, self.entry = "prepare", position, entry
+        self.n, self.promises = (self.round, self.pid), Map()
+        self.accepts = self.invalidated = frozenset()
+        self.send(Prepare(position, self.n), to=self.replicas)
+
+    @upon(Promise)
+    def count_promise(
+        self, src: Pid, position: Position, n: Ballot, accepted: Proposal | None
+    ) -> None:
+        """With a majority of promises, adopt the highest-numbered proposal among them, if any."""
+        if self.phase != "prepare" or (position, n) != (self.position, self.n):
+            return
+        self.promises |= {src: accepted}
+        if len(self.promises) >= majority(self.replicas):
+            found = filter(None, self.promises.values())
+            _, self.entry = max(found, key=lambda proposal: proposal[0], default=(n, self.entry))
+            self.promises = Map()
+            self.send_accept()
+
+    def send_accept(self) -> None:
+        """Step 3: ask the remaining replicas to accept the value."""
+        self.phase = "accept"
+        self.send(Accept(self.position, self.n, self.entry), to={*self.replicas} - self.accepts)
+
+    @upon(Accepted)
+    def count_accepted(self, src: Pid, position: Position, n: Ballot, entry: Entry) -> None:
+        """Go on to step 3 if the leader has accepted, and to step 5 if no replica is missing."""
+        if (position, n, entry) != (self.position, self.n, self.entry):
+            return
+        self.accepts |= {src}
+        if self.is_visible():
+            self.send_apply()
+        elif self.phase == "leader":
+            self.send_accept()
+
+    @upon(Refused)
+    def give_way(self, src: Pid, position: Position, n: Ballot, seen: Ballot) -> None:
+        """Go to step 2: at once if the leader has refused, and otherwise after the timeout."""
+        if (position, n) != (self.position, self.n):
+            return
+        self.round = max(self.round, seen[0])
+        if self.phase == "leader":
+            self.prepare(position, self.entry)
+        elif self.phase in ("prepare", "accept"):
+            self.phase = "backoff"
+
+    def invalidate(self) -> None:
+        """Step 4: invalidate the coordinator of each replica that has not accepted the value. Also
+        test whether it has lost its lock (4.7.1).
+        """
+        self.phase = "invalidate"
+        for coordinator in self.list_awaited():
+            self.send(Invalidate(self.position), to=coordinator)
+            self.send(CheckLock(self.position, coordinator), to=CHUBBY)
+
+    @upon(Invalidated)
+    def count_invalidated(self, src: Pid, position: Position) -> None:
+        if self.phase == "invalidate" and position == self.position:
+            self.invalidated |= {src}
+            if self.is_visible():
+                self.send_apply()
+
+    @upon(LockLost)
+    def count_lost_lock(self, src: Pid, position: Position, coordinator: Pid) -> None:
+        """A coordinator that has lost its lock will consider itself invalidated (4.7.1)."""
+        self.count_invalidated(coordinator, position)
+
+    def send_apply(self) -> None:
+        """Step 5: apply the value at as many replicas as possible."""
+        self.send(Apply(self.position, self.entry), to=self.replicas)
+
+    def is_chosen(self) -> bool:
+        """Return whether the value has passed the commit point: a majority has accepted it."""
+        return len(self.accepts) >= majority(self.replicas)
+
+    def is_visible(self) -> bool:
+        """Return whether the value has passed the visibility point: no coordinator is awaited."""
+        return self.is_chosen() and not self.list_awaited()
+
+    def list_awaited(self) -> list[Pid]:
+        """Return the coordinators that may still be valid although their replica lacks the value."""
+        missing = [self.coordinators[pid] for pid in self.replicas if pid not in self.accepts]
+        return [pid for pid in missing if pid not in self.invalidated]
+
+
+class Replica(Proposer):
+    """The algorithm for a current read (4.6.2), with which every write also begins."""
+
+    number: int = stable(0)  # of the current attempt at a request
+    pending: Read | Write | None = None
+    epoch: Epoch | None = None  # of the coordinator, if that has reported the replica out of date
+    reports: Map[Pid, Position] = Map()
+    target: Position = 0  # the highest possibly committed position
+
+    @upon(Read)
+    def read(self) -> None:
+        self.query_local(Read())
+
+    @upon(Write)
+    def write(self, value: Value) -> None:
+        self.query_local(Write(value))
+
+    def query_local(self, request: Read | Write) -> None:
+        """Step 1: ask the local coordinator whether this replica is up to date."""
+        self.number += 1
+        self.reset()
+        self.phase, self.pending = "query", request
+        self.send(Query(self.number), to=self.coordinators[self.pid])
+        self.set_timer(Retry(), after=self.timeout)
+
+    @upon(Status)
+    def find_position(self, src: Pid, number: int, valid: bool, epoch: Epoch) -> None:
+        """Step 2a, a local read: if the coordinator is valid, take the highest local position."""
+        if self.phase != "query" or number != self.number:
+            return
+        if valid:
+            self.target = self.find_highest()
+            self.catch_up()
+        else:
+            self.epoch = epoch
+            self.ask_majority()
+
+    def ask_majority(self) -> None:
+        """Step 2b, a majority read: find the highest position that any of a majority has seen."""
+        self.phase = "find"
+        self.send(FindPosition(self.number), to={*self.replicas} - {*self.reports})
+
+    @upon(Highest)
+    def count_report(self, src: Pid, number: int, position: Position) -> None:
+        if self.phase != "find" or number != self.number:
+            return
+        self.reports |= {src: position}
+        if len(self.reports) >= majority(self.replicas):
+            self.target, self.reports = max(self.reports.values()), Map()
+            self.catch_up()
+
+    def catch_up(self) -> None:
+        """Step 3: propose a no-op at each unknown position, which yields the earlier write if one
+        was chosen. Step 4: validate the coordinator, without waiting for a reply.
+        """
+        hole = self.find_hole()
+        if hole <= self.target:
+            self.prepare(hole, self.make_entry(None))
+            return
+        if self.epoch is not None:
+            self.send(Validate(hole - 1, self.epoch), to=self.coordinators[self.pid])
+        if isinstance(self.pending, Write):
+            self.accept_leader(hole, self.make_entry(self.pending.value))
+        else:
+            self.complete(Returned(self.query_data()))
+
+    def query_data(self) -> Value | None:
+        """Step 5: read the last value that was written up to the selected position."""
+        values = [self.log[position].value for position in range(self.target, 0, -1)]
+        return next((value for value in values if value is not None), None)
+
+    @upon(Apply)
+    def apply(self, src: Pid, position: Position, entry: Entry) -> None:
+        """Record a consensus value. If a request waits for it, continue the catchup, acknowledge
+        the write, or start again because another write has won the position.
+        """
+        self.log |= {position: entry}
+        if self.pending is None or position != self.position:
+            return
+        if position <= self.target:
+            self.catch_up()
+        elif isinstance(self.pending, Write) and entry == self.make_entry(self.pending.value):
+            self.complete(Written(self.pending.value))
+        else:
+            self.query_local(self.pending)
+
+    @upon(Retry)
+    def retry(self) -> None:
+        """On a timeout, stop waiting for the coordinator, the leader or the last replicas. Repeat
+        any other step.
+        """
+        if self.phase in ("query", "find"):
+            self.ask_majority()
+        elif self.is_chosen():
+            self.invalidate()
+        elif self.phase == "accept":
+            self.send_accept()
+        else:
+            self.prepare(self.position, self.entry)
+        self.set_timer(Retry(), after=self.timeout)
+
+    def make_entry(self, value: Value | None) -> Entry:
+        return Entry(value, self.pid, self.number)
+
+    def complete(self, result: Returned | Written) -> None:
+        self.reset()
+        self.cancel_timer(Retry())
+        self.output(result)
+
+    def reset(self) -> None:
+        """Forget the current attempt, so that late replies to it are ignored."""
+        self.phase, self.pending, self.epoch = "idle", None, None
+        self.position, self.target, self.n, self.entry = 0, 0, NONE, NO_ENTRY
+        self.reports, self.promises = Map(), Map()
+        self.accepts = self.invalidated = frozenset()
+
+    def __pane__(self) -> Pane:
+        unapplied = [position for position in self.accepted if position not in self.log]
+        return Pane(
+            "replica" if self.phase == "idle" else f"replica · {self.phase}",
+            log=as_log(self.log, lambda at: f"#{at}:{describe(self.log[at])}"),
+            accepted=as_log(unapplied, lambda at: f"#{at}:{describe(self.accepted[at][1])}"),
+            accepts=tally(self.accepts, len(self.replicas)) if self.accepts else "",
+        )
+
+
+class Coordinator(Role):
+    """Tracks whether its replica has observed all writes (4.4.1)."""
+
+    lease: Instant
+    epoch: Epoch = stable(0)
+    valid: bool = False
+    invalidated: Position = 0  # the highest position for which it was invalidated
+    expiry: Deadline = Instant(0)
+
+    def start(self) -> None:
+        """At first the log is empty, so the replica is up to date. The lock is held."""
+        self.valid, self.expiry = True, self.local_time() + self.lease
+        self.set_timer(Renew(), after=self.lease / 2)
+
+    def recover(self) -> None:
+        self.begin_epoch()
+        self.renew()
+
+    def begin_epoch(self) -> None:
+        """Consider the replica out of date, and refuse validations that began earlier (4.7.2)."""
+        self.epoch += 1
+        self.valid = False
+
+    @upon(Query)
+    def report_status(self, src: Pid, number: int) -> None:
+        self.send(Status(number, self.is_valid_at(self.local_time()), self.epoch), to=src)
+
+    @upon(Invalidate)
+    def invalidate(self, src: Pid, position: Position) -> None:
+        self.valid, self.invalidated = False, max(self.invalidated, position)
+        self.send(Invalidated(position), to=src)
+
+    @upon(Validate)
+    def validate(self, src: Pid, position: Position, epoch: Epoch) -> None:
+        """Ignore a validation from another epoch, or below an invalidated position (4.7.2)."""
+        if epoch == self.epoch and position >= self.invalidated:
+            self.valid = True
+
+    @upon(Renew)
+    def renew(self) -> None:
+        self.send(KeepAlive(self.local_time()), to=CHUBBY)
+        self.set_timer(Renew(), after=self.lease / 2)
+
+    @upon(Extended)
+    def extend(self, src: Pid, asked: Moment) -> None:
+        """Count the lease from the request, so that it ends here no later than at Chubby. If it had
+        expired, writers may have skipped this coordinator (4.7.1).
+        """
+        if self.expiry <= self.local_time():
+            self.begin_epoch()
+        self.expiry = max(self.expiry, asked + self.lease)
+
+    def is_valid_at(self, now: Instant) -> bool:
+        return self.valid and now < self.expiry
+
+    def __pane__(self) -> Pane:
+        now = self.local_time()
+        state = "valid" if self.is_valid_at(now) else "invalid"
+        return Pane(state=state, lease=expiry_label(self.expiry or None, now))
+
+
+class Chubby(Role):
+    """The lock service. A coordinator loses its lock when its lease expires."""
+
+    lease: Instant
+    leases: Map[Pid, Deadline] = from_setup()
+
+    @upon(KeepAlive)
+    def extend(self, src: Pid, asked: Moment) -> None:
+        self.leases |= {src: self.local_time() + self.lease}
+        self.send(Extended(asked), to=src)
+
+    @upon(CheckLock)
+    def check_lock(self, src: Pid, position: Position, coordinator: Pid) -> None:
+        if self.leases[coordinator] <= self.local_time():
+            self.send(LockLost(position, coordinator), to=src)
+
+    def __pane__(self) -> Pane:
+        now = self.local_time()
+        held = [pid for pid, expiry in self.leases.items() if now < expiry]
+        return Pane("locks", held=" ".join(held))
+
+
+def describe_entry(entry: Entry) -> str:
+    if entry == NO_ENTRY:
+        return "-"
+    return "no-op" if entry.value is None else describe(entry.value)
+
+
+label_as(Entry, describe_entry)
+label_as(Query, "request {number}")
+label_as(Status, lambda m: f"{'valid' if m.valid else 'invalid'} · epoch {m.epoch}")
+label_as(FindPosition, "request {number}")
+label_as(Highest, "#{position} · request {number}")
+label_as(Validate, "#{position} · epoch {epoch}")
+label_as(Prepare, "#{position} · {n}")
+label_as(Promise, "#{position} · {n} · accepted {accepted}")
+label_as(Accept, "#{position} {entry} · {n}")
+label_as(Accepted, "#{position} {entry} · {n}")
+label_as(Refused, "#{position} · {n} · seen {seen}")
+label_as(Invalidate, "#{position}")
+label_as(Invalidated, "#{position}")
+label_as(Apply, "#{position} {entry}")
+label_as(KeepAlive, "at {asked}")
+label_as(Extended, "from {asked}")
+label_as(CheckLock, "{coordinator} · #{position}")
+label_as(LockLost, "{coordinator} · #{position}")
+name_fields(Prepare, Promise, Accept, Accepted, Refused, n="ballot")
+
+
+def setup(n: int = 3, lease: Instant = Instant(20), timeout: Instant = Instant(4)) -> Nodes:
+    """Replicas r1..rn, their coordinators c1..cn, and Chubby. A lock lasts for `lease` unless it is
+    renewed. A replica waits for replies for `timeout`.
+    """
+    if n < 1 or min(lease, timeout) <= 0:
+        raise ValueError("n must be at least 1, and lease and timeout must be positive")
+    r, c = pids("r", n), pids("c", n)
+    coordinators = Map(zip(r, c, strict=True))
+    return [
+        *(Replica(pid, r, coordinators, timeout) for pid in r),
+        *(Coordinator(pid, lease) for pid in c),
+        Chubby(CHUBBY, lease, Map(dict.fromkeys(c, lease))),
+    ]
+
+
+def model(nodes: Nodes) -> Model:
+    """A minority of the replicas may be down at once, and any number of coordinators."""
+    n = sum(isinstance(node, Replica) for node in nodes)
+    minority = (n - 1) // 2
+    return Model(
+        timing="timed",
+        links=("lossy", "duplicating", "reordering"),
+        crashes=minority,
+        groups={Replica: minority, Coordinator: n, Chubby: 0},
+    )
+
+
+def workload(nodes: Nodes) -> list[Ask]:
+    replicas = [node.pid for node in nodes if isinstance(node, Replica)]
+    if len(replicas) == 1:
+        return [(replicas[0], Write("A"), Read())]
+    return [(replicas[0], Write("A")), (replicas[-1], Read())]
+
+
+CLOCKS = TRUST | {"drift"}
+
+atomic = registers.atomic.known_as(needs=CLOCKS)
+answered = registers.answered
+
+
+@always(label="Agreement")
+def agreement(system: System) -> Verdict:
+    """No two replicas apply different entries at one position."""
+    first: dict[Position, tuple[Pid, Entry]] = {}
+    for replica in system.all(Replica):
+        for position, entry in replica.log.items():
+            other, expected = first.setdefault(position, (replica.pid, entry))
+            if entry != expected:
+                return Clash(f"{other} and {replica.pid} apply different entries at #{position}")
+    return True
+
+
+@always(label="Durability")
+def durable(system: System) -> Verdict:
+    """A majority of the replicas has accepted each applied entry, and keeps it."""
+    replicas = system.all(Replica)
+    for position, entry in list_applied(system):
+        if sum(has_accepted(r, position, entry) for r in replicas) < majority(replicas):
+            return Clash(f"{describe(entry)} is applied at #{position}, but no majority has it")
+    return True
+
+
+@always(needs=CLOCKS, label="Accepted or invalidated", lemma=True)
+def accepted_or_invalidated(system: System) -> Verdict:
+    """While a coordinator is valid, its replica has every entry that any replica has applied."""
+    valid = list_valid(system)
+    for position, entry in list_applied(system):
+        for replica in system.all(Replica):
+            coordinator = replica.coordinators[replica.pid]
+            has_entry = position in replica.log or has_accepted(replica, position, entry)
+            if coordinator in valid and not has_entry:
+                missed = f"{replica.pid} has missed {describe(entry)} at #{position}"
+                return Clash(f"{missed}, but {coordinator} is valid")
+    return True
+
+
+def list_applied(system: System) -> list[tuple[Position, Entry]]:
+    return [applied for replica in system.all(Replica) for applied in replica.log.items()]
+
+
+def list_valid(system: System) -> list[Pid]:
+    return [c.pid for c in system.up(Coordinator) if c.is_valid_at(system.local_time(c.pid))]
+
+
+def has_accepted(replica: Replica, position: Position, entry: Entry) -> bool:
+    return position in replica.accepted and replica.accepted[position][1] == entry
+
+
+@picture()
+def logs_and_coordinators(system: System) -> Table:
+    """Each replica's coordinator and log: ✓ applied, ? only accepted."""
+    replicas, valid = system.all(Replica), list_valid(system)
+    cells: dict[tuple[Pid, str], Cell] = {}
+    for replica in replicas:
+        is_valid = replica.coordinators[replica.pid] in valid
+        state = Cell("valid", "good") if is_valid else Cell("invalid", "warn")
+        cells[replica.pid, "coordinator"] = state
+        for position, (_, entry) in replica.accepted.items():
+            cells[replica.pid, str(position)] = Cell(f"{describe(entry)} ?", "dim")
+        for position, entry in replica.log.items():
+            cells[replica.pid, str(position)] = Cell(f"{describe(entry)} ✓", "")
+    used = sorted({1, *(position for r in replicas for position in (*r.accepted, *r.log))})
+    columns = ["coordinator", *map(str, used)]
+    return of_nodes(system, grid("replica", [r.pid for r in replicas], columns, cells))
+
+
+operations_over_time = registers.operations_over_time
