@@ -235,7 +235,7 @@ class Proposer(Acceptor):
         return self.is_chosen() and not self.list_awaited()
 
     def list_awaited(self) -> list[Pid]:
-        """Return the coordinators that may still be valid although their replica lacks the value."""
+        """Return the coordinators that may be valid although their replica lacks the value."""
         missing = [self.coordinators[pid] for pid in self.replicas if pid not in self.accepts]
         return [pid for pid in missing if pid not in self.invalidated]
 
@@ -362,7 +362,7 @@ class Replica(Proposer):
             "replica" if self.phase == "idle" else f"replica · {self.phase}",
             log=as_log(self.log, lambda at: f"#{at}:{describe(self.log[at])}"),
             accepted=as_log(unapplied, lambda at: f"#{at}:{describe(self.accepted[at][1])}"),
-            accepts=tally(self.accepts, len(self.replicas)) if self.accepts else "",
+            acks=tally(self.accepts, len(self.replicas)) if self.accepts else "",
         )
 
 
@@ -424,7 +424,7 @@ class Coordinator(Role):
     def __pane__(self) -> Pane:
         now = self.local_time()
         state = "valid" if self.is_valid_at(now) else "invalid"
-        return Pane(state=state, lease=expiry_label(self.expiry or None, now))
+        return Pane(state=state, lease=expiry_label(self.expiry, now))
 
 
 class Chubby(Role):
@@ -455,9 +455,14 @@ def describe_entry(entry: Entry) -> str:
     return "no-op" if entry.value is None else describe(entry.value)
 
 
+def describe_status(status: Status) -> str:
+    state = "valid" if status.valid else f"invalid · epoch {status.epoch}"
+    return f"{state} · request {status.number}"
+
+
 label_as(Entry, describe_entry)
 label_as(Query, "request {number}")
-label_as(Status, lambda m: f"{'valid' if m.valid else 'invalid'} · epoch {m.epoch}")
+label_as(Status, describe_status)
 label_as(FindPosition, "request {number}")
 label_as(Highest, "#{position} · request {number}")
 label_as(Validate, "#{position} · epoch {epoch}")
@@ -484,11 +489,10 @@ def setup(n: int = 3, lease: Instant = Instant(20), timeout: Instant = Instant(4
         raise ValueError("n must be at least 1, and lease and timeout must be positive")
     r, c = pids("r", n), pids("c", n)
     coordinators = Map(zip(r, c, strict=True))
-    return [
-        *(Replica(pid, r, coordinators, timeout) for pid in r),
-        *(Coordinator(pid, lease) for pid in c),
-        Chubby(CHUBBY, lease, Map(dict.fromkeys(c, lease))),
-    ]
+    nodes: list[Role] = []
+    for pid in r:
+        nodes += [Replica(pid, r, coordinators, timeout), Coordinator(coordinators[pid], lease)]
+    return [*nodes, Chubby(CHUBBY, lease, Map(dict.fromkeys(c, lease)))]
 
 
 def model(nodes: Nodes) -> Model:
@@ -568,18 +572,23 @@ def has_accepted(replica: Replica, position: Position, entry: Entry) -> bool:
 def logs_and_coordinators(system: System) -> Table:
     """Each replica's coordinator and log: ✓ applied, ? only accepted."""
     replicas, valid = system.all(Replica), list_valid(system)
+    leases = {
+        c.pid: expiry_label(c.expiry, system.local_time(c.pid)) for c in system.up(Coordinator)
+    }
     cells: dict[tuple[Pid, str], Cell] = {}
     for replica in replicas:
-        is_valid = replica.coordinators[replica.pid] in valid
-        state = Cell("valid", "good") if is_valid else Cell("invalid", "warn")
-        cells[replica.pid, "coordinator"] = state
+        pid = replica.coordinators[replica.pid]
+        state = Cell(f"{pid} valid", "good") if pid in valid else Cell(f"{pid} invalid", "warn")
+        cells[replica.pid, "coordinator"] = state if pid in leases else Cell(f"{pid} down", "bad")
+        cells[replica.pid, "lease"] = Cell(leases.get(pid, ""), "")
         for position, (_, entry) in replica.accepted.items():
             cells[replica.pid, str(position)] = Cell(f"{describe(entry)} ?", "dim")
         for position, entry in replica.log.items():
             cells[replica.pid, str(position)] = Cell(f"{describe(entry)} ✓", "")
     used = sorted({1, *(position for r in replicas for position in (*r.accepted, *r.log))})
-    columns = ["coordinator", *map(str, used)]
-    return of_nodes(system, grid("replica", [r.pid for r in replicas], columns, cells))
+    columns = ["coordinator", "lease", *map(str, used)]
+    table = grid("replica", [r.pid for r in replicas], columns, cells, extras=["lease"])
+    return of_nodes(system, table)
 
 
 operations_over_time = registers.operations_over_time
