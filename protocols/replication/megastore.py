@@ -23,8 +23,8 @@ Limits   Chubby is one node, with one lock for each coordinator; in the paper, a
          later request completes an abandoned write. Left out are transactions, timestamps, snapshot
          and inconsistent reads, and witness and read-only replicas.
 Cost     With n replicas and no failures, a read takes 2 messages, both within its datacenter. A
-         write adds 3(n-1) messages and 2 delays at the leader, and 4 delays at another replica. An
-         invalidation adds a timeout and a round trip.
+         write adds 3(n-1) messages, and 2 delays at the leader or up to 4 at another replica. The
+         leader is the previous writer, at first r1. An invalidation adds a timeout and 2 delays.
 Source   Baker et al., "Megastore: Providing Scalable, Highly Available Storage for Interactive
          Services" (2011), sections 4.4, 4.6 and 4.7.
 Aliases  Google Megastore
@@ -37,7 +37,7 @@ from playground.protocol import Ask, Clash, Deadline, Instant, Map, Message, Mod
 from playground.protocol import Pid, Record, Role, System, Timer, Verdict, always, from_setup
 from playground.protocol import majority, name_fields, pids, ranked, registers, stable, upon
 from playground.protocol.display import Pane, as_log, describe, expiry_label, label_as, tally
-from playground.protocol.model import TRUST
+from playground.protocol.model import TRUST, Assumption
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from protocols.consensus.paxos import NONE, Ballot, Round
@@ -514,7 +514,7 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(replicas[0], Write("A")), (replicas[-1], Read())]
 
 
-CLOCKS = TRUST | {"drift"}
+CLOCKS: set[Assumption] = {*TRUST, "drift"}
 
 atomic = registers.atomic.known_as(needs=CLOCKS)
 answered = registers.answered

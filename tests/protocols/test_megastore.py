@@ -5,12 +5,13 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog.catalog import Bug, ProtocolFile
+from playground.model_checker.result import Bounds
 from playground.protocol import Map, Role, upon
-from playground.protocol.registers import Returned, Written
+from playground.protocol.registers import Read, Returned, Write, Written
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
-from playground.testing import fuzz, load
+from playground.testing import Faults, fuzz, load, search
 from protocols.replication import megastore
 from protocols.replication.megastore import (
     Accept,
@@ -269,6 +270,27 @@ def test_a_planted_mistake_fails_a_run_that_the_protocol_passes(role, broken, li
     for line in (*lines, "finish"):
         wrong.say(line)
     assert broken in [bug.property for bug in bugs(wrong.state, wrong.properties)]
+
+
+# ---- searches and random runs
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("lines", "asks", "faults"),
+    [
+        ([], [("r1", Write("A"))], Faults(crashes=1, until=4)),
+        ([], [("r1", Write("A")), ("r2", Write("B"))], Faults(until=1)),
+        (choose_without_r3("A"), [("r3", Read())], Faults(until=4)),
+    ],
+    ids=["an invalidation and a crash", "two writers", "a read during an invalidation"],
+)
+def test_no_order_of_events_violates_a_property(lines, asks, faults) -> None:
+    run = played(NAME, *lines)
+    safety = [p for p in run.properties if p.kind == "always"]
+    result = search(run.world, safety, faults, Bounds(seconds=None), asks=asks)
+    result.check()
+    assert result.complete
 
 
 @pytest.mark.slow
