@@ -114,6 +114,28 @@ def test_a_replica_that_missed_writes_catches_up_and_then_reads_locally() -> Non
     assert run.world.nodes["r3"].phase == "idle"
 
 
+def test_a_preempted_write_is_refused_and_starts_a_higher_ballot_after_its_timeout() -> None:
+    rival = [*ask(2, "Write value=B"), "deliver Accept r2>r1", "deliver Refused r1>r2"]
+    preempted = ["deliver Accept r1>r2", "deliver Refused r2>r1", "drop *"]
+    run = played(NAME, *ask(1, "Write value=A"), *rival, *preempted, "advance 4", "fire r1 Retry")
+    assert (run.world.nodes["r1"].phase, run.world.nodes["r1"].n) == ("prepare", (2, "r1"))
+
+
+def test_a_late_status_does_not_make_a_later_read_local() -> None:
+    abandoned = ["ask r3 Read", "deliver Query r3>c3"]
+    again = ["ask r3 Read", "deliver Status c3>r3", "finish"]
+    run = played(NAME, *abandoned, *write_without_r3("A"), *again)
+    assert get_output(run, "r3") == Returned("A")
+
+
+def test_an_invalidation_for_an_earlier_position_does_not_count() -> None:
+    timeout = ["advance 4", "fire r1 Retry"]
+    first = [*choose_without_r3("A"), *timeout, "deliver Invalidate r1>c3"]
+    first += ["duplicate Invalidated c3>r1", "deliver Invalidated c3>r1"]
+    run = played(NAME, *first, *choose_without_r3("B"), *timeout, "deliver Invalidated c3>r1")
+    assert run.world.nodes["r1"].phase == "invalidate"
+
+
 # ---- stalls
 
 
