@@ -12,6 +12,8 @@ the log of ZooKeeper, also preserves the order in which each primary broadcasts.
 kafka commits on a set of in-sync replicas instead of a majority, and mongo_reconfig changes its
 members without a log entry.
 
+megastore runs Paxos for each log position, and makes reads local at every replica.
+
 chain_replication is a form of primary-backup that passes updates along a chain of servers.
 azure_stream writes to all replicas, and after a failure seals them and continues on others.
 """
