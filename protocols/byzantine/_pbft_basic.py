@@ -1,7 +1,6 @@
 """PBFT in the order of Castro and Liskov (1999), sections 4.1 to 4.4.
 
-Unlike in the paper, votes for a later view are logged, a PRE-PREPARE keeps its request during a
-view change, and lost messages are retransmitted. `pbft.py` adds the setup and the properties.
+`pbft.py` adds the setup and the properties, and its page lists the differences from the paper.
 """
 
 from collections.abc import Iterable
@@ -91,7 +90,9 @@ class BaseReplica(Role):
     C: Stable = frozenset()  # the certificate of that checkpoint
     snapshots: Map[int, Snapshot] = Map()  # at h, and at checkpoints that are not stable yet
     views: Map[Pid, View] = Map()  # the last view that each replica asked for
-    failed: int = 0  # views since the last execution: the timeout doubles with each
+    failed: int = 0  # views since a timed request was executed: the timeout doubles with each
+    _arrivals: tuple[Digest, ...] = ()  # `waiting`, oldest first: the timer runs for the first
+    __hidden__ = frozenset({"_arrivals"})
     __pane__ = show_replica
 
     # ---- 4.2 normal-case operation: the request
@@ -214,8 +215,9 @@ class BaseReplica(Role):
             self.replies |= {m.by: (t, result)}
             self.report_result(m.by, t, result)
             self.output(Executed(self.executed, d, result))
-        self.waiting, self.failed = self.unexecuted().without(d), 0
-        self.reset_view_timer()
+        if self._stop_waiting(self.unexecuted().without(d)):
+            self.failed = 0
+            self.reset_view_timer()
 
     def report_result(self, client: Pid, t: int, result: Value) -> None:
         """Send the result of an execution to the client."""
@@ -267,12 +269,23 @@ class BaseReplica(Role):
     # ---- 4.4 view changes: leaving and entering a view (`Replica` has the messages)
 
     def wait_for_execution(self, m: Signed[Operation]) -> None:
-        """Queue a new request. The view-change timer runs while any request is waiting."""
-        if self.is_new(m):
+        """Queue a new request, and start the view-change timer unless it is already running."""
+        d = request_digest(m)
+        if self.is_new(m) and d not in self.waiting:
             idle = not self.waiting
-            self.waiting |= {request_digest(m): m}
+            self.waiting |= {d: m}
+            self._arrivals += (d,)
             if idle:
                 self.reset_view_timer()
+
+    def _stop_waiting(self, remaining: Map[Digest, Signed[Operation]]) -> bool:
+        """Keep only the `remaining` requests, and return whether the oldest one is gone. Only then
+        may the timer restart, or a primary could censor one client by serving the others.
+        """
+        oldest = self._arrivals[0] if self._arrivals else None
+        self.waiting = remaining
+        self._arrivals = tuple(d for d in self._arrivals if d in remaining)
+        return oldest not in remaining
 
     def reset_view_timer(self) -> None:
         """Restart the view-change timer if a request is waiting, and cancel it otherwise."""
@@ -311,6 +324,12 @@ class BaseReplica(Role):
         if len(ahead) > self.f:
             self.start_view_change(ahead[0])
 
+    def _completes_quorum(self, v: View) -> bool:
+        """Return whether 2f+1 replicas ask for view v, and this replica is changing to it. Requests
+        for other views do not count, or a traitor could restart the timer with ever higher ones.
+        """
+        return self.changing and v == self.v and [*self.views.values()].count(v) >= self.quorum()
+
     def enter_view(self, v: View, proposals: Iterable[Signed[PrePrepare]]) -> None:
         self.v, self.changing = v, False
         for proposal in sorted(proposals, key=lambda s: s.body.n):
@@ -335,9 +354,9 @@ class BaseReplica(Role):
         if point.n > self.executed and point.d == digest(snapshot):
             self.executed, (self.state, self.replies) = point.n, snapshot
             self.snapshots |= {point.n: snapshot}
-            self.waiting = self.unexecuted()
             self.collect_garbage(C)
-            self.reset_view_timer()
+            if self._stop_waiting(self.unexecuted()):
+                self.reset_view_timer()
             self.execute()
 
     def retransmit(self) -> None:
@@ -416,7 +435,7 @@ class Replica(BaseReplica):
             if self.pid == self.primary(v):
                 self.changes |= {src: self.original()}
             self.join_view_change(src, v)
-            if self.changing and [*self.views.values()].count(self.v) >= self.quorum():
+            if self._completes_quorum(v):
                 self.set_timer(Timeout(), after=self.patience * 2**self.failed)
                 if self.pid == self.primary():
                     self.send_new_view()

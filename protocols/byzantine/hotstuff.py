@@ -8,6 +8,10 @@ Promise  Correct replicas execute the same requests in the same order, and a cor
          result. Once delays are bounded, a correct leader with a long enough view decides.
 Model    As in PBFT: asynchronous, with lossy links and signed messages. At most f of n > 3f
          replicas are Byzantine. A replica that forgets what it has signed counts as Byzantine.
+Limits   The timer belongs to a view, not to a request: a leader may ignore a client, and the next
+         leader serves it. But a leader picks the waiting request with the lowest digest, so an
+         endless stream of others can delay one forever. Liveness is judged after the last request,
+         and does not notice that. Linearizability is checked only while all clients are correct.
 Chain    A proposal is a whole sequence of requests. In each view the leader, v mod n, adds one
          request to the highest certified chain that n-f replicas have reported.
 Steps    PREPARE asks for votes on a chain. PRE-COMMIT carries the certificate for those votes, and
@@ -264,8 +268,9 @@ class Replica(Orderer):
         """Decide phase: execute a chain that has a commit certificate, from any view."""
         said = certified(qc)
         if self.valid(qc) and said.phase == "commit" and len(said.chain) >= len(self.chain):
+            if said.v >= self.v or said.chain != self.chain:  # a replay must not shorten timeouts
+                self.failed = 0
             self.execute(said.chain)
-            self.failed = 0
             if said.v >= self.v:
                 self.follow(said.v + 1)
                 self.send(NewView(self.v, self.prepared), to=self.leader(self.v))

@@ -6,6 +6,7 @@ chain. The votes for that block are its first phase, the second phase of its par
 
 Promise  As in HotStuff: correct replicas execute the same requests in the same order.
 Model    As in HotStuff.
+Limits   As in HotStuff.
 Steps    GENERIC: the leader of view v adds a block to its highest certified chain, and attaches the
          certificate. The votes go to the leader of view v+1. If that leader is down, they are
          resent to the next one. Otherwise nothing would ever be decided with n = 4 and one crashed

@@ -10,6 +10,10 @@ Promise  Correct replicas execute the same requests in the same order, each once
 Model    Asynchronous. Links lose, duplicate and reorder messages. Messages are signed (`sig`). At
          most f of n > 3f replicas are Byzantine. A replica that forgets what it has sent counts as
          Byzantine, so crashed replicas do not recover.
+Limits   Linearizability is checked only while all clients are correct. Liveness is judged after the
+         last request, so it does not notice a request that only an endless stream of others delays.
+         That can happen while the log is full: the primary numbers waiting requests in the order of
+         their digests, not of their arrival.
 Steps    PRE-PREPARE: the primary of view v assigns sequence number n to request m, with digest d.
          PREPARE: each backup confirms that assignment to all replicas. With 2f matching PREPAREs
          from different backups, a replica is prepared: no correct replica can be prepared for
@@ -18,7 +22,8 @@ Steps    PRE-PREPARE: the primary of view v assigns sequence number n to request
          REPLYs, since one of them must be honest.
 Views    A backup that waits too long for a request starts a view change. Its VIEW-CHANGE carries a
          prepared certificate for each request it has prepared. The next primary, v mod n, includes
-         2f+1 VIEW-CHANGEs in its NEW-VIEW, and proposes the certified requests again.
+         2f+1 VIEW-CHANGEs in its NEW-VIEW, and proposes the certified requests again. The timer
+         runs for the oldest waiting request, so a primary gains no time by serving other clients.
 Why      Any two quorums of 2f+1 share f+1 replicas, including an honest one. If an honest replica
          has executed a request, 2f+1 have announced that they are prepared for it. So every later
          NEW-VIEW contains its certificate, or a stable checkpoint that covers it. Among several
@@ -29,6 +34,10 @@ State    After every `period` executions, each replica signs a CHECKPOINT of its
          these messages in a view change.
 Cost     2n^2-n+1 messages and 5 delays per request: 29 messages for f = 1, 92 for f = 2, 191 for f
          = 3. A view change takes n(n-1) VIEW-CHANGEs and n-1 NEW-VIEWs.
+Changes  Unlike in the paper, the primary also runs the timer. A replica logs votes for a later
+         view, and queues requests during a view change. The PRE-PREPAREs in a VIEW-CHANGE or
+         NEW-VIEW include their requests. A replica repeats its VIEW-CHANGE until 2f+1 have sent
+         one. Lost votes are not resent: a view change replaces them.
 Code     `_pbft_basic.py` follows sections 4.1 to 4.4 of the paper: `Client`, then `BaseReplica` and
          its subclass `Replica`. The messages are in `_pbft_messages.py`.
 Source   Castro and Liskov, "Practical Byzantine Fault Tolerance" (1999).

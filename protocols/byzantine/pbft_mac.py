@@ -6,8 +6,11 @@ PBFT's normal case, but not for its view change: without certificates, the new p
 what was prepared from the claims of several replicas.
 
 Promise  As in PBFT with signatures.
-Model    As in PBFT, but messages carry MACs (`mac`). A request carries an authenticator with one
-         MAC per replica, and a replica that forwards it can verify only its own.
+Model    As in PBFT, but links are reliable, and messages carry MACs (`mac`). A request carries an
+         authenticator with one MAC per replica, and a replica that forwards it can verify only its
+         own.
+Limits   As in PBFT. The paper's proactive recovery and its retransmission by status messages are
+         omitted.
 Changes  A VIEW-CHANGE claims which requests the replica prepared (P) and which proposals it
          accepted (Q), each with the latest view. Every replica broadcasts the VIEW-CHANGEs it
          receives (VIEW-CHANGE-ACK), so that a Byzantine replica cannot equivocate.
@@ -103,7 +106,7 @@ class Replica(BaseReplica):
             if src != self.pid:
                 self.send(Ack(src, change), to=self.replicas)
             self.join_view_change(src, v)
-            if self.changing and [*self.views.values()].count(self.v) >= self.quorum():
+            if self._completes_quorum(v):
                 self.set_timer(pbft.Timeout(), after=self.patience * 2**self.failed)
 
     @upon(Ack)

@@ -5,6 +5,8 @@ optimizations require the client to collect more matching replies.
 
 Promise  As in PBFT, except that a single Byzantine replica can keep a client waiting: see Trap.
 Model    As in PBFT.
+Limits   As in PBFT. In the paper, a replica applies a request tentatively, and undoes it if a view
+         change discards it. Here it only computes the result, so there is nothing to undo.
 Writes   A replica that has prepared a request and executed all lower numbers immediately sends the
          client a tentative result. As usual, it applies the request once it is committed. 2f+1
          matching replies from one view are enough: f+1 of them are honest, so every later primary

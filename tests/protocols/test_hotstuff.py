@@ -11,7 +11,7 @@ from playground.catalog.scenario import load as load_scenario
 from playground.search.find import find_violation
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
-from playground.session.schedule import Odds, RandomSchedule
+from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.state import cost
 from playground.text.errors import BadInput
 from protocols.byzantine.hotstuff import Orderer, Replica
@@ -103,3 +103,23 @@ def test_only_requests_that_a_client_signed_get_votes(name, proposal, signer, vo
     forged = proposal % f"Signed(Operation(write, X, 1), {signer})"
     run = played(f"byzantine/{name}", "corrupt r1", "corrupt c1", f"forge {forged}", "deliver *")
     assert len(run.state.flights) == votes
+
+
+def test_a_replayed_decision_does_not_shorten_the_timeout() -> None:
+    decided = "ask c1 Call f=write value=A", *["deliver *"] * 7, "duplicate Decide r1>r3"
+    applied = "deliver Decide r1>r0,r2", "deliver m22"
+    waiting = "ask c1 Call f=write value=B", "fire c1 Retry", "deliver Request c1>*"
+    timeouts = *(f"fire r{i} Timeout" for i in range(4)), "deliver NewView *>r3", "fire r3 Timeout"
+    run = played(NAME, *decided, *applied, *waiting, *timeouts)
+    run.say("deliver Decide r1>r3")
+    assert run.world.all(Replica)[3].failed == 1
+
+
+@pytest.mark.parametrize("name", ["hotstuff", "hotstuff_chained"])
+def test_the_next_leader_serves_a_client_that_a_leader_has_ignored(name: str) -> None:
+    ignored = "corrupt r1", "ask c1 Call f=write value=A", "drop Request c1>r1", "fire c1 Retry"
+    served = "drop Request c1>r1", "deliver Request c1>*", "ask c2 Call f=write value=B"
+    run = played(f"byzantine/{name}", *ignored, *served, setup={"clients": 2})
+    run.run(FairSchedule(), 120)
+    assert run.world.all(Orderer)[2].replies.keys() == {"c1", "c2"}
+    assert [replica.failed for replica in run.world.all(Orderer)] == [0] * 4

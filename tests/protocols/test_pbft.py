@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from playground.catalog.catalog import load
 from playground.core import Envelope, Forge, NotEnabled
 from playground.model_checker.result import Bounds, Result
-from playground.protocol import Map, Signed
+from playground.protocol import Instant, Map, Signed
 from playground.search.find import find_violation
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
@@ -19,14 +19,16 @@ from playground.session.state import cost
 from playground.text.errors import BadInput
 from playground.text.signatures import format_compact
 from protocols.byzantine.pbft import (
+    BaseReplica,
     Operation,
     Prepare,
     PrePrepare,
     Replica,
+    Timeout,
     forgeries,
     request_digest,
 )
-from tests.helpers import played, session
+from tests.helpers import playback, played, session
 
 NAME = "byzantine/pbft"
 PBFT = load(NAME)
@@ -212,3 +214,71 @@ def test_lost_checkpoints_are_resent_when_the_log_is_full(name):
     lossy = write, *["deliver *"] * 4, "drop Checkpoint *>*"
     run = played(f"byzantine/{name}", *lossy, *lossy, write, "finish", setup={"period": 1})
     assert run.verdicts()["answered"] == "reached"
+
+
+# ---- a traitor cannot postpone a view change
+
+each_variant = pytest.mark.parametrize("name", ["pbft", "pbft_mac", "pbft_tentative"])
+
+# From time 10, the backups wait for c1's request, which the primary never receives.
+IGNORED = "corrupt r0", WRITE, "advance 10", "fire c1 Retry", "deliver Request c1>r1,r2,r3"
+IGNORED_FOR_6 = *IGNORED, "drop Request *>r0", "advance 6"
+PHASES = "deliver PrePrepare *>*", "deliver Prepare *>*", "deliver Commit *>*"
+SERVE_C2 = "ask c2 Call f=write value=A", "deliver Request c2>r0", *PHASES
+
+
+def play_timed(name: str, *lines: str, period: int = 2) -> Session:
+    head = f'title = "Timed"\nprotocol = "byzantine/{name}"\nmodel.timing = "timed"'
+    script = playback(f"{head}\nsetup = {{ clients = 3, period = {period} }}\n[[step]]\ndo = []")
+    for line in lines:
+        script.session.say(line)
+    return script.session
+
+
+def find_deadline(run: Session, pid: str) -> Instant | None:
+    assert run.world.time is not None
+    return run.world.time.when((pid, Timeout()))
+
+
+@each_variant
+def test_executing_the_request_of_another_client_does_not_restart_the_timer(name: str) -> None:
+    run = play_timed(name, *IGNORED_FOR_6, *SERVE_C2)
+    assert (run.world.all(BaseReplica)[1].executed, find_deadline(run, "r1")) == (1, 20)
+
+
+@each_variant
+def test_executing_the_null_request_does_not_restart_the_timer(name: str) -> None:
+    null = "forge PrePrepare r0>r1,r2,r3 v=0 n=1 d=null m=-"
+    run = play_timed(name, *IGNORED_FOR_6, null, *PHASES)
+    assert (run.world.all(BaseReplica)[1].executed, find_deadline(run, "r1")) == (1, 20)
+
+
+@each_variant
+def test_a_state_transfer_without_the_oldest_request_does_not_restart_the_timer(name: str) -> None:
+    without_r1 = *SERVE_C2[:2], "drop PrePrepare r0>r1", *PHASES
+    transfer = "deliver Checkpoint *>*", "deliver Fetch r1>*", "deliver State *>r1"
+    run = play_timed(name, *IGNORED_FOR_6, *without_r1, *transfer, period=1)
+    assert (run.world.all(BaseReplica)[1].executed, find_deadline(run, "r1")) == (1, 20)
+
+
+@each_variant
+def test_the_timer_passes_to_the_oldest_request_that_is_left(name: str) -> None:
+    """c3's request reaches r1 before c2's, but has the higher digest."""
+    others = "ask c3 Call f=write value=C", "ask c2 Call f=write value=B"
+    sent = "fire c3 Retry", "deliver Request c3>r1", "fire c2 Retry", "deliver Request c2>r1"
+    run = play_timed(name, WRITE, "deliver Request c1>r0", PHASES[0], *others, *sent, "advance 3")
+    for line in PHASES[1:]:
+        run.say(line)
+    assert find_deadline(run, "r1") == 13
+    for line in ("advance 3", "deliver Request c2>r0", *PHASES):
+        run.say(line)
+    assert (run.world.all(BaseReplica)[1].executed, find_deadline(run, "r1")) == (2, 13)
+
+
+@pytest.mark.parametrize(("name", "claims"), [("pbft", "C={}"), ("pbft_mac", "C={(0,null)} Q={}")])
+def test_asking_for_ever_higher_views_does_not_restart_the_timer(name: str, claims: str) -> None:
+    waiting = "corrupt r1", WRITE, "advance 10", "fire c1 Retry", "deliver Request c1>*"
+    timeouts = "advance 10", "fire r0 Timeout", "fire r2 Timeout", "fire r3 Timeout"
+    higher = "advance 15", f"forge ViewChange r1>r2 v=7 P={{}} {claims}", "deliver ViewChange r1>r2"
+    run = play_timed(name, *waiting, *timeouts, "deliver ViewChange *>r2", *higher)
+    assert (run.world.all(BaseReplica)[2].views["r1"], find_deadline(run, "r2")) == (7, 40)
