@@ -1,7 +1,7 @@
 """Three-phase commit (3PC): non-blocking atomic commit in a synchronous system.
 
 Promise  Atomic commit without blocking: whichever sites crash, the others decide, as long as one
-         site stays up. This requires that a timeout proves a crash: see Model.
+         site never crashes. This requires that a timeout proves a crash: see Model.
 How      An extra phase separates the vote from the commit. The coordinator logs "precommitted",
          notifies all participants, and commits only when all running ones have acknowledged.
 States   q initial, w waiting (voted "yes"), p precommitted, a aborted, c committed; with quorum
@@ -15,11 +15,18 @@ Turns    A tick is a timeout, longer than any message exchange. The coordinator 
          same tick, and a successor's messages do not restart the count, so no two sites lead at the
          same time.
 Recovery A recovered site asks for the outcome, and takes no part in termination, because it does
-         not know what was decided while it was down. After a total failure, no site can answer.
+         not know what was decided while it was down. In a total failure every site crashes before
+         it learns the outcome, not necessarily at the same time. A recovered site that has received
+         an inquiry from every other site knows that none has decided, and aborts.
 Model    Synchronous: a message sent before a tick arrives before it, so a silent site has crashed.
          A late message or a partition can violate agreement (split brain). With termination=quorum
-         it cannot: a decision then needs a majority of the participants, as in Paxos, and a
-         minority blocks.
+         a decision needs a majority of the participants, as in Paxos. A partition is then inside
+         the model, however long it holds a message, but a minority blocks.
+Limits   Once every site has crashed, those that recover in doubt may block until all are up again.
+         Bernstein et al. wait only for the last site to fail, which they find from logged sets of
+         running sites, and may then commit. No property requires a commit, since a timeout may
+         cause an abort. A message that is late without a partition is always reported as outside
+         the model, although quorum termination tolerates it.
 Cost     5N messages and 5 delays until all have committed. A participant learns of the commit after
          5 sequential disk writes, and its own is the sixth.
 Source   Skeen, "Nonblocking Commit Protocols" (1981), and "A Quorum-Based Commit Protocol" (1982);
@@ -75,6 +82,8 @@ class Site(Role):
     away: bool = False  # recovered, and unaware of what was decided while it was down
     leads: Literal["", "asks", "moves"] = ""
     acks: frozenset[Pid] = frozenset()
+    _inquirers: frozenset[Pid] = frozenset()  # the other sites that it knows to be away
+    __hidden__ = frozenset({"_inquirers"})
 
     def precommit_all(self) -> None:
         """Phase 2: send PRECOMMIT, so that all sites rule out an abort before any commits."""
@@ -107,6 +116,7 @@ class Site(Role):
             self.state = ENDED[outcome]
             self.leads = ""
             self.away = False
+            self._inquirers = frozenset()
             self.output(Decided(outcome))
 
     def decided(self) -> bool:
@@ -114,8 +124,19 @@ class Site(Role):
 
     @upon(Inquire)
     def answer(self, src: Pid) -> None:
+        """Answer an inquiry if the outcome is known, or else look for a total failure."""
         if self.decided():
             self.send(Decision(self.outcome()), to=src)
+        elif self.away:
+            self._detect_total_failure(src)
+
+    def _detect_total_failure(self, inquirer: Pid) -> None:
+        """Abort once every site is known to be away. Only a site that is away inquires, and it
+        stays away until there is a decision. So no site has committed, and none ever will.
+        """
+        self._inquirers |= {inquirer}
+        if self._inquirers >= self.others():
+            self.decide("abort")
 
     def outcome(self) -> Outcome:
         return "commit" if self.state == "c" else "abort"
@@ -425,7 +446,8 @@ def setup(participants: int = 3, termination: Literal["skeen", "quorum"] = "skee
 
 
 def model(nodes: Nodes) -> Model:
-    return Model(timing="rounds", crashes=len(nodes) - 1)
+    has_quorums = any(isinstance(node, QuorumParticipant) for node in nodes)
+    return Model(timing="rounds", crashes=len(nodes) - 1, partitionable=has_quorums)
 
 
 def workload(nodes: Nodes) -> list[Ask]:

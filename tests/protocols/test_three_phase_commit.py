@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
 from playground.session.state import cost
+from playground.session.verdicts import bugs
 from playground.testing import BadInput, Faults, load, simulate
 from protocols.commit.three_phase_commit import Site, awaited
 from tests.helpers import played, session
@@ -130,3 +133,75 @@ def test_a_partial_state_request_does_not_make_two_leaders():
     while not (leaders := [pid for pid in ("p2", "p3") if run.world.nodes[pid].leads]):
         run.say("tick")
     assert leaders == ["p2"]
+
+
+# ---- total failures
+
+VOTED = "ask c Begin", "deliver CANCOMMIT c>*"
+
+
+def restart(*sites: str) -> list[str]:
+    return [f"{verb} {site}" for site in sites for verb in ("crash", "recover")]
+
+
+@pytest.mark.parametrize("termination", ["skeen", "quorum"])
+def test_all_decide_after_each_site_has_restarted_once(termination: str) -> None:
+    lines = *VOTED, *restart("c", "p1", "p2", "p3"), "finish"
+    run = played(NAME, *lines, setup={"termination": termination})
+    assert (run.verdicts()["decided"], run.state.broken, run.outside()) == ("reached", (), [])
+
+
+def test_recovered_sites_wait_for_the_site_that_may_have_committed() -> None:
+    committed = *VOTED, "deliver VOTE *>c", "crash p1", "crash p2", "tick", "crash c"
+    lines = *committed, "drop * c>*", "recover p1", "recover p2", "run live 30"
+    run = played(NAME, *lines, setup={"participants": 2})
+    assert [site.state for site in run.world.all(Site)] == ["c", "w", "w"]
+    run.say("recover c")
+    run.say("finish")
+    assert [site.state for site in run.world.all(Site)] == ["c", "c", "c"]
+
+
+@pytest.mark.parametrize("n", [1, pytest.param(2, marks=pytest.mark.slow)])
+def test_no_total_failure_breaks_a_property(n: int) -> None:
+    faults = Faults(crashes=n + 1, recoveries=n + 1)
+    result = search(COMMIT.module, faults=faults, setup={"participants": n})
+    assert (result.complete, result.violation) == (True, None)
+
+
+# ---- planted changes
+
+PLANTED = """
+from protocols.commit.three_phase_commit import *
+
+class Planted({role}):
+    {change}
+
+def setup():
+    p = ("p1", "p2", "p3")
+    return [{coordinator}("c", ("c", *p), p), *(Planted(i, ("c", *p), p) for i in p)]
+"""
+
+
+def plant(folder: Path, **parts: str) -> str:
+    (folder / "planted.py").write_text(PLANTED.format(**parts))
+    return str(folder / "planted.py")
+
+
+def test_termination_notices_participants_that_wait_for_the_coordinator(tmp_path: Path) -> None:
+    change = "def wait(self): pass"
+    waiting = plant(tmp_path, role="Participant", coordinator="Coordinator", change=change)
+    run = played(waiting, *VOTED, "crash c", "finish")
+    assert (run.verdicts()["decided"], run.outside()) == ("blocked", [])
+
+
+def test_a_minority_that_decides_in_a_partition_is_a_bug_of_quorum_termination(
+    tmp_path: Path,
+) -> None:
+    change = 'def lead(self): self.decide("commit" if self.state == "p" else "abort")'
+    hasty = plant(
+        tmp_path, role="QuorumParticipant", coordinator="QuorumCoordinator", change=change
+    )
+    split = *VOTED, "deliver VOTE *>c", "crash c after=2", "deliver PRECOMMIT c>p1"
+    run = played(hasty, *split, "cut {p1} | {p2,p3}", *["tick"] * 4)
+    assert [bug.property for bug in bugs(run.state, run.properties)] == ["agreement"]
+    assert run.outside() == []
