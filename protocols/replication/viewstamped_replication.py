@@ -3,9 +3,12 @@
 Promise  All replicas commit the same commands in the same slots, in slot order.  A committed
          command is never lost, although no log is written to disk.
 Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  Replicas crash and
-         recover with only their view number.  No Byzantine faults.  At most f of the 2f+1 replicas
-         are down or recovering at once; if more lose their state, the system blocks forever.  With
-         disk=true no state is lost, at the cost of a disk write at each replica.
+         recover with only their view number.  No Byzantine faults.  Progress needs that at most f
+         of the 2f+1 replicas are down or recovering at once, so each recovering replica lowers the
+         crash bound by one.  With disk=true no state is lost, at the cost of a disk write at each
+         replica.
+Limits   If more than f replicas are without their state at once, the system blocks forever, even
+         when all are up again.  It then commits nothing wrong, but may have lost commands.
 Why      A committed command is in the memory of f+1 replicas.  In a view change, the new primary
          collects the logs of f+1 replicas, so one of them has the command.  It adopts the log with
          the latest normal view, and the longest such log if there are several.
@@ -22,10 +25,16 @@ Roles    p1, p2, .. are replicas; the primary of view v is replica number v modu
 Cost     Per command: 2(n-1) messages, 2 delays until the primary commits, and no disk write;
          backups learn of the commit with the next message.  A view change takes 3 delays until the
          new primary serves.  If only the old primary is down, 2n-3 of its messages carry a log.
+Changes  Two rules of the 2012 paper can lose a committed command, and are known bugs here.  It does
+         not persist the view, so a replica can forget that it took part in a view change
+         (bug=diskless).  Its state transfer truncates the log before the new state has arrived
+         (bug=truncates_log); here a replica keeps its log and its view until then.
+         Also unlike in the paper, backups forward commands, NewState carries the whole log, and the
+         f+1 logs of a view change need not include the new primary's.  There is no client table,
+         checkpoint or reconfiguration.
 Source   Oki and Liskov, "Viewstamped Replication" (1988).  The rules follow Liskov and Cowling,
-         "Viewstamped Replication Revisited" (2012).  That paper does not even persist the view, so
-         a replica can forget that it took part in a view change: see Michael, Ports, Sharma and
-         Szekeres, "Recovering Shared Objects Without Stable Storage" (2017).
+         "Viewstamped Replication Revisited" (2012).  Michael, Ports, Sharma and Szekeres,
+         "Recovering Shared Objects Without Stable Storage" (2017), for the forgotten view.
 Aliases  VR, VSR, Viewstamped, VR Revisited, Viewstamped Replication Revisited, Oki-Liskov,
          TigerBeetle
 """
@@ -37,6 +46,7 @@ from playground.protocol import Verdict, always, logs, majority, pids, ranked, s
 from playground.protocol import upon
 from playground.protocol.display import Pane, as_log, label_as, tally
 from playground.protocol.logs import Command, Committed, Slot, Submit
+from playground.protocol.model import CrashGroup
 from playground.protocol.pictures import Table, picture
 
 View = Annotated[int, ranked]
@@ -137,7 +147,8 @@ class Replica(Role):
     def is_current(self, src: Pid, view: View) -> bool:
         """Return whether `view` is the current view and the status is normal.
 
-        For a newer view, request a state transfer, and keep the log until the new state arrives.
+        For a newer view, request a state transfer.  Unlike in the paper (5.2), keep the log until
+        the new state arrives: an acknowledged entry may already be committed.
         """
         if self.is_news(view):
             self.send(GetState(view), to=src)
@@ -352,10 +363,17 @@ def setup(n: int = 3, disk: bool = False) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """At most f of the 2f+1 replicas may be down at once.  Recovering replicas do not count as
-    down, although too many of them block progress.
-    """
-    return Model(links=("lossy", "duplicating", "reordering"), crashes=(len(nodes) - 1) // 2)
+    f = (len(nodes) - 1) // 2
+    return Model(links=("lossy", "duplicating", "reordering"), crashes=f, groups=bound_failures)
+
+
+def bound_failures(system: System) -> list[CrashGroup]:
+    """At most f of the 2f+1 replicas may be down or recovering at once."""
+    replicas = system.all(Replica)
+    if not replicas:  # a layer that is created on demand may not exist yet
+        return []
+    recovering = {replica.pid for replica in system.up(Replica) if replica.status == "recovering"}
+    return [CrashGroup(replicas[0].replicas, max(0, replicas[0].f() - len(recovering)))]
 
 
 def workload(nodes: Nodes) -> list[Ask]:

@@ -1,9 +1,9 @@
-"""Known bugs of Viewstamped Replication: mistakes in view changes and diskless recovery."""
+"""Known bugs of Viewstamped Replication: in view changes, recovery and state transfer."""
 
-from playground.protocol import Pid, breaks, upon
+from playground.protocol import Map, Pid, breaks, upon
 from playground.protocol.logs import Command, Slot
-from protocols.replication.viewstamped_replication import Log, NewState, Prepare, PrepareOK
-from protocols.replication.viewstamped_replication import Replica, StartView, View
+from protocols.replication.viewstamped_replication import GetState, Log, NewState, Prepare
+from protocols.replication.viewstamped_replication import PrepareOK, Replica, StartView, View
 
 
 @breaks("VR.S2", search="vr_diskless_flaw --until 4 --timers 1")
@@ -13,6 +13,21 @@ class Diskless(Replica):
     """
 
     view: View = 0
+
+
+@breaks("VR.S2", search="vr_state_transfer --until 2 --timers 2")
+class TruncatesLog(Replica):
+    """A replica that learns of a later view enters it, and truncates its log to its commit number
+    before the new state arrives, as published in 2012.  The next view change may prefer that log.
+    """
+
+    def is_current(self, src: Pid, view: View) -> bool:
+        if self.status == "normal" and view > self.view:
+            committed = Map((op, command) for op, command in self.log.items() if op <= self.commit)
+            self.enter(view, committed, self.commit)
+            self.send(GetState(view), to=src)
+            return False
+        return super().is_current(src, view)
 
 
 @breaks("VR.S2", search="--ask 'p1 Submit command=A' --timers 0 --crashes 1 --duplicates 1")

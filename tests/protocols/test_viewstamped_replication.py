@@ -8,9 +8,12 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from playground.catalog import scenarios
+from playground.catalog.scenario import load as load_scenario
 from playground.protocol import Input
 from playground.protocol.logs import Submit
 from playground.search import Faults
+from playground.session.playback.outside import lists_former_breaches
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
@@ -115,3 +118,39 @@ def test_a_new_primary_announces_the_log_that_it_has_adopted() -> None:
         "deliver StartView p2>p3",
     )  # fmt: skip
     assert [replica.log for replica in run.world.up(Replica)] == [{1: "A"}] * 2
+
+
+# ---- the crash bound
+
+TWO_RESTARTS = "ask p1 Submit command=A", "crash p2", "recover p2", "crash p3", "recover p3"
+
+
+@pytest.mark.parametrize(
+    ("setup", "outside", "verdict"),
+    [({}, ["1 crash > 0"], "blocked"), ({"n": 5}, [], "reached"), ({"disk": True}, [], "reached")],
+)
+def test_a_recovering_replica_counts_towards_the_crash_bound(
+    setup: dict[str, Any], outside: list[str], verdict: str
+) -> None:
+    run = played(NAME, *TWO_RESTARTS, "run live 60", setup=setup)
+    assert (run.outside(), run.verdicts()["committed"]) == (outside, verdict)
+
+
+def test_a_replica_that_has_completed_its_recovery_no_longer_counts() -> None:
+    recovery = "deliver Recovery p2>*", "deliver RecoveryResponse *>p2"
+    assert played(NAME, "crash p2", "recover p2", *recovery, "crash p3").outside() == []
+
+
+def test_a_saved_run_may_still_call_two_recovering_replicas_inside_the_model() -> None:
+    assert lists_former_breaches([], played(NAME, *TWO_RESTARTS))
+
+
+# ---- state transfer
+
+
+def test_a_replica_that_keeps_its_log_during_a_state_transfer_loses_nothing() -> None:
+    *steps, _, _ = load_scenario(scenarios.find("vr_state_transfer")).scenario.step
+    run = played(NAME, *(line for step in steps for line in step.do), "crash p2")
+    assert (run.world.all(Replica)[2].view, run.world.all(Replica)[2].log) == (0, {1: "A"})
+    run.say("finish")
+    assert (run.state.broken, run.verdicts()["committed"]) == ((), "reached")
