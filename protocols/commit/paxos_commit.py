@@ -22,7 +22,13 @@ Cost     For N participants, with F+1 acceptors in use: NF+3N+F+1 messages and 5
          N(F+3)-3 messages and 4 delays. With faster=true: N(2F+3) messages and 4 delays; 1 message
          fewer with colocated=leader; (N-1)(2F+3) messages and 3 delays with colocated=full.
 Model    Asynchronous. Links may lose, duplicate and reorder messages. Any node may crash and
-         recover with its disk intact. Progress tolerates F acceptors being down.
+         recover with its disk intact. Progress tolerates F acceptors and F leaders being down.
+Limits   A leader that recovers does nothing until a participant calls it. So while all participants
+         that know of the commit are down, the others may stay undecided until `LocalAbort`, which
+         stands for their own timeout. No property requires a commit, since a timeout may always
+         cause an abort.
+Changes  Unlike in the paper, no leader is elected: several may run ballots at once, and can delay
+         each other. The participants are fixed, so there is no registrar.
 Source   Gray and Lamport, "Consensus on Transaction Commit" (2006); Chase, "Distributed Systems,
          Failures, and Consensus" (lecture, Duke University).
 Aliases  Gray-Lamport, consensus on transaction commit

@@ -21,8 +21,14 @@ Options  `presume` is the coordinator's answer when it has no record, which dete
          records and acks of an abort. "commit" (presumed commit) saves the acks of a commit, but
          needs an extra record before phase 1. A ReadOnly participant leaves after phase 1. An
          operator may force a participant's outcome (Heuristic).
-Limits   With presume=abort, an abort is sent only once. A participant that loses both PREPARE and
-         the abort stays undecided until `LocalAbort`, which stands for its own timeout.
+Limits   With presume=abort, an abort is sent once, or not at all if the coordinator has crashed. A
+         participant that misses both PREPARE and the abort stays undecided until `LocalAbort`,
+         which stands for its own timeout. So Termination is not promised with that option. With
+         presume=commit, a participant ignores Begin and PrepareNow, because the coordinator must
+         log first. No property requires a commit, since a timeout may always cause an abort.
+Changes  Unlike in Bernstein et al., the coordinator has no vote and logs BEGIN before it sends
+         PREPARE. An abort also goes to participants whose vote is missing, and decisions are
+         acknowledged. Logs are never truncated, and all log writes are forced to disk.
 Forms    ask c Begin: the coordinator asks every participant; 3N messages and 3 delays, then N acks.
          ask p1 Begin (Lamport and Gray): p1 prepares, and its Prepared message starts the
          coordinator; 3N-1 messages, 4 delays. With colocated=true the coordinator is on p1's node:
@@ -150,7 +156,7 @@ class Participant(BasicParticipant, _ParticipantOptions):
         """The presumed outcome is not acknowledged. A read-only participant has logged nothing, so
         it can acknowledge either outcome.
         """
-        agrees = self.state == STATE_AFTER[outcome] or not self.log
+        agrees = self.state in (STATE_AFTER[outcome], "readonly") or not self.log
         return agrees and outcome in REMEMBERED[self.presume]
 
     # ---- cooperative termination
@@ -261,8 +267,12 @@ class Site(Coordinator, Participant):
     """
 
     def recover(self) -> None:
+        """Recover both roles. A COMMIT without PREPARED shows that this site voted "readonly"."""
         Coordinator.recover(self)
-        Participant.recover(self)
+        if "COMMIT" in self.log and "PREPARED" not in self.log:
+            self.state = "readonly"
+        else:
+            Participant.recover(self)
 
     def __pane__(self) -> Pane:
         return Coordinator.__pane__(self).plus(state=self.state)
@@ -286,7 +296,12 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    return Model(links=("lossy", "duplicating", "reordering"), crashes=len(nodes))
+    forgets_aborts = any(isinstance(c, Coordinator) and c.presume == "abort" for c in nodes)
+    return Model(
+        links=("lossy", "duplicating", "reordering"),
+        crashes=len(nodes),
+        gives_up=("decided",) if forgets_aborts else (),
+    )
 
 
 def workload(nodes: Nodes) -> list[Ask]:

@@ -17,7 +17,7 @@ from playground.protocol.commit import Begin, LocalAbort, Lock, PrepareNow, Read
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
-from playground.session.verdicts import bugs
+from playground.session.verdicts import bugs, is_guaranteed
 from playground.text.errors import BadInput
 from protocols.commit.two_phase_commit import (
     BasicCoordinator,
@@ -557,3 +557,24 @@ def test_a_known_bug_breaks_what_it_says(bug: str) -> None:
 def test_a_transaction_needs_a_participant() -> None:
     with pytest.raises(BadInput, match="needs a participant"):
         TPC.setup({"participants": 0})
+
+
+@pytest.mark.parametrize("presume", PRESUMPTIONS)
+def test_a_read_only_coordinator_does_not_abort_after_its_commit(presume: str) -> None:
+    lines = "ask p1 ReadOnly", "ask p1 Begin", "deliver PREPARE p1>*", "deliver VOTE *>p1"
+    setup = {"colocated": True, "presume": presume}
+    run = played(NAME, *lines, "crash p1", "recover p1", "finish", setup=setup)
+    assert (run.state.broken, run.verdicts()["decided"]) == ((), "reached")
+    assert not run.world.timers
+
+
+@pytest.mark.parametrize(
+    ("presume", "verdict"), [("nothing", "reached"), ("abort", "blocked"), ("commit", "reached")]
+)
+def test_termination_is_promised_only_if_a_recovered_coordinator_announces_its_abort(
+    presume: str, verdict: str
+) -> None:
+    lines = "ask c Begin", "drop PREPARE c>*", "crash c", "recover c", "finish"
+    run = played(NAME, *lines, setup={"presume": presume})
+    assert run.verdicts()["decided"] == verdict
+    assert is_guaranteed(run.world.rules.model, TPC.property("decided")) is (verdict == "reached")
