@@ -4,6 +4,7 @@
 """
 
 from collections.abc import Iterable
+from dataclasses import field
 
 from playground.protocol import Digest, Instant, Map, Message, Pid, Role, Signed, digest, initially
 from playground.protocol import services, upon
@@ -91,7 +92,7 @@ class BaseReplica(Role):
     snapshots: Map[int, Snapshot] = Map()  # at h, and at checkpoints that are not stable yet
     views: Map[Pid, View] = Map()  # the last view that each replica asked for
     failed: int = 0  # views since a timed request was executed: the timeout doubles with each
-    _arrivals: tuple[Digest, ...] = ()  # `waiting`, oldest first: the timer runs for the first
+    _arrivals: tuple[Digest, ...] = field(default=(), kw_only=True)  # `waiting`, oldest first
     __hidden__ = frozenset({"_arrivals"})
     __pane__ = show_replica
 

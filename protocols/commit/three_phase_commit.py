@@ -35,6 +35,7 @@ Source   Skeen, "Nonblocking Commit Protocols" (1981), and "A Quorum-Based Commi
 Aliases  3PC, non-blocking commit, non-blocking atomic commit, NBAC
 """
 
+from dataclasses import field
 from typing import Annotated, Literal
 
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Tick
@@ -82,7 +83,7 @@ class Site(Role):
     away: bool = False  # recovered, and unaware of what was decided while it was down
     leads: Literal["", "asks", "moves"] = ""
     acks: frozenset[Pid] = frozenset()
-    _inquirers: frozenset[Pid] = frozenset()  # the other sites that it knows to be away
+    _inquirers: frozenset[Pid] = field(default=frozenset(), kw_only=True)  # known to be away
     __hidden__ = frozenset({"_inquirers"})
 
     def precommit_all(self) -> None:

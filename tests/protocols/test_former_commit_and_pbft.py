@@ -1,5 +1,6 @@
 """Users' subclasses of the roles of 2PC and PBFT keep working under the former names."""
 
+import dataclasses
 import inspect
 
 import pytest
@@ -79,7 +80,8 @@ def test_every_former_name_of_the_module_can_be_imported(module):
 
 @pytest.mark.parametrize("role", FIELDS)
 def test_constructors_take_their_fields_in_the_former_order(role):
-    assert role.names() == tuple(FIELDS[role].split())
+    positional = tuple(each.name for each in dataclasses.fields(role) if not each.kw_only)
+    assert positional == tuple(FIELDS[role].split())
 
 
 def test_the_roles_of_a_site_share_no_method_but_recovery():
