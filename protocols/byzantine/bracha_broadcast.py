@@ -149,7 +149,11 @@ def model(nodes: Nodes) -> Model:
     [f] = {node.f for node in nodes if isinstance(node, Process)}
     bearable = min(f, (len(nodes) - 1) // 3)
     return Model(
-        links=("duplicating", "reordering"), byzantine=bearable, resilience=3, recovery=False
+        links=("duplicating", "reordering"),
+        byzantine=bearable,
+        resilience=3,
+        recovery=False,
+        gives_up=("validity",) if len(nodes) <= 2 * f else (),  # too few for 2f+1 READYs
     )
 
 

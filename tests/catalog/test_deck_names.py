@@ -10,6 +10,9 @@ from playground.text.errors import BadInput
 
 NAMES = {
     "spanner_style": "Google Spanner",
+    "megastore": "Google Megastore",
+    "azure_stream": "Microsoft Azure",
+    "transactional_memory": "transactional memory",
     "zab_three_phases": "Yahoo Zookeeper",
     "dynamo": "Amazon's Dynamo",
     "lock_service": "Google Chubby",
