@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
 from playground.catalog.catalog import ProtocolFile
+from playground.catalog.program_names import restore_setup
 from playground.core import CannotStep, Fire, NotEnabled, why_undeliverable
 from playground.fuzz.result import FuzzResult
 from playground.library.arguments import Inputs, check_setup, read_lines, spell_inputs
@@ -110,7 +111,8 @@ def replay(
            other refusal, such as an unknown name or an exception in a handler, raises BadInput
     """
     check_setup(setup)
-    session = Session(read_protocol(protocol), setup)
+    loaded = read_protocol(protocol)
+    session = Session(loaded, restore_setup(loaded.name, setup))
     session.mask.warn()
     refused = None
     lines = read_lines(lines)

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
+from typing import Any
 
 from playground import consent
 from playground.text.errors import BadInput
@@ -19,6 +20,11 @@ _SEPARATOR = " -- "
 
 def is_program(name: str) -> bool:
     return name.startswith(PREFIX)
+
+
+def restore_setup(name: str, saved: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the set-up that repeats a saved run, where a program's shims may have no version."""
+    return {"shims": 1, **saved} if is_program(name) else dict(saved)
 
 
 def program_name(workload: str, path: str | Path, arguments: Sequence[str] = ()) -> str:

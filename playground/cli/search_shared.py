@@ -56,6 +56,7 @@ def starting_point(
     of the time limit that setting up a large cluster has used.
     """
     from playground.catalog import catalog, scenario
+    from playground.catalog.program_names import is_program
     from playground.search.inputs import parse_inputs, remaining_inputs
     from playground.search.outcome import is_large
     from playground.session.playback.playback import Playback
@@ -65,7 +66,8 @@ def starting_point(
         if until:
             raise BadInput(f"{target} is a protocol and has no steps; leave out --until")
         protocol, began = catalog.load(target), monotonic()
-        with _limit_setup(sets, bounds):
+        # A program has few nodes, and its first build takes long whatever their number.
+        with _limit_setup([] if is_program(target) else sets, bounds):
             session = Session(protocol, parse_settings(sets))
             if auth:
                 session = Session(protocol, session.setup, _with_auth(session, auth))

@@ -19,6 +19,7 @@ from playground.maelstrom.clients import (
     history,
     make_client_role,
 )
+from playground.maelstrom.identity import SHIMS_VERSION
 from playground.maelstrom.messages import from_body
 from playground.maelstrom.node import Alarm, Misbehaved, Node, Wake
 from playground.maelstrom.reactions import Program
@@ -150,11 +151,15 @@ class ProgramProtocol(ModuleType):
         real_time: bool = False,
         seed: int = 0,
         clients: int = 0,
+        shims: int = SHIMS_VERSION,
     ) -> Nodes:
         """`services` is auto (each starts when it is needed), none, all, or names joined by +.
         `loss`, `duplicates` and `crashes` are the faults that the program should tolerate.
         `real_time` runs it without virtual time, and so only forward. Each node has a client, and
-        further `clients` are spread over the nodes."""
+        further `clients` are spread over the nodes. `shims` is the version of the random values,
+        process ids and clocks that the program sees; a saved run keeps its own."""
+        if not 1 <= shims <= SHIMS_VERSION:
+            raise ValueError(f"shims must be from 1 to {SHIMS_VERSION}; later ones need an upgrade")
         if not 1 <= nodes <= MAX_NODES:
             raise ValueError(f"nodes must be from 1 to {MAX_NODES}")
         if not 0 <= clients <= MAX_CLIENTS:
@@ -178,11 +183,9 @@ class ProgramProtocol(ModuleType):
         others = frozenset((*users, *available))
         running = [available.pop(name) for name in wanted]
         standby = Map(available)
+        common = self.program, names, others, layout, seed, shims, real_time, model, standby
         return [
-            *(
-                Node(pid, self.program, names, others, layout, seed, real_time, model, standby)
-                for pid in names
-            ),
+            *(Node(pid, *common) for pid in names),
             *map(self._client, users, cycle(names)),
             *running,
         ]

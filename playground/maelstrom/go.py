@@ -21,6 +21,12 @@ _WASI = {"GOOS": "wasip1", "GOARCH": "wasm", "CGO_ENABLED": "0"}
 
 _MAIN_FUNCTION = re.compile(rb"^func main\(\)", re.MULTILINE)
 
+_GETPID = re.compile(rb"^func Getpid\(\) int \{.*?^\}", re.MULTILINE | re.DOTALL)
+_IMPORTED_GETPID = b"""func Getpid() int { return int(playgroundGetpid()) }
+
+//go:wasmimport playground getpid
+func playgroundGetpid() int32"""
+
 
 def require_wasmtime(program: Path) -> None:
     if util.find_spec("wasmtime") is None:
@@ -70,7 +76,9 @@ def build(path: Path, go: str, wasi: bool = True) -> Path:
 
 
 def _build_for_wasi(path: Path, go: str, output: Path) -> str | None:
-    """Build with a package os/signal that does nothing: under WASI, the real one polls for ever."""
+    """Build with two changes to Go's library: under WASI, the real package os/signal polls for
+    ever, and every process has the same id.
+    """
     folder = path if path.is_dir() else path.parent
     found = builds.run_tool([go, "env", "GOROOT", "GOMODCACHE"], folder)
     if not found.succeeded:
@@ -86,6 +94,10 @@ def _build_for_wasi(path: Path, go: str, output: Path) -> str | None:
     package = root / "src" / "os" / "signal"
     files = {package / "signal.go": SIGNAL_PACKAGE, package / "signal_unix.go": ""}
     with TemporaryDirectory() as scratch:
+        calls = root / "src" / "syscall" / "syscall_wasip1.go"
+        if calls.is_file():  # since Go 1.21
+            files[calls] = changed = Path(scratch) / calls.name
+            changed.write_bytes(_GETPID.sub(_IMPORTED_GETPID, calls.read_bytes()))
         overlay = Path(scratch) / "overlay.json"
         overlay.write_text(json.dumps({"Replace": {str(k): str(v) for k, v in files.items()}}))
         return _try_build(path, [go, "build", f"-overlay={overlay}"], output, variables)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import islice, takewhile
 
 from playground.maelstrom.errors import CannotRun, SlowStart, excerpt
+from playground.maelstrom.identity import Origin
 from playground.maelstrom.logs import log_entries, quote_entry
 from playground.maelstrom.messages import (
     Body,
@@ -16,7 +17,7 @@ from playground.maelstrom.messages import (
     sender_of,
 )
 from playground.maelstrom.process import REAL_SETUP_LIMIT, SECOND, WAKE_LIMIT, Stimulus, Wait
-from playground.maelstrom.reactions import SETUP_CLIENT, Origin, Past, Program
+from playground.maelstrom.reactions import SETUP_CLIENT, Past, Program
 from playground.maelstrom.services import SERVICES
 from playground.protocol import Instant, Map, Message, Model, Output, Pid, Role, Timer, stable, upon
 from playground.protocol.display import Pane, describe, label_as
@@ -69,6 +70,7 @@ class Node(Role):
     others: frozenset[Pid]  # clients and services
     topology: Map[Pid, tuple[Pid, ...]] | None
     seed: int
+    shims: int
     real_time: bool
     model: Model
     standby: Map[Pid, Role]  # the services that start when a node first sends to them
@@ -123,8 +125,11 @@ class Node(Role):
         self._run(Wait.OUTPUT)
 
     def _boot(self) -> None:
-        self.past = self.program.root(Origin(self.pid, self.seed, self.life, self.real_time))
+        self.past = self.program.root(self.make_origin(self.life))
         self._set_up("init")
+
+    def make_origin(self, life: int) -> Origin:
+        return Origin(self.pid, self.seed, life, self.real_time, self.shims)
 
     def make_setup_line(self, kind: str) -> str:
         """Return the message `init` or `topology`."""

@@ -4,6 +4,16 @@ A shim and its process talk over a socket.  The shim reports "DEADLINE UNFLUSHED
 waits, and continues when it reads "NOW BYTES": the virtual time, and the length of stdin so far.
 Times are in microseconds, and a deadline of -1 means none.  A shim logs UNSEEN when the program
 starts something whose end it cannot report.
+
+A shim is configured by variables whose names begin with PLAYGROUND_:
+
+FD       the socket
+SHIMS    the version of its values; 1 repeats those of the runs that were saved without a version
+SEED     of its randomness
+PID      the process id that the program sees
+EPOCH    the Unix time at the start, in seconds
+UPTIME   the monotonic time at the start, in seconds
+STAGGER  the microseconds by which its clock is ahead during the first millisecond
 """
 
 from __future__ import annotations

@@ -16,11 +16,11 @@ from itertools import count, zip_longest
 from math import inf
 from pathlib import Path
 from typing import Any
-from zlib import crc32
 
 from playground import consent
 from playground.maelstrom import runtimes, sources
 from playground.maelstrom.errors import CannotRun, SlowStart, excerpt
+from playground.maelstrom.identity import Origin, make_shim_variables
 from playground.maelstrom.messages import JsonMessage, parse_line
 from playground.maelstrom.process import (
     REAL_SETUP_LIMIT,
@@ -32,13 +32,9 @@ from playground.maelstrom.process import (
 )
 from playground.maelstrom.real_time import RealTimeProcess
 from playground.protocol import Pid
-from playground.values import Record
 
 MAX_PROCESSES = 40
 """Processes that are kept.  Beyond that, the least recently used one is stopped."""
-
-EPOCH, LIFETIME_SECONDS = 1_700_000_000, 3_600
-"""The Unix time at which a node first starts, and how much later each restart is."""
 
 SETUP_CLIENT = "c99"
 """The sender of `init` and `topology`."""
@@ -51,15 +47,6 @@ OWN_THREADS = {"Python": 1, "JavaScript": inf}
 
 _processes: dict[Past, Process] = {}
 _latest_programs: dict[tuple[Path, tuple[str, ...], str], Program] = {}
-
-
-class Origin(Record):
-    """The start of one life of a node."""
-
-    pid: Pid
-    seed: int
-    life: int
-    real_time: bool
 
 
 class Program:
@@ -132,8 +119,8 @@ class Program:
         if shimmed not in self._commands:
             command = runtimes.command_for(self.path, self.language, shimmed, self.workload)
             self._commands[shimmed] = [*command, *self.arguments]
-        seed = crc32(f"{origin.pid} {origin.seed} {origin.life}".encode())
-        environment = runtimes.make_environment(seed, EPOCH + origin.life * LIFETIME_SECONDS)
+        variables = make_shim_variables(origin, is_wasi=self.language in ("Go", "WebAssembly"))
+        environment = runtimes.make_environment(variables)
         command, threads = self._commands[shimmed], OWN_THREADS.get(self.language, 0)
         process = (
             VirtualProcess(command, environment, self._notice, threads)
@@ -141,7 +128,7 @@ class Program:
             else RealTimeProcess(command, environment)
         )
         if self.sends_ids:
-            process.ids = count(origin.life * IDS_PER_LIFE + int(origin.pid[1:]), ID_STRIDE)
+            process.ids = count(origin.life * IDS_PER_LIFE + origin.index, ID_STRIDE)
         return process
 
     def _notice(self, wait: str) -> None:

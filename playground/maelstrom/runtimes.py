@@ -161,12 +161,7 @@ def _native_command(path: Path, shebang: Shebang, workload: str) -> list[str]:
     return [str(path)] if b"\0" in scripts.read_start(path) else ["/bin/sh", str(path)]
 
 
-def make_environment(seed: int, epoch: int) -> dict[str, str]:
-    """Return the variables of a process whose clock starts at `epoch` seconds."""
+def make_environment(shim_variables: dict[str, str]) -> dict[str, str]:
+    """Return all variables of a program's process."""
     inherited = {name: value for name, value in os.environ.items() if name not in _HIDDEN_VARIABLES}
-    return inherited | {
-        "PLAYGROUND_SEED": str(seed),
-        "PLAYGROUND_EPOCH": str(epoch),
-        "PYTHONHASHSEED": "0",
-        "TZ": "UTC",
-    }
+    return inherited | shim_variables | {"PYTHONHASHSEED": "0", "TZ": "UTC"}

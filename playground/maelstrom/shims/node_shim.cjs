@@ -7,9 +7,9 @@ const fs = require('fs');
 const timersModule = require('timers');
 const timerPromises = require('timers/promises');
 
-const CONTROL = Number(process.env.PLAYGROUND_FD);
-const SEED = Number(process.env.PLAYGROUND_SEED);
-const EPOCH = Number(process.env.PLAYGROUND_EPOCH) * 1000;
+const [CONTROL, VERSION, SEED, PID, EPOCH, UPTIME, STAGGER] =
+  ['FD', 'SHIMS', 'SEED', 'PID', 'EPOCH', 'UPTIME', 'STAGGER']
+    .map((name) => Number(process.env[`PLAYGROUND_${name}`]));
 const { readSync, writeSync } = fs;
 const realImmediate = setImmediate;
 
@@ -17,115 +17,237 @@ let now = 0; // microseconds
 let lastReading = 0;
 let inputLength = 0;
 
-// ---- randomness (mulberry32)
+// Node's own function checks the arguments. What it starts meanwhile is not the program's doing.
+let isChecking = false;
+function callReal(call) {
+  isChecking = true;
+  try {
+    return call();
+  } finally {
+    isChecking = false;
+  }
+}
 
+// ---- randomness
+
+// Version 1 has only mulberry32, whose 32 bits of state let values repeat. It still supplies the
+// leading bits of a number, so that a script meets the same random timeouts in every version.
 let state = SEED;
-Math.random = () => {
+function drawLeading() {
   state = (state + 0x6d2b79f5) | 0;
   let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
   mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-  return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
-};
-const below = (bound) => Math.floor(Math.random() * bound);
-const fill = (array) => {
-  const bytes = new Uint8Array(array.buffer, array.byteOffset, array.byteLength);
-  bytes.forEach((_, index) => { bytes[index] = below(256); });
-  return array;
-};
-const randomUUID = () =>
-  'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => below(16).toString(16));
+  return (mixed ^ (mixed >>> 14)) >>> 0;
+}
+
+const key = crypto.createHash('sha256').update(String(SEED)).digest();
+const keystream = crypto.createCipheriv('aes-256-ctr', key, Buffer.alloc(16));
+let pool = Buffer.alloc(0);
+let used = 0;
+function drawStrong() {
+  if (VERSION === 1) return 0;
+  if (used === pool.length) [pool, used] = [keystream.update(Buffer.alloc(4096)), 0];
+  used += 4;
+  return pool.readUInt32LE(used - 4);
+}
+
+const drawFraction = () => drawLeading() / 2 ** 32 + (drawStrong() >>> 11) / 2 ** 53;
+const drawBits = (count) => (drawLeading() ^ drawStrong()) >>> (32 - count);
+
+function fill(target, offset = 0, size = undefined) {
+  const unit = target.BYTES_PER_ELEMENT ?? 1;
+  const all = new Uint8Array(target.buffer ?? target, target.byteOffset, target.byteLength);
+  const end = size === undefined ? undefined : (offset + size) * unit;
+  const bytes = VERSION === 1 ? all : all.subarray(offset * unit, end);
+  bytes.forEach((_, index) => { bytes[index] = drawBits(8); });
+  return target;
+}
+
+function drawUUID() {
+  const pattern = `xxxxxxxx-xxxx-4xxx-${(8 + (drawStrong() & 3)).toString(16)}xxx-xxxxxxxxxxxx`;
+  return pattern.replace(/x/g, () => drawBits(4).toString(16));
+}
+
+// Returns the value, or passes it to the callback if there is one.
+const answer = (value, done) => (done ? process.nextTick(done, null, value) : value);
+
+const { randomBytes, randomFillSync, randomInt, randomUUID, webcrypto } = crypto;
+const { getRandomValues } = webcrypto;
+Math.random = drawFraction;
 Object.assign(crypto, {
-  randomUUID,
-  randomFillSync: fill,
+  randomUUID: (options) => callReal(() => randomUUID(options)) && drawUUID(),
+  randomFillSync: (...args) => callReal(() => randomFillSync(...args)) && fill(...args),
   randomBytes: (size, done) => {
-    const bytes = fill(Buffer.alloc(size));
-    return done ? process.nextTick(done, null, bytes) : bytes;
+    const wrongCallback = typeof done === 'function' ? undefined : done;
+    return answer(fill(callReal(() => randomBytes(size, wrongCallback))), done);
   },
-  randomInt: (low, high) => (high === undefined ? below(low) : low + below(high - low)),
+  randomInt: (...args) => {
+    const at = args.findIndex((each) => typeof each === 'function');
+    const bounds = at < 0 ? args : args.slice(0, at);
+    callReal(() => randomInt(...bounds));
+    const [low, high] = bounds[1] === undefined ? [0, bounds[0]] : bounds;
+    return answer(low + Math.floor(drawFraction() * (high - low)), args[at]);
+  },
 });
-Object.assign(crypto.webcrypto, { randomUUID, getRandomValues: fill });
-Object.defineProperty(process, 'pid', { value: 1000 + (SEED % 30000) });
+Object.assign(webcrypto, {
+  randomUUID: drawUUID,
+  getRandomValues: (...args) => fill(callReal(() => getRandomValues.apply(webcrypto, args))),
+});
+
+// ---- the process id
+
+const { pid: realPid, kill } = process;
+Object.defineProperty(process, 'pid', { value: PID });
+// A signal to the program's own id must not reach an unrelated process.
+process.kill = (pid, signal) => kill(Number(pid) === PID ? realPid : pid, signal);
 
 // ---- clocks
 
-const readClock = () => (lastReading = Math.max(lastReading + 1, now));
-const unixMillis = () => EPOCH + Math.floor(readClock() / 1000);
+function readClock() {
+  lastReading = Math.max(lastReading + 1, now + (now <= 1000 ? STAGGER : 0));
+  return lastReading;
+}
+const readUptime = () => UPTIME * 1e6 + readClock();
+const unixMillis = () => EPOCH * 1000 + Math.floor(readClock() / 1000);
 Date.now = unixMillis;
 globalThis.Date = new Proxy(Date, {
   construct: (Real, args, target) =>
     Reflect.construct(Real, args.length ? args : [unixMillis()], target),
   apply: (Real) => new Real(unixMillis()).toString(),
 });
-Object.defineProperty(performance, 'timeOrigin', { value: EPOCH });
+Date.prototype.constructor = Date;
+Object.defineProperty(performance, 'timeOrigin', { value: EPOCH * 1000 });
 performance.now = () => readClock() / 1000;
-process.uptime = require('os').uptime = () => readClock() / 1e6;
-process.hrtime = ([seconds, nanos] = [0, 0]) => {
-  const elapsed = readClock() * 1000 - seconds * 1e9 - nanos;
-  return [Math.floor(elapsed / 1e9), elapsed % 1e9];
+process.uptime = () => readClock() / 1e6;
+require('os').uptime = () => readUptime() / 1e6;
+const { hrtime } = process;
+process.hrtime = (earlier = [0, 0]) => {
+  hrtime(earlier); // checks the argument
+  const elapsed = readUptime() * 1000 - earlier[0] * 1e9 - earlier[1];
+  const seconds = Math.floor(elapsed / 1e9);
+  return [seconds, elapsed - seconds * 1e9];
 };
-process.hrtime.bigint = () => BigInt(readClock()) * 1000n;
+process.hrtime.bigint = () => BigInt(readUptime()) * 1000n;
 
 // ---- timers
 
 const timers = new Map();
 let lastId = 0;
 
-class Timer {
+class Timeout {
+  #context = new asyncHooks.AsyncResource('VirtualTimeout'); // keeps AsyncLocalStorage
+  #hasRef = true;
+
   constructor(callback, millis, args, repeats) {
     Object.assign(this, { callback, args, repeats, id: ++lastId });
     this.span = Math.round((millis >= 1 && millis < 2 ** 31 ? Number(millis) : 1) * 1000);
     this.refresh();
   }
   refresh() {
-    this.deadline = now + this.span;
+    // Since version 2, no timer is early by a clock that the program has read before.
+    this.deadline = (VERSION === 1 ? now : Math.max(now, lastReading)) + this.span;
+    if (VERSION > 1) timers.delete(this.id); // of two with one deadline, the older fires first
     if (!this.isClosed) timers.set(this.id, this);
     return this;
   }
   fire() {
     if (this.repeats) this.refresh();
     else timers.delete(this.id);
-    this.callback(...this.args);
+    this.#context.runInAsyncScope(this.callback, this, ...this.args);
   }
   close() { timers.delete(this.id); this.isClosed = true; return this; }
   [Symbol.dispose ?? 'dispose']() { this.close(); }
-  ref() { return this; }
-  unref() { return this; }
-  hasRef() { return true; }
+  ref() { this.#hasRef = true; return this; }
+  unref() { this.#hasRef = false; return this; }
+  hasRef() { return this.#hasRef; }
   [Symbol.toPrimitive]() { return this.id; }
 }
 
-const clear = (timer) => { (timer instanceof Timer ? timer : timers.get(Number(timer)))?.close(); };
-const replacements = {
-  setTimeout: (callback, millis, ...args) => new Timer(callback, millis, args, false),
-  setInterval: (callback, millis, ...args) => new Timer(callback, millis, args, true),
-  clearTimeout: clear,
-  clearInterval: clear,
-};
-timerPromises.setTimeout = (millis, value, { signal } = {}) => new Promise((resolve, reject) => {
+const realTimeout = setTimeout;
+function startTimer(callback, millis, args, repeats) {
+  if (typeof callback !== 'function') realTimeout(callback); // throws
+  return new Timeout(callback, millis * 1, args, repeats);
+}
+
+function clear(timer) {
+  if (timer instanceof Timeout) timer.close();
+  else if (['number', 'string'].includes(typeof timer)) timers.get(Number(timer))?.close();
+}
+
+function checkOptions(options) {
+  const { signal, ref = true } = options ?? {};
+  const isSignal = signal === undefined || (signal instanceof Object && 'aborted' in signal);
+  if (options instanceof Object && isSignal && typeof ref === 'boolean') return;
+  const error = new TypeError('The options must be an object with an AbortSignal and a boolean');
+  throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' });
+}
+
+function makeAbortError(signal) {
+  const error = new Error('The operation was aborted', { cause: signal.reason });
+  return Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' });
+}
+
+const sleep = (millis, value, options = {}) => new Promise((resolve, reject) => {
+  checkOptions(options);
+  const { signal } = options;
   const abort = () => {
     timer.close();
-    const error = new Error('The operation was aborted', { cause: signal.reason });
-    reject(Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' }));
+    reject(makeAbortError(signal));
   };
-  const timer = new Timer(() => {
+  const timer = new Timeout(() => {
     signal?.removeEventListener('abort', abort);
     resolve(value);
   }, millis, [], false);
   if (signal?.aborted) abort();
   else signal?.addEventListener('abort', abort, { once: true });
 });
-timerPromises.setInterval = async function* (millis, value, options) {
-  for (;;) yield await timerPromises.setTimeout(millis, value, options);
-};
-timerPromises.scheduler.wait = (millis, options) =>
-  timerPromises.setTimeout(millis, undefined, options);
+
+// Ticks are counted while the consumer is busy, and then yielded at once.
+async function* tick(millis, value, options = {}) {
+  checkOptions(options);
+  const { signal } = options;
+  let due = 0;
+  let wake = () => {};
+  const timer = new Timeout(() => { due += 1; wake(); }, millis, [], true);
+  const abort = () => { timer.close(); wake(); };
+  signal?.addEventListener('abort', abort, { once: true });
+  try {
+    while (!signal?.aborted) {
+      if (!due) await new Promise((resolve) => { wake = resolve; });
+      for (; due > 0; due -= 1) yield value;
+    }
+    throw makeAbortError(signal);
+  } finally {
+    timer.close();
+    signal?.removeEventListener('abort', abort);
+  }
+}
+
+async function* tickInVersion1(millis, value, options) {
+  for (;;) yield await sleep(millis, value, options);
+}
+
+timerPromises.setTimeout = sleep;
+timerPromises.setInterval = VERSION === 1 ? tickInVersion1 : tick;
+timerPromises.scheduler.wait = (millis, options) => sleep(millis, undefined, options);
+
+const { timeout: realSignalTimeout } = AbortSignal;
 AbortSignal.timeout = (millis) => {
+  const isValid = Number.isInteger(millis) && millis >= 0 && millis < 2 ** 32;
+  if (!isValid) realSignalTimeout(millis); // throws
   const controller = new AbortController();
   const error = new DOMException('The operation was aborted due to timeout', 'TimeoutError');
-  new Timer(() => controller.abort(error), millis, [], false);
+  new Timeout(() => controller.abort(error), millis, [], false);
   return controller.signal;
 };
-replacements.setTimeout[require('util').promisify.custom] = timerPromises.setTimeout;
+
+const replacements = {
+  setTimeout: (callback, millis, ...args) => startTimer(callback, millis, args, false),
+  setInterval: (callback, millis, ...args) => startTimer(callback, millis, args, true),
+  clearTimeout: clear,
+  clearInterval: clear,
+};
+replacements.setTimeout[require('util').promisify.custom] = sleep;
 Object.assign(globalThis, replacements);
 Object.assign(timersModule, replacements);
 
@@ -141,7 +263,7 @@ function reportUnseen(what) {
 const SEEN = /^(PROMISE|FSREQ|FILEHANDLE|DIRHANDLE|PIPEWRAP|TTYWRAP|WRITEWRAP|SHUTDOWN|SIGNALWRAP)/;
 const resources = ['Timeout', ...Object.keys(asyncHooks.asyncWrapProviders ?? {})];
 const unseen = new Set(resources.filter((type) => !SEEN.test(type)));
-const init = (_, type) => unseen.has(type) && reportUnseen(`Node's ${type}`);
+const init = (_, type) => !isChecking && unseen.has(type) && reportUnseen(`Node's ${type}`);
 asyncHooks.createHook({ init }).enable();
 for (const name of ['wait', 'waitAsync']) {
   const real = Atomics[name];
@@ -170,7 +292,8 @@ function rest(deadline) {
 // A program that reads stdin synchronously cannot run timers meanwhile.
 let readSynchronously = 0;
 fs.readSync = (fd, ...args) => {
-  while (fd === 0 && readSynchronously >= inputLength) rest(-1);
+  const [buffer, options, size = options?.length ?? buffer?.byteLength] = args;
+  while (fd === 0 && size && readSynchronously >= inputLength) rest(-1);
   const length = readSync(fd, ...args);
   if (fd === 0) readSynchronously += length;
   return length;
@@ -184,7 +307,7 @@ Object.defineProperty(process, 'stdin', { get: () => (stdin ??= openStdin.call(p
 const BUSY = /^(Immediate|FSReq|FileHandle|CloseReq|SimpleWrite|WriteWrap)/;
 
 function isBusy() {
-  const hasUnreadInput = stdin?._handle?.reading && stdin.bytesRead < inputLength;
+  const hasUnreadInput = stdin?._handle?.reading && stdin.bytesRead + readSynchronously < inputLength;
   return hasUnreadInput || process.getActiveResourcesInfo().some((name) => BUSY.test(name));
 }
 

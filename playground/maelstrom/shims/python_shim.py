@@ -5,6 +5,7 @@ described in playground/maelstrom/process.py.
 """
 
 import _thread
+import functools
 import io
 import os
 import select
@@ -12,8 +13,12 @@ import sys
 import time
 
 CONTROL = int(os.environ.pop("PLAYGROUND_FD"))
+VERSION = int(os.environ.pop("PLAYGROUND_SHIMS"))
 SEED = int(os.environ.pop("PLAYGROUND_SEED"))
+PID = int(os.environ.pop("PLAYGROUND_PID"))
 EPOCH = int(os.environ.pop("PLAYGROUND_EPOCH")) * 10**6
+UPTIME = int(os.environ.pop("PLAYGROUND_UPTIME")) * 10**6
+STAGGER = int(os.environ.pop("PLAYGROUND_STAGGER"))
 
 POLLS_AFTER_INPUT, POLLS_AFTER_TIME = 20, 4
 """A busy loop that has polled this often is put to sleep."""
@@ -26,6 +31,34 @@ UNSEEN_FUNCTIONS |= {"poll", "epoll", "kqueue"}
 real_select, real_read, real_start = select.select, os.read, _thread.start_new_thread
 
 
+class Builtin:
+    """Stands in for a function written in C, which a class does not bind as a method."""
+
+    def __init__(self, real, function):
+        functools.update_wrapper(self, real, updated=())
+        self._function = function
+
+    def __call__(self, /, *args, **options):
+        return self._function(*args, **options)
+
+    def __reduce__(self):
+        return self.__name__
+
+
+def replace(module, name, function):
+    builtin = Builtin(getattr(module, name), function)
+    builtin.__module__ = module.__name__  # where pickle looks for it
+    setattr(module, name, builtin)
+
+
+def check_seconds(seconds):
+    """Raise what Python raises for a duration that is negative, or no number that it can hold."""
+    if seconds < 0 or seconds != seconds:  # noqa: PLR0124 - NaN
+        raise ValueError("the duration must be non-negative")
+    if seconds > _thread.TIMEOUT_MAX + 1:
+        raise OverflowError("the duration is too large")
+
+
 class Scheduler:
     """Only the thread that holds the turn runs.  It passes the turn on when it has to wait."""
 
@@ -36,7 +69,8 @@ class Scheduler:
 
     def read_clock(self):
         """Return microseconds, never the same value twice."""
-        self.last_reading = max(self.last_reading + 1, self.now)
+        lead = STAGGER if self.now <= 1000 else 0
+        self.last_reading = max(self.last_reading + 1, self.now + lead)
         return self.last_reading
 
     def enqueue(self, is_ready, deadline=None):
@@ -97,6 +131,8 @@ class Stdout(io.FileIO):
 
 
 class Stdin(io.RawIOBase):
+    name, mode = "<stdin>", "rb"
+
     def readable(self):
         return True
 
@@ -112,8 +148,11 @@ class Stdin(io.RawIOBase):
 
 
 raw_stdout = Stdout(1, "w", closefd=False)
-stdout = io.TextIOWrapper(io.BufferedWriter(raw_stdout), "utf-8")
-stdout.reconfigure(line_buffering=sys.stdout.write_through)  # python -u
+raw_stdout.name = "<stdout>"
+if sys.stdout.write_through:  # python -u
+    stdout = io.TextIOWrapper(raw_stdout, "utf-8", sys.stdout.errors, write_through=True)
+else:
+    stdout = io.TextIOWrapper(io.BufferedWriter(raw_stdout), "utf-8", sys.stdout.errors)
 
 
 def has_unflushed_output():
@@ -137,13 +176,16 @@ def await_input():
         virtual_select([0], [], [], 0)
 
 
-def virtual_read(fd, count):
-    if fd == 0:
+def virtual_read(fd, count, /):
+    if fd == 0 and count > 0:
         await_input()
     return real_read(fd, count)
 
 
 def virtual_select(readers, writers, errors, timeout=None, busy=True):
+    readers, writers, errors = list(readers), list(writers), list(errors)
+    if timeout is not None:
+        check_seconds(timeout)
     if writers:  # the playground is about to empty a full pipe
         real_select(readers, writers, errors, 1)
     if timeout == 0 and busy and not any(real_select(readers, writers, errors, 0)):
@@ -160,46 +202,77 @@ def patch_io():
         # asyncio polls whenever it has more work to do, which is not a busy loop.
         return virtual_select(readers, writers, errors, timeout, "asyncio" not in sys.modules)
 
-    sys.stdin = sys.__stdin__ = io.TextIOWrapper(io.BufferedReader(Stdin()), "utf-8")
+    stdin = io.TextIOWrapper(io.BufferedReader(Stdin()), "utf-8", sys.stdin.errors)
+    stdin.mode, stdout.mode = "r", "w"
+    sys.stdin = sys.__stdin__ = stdin
     sys.stdout = sys.__stdout__ = stdout
-    os.read, select.select = virtual_read, virtual_select
+    replace(os, "read", virtual_read)
+    replace(select, "select", virtual_select)
     selectors.SelectSelector._select = staticmethod(selector_select)
     selectors.DefaultSelector = selectors.SelectSelector
 
 
 def patch_clocks():
-    import datetime
+    real_gettime = time.clock_gettime_ns
+    wall_clocks = {time.CLOCK_REALTIME}
+    if sys.platform == "linux" and VERSION > 1:
+        wall_clocks |= {5, 11}  # CLOCK_REALTIME_COARSE and CLOCK_TAI
 
-    def sleep(seconds):
-        if seconds < 0:
-            raise ValueError("sleep length must be non-negative")
+    def sleep(seconds, /):
+        check_seconds(seconds)
         scheduler.wait(lambda: False, seconds)
 
-    for name, base in (("time", EPOCH), ("monotonic", 0), ("perf_counter", 0)):
-        setattr(time, name, lambda base=base: (base + scheduler.read_clock()) / 1e6)
-        setattr(time, f"{name}_ns", lambda base=base: (base + scheduler.read_clock()) * 1000)
-    time.clock_gettime = lambda clock: time.clock_gettime_ns(clock) / 1e9
-    time.clock_gettime_ns = lambda clock: (
-        time.time_ns() if clock == time.CLOCK_REALTIME else time.monotonic_ns()
-    )
-    time.sleep = sleep
+    def replace_clock(name, base):
+        replace(time, name, lambda: (base + scheduler.read_clock()) / 1e6)
+        replace(time, f"{name}_ns", lambda: (base + scheduler.read_clock()) * 1000)
+
+    def clock_gettime_ns(clock, /):
+        real_gettime(clock)  # raises for an unknown clock
+        return ((EPOCH if clock in wall_clocks else UPTIME) + scheduler.read_clock()) * 1000
+
+    replace_clock("time", EPOCH)
+    replace_clock("monotonic", UPTIME)
+    replace_clock("perf_counter", UPTIME)
+    replace(time, "clock_gettime_ns", clock_gettime_ns)
+    replace(time, "clock_gettime", lambda clock, /: clock_gettime_ns(clock) / 1e9)
+    replace(time, "sleep", sleep)
+
+
+def patch_calendar():
+    import datetime
+    import gc
+
+    read_time, strftime, asctime = time.time, time.strftime, time.asctime
+
+    def default_to_now(real):
+        return lambda at=None, /: real(read_time() if at is None else at)
+
     for name in ("gmtime", "localtime", "ctime"):
-        real = getattr(time, name)
-        setattr(time, name, lambda at=None, real=real: real(time.time() if at is None else at))
-    strftime, asctime = time.strftime, time.asctime
-    time.strftime = lambda pattern, at=None: strftime(pattern, at or time.localtime())
-    time.asctime = lambda at=None: asctime(at or time.localtime())
+        replace(time, name, default_to_now(getattr(time, name)))
+    replace(time, "strftime", lambda pattern, /, *at: strftime(pattern, *at or [time.localtime()]))
+    replace(time, "asctime", lambda *at: asctime(*at or [time.localtime()]))
 
-    class VirtualDatetime(datetime.datetime):
-        @classmethod
-        def now(cls, tz=None):
-            return cls.fromtimestamp(time.time(), tz)
+    def now(cls, tz=None):
+        return cls.fromtimestamp(read_time(), tz)
 
-        @classmethod
-        def utcnow(cls):
-            return cls.now()  # the time zone is UTC
+    def utcnow(cls):
+        return now(cls, datetime.UTC).replace(tzinfo=None)
 
-    datetime.datetime = VirtualDatetime
+    # The type is changed in place: a subclass would fail `isinstance`, pickle, and libraries in C.
+    [members] = gc.get_referents(vars(datetime.datetime))
+    members.update(now=classmethod(now), utcnow=classmethod(utcnow))
+    (getattr(sys, "_clear_internal_caches", None) or sys._clear_type_cache)()
+
+
+def patch_process_id():
+    real_getpid, real_pid = os.getpid, os.getpid()
+
+    def translate(real):
+        """Keep a call with the program's own id from reaching an unrelated process."""
+        return lambda pid, *args: real(real_pid if pid == PID else pid, *args)
+
+    replace(os, "getpid", lambda: PID if real_getpid() == real_pid else real_getpid())
+    replace(os, "kill", translate(os.kill))
 
 
 def patch_randomness():
@@ -213,8 +286,8 @@ def patch_randomness():
     random.Random.seed = seed
     random.seed = random._inst.seed
     random.seed(SEED)
-    os.urandom = random._urandom = source.randbytes
-    os.getpid = lambda: 1000 + SEED % 30_000
+    replace(os, "urandom", lambda size, /: source.randbytes(size))
+    random._urandom = os.urandom
     sys.modules["_uuid"] = None  # it reads the real clock
 
 
@@ -223,6 +296,10 @@ class Lock:
         self._held = False
 
     def acquire(self, blocking=True, timeout=-1):
+        if timeout != -1:
+            if not blocking:
+                raise ValueError("can't specify a timeout for a non-blocking call")
+            check_seconds(timeout)
         if self._held:
             seconds = None if timeout < 0 else timeout
             if not (blocking and scheduler.wait(lambda: not self._held, seconds)):
@@ -251,41 +328,47 @@ def patch_threads():
     import threading
 
     def start(thread):
+        if not thread._initialized:
+            raise RuntimeError("thread.__init__() not called")
         if thread._started.is_set():
             raise RuntimeError("threads can only be started once")
         thread._started.set()
         running.append(thread)
-        real_start(run, (thread, scheduler.enqueue(lambda: True)))
+        registered = _thread.allocate_lock()
+        registered.acquire()
+        real_start(run, (thread, registered, scheduler.enqueue(lambda: True)))
+        registered.acquire()
 
-    def run(thread, gate):
-        gate.acquire()
-        thread._ident = _thread.get_ident()
+    def run(thread, registered, gate):
+        thread._ident, thread._native_id = _thread.get_ident(), _thread.get_native_id()
         threading._active[thread._ident] = thread
+        registered.release()
+        gate.acquire()
         try:
             thread.run()
-        except SystemExit:
-            pass
-        except BaseException:  # noqa: BLE001 - Python prints it and goes on, too
-            sys.excepthook(*sys.exc_info())
+        except BaseException:  # noqa: BLE001 - Python reports it and goes on, too
+            thread._invoke_excepthook(thread)
         finally:
             running.remove(thread)
             del threading._active[thread._ident]
             scheduler.pass_turn()
 
     def join(thread, timeout=None):
+        if not thread._started.is_set():
+            raise RuntimeError("cannot join thread before it is started")
+        if thread is threading.current_thread():
+            raise RuntimeError("cannot join current thread")
         scheduler.wait(lambda: thread not in running, timeout)
 
+    running.append(threading.main_thread())
     threading.Lock = threading._allocate_lock = Lock
     threading.RLock, threading._time = threading._PyRLock, time.monotonic
     threading.Thread.start, threading.Thread.join = start, join
-    threading.Thread.is_alive = lambda thread: (
-        thread in running or thread is threading.main_thread()
-    )
+    threading.Thread.is_alive = lambda thread: thread in running
     sys.modules["_queue"] = None  # its SimpleQueue blocks on a real lock
 
 
 def report_unseen_waits():
-    import functools
     import signal
 
     @functools.cache
@@ -298,7 +381,7 @@ def report_unseen_waits():
     sys.addaudithook(lambda event, _: event in UNSEEN_EVENTS and report(event))
     for module in (signal, os, select, _thread):
         for name in vars(module).keys() & UNSEEN_FUNCTIONS:
-            setattr(module, name, wrap(f"{module.__name__}.{name}", getattr(module, name)))
+            replace(module, name, wrap(f"{module.__name__}.{name}", getattr(module, name)))
 
 
 def run_program(path):
@@ -311,21 +394,38 @@ def run_program(path):
             code = compile(file.read(), path, "exec")
         exec(code, vars(module))
     except SystemExit as exit:
-        if isinstance(exit.code, int | None):
-            return exit.code or 0
-        print(exit.code, file=sys.stderr)
-        return 1
+        if exit.code not in (None, 0):
+            return report_exit(exit)
     except BaseException as error:  # noqa: BLE001 - printed without this file's frame
         error.__traceback__ = error.__traceback__.tb_next
         sys.excepthook(type(error), error, error.__traceback__)
         return 1
-    scheduler.wait(lambda: all(thread.daemon for thread in running))
+    shut_down()
     return 0
+
+
+def report_exit(exit):
+    """Print the message of a failing `sys.exit`, and return its status."""
+    if isinstance(exit.code, int):
+        return exit.code
+    print(exit.code, file=sys.stderr)
+    return 1
+
+
+def shut_down():
+    """Wait for the other threads, as Python does when the main thread has ended."""
+    import atexit
+
+    del running[0]
+    scheduler.wait(lambda: all(thread.daemon for thread in running))
+    atexit._run_exitfuncs()
 
 
 if __name__ == "__main__":
     this_module = sys.modules["__main__"]  # keeps these globals alive
     patch_clocks()
+    patch_calendar()
+    patch_process_id()
     patch_io()
     patch_randomness()
     patch_threads()

@@ -17,6 +17,9 @@ import wasmtime
 CONTROL = int(os.environ["PLAYGROUND_FD"])
 SEED = int(os.environ["PLAYGROUND_SEED"])
 EPOCH = int(os.environ["PLAYGROUND_EPOCH"]) * 10**6
+PID = int(os.environ.pop("PLAYGROUND_PID"))
+STAGGER = int(os.environ.pop("PLAYGROUND_STAGGER"))
+del os.environ["PLAYGROUND_SHIMS"], os.environ["PLAYGROUND_UPTIME"]  # saved runs had neither
 
 ARGUMENTS = [b"node", *map(os.fsencode, sys.argv[2:])]
 # The number of the control socket varies, and nothing that a program sees may.
@@ -58,9 +61,14 @@ class Wasi:
         self.write(offset, struct.pack(layout, *values))
 
     def clock_time_get(self, clock, _precision, result):
-        self.last_reading = max(self.last_reading + 1, self.now)
+        lead = STAGGER if self.now <= 1000 else 0
+        self.last_reading = max(self.last_reading + 1, self.now + lead)
         base = EPOCH if clock == REALTIME else 10**6  # Go rejects a monotonic time of 0
         self.pack("<Q", result, (base + self.last_reading) * 1000)
+
+    def getpid(self):
+        """Answer the call that the build adds to Go's package syscall, since WASI has none."""
+        return PID
 
     def random_get(self, buffer, length):
         self.write(buffer, self.random.randbytes(length))
@@ -83,6 +91,9 @@ class Wasi:
     def fd_fdstat_get(self, fd, result):
         # With a non-blocking stdin, Go waits in poll_oneoff, which reveals its next deadline.
         self.pack("<BxH4xQQ", result, CHARACTER_DEVICE, NONBLOCK if fd == 0 else 0, 0, 0)
+
+    def fd_filestat_get(self, fd, result):
+        return self.write(result, bytes(64)) if fd < ROOT else ENOSYS  # WASI has no type for pipes
 
     def fd_prestat_get(self, fd, result):
         if fd != ROOT:

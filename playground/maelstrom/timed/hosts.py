@@ -17,7 +17,6 @@ from playground.maelstrom.process import (
     VirtualProcess,
     Wait,
 )
-from playground.maelstrom.reactions import Origin
 from playground.maelstrom.real_time import RealTimeProcess
 from playground.protocol import Pid
 
@@ -38,8 +37,7 @@ class Hosts:
         """Start a node's process, in place of any earlier one."""
         if node.pid in self._processes:
             self._processes.pop(node.pid).close()
-        origin = Origin(node.pid, node.seed, life, node.real_time)
-        self._processes[node.pid] = node.program.start(origin)
+        self._processes[node.pid] = node.program.start(node.make_origin(life))
 
     def react(self, pid: Pid, stimulus: Stimulus) -> Reaction:
         raise NotImplementedError

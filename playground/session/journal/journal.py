@@ -18,6 +18,7 @@ from typing import Any, NamedTuple
 import msgspec
 
 from playground.catalog import catalog, scenario
+from playground.catalog.program_names import is_program, restore_setup
 from playground.catalog.scenario import Assumptions, assumptions_of
 from playground.session.journal.last_session import (
     DAMAGED_BYTES,
@@ -30,6 +31,7 @@ from playground.session.journal.last_session import (
 from playground.session.journal.locks import try_lock
 from playground.session.long_run import Cancelled, LongTask, Slices, execute_all
 from playground.session.playback.playback import Playback
+from playground.session.playback.portable import stamp_setup
 from playground.session.session import Session
 from playground.text.errors import BadInput, Place
 from playground.text.grammar import parse
@@ -306,7 +308,7 @@ def _build_header(session: Session, playback: Playback | None) -> dict[str, Any]
         "scenario": str(playback.file.path.resolve()) if playback else None,
         "source": playback.file.source if playback else None,
         "protocol": session.protocol.place,
-        "setup": session.setup,
+        "setup": stamp_setup(session.protocol, session.setup),
         "model": msgspec.to_builtins(assumptions_of(session.world.rules.model)),
     }
 
@@ -315,9 +317,13 @@ def _open_session(about: dict[str, Any]) -> tuple[Session, Playback | None]:
     """Create the session for a header. Use its copy of the scenario, as the file may differ."""
     try:
         if about["scenario"]:
-            playback = Playback(scenario.parse(about["source"], Path(about["scenario"])))
+            file = scenario.parse(about["source"], Path(about["scenario"]))
+            if is_program(file.scenario.protocol):  # only the header may name the shims' version
+                file.scenario.setup = restore_setup(file.scenario.protocol, about["setup"])
+            playback = Playback(file)
             return playback.session, playback
-        protocol, setup = catalog.load(about["protocol"]), about["setup"]
+        protocol = catalog.load(about["protocol"])
+        setup = restore_setup(protocol.name, about["setup"])
         model = msgspec.convert(about["model"], Assumptions).over(protocol, protocol.setup(setup))
         return Session(protocol, setup, model), None
     except (KeyError, TypeError, AttributeError, msgspec.ValidationError) as error:

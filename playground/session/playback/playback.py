@@ -11,6 +11,7 @@ from warnings import warn_explicit
 
 from playground.catalog import catalog
 from playground.catalog.parts import Numbering, Until, check_parts
+from playground.catalog.program_names import restore_setup
 from playground.catalog.scenario import Scenario, ScenarioFile, ScenarioStep
 from playground.core import CannotStep
 from playground.core.errors import nondeterminism_message
@@ -84,16 +85,19 @@ class Playback:
         self._outdated: dict[int, list[str]] = {}  # the warnings of each step's expectations
         with self._locate_errors("protocol"):
             protocol = catalog.load(self.scenario.protocol, file.path.parent, again)
+        setup = self.scenario.setup
+        if self.scenario.program_hash:  # it was saved, not written by hand
+            setup = restore_setup(protocol.name, setup)
         try:
-            nodes = protocol.setup(self.scenario.setup)
+            nodes = protocol.setup(setup)
             model = self.scenario.model.over(protocol, nodes)
-            self.session = Session(protocol, self.scenario.setup, model)
+            self.session = Session(protocol, setup, model)
         except BadInput as error:
             raise error.at(self._setup_place(error)) from None
         if self.numbering.exceeds(self.scenario.start):
             raise BadInput(f"the script has only {self.numbering.steps} steps", file.place("start"))
         self._commands = [self._parse_step(i, step) for i, step in enumerate(self.scenario.step)]
-        complete = protocol.include_standby(self.scenario.setup)
+        complete = protocol.include_standby(setup)
         self._check_names(Session(protocol, complete, model) if complete else self.session)
 
     @property

@@ -43,8 +43,16 @@ def strip_folders(name: str) -> str:
     return Path(name).name if Path(name).is_absolute() else name
 
 
+def stamp_setup(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return the set-up to save with a run. That of a program names the version of its shims."""
+    if not program_names.is_program(protocol.name):
+        return setup
+    return {"shims": protocol.parameters["shims"].default, **setup}
+
+
 def spell_setup(protocol: ProtocolFile, setup: Mapping[str, Any]) -> dict[str, Any]:
     """Return a set-up as a file holds it. Raises BadInput for a value that no file can hold."""
+    setup = stamp_setup(protocol, setup)
     defaults = {name: parameter.default for name, parameter in protocol.parameters.items()}
     spelled = {}
     for name, value in (defaults | dict(setup)).items():

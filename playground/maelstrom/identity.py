@@ -1,0 +1,56 @@
+"""What sets one process apart from the others, as the variables that its shim reads."""
+
+from __future__ import annotations
+
+from zlib import crc32
+
+from playground.protocol import Pid
+from playground.values import Record
+
+SHIMS_VERSION = 2
+"""The newest version of the random values, process ids and clocks that programs see."""
+
+EPOCH, LIFETIME_SECONDS = 1_700_000_000, 3_600
+"""The Unix time at which a node first starts, and how much later each restart is."""
+
+PIDS_PER_LIFE = 32
+"""More than a cluster has nodes, so that no two processes of a run share an id."""
+
+STAGGER_MICROS = 7
+"""Until `init`, each node's clock is this far ahead of the previous node's, because programs seed
+generators with the time. The largest lead stays below the time that a message takes."""
+
+GO_PID_IN_WASI = 3
+
+
+class Origin(Record):
+    """The start of one life of a node. `shims` is the version of the values that it sees."""
+
+    pid: Pid
+    seed: int
+    life: int
+    real_time: bool
+    shims: int
+
+    @property
+    def index(self) -> int:
+        return int(self.pid[1:])
+
+
+def make_shim_variables(origin: Origin, is_wasi: bool) -> dict[str, str]:
+    """Return the variables that the module `process` describes.
+
+    Saved runs depend on these values and on what a shim derives from them. Change either only
+    under a new version.
+    """
+    seed = crc32(f"{origin.pid} {origin.seed} {origin.life}".encode())
+    elapsed = origin.life * LIFETIME_SECONDS
+    values = {"SHIMS": origin.shims, "SEED": seed, "EPOCH": EPOCH + elapsed}
+    if origin.shims == 1:
+        pid = GO_PID_IN_WASI if is_wasi else 1000 + seed % 30_000
+        values |= {"PID": pid, "UPTIME": 0, "STAGGER": 0}
+    else:
+        first_pid = 1000 + crc32(str(origin.seed).encode()) % 20_000
+        pid = first_pid + origin.life * PIDS_PER_LIFE + origin.index
+        values |= {"PID": pid, "UPTIME": elapsed, "STAGGER": origin.index * STAGGER_MICROS}
+    return {f"PLAYGROUND_{name}": str(value) for name, value in values.items()}
