@@ -41,7 +41,7 @@ class LinearizabilityResult(CheckResult):
     prefix    if not, the shortest non-linearizable prefix of the operations on one key; pending
               operations have the outcome "info", and the offending operation is last
     shortest  whether the prefix is known to be the shortest; false if time ran out
-    possible  the states that the object could have had at the offending response
+    possible  the states that the object could have had during the offending operation
     tried     the number of configurations visited
     """
 
@@ -151,6 +151,12 @@ EFFORT_PER_RESPONSE = 3
 EXPLANATION_EFFORT = 30_000
 """The effort to spend on explaining a violation, in addition to a few passes over the history."""
 
+MAX_RECHECKED_OPERATIONS = 250_000
+"""The operations to check again, over all values that an offending read might have returned."""
+
+MAX_NAMED_STATES = 20
+"""Of more possible states than this, an explanation names six."""
+
 
 def _find_shortest_prefix(
     history: History, obj: Sequential[Any], deadline: float | None, found: Ordering
@@ -198,7 +204,7 @@ def _search_unpruned(
 def _build_refutation(prefix: _Prefix, tried: int, deadline: float | None) -> LinearizabilityResult:
     clash = prefix.clash
     try:
-        found = _find_possible_states(prefix, deadline)
+        found = _try_candidate_reads(prefix, deadline) or _find_possible_states(prefix, deadline)
     except (OutOfTime, TooLarge):
         found = None
     others = [op for op in prefix.operations if op is not clash and op.outcome != "fail"]
@@ -208,6 +214,26 @@ def _build_refutation(prefix: _Prefix, tried: int, deadline: float | None) -> Li
     return LinearizabilityResult(
         False, sentence, (clash,), (), order, prefix.shortest, possible=possible, tried=tried
     )
+
+
+def _try_candidate_reads(prefix: _Prefix, deadline: float | None) -> Ordering | None:
+    """Find the values that a read in place of the violation could return; None if that takes too
+    long. Each check keeps all pruning, so concurrent writes that nobody reads cost little.
+    """
+    obj, clash = prefix.obj, prefix.clash
+    reads = obj.list_candidate_reads(prefix.operations, clash) if clash.outcome == "ok" else None
+    if not reads or len(reads) * len(prefix.operations) > MAX_RECHECKED_OPERATIONS:
+        return None
+    others, states = [op for op in prefix.operations if op is not clash], []
+    for read in reads:
+        frontier = Frontier([*others, read], obj, deadline)
+        try:
+            found = frontier.search(EXPLANATION_EFFORT * 5 + EFFORT_PER_RESPONSE * frontier.least)
+        except GaveUp:
+            return None
+        if found.possible:
+            states.append(read.result)
+    return Ordering(False, reached=prefix.end, states=tuple(states)) if states else None
 
 
 def _find_possible_states(prefix: _Prefix, deadline: float | None) -> Ordering | None:
@@ -249,8 +275,9 @@ def _describe_violation(prefix: _Prefix, found: Ordering | None) -> str:
 def _describe_states(clash: Operation, obj: Sequential[Any], found: Ordering) -> str:
     """Describe the possible states, as in "the register could only hold 2 or 3"."""
     it = "it" if clash.key is not None else f"the {obj.name}"
-    choice = sorted(map(obj.words, found.states))
-    if len(choice) > 6:
+    words = map(obj.words, found.states)
+    choice = sorted(words, key=lambda word: word.zfill(20) if word.isdigit() else word)
+    if len(choice) > MAX_NAMED_STATES:
         choice[6:] = [f"one of {len(choice) - 6} other values"]
     if found.unshown:
         choice.append("a value that was never read")

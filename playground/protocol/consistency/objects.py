@@ -72,6 +72,12 @@ class Sequential(Generic[S]):
         """Return a state in which the operation has its recorded result, if one is easy to find."""
         return None
 
+    def list_candidate_reads(self, history: History, op: Operation) -> list[Operation] | None:
+        """Return a read in place of `op` for each state that the object may have had during it, and
+        perhaps for others. Return None if they are not easy to list.
+        """
+        return None
+
     def value(self, state: S) -> Hashable:
         """Return the value that a state represents."""
         return state
@@ -105,6 +111,11 @@ class Register(Sequential[Hashable]):
 
     def needed(self, op: Operation) -> Hashable:
         return op.result if op.f == "read" else None
+
+    def list_candidate_reads(self, history: History, op: Operation) -> list[Operation] | None:
+        recent, is_overwritten = _list_recent_updates(history, op, "read", "write")
+        values = [_parse_cas(each.call)[1] if each.f == "cas" else each.value for each in recent]
+        return _make_reads(op, "read", values if is_overwritten else [self.initial, *values])
 
     def outlook(self, history: History) -> Lookahead:
         return register_lookahead(history, self.initial)
@@ -155,6 +166,13 @@ class KeyValue(Sequential[Hashable]):
 
     def pure(self, call: Invocation, result: Any) -> bool:
         return call.f == "get"
+
+    def list_candidate_reads(self, history: History, op: Operation) -> list[Operation] | None:
+        recent, is_overwritten = _list_recent_updates(history, op, "get", "put")
+        if any(each.f == "append" for each in recent):
+            return None
+        values = [each.value for each in recent]
+        return _make_reads(op, "get", values if is_overwritten else [self.initial, *values])
 
     def outlook(self, history: History) -> Lookahead:
         return string_lookahead(history, self.initial)
@@ -286,6 +304,26 @@ class Keyed(Sequential[Map[Hashable, Any]]):
 def keyed(obj: Sequential[Any]) -> Keyed:
     """Wrap an object in a `Keyed` store, unless it already is one."""
     return obj if isinstance(obj, Keyed) else Keyed(each=obj)
+
+
+def _list_recent_updates(
+    history: History, op: Operation, read: str, write: str
+) -> tuple[list[Operation], bool]:
+    """Return the other updates that no write has certainly overwritten before `op`, and whether
+    one has overwritten the initial state.
+    """
+    updates = [
+        each for each in history if each.f != read and each.outcome != "fail" and each is not op
+    ]
+    settled = [each for each in updates if each.f == write and each.before(op)]
+    if not settled:
+        return updates, False
+    latest = max(settled, key=lambda each: each.invoked)
+    return [each for each in updates if not each.before(latest)], True
+
+
+def _make_reads(op: Operation, read: str, values: Iterable[Hashable]) -> list[Operation]:
+    return [replace(op, f=read, value=None, result=value) for value in dict.fromkeys(values)]
 
 
 def _parse_cas(call: Invocation) -> tuple[Hashable, Hashable]:
