@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from itertools import islice
 
 from playground.maelstrom.errors import excerpt
+from playground.maelstrom.exit_cause import describe_logged_error
 from playground.maelstrom.reactions import Past
 
 MAX_REACTIONS = 2_000
@@ -32,5 +33,16 @@ def split_log(log: str) -> Iterator[str]:
             yield excerpt(" ".join(words), MAX_LENGTH)
 
 
-def quote_entry(last: str) -> str:
+def join_log(past: Past) -> str:
+    """Return all that a node has logged."""
+    return "".join(each.reaction.log for each in past.path())
+
+
+def quote_error(log: str) -> str:
+    error = describe_logged_error(log)
+    return f"; it logged {error}" if error else ""
+
+
+def quote_last_entry(log: str) -> str:
+    last = next(split_log(log), "")
     return f" (its log ends with `{excerpt(last, 200)}`)" if last else ""

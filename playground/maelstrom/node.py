@@ -6,7 +6,7 @@ from itertools import islice, takewhile
 
 from playground.maelstrom.errors import CannotRun, SlowStart, excerpt
 from playground.maelstrom.identity import Origin
-from playground.maelstrom.logs import log_entries, quote_entry
+from playground.maelstrom.logs import join_log, log_entries, quote_error, quote_last_entry
 from playground.maelstrom.messages import (
     Body,
     JsonMessage,
@@ -162,13 +162,17 @@ class Node(Role):
                 # Unflushed output is only detected in a program that has no deadline.
                 undetected = self.real_time or self.deadline is not None
                 hint = "; is stdout flushed after each message?" if undetected else ""
-                log = quote_entry(next(log_entries(self.past), ""))
-                how = f"did not answer {kind} with {kind}_ok{hint}{log}"
+                log = self._read_log()
+                cause = quote_error(log) or hint + quote_last_entry(log)
+                how = f"did not answer {kind} with {kind}_ok{cause}"
                 if self.real_time:
                     raise SlowStart(f"{self.pid} {how}")
                 self._fail(how)
             else:
                 asked_others = self._run(Wait.OUTPUT)
+
+    def _read_log(self) -> str:
+        return join_log(self.past) if self.past else ""
 
     def _run(self, stimulus: Stimulus) -> bool:
         """Return whether the program sent a message to another node."""
@@ -202,7 +206,7 @@ class Node(Role):
         try:
             following = self.check_setup_reply(self.awaited, message)
         except ValueError as error:
-            self._fail(str(error))
+            self._fail(f"{error}{quote_error(self._read_log())}")
             return
         if following:
             self._set_up(following)

@@ -221,7 +221,7 @@ class Process:
         if status < 0:
             how = f"was killed by a signal ({signal.strsignal(-status)})"
         cause = guess_exit_cause(self._get_earlier_log() + self._log.decode(errors="replace"))
-        return ProcessFailed(f"{how}: {excerpt(cause, 160)}" if cause else how)
+        return ProcessFailed(f"{how}: {cause}" if cause else how)
 
     def _get_earlier_log(self) -> str:
         """Return what earlier reactions have logged that may explain an exit in this one."""

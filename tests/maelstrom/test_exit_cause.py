@@ -19,20 +19,25 @@ LOGS = {
     "Error: bad input: unknown variant `ts`": "Error: bad input\n\nCaused by:\n    0: line 1\n"
     "    1: unknown variant `ts`\n\nStack backtrace:\n   0: main\n",
     "Error: bad input: EOF": "Error: bad input\n\nCaused by:\n    EOF\n",
-    "panic: no row": "panic: no row\n\ngoroutine 1 [running]:\nmain.onError()\n\t/a.go:5 +0x25\n",
-    "Stale: term 3": 'Traceback (most recent call last):\n  File "a.py", line 1\n    f()\n    ^^^\n'
+    "panic: no row (/a.go:5)": "panic: no row\n\ngoroutine 1 [running]:\n"
+    "main.onError()\n\t/a.go:5 +0x25\n",
+    "Stale: term 3 (a.py:1)": "Traceback (most recent call last):\n"
+    '  File "a.py", line 1\n    f()\n    ^^^\n'
     "Stale: term 3\n",
-    "TypeError: no row": "/a.js:1\nthrow new TypeError('no row')\n^\n\nTypeError: no row\n"
+    "TypeError: no row (/a.js:1)": "/a.js:1\nthrow new TypeError('no row')\n^\n\n"
+    "TypeError: no row\n"
     "    at f (/a.js:1:7) {\n  code: 1\n}\n\nNode.js v20.1.0\n",
     "KeyError: 1": "  | ExceptionGroup: unhandled\n  +-+---------- 1 ----------\n"
     "    | Traceback (most recent call last):\n    | KeyError: 1\n    +----------------\n",
     "TSError: Unable to compile: error TS1": "  ^\nTSError: Unable to compile:\nerror TS1\n",
-    "a string": "\n/a.js:1\nthrow 'a string'\n^\na string\n(Use `node --trace-uncaught ...`)\n",
-    "Error: no row": "\x1b[1m\x1b[31merror\x1b[0m: Uncaught (in promise) Error: no row\n"
+    "a string (/a.js:1)": ""
+    "\n/a.js:1\nthrow 'a string'\n^\na string\n(Use `node --trace-uncaught ...`)\n",
+    "Error: no row (/a.ts:1)": "\x1b[1m\x1b[31merror\x1b[0m: Uncaught (in promise) "
+    "Error: no row\n"
     "throw new Error('no row')\n      ^\n    at file:///a.ts:1:7\n",
     "java.io.IOException: no row": 'Exception in thread "main" java.lang.RuntimeException: x\n'
     "\tat A.main(A.java:1)\nCaused by: java.io.IOException: no row\n\t... 1 more\n",
-    "no row (Stale)": "a.rb:2:in `f': no row (Stale)\n\tfrom a.rb:3:in `<main>'\n",
+    "no row (Stale) (a.rb:2)": "a.rb:2:in `f': no row (Stale)\n\tfrom a.rb:3:in `<main>'\n",
     "std::out_of_range: map::at": "terminate called after throwing an instance of "
     "'std::out_of_range'\n  what():  map::at\n",
     "cannot read the configuration": "starting\ncannot read the configuration\nexit status 1\n",

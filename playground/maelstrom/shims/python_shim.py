@@ -53,7 +53,7 @@ def replace(module, name, function):
 
 def check_seconds(seconds):
     """Raise what Python raises for a duration that is negative, or no number that it can hold."""
-    if seconds < 0 or seconds != seconds:  # noqa: PLR0124 - NaN
+    if seconds < 0 or seconds != seconds:  # only NaN differs from itself
         raise ValueError("the duration must be non-negative")
     if seconds > _thread.TIMEOUT_MAX + 1:
         raise OverflowError("the duration is too large")

@@ -23,7 +23,7 @@ from playground.core import (
 from playground.core.handling import run_handlers
 from playground.core.layers import call_for
 from playground.maelstrom.clients import Client, GiveUp, Request, history, pair_operations
-from playground.maelstrom.logs import quote_entry, split_log
+from playground.maelstrom.logs import quote_error, quote_last_entry
 from playground.maelstrom.messages import JsonMessage, line_of, sender_of
 from playground.maelstrom.node import (
     Misbehaved,
@@ -114,8 +114,9 @@ class TimedCluster:
             limit = REAL_SETUP_LIMIT if real_time else WAKE_LIMIT
             self.pass_time(limit, until=lambda: not self._awaited)
             for pid in self._awaited:
-                log = quote_entry(next(split_log(self._logs.get(pid, "")), ""))
-                how = f"did not answer {kind} with {kind}_ok{log}"
+                log = self._logs.get(pid, "")
+                cause = quote_error(log) or quote_last_entry(log)
+                how = f"did not answer {kind} with {kind}_ok{cause}"
                 has_started_before = not any(node.awaited for node in nodes)
                 if real_time and (has_started_before or self.hosts.holdup > MAX_HOLDUP):
                     raise SlowMachine(f"{pid} {how}, perhaps because this machine is busy")
@@ -206,7 +207,8 @@ class TimedCluster:
         try:
             following = self._nodes[pid].check_setup_reply(self._awaited.pop(pid), message)
         except ValueError as error:
-            raise NodeMisbehaved(pid, str(error)) from None
+            how = f"{error}{quote_error(self._logs.get(pid, ''))}"
+            raise NodeMisbehaved(pid, how) from None
         if following and self._lives[pid]:
             self._set_up(pid, following)
         else:

@@ -1,5 +1,7 @@
 """Reads the name of a probe, and prints what it observes. See test_shims.py."""
 
+# ruff: noqa: T201
+
 import _thread
 import asyncio
 import copy
