@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager, redirect_stdout
+from contextlib import contextmanager, nullcontext, redirect_stdout
 from dataclasses import replace
 from pathlib import Path
 from time import monotonic
@@ -67,7 +67,7 @@ def starting_point(
             raise BadInput(f"{target} is a protocol and has no steps; leave out --until")
         protocol, began = catalog.load(target), monotonic()
         # A program has few nodes, and its first build takes long whatever their number.
-        with _limit_setup([] if is_program(target) else sets, bounds):
+        with nullcontext() if is_program(target) else _limit_setup(sets, bounds):
             session = Session(protocol, parse_settings(sets))
             if auth:
                 session = Session(protocol, session.setup, _with_auth(session, auth))

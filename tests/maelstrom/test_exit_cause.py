@@ -30,8 +30,8 @@ LOGS = {
     "KeyError: 1": "  | ExceptionGroup: unhandled\n  +-+---------- 1 ----------\n"
     "    | Traceback (most recent call last):\n    | KeyError: 1\n    +----------------\n",
     "TSError: Unable to compile: error TS1": "  ^\nTSError: Unable to compile:\nerror TS1\n",
-    "a string (/a.js:1)": ""
-    "\n/a.js:1\nthrow 'a string'\n^\na string\n(Use `node --trace-uncaught ...`)\n",
+    "a string (/a.js:1)": "\n/a.js:1\nthrow 'a string'\n^\na string\n"
+    "(Use `node --trace-uncaught ...`)\n",
     "Error: no row (/a.ts:1)": "\x1b[1m\x1b[31merror\x1b[0m: Uncaught (in promise) "
     "Error: no row\n"
     "throw new Error('no row')\n      ^\n    at file:///a.ts:1:7\n",
