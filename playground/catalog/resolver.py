@@ -88,13 +88,17 @@ def resolve(name: str, kinds: Collection[str] = KINDS) -> Entry | None:
         raise AmbiguousName(name, found)
     if found or exact:
         return next(iter(found), None)
+    raise BadInput(_describe_miss(name, what, listed, kinds))
+
+
+def _describe_miss(name: str, what: str, listed: Sequence[Entry], kinds: Collection[str]) -> str:
     if other := match_whole_name(name, listed):
-        raise BadInput(f"{name!r} is the {other[0].kind} {other[0].name}, not a {what}")
+        return f"{name!r} is the {other[0].kind} {other[0].name}, not a {what}"
     if lacking := not_included.find(name[:MAX_NAME_LENGTH]):
-        raise BadInput(lacking.describe())
+        return lacking.describe()
     if near := suggest(name, [entry for entry in listed if entry.kind in kinds]):
-        raise BadInput(f"unknown {what} {name!r}; did you mean {near}?")
-    raise BadInput(describe_unlisted(what, name[:MAX_NAME_LENGTH], (), SUFFIXES[next(iter(kinds))]))
+        return f"unknown {what} {name!r}; did you mean {near}?"
+    return describe_unlisted(what, name[:MAX_NAME_LENGTH], (), SUFFIXES[next(iter(kinds))])
 
 
 def is_path(name: str) -> bool:

@@ -67,15 +67,21 @@ def join_name(arguments: Sequence[str], kinds: Collection[str], several: bool) -
     has_script = any(word.startswith("--script") for word in arguments)
     if all(exact) or (several and (comparisons.exists(words[0]) or has_script)):
         return [*arguments]
+    if _is_one_name(words, kinds, several):
+        return [" ".join(words), *arguments[len(words) :]]
+    return [*arguments]
+
+
+def _is_one_name(words: Sequence[str], kinds: Collection[str], several: bool) -> bool:
     own = [entry for end in (".toml", ".py") for entry in entries.list_local(end) if entry.aliases]
     listed, name = [*entries.list_installed(), *own], " ".join(words)
-    if not several and not resolver.match_whole_name(words[0], listed) and not exact[0]:
-        return [name, *arguments[len(words) :]]  # "Fast" alone must not stand for "Fast Paxos"
-    apart = several and all(len(resolver.find_candidates(w, listed, kinds)) == 1 for w in words)
-    is_known = resolver.match_whole_name(name, listed) or not_included.find(name)
-    if is_known or (not apart and resolver.find_candidates(name, listed, kinds)):
-        return [name, *arguments[len(words) :]]
-    return [*arguments]
+    if resolver.match_whole_name(name, listed) or not_included.find(name):
+        return True
+    if several and all(len(resolver.find_candidates(w, listed, kinds)) == 1 for w in words):
+        return False
+    if not several and not resolver.match_whole_name(words[0], listed):
+        return True  # or "Weighted" alone would stand for "Weighted Paxos"
+    return bool(resolver.find_candidates(name, listed, kinds))
 
 
 def is_recognised(name: str) -> bool:

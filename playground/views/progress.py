@@ -70,10 +70,10 @@ def list_unanswerable(state: State, outlook: Outlook) -> list[ClientRequest]:
 
 def list_notes(state: State, outlook: Outlook) -> list[Cell]:
     """Return what the goals do not tell: who waits in vain, and which side is served."""
-    notes = []
-    if STUCK.isdisjoint(outlook.words.values()) and (waiting := list_unanswerable(state, outlook)):
+    notes, waiting = [], list_unanswerable(state, outlook)
+    if waiting and STUCK.isdisjoint(outlook.words.values()):
         notes.append((f"⊘ {_name_requests(waiting)} cannot be answered", "bad"))
-    return [*notes, (service, "warn")] if (service := describe_service(state)) else notes
+    return [*notes, (service, "warn")] if (service := describe_service(state, waiting)) else notes
 
 
 def _describe_faults(state: State) -> str:
@@ -94,13 +94,15 @@ def _state_of(pids: Sequence[Pid], words: str) -> str:
     return f"{node_list(pids)} {'are' if pids[1:] else 'is'} {words}" if pids else ""
 
 
-def describe_service(state: State) -> str:
+def describe_service(state: State, unanswerable: Sequence[ClientRequest] = ()) -> str:
     """Say which sides have answered a request during the partition, and who is behind; or "".
 
     This needs no lookahead, so it reads the same while the cluster runs and while it is paused.
+    Only a side that can no longer answer the request that it once did is left out.
     """
     world, partition = state.world, partition_of(state.world)
     proofs = {side: found for side in partition.sides if (found := _find_proof(state, side))}
+    proofs = {side: p for side, p in proofs.items() if not _is_outdated(p, unanswerable)}
     if not partition.split or not proofs:
         return ""
     first, *others = proofs
@@ -123,6 +125,11 @@ def describe_service(state: State) -> str:
     behind = rule and rule.anywhere and all(type(world.nodes[pid]) in roles for pid in apart)
     rest = _state_of(apart, f"{CUT_OFF_LABEL} and behind" if behind else CUT_OFF_LABEL)
     return f"{serves}; {rest}" if rest else serves
+
+
+def _is_outdated(proof: ClientRequest, unanswerable: Sequence[ClientRequest]) -> bool:
+    later = (each for each in unanswerable if each.step > proof.step and each.pid == proof.pid)
+    return any(type(each.input) is type(proof.input) for each in later)
 
 
 def _find_proof(state: State, side: Sequence[Pid]) -> ClientRequest | None:

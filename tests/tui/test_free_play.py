@@ -8,7 +8,7 @@ from random import Random
 
 import pytest
 
-from playground.catalog import catalog
+from playground.catalog import catalog, scenarios
 from playground.protocol.labels import SEPARATOR
 from playground.protocol.pictures import DOWN, LEADS, Table
 from playground.session.events import spell
@@ -23,13 +23,13 @@ from playground.tui.keys.offers import Situation, explain_refusal, name_enter, o
 from playground.views.hues import Hues
 from playground.views.message_labels import Labels, Payload, split_label
 from playground.views.pictures import drawing_of
-from playground.views.progress import describe_service, list_cut_off, list_unanswerable
+from playground.views.progress import describe_service, list_cut_off, list_notes, list_unanswerable
 from playground.views.requests import request_outcome
 from playground.views.selection import Selection
 from playground.views.stage.cards import list_extras
 from playground.views.stage.scene import Look, Scene
 from playground.views.view import node_view
-from tests.helpers import with_workload
+from tests.helpers import playback, with_workload
 
 FORMS = {
     "ask": message_forms.ask_form,
@@ -151,3 +151,14 @@ def test_every_offered_key_works_and_the_panes_agree(name):
 def test_longer_free_play_and_its_outlook(name):
     for seed in range(1, 5):
         check_outlook(play_at_random(name, seed, 15 * seed))
+
+
+def test_a_side_that_can_no_longer_answer_is_not_said_to_answer():
+    """The cut-off replica has answered a read, and then lost its lease."""
+    lesson = playback(scenarios.find("megastore_cut_off").read_text("utf-8"))
+    while not lesson.over:
+        lesson.next()
+    state, properties = lesson.session.state, lesson.session.properties
+    outlook = run_to_end(foresee(state, properties, list_cut_off(state)))
+    notes = [text for text, _ in list_notes(state, outlook)]
+    assert notes == ["the majority answers requests; r3,c3 are cut off"]
