@@ -12,6 +12,9 @@ Why      Each message carries a vector clock: the number of messages from each p
          broadcast: it cannot see hidden channels, such as a phone call.
 Roles    p1, p2, .. are identical. They send as in `best_effort_broadcast`: if a sender crashes
          midway, some processes hold back every message that depends on the lost one forever.
+Limits   The paper's CBCAST also covers several groups, and completes a crashed sender's multicast
+         when the view changes (see `virtual_synchrony`). Here there is one fixed group, and no such
+         recovery.
 Cost     n-1 messages and 1 delay. Each message carries n counters.
 Source   Birman, Schiper and Stephenson, "Lightweight Causal and Atomic Group Multicast" (1991).
 Aliases  causal order, causal multicast, causal order broadcast, causally ordered multicast,

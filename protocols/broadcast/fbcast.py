@@ -9,6 +9,8 @@ Why      Each sender gives its messages sequence numbers. A process that has del
          holds back number 5 until it has delivered number 4.
 Roles    p1, p2, .. are identical. They send as in `best_effort_broadcast`: if a sender crashes
          midway, some processes never receive that message, and hold back its later ones forever.
+Limits   Hadzilacos and Toueg build FIFO broadcast on reliable broadcast, so their correct processes
+         deliver the same messages even if a sender crashes. This one does not promise that.
 Cost     n-1 messages and 1 delay.
 Source   Birman and Joseph, "Reliable Communication in the Presence of Failures" (1987); Hadzilacos
          and Toueg, "A Modular Approach to Fault-Tolerant Broadcasts" (1994).

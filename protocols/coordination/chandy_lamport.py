@@ -6,7 +6,8 @@ count money twice, or miss it, because it moves in the meantime.
 Promise  The recorded node and channel states form a consistent cut: the system could have been in
          exactly this state at some moment between the start and the end of the snapshot. No money
          is missing from it, and none is counted twice.
-Model    Asynchronous. Links are reliable and FIFO. No crashes or Byzantine faults.
+Model    Asynchronous. Links are reliable and FIFO, unless `carried` is set. No crashes or Byzantine
+         faults.
 How      The initiator records its own state and sends a marker on every outgoing channel. Every
          other node does the same when it receives its first marker. The messages that arrive on a
          channel after a node has recorded its state, and before that channel's marker, were in
@@ -20,7 +21,10 @@ Use      A snapshot detects stable properties, which stay true once they are tru
 Links    With carried=true the messages travel over a reliable transport, so that the same protocol
          works on links that lose, duplicate and reorder messages.
 Limits   A snapshot is named after its initiator, so each node can start only one. A second
-         `Snapshot` at the same node is ignored; start the next one at another node.
+         `Snapshot` at the same node is ignored; start the next one at another node. In the paper
+         several initiators share one snapshot, and any strongly connected graph will do. Here the
+         graph is complete, and a channel's state is the sum of its transfers. No node collects the
+         parts.
 Cost     n(n-1) markers, one for each channel; 2 delays.
 Source   Chandy and Lamport, "Distributed Snapshots: Determining Global States of Distributed
          Systems" (1985).
@@ -35,9 +39,10 @@ from math import inf
 
 from playground.protocol import Ask, Clash, Decision, Event, Input, Layers, Map, Message, Model
 from playground.protocol import Nodes, Pid, Record, Role, System, Verdict, always, eventually
-from playground.protocol import from_setup, inputs, layer, outputs, pids, upon
+from playground.protocol import between, from_setup, inputs, layer, outputs, pids, upon
 from playground.protocol.diaries import diary
 from playground.protocol.display import Pane, as_list, label_as, layer_pane, phrase
+from playground.protocol.execution import reset_all
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Bar, Cell, Timeline, periods, picture
 from playground.protocol.replies import answers, no_reply
@@ -216,12 +221,44 @@ def consistent(system: System) -> Verdict:
 @always("CL.S2", sees=[recorded], needs=UNDISTURBED, label="Conservation of money")
 def conserved(system: System) -> Verdict:
     """The total in a snapshot equals the initial total of all accounts."""
-    accounts = system.all(Account)
-    total = sum(a.balance + sum(a.paid.values()) - sum(a.got.values()) for a in accounts)
     for snapshot, states in complete(system).items():
+        total = sum(reset_all(account).balance for account in system.all(Account))
         found = sum(s.balance + sum(s.channels.values()) for s in states.values())
         if found != total:
             return Clash(f"the snapshot of {snapshot} shows {found}, but the total is {total}")
+    return True
+
+
+def _is_current(state: Recording, old: Account, new: Account) -> bool:
+    """Return whether the account had this state during a step. A transport may deliver transfers
+    and markers in one step, so the state may lie between those before and after it.
+    """
+    for pid in new.others:
+        paid = [each.paid.get(pid, 0) for each in (old, state, new)]
+        got = [each.got.get(pid, 0) for each in (old, state, new)]
+        if paid[1] != sorted(paid)[1] or got[1] != sorted(got)[1]:
+            return False
+    return _undo_transfers(state) in (_undo_transfers(old), _undo_transfers(new))
+
+
+def _undo_transfers(state: Account | Recording) -> int:
+    return state.balance + sum(state.paid.values()) - sum(state.got.values())
+
+
+def _is_same_state(one: Recording, other: Recording) -> bool:
+    return (one.balance, one.paid, one.got) == (other.balance, other.paid, other.got)
+
+
+@between(sees=[recorded], needs=UNDISTURBED, label="Current state")
+def records_current(before: System, after: System) -> Verdict:
+    """A node records the state that it has at that moment, and outputs what it has recorded."""
+    given = after.seen(recorded) - before.seen(recorded)
+    for old, new in zip(before.all(Account), after.all(Account), strict=True):
+        states = [*new.recordings.items(), *(tuple(out) for pid, out in given if pid == new.pid)]
+        for snapshot, state in states:
+            known = old.recordings.get(snapshot)
+            if not (known and _is_same_state(known, state)) and not _is_current(state, old, new):
+                return Clash(f"{new.pid} records {state.balance}, which is not its current state")
     return True
 
 

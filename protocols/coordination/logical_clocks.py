@@ -10,6 +10,10 @@ Why      Each event increments the clock, and each message carries the timestamp
          The receiver advances its clock past that timestamp.
 Roles    p1, p2, .. are identical. An event occurs on `Act` (a local event), on `Tell` (a send), and
          when a message is received.
+Limits   Wall clocks agree with causality only while none is set or drifts: Lamport's algorithm for
+         synchronizing physical clocks is not included. His processes never crash; these keep their
+         logical clocks on disk. His total order of events appears only in the picture;
+         `lamport_mutex` uses it.
 Cost     No extra messages: each message carries one counter, or n for a vector clock.
 Source   Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978); Fidge
          (1988) and Mattern (1989) for vector clocks.
@@ -18,7 +22,7 @@ Aliases  clocks, Lamport clock, Lamport timestamps, Lamport time, Lamport logica
          happened-before, causality, event ordering, Fidge-Mattern
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Annotated
 
 from playground.protocol import Ask, Clash, Input, Instant, Map, Message, Model, Nodes, Output, Pid
@@ -26,7 +30,9 @@ from playground.protocol import Record, Role, System, Verdict
 from playground.protocol import always, eventually, outputs, pids, ranked, showpiece, stable, upon
 from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_pairs, label_as
+from playground.protocol.events import Emit, Send
 from playground.protocol.model import TRUST
+from playground.protocol.observations import NodeStep, Observation
 from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import no_reply
 
@@ -134,6 +140,33 @@ demo = Demo(
 events = outputs(Happened)
 
 
+class _Hop(Record):
+    """The event at which a message was sent, or received."""
+
+    news: News
+    event: Event
+    is_send: bool
+
+
+class _Hops(Observation[_Hop]):
+    """The messages as the network sees them, whatever the processes record about their past."""
+
+    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, _Hop]]:
+        cause, effects = node_step.event, list(node_step.effects)
+        given = [e.output for e in effects if isinstance(e, Emit)]
+        happened = [output.event for output in given if isinstance(output, Happened)]
+        hops = []
+        if happened and isinstance(cause, News):
+            hops = [_Hop(cause, happened[-1], is_send=False)]
+        elif happened and isinstance(cause, Tell):
+            sent = [e.message for e in effects if isinstance(e, Send)]
+            hops = [_Hop(m, happened[0], is_send=True) for m in sent if isinstance(m, News)]
+        return [(node_step.pid, hop) for hop in hops]
+
+
+_hops = _Hops(News)
+
+
 def pairs(system: System) -> Iterator[tuple[Event, Event]]:
     """Return all ordered pairs of distinct events."""
     told = sorted((h.event for _, h in system.seen(events)), key=lambda e: (e.pid, e.number))
@@ -145,25 +178,39 @@ def before(one: Event, other: Event) -> bool:
     return (one.pid, one.number) in other.after
 
 
+def _classify_pairs(system: System) -> Iterator[tuple[Event, Event, bool]]:
+    """Yield each ordered pair of events, and whether the first happened before the second.
+
+    A wrong process may also record its past wrongly, so the two direct causes are added: an earlier
+    event of the same process, and the sending of a received message.
+    """
+    hops = [hop for _, hop in system.seen(_hops)]
+    senders = {hop.news: hop.event for hop in hops if hop.is_send}
+    messages = {(senders.get(hop.news), hop.event) for hop in hops if not hop.is_send}
+    for one, other in pairs(system):
+        is_local = one.pid == other.pid and one.number < other.number
+        yield one, other, before(one, other) or is_local or (one, other) in messages
+
+
 def said(event: Event) -> str:
     return f"event {event.number} of {event.pid}"
 
 
-@always("LC.S1", sees=[events], label="Clock Condition")
+@always("LC.S1", sees=[events, _hops], label="Clock Condition")
 def times_grow(system: System) -> Verdict:
     """If one event happened before another, its Lamport timestamp is lower."""
-    for one, other in pairs(system):
-        if before(one, other) and one.time >= other.time:
+    for one, other, is_before in _classify_pairs(system):
+        if is_before and one.time >= other.time:
             return Clash(f"{said(one)} happened before {said(other)}, but has time {one.time}")
     return True
 
 
-@always("LC.S2", sees=[events], label="Vector clock condition")
+@always("LC.S2", sees=[events, _hops], label="Vector clock condition")
 def vectors_tell(system: System) -> Verdict:
     """An event's vector is lower than another's if and only if it happened before the other."""
-    for one, other in pairs(system):
+    for one, other, is_before in _classify_pairs(system):
         lower = all(n <= other.vector.get(p, 0) for p, n in one.vector.items())
-        if lower != before(one, other):
+        if lower != is_before:
             return Clash(f"the vectors of {said(one)} and {said(other)} contradict causality")
     return True
 

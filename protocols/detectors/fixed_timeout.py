@@ -1,8 +1,8 @@
 """Fixed timeout: a practical failure detector that is complete but not always accurate.
 
-Promise  Complete, and usually accurate. Every running process eventually suspects every crashed
-         process. A running process is suspected only if enough consecutive heartbeats miss the
-         timeout.
+Promise  Complete, but not accurate. Every running process eventually suspects every crashed
+         process. A running process is suspected only after `retries` consecutive timeouts without a
+         new heartbeat from it.
 Model    No bound on delays is known. Links may reorder and duplicate messages, but do not lose
          them. Nodes may crash and recover.
 Why      Real systems work this way: they assume bounded delays, allow several retries, and tune the
@@ -14,6 +14,10 @@ Roles    p1.. pn are identical. When `Check` fires, a heartbeat counts as missed
          recent gaps between heartbeats plus a margin of four times their deviation, but at least
          `grain`, as in TCP's retransmission timer. When a suspect turns out to be alive, tuning
          restarts from `timeout`.
+Limits   How often the detector is wrong depends on the delays. No property checks that, or the
+         length of a timeout, or what else might trigger a suspicion if `retries` is 1. False
+         suspicions may recur forever. Jacobson smooths round-trip times exponentially, and doubles
+         the timeout after a loss; `tuned` averages the last four gaps, and does not back off.
 Cost     n(n-1) messages per period.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Jacobson,
          "Congestion Avoidance and Control" (1988), for the tuning.
@@ -22,9 +26,11 @@ Aliases  timeout, timeout failure detector
 
 from playground.protocol import Ask, Instant, Map, Message, Model, Moment, Nodes, Pid, Timer
 from playground.protocol import System, Verdict, detector, outputs, pids, showpiece, stable, upon
+from playground.protocol import Clash, between
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
 from playground.protocol.display import Pane, as_pairs, label_as
+from protocols.detectors import _reports
 
 NEVER: Sign = (0, 0)  # older than every heartbeat
 WINDOW = 4  # number of recent gaps used for tuning
@@ -182,6 +188,23 @@ withdrawals = outputs(Trust)
 
 accuracy = detector.accuracy
 freshness = detector.freshness
+outputs_faithful = _reports.outputs_faithful
+
+
+@between(each=Process, label="Consecutive misses")
+def misses_counted(old: Process, new: Process) -> Verdict:
+    """A process is suspected only after `retries` misses since its last new heartbeat."""
+    for who in new.others:
+        was, now = old.missed.get(who, 0), new.missed.get(who, 0)
+        is_heard = new.last.get(who, NEVER) > old.last.get(who, NEVER)
+        possible = 0 if is_heard else was + 1
+        if now > possible:
+            return Clash(f"{new.pid} counts too many missed heartbeats of {who}: {now}")
+        if who in new.suspected - old.suspected and possible < new.retries:
+            return Clash(f"{new.pid} suspects {who} before {new.retries} heartbeats are missed")
+    return True
+
+
 completeness = detector.completeness
 eventual_accuracy = detector.eventual_accuracy
 acquaintance = detector.acquaintance

@@ -15,6 +15,8 @@ Rule     A general attacks if and only if the highest message it has received re
          The natural thresholds require every message that a general can receive: the receiver of
          the last message waits for that one, and its sender for the one before. With tB = 0, B
          attacks unconditionally.
+Limits   The argument covers every deterministic protocol, but only these threshold rules can be
+         tried here.
 Cost     K messages and K delays, if nothing is lost.
 Model    Two processes that never fail, and lossy links. The deadline comes when you fire its timer.
          A message that arrives after it counts as lost.
@@ -23,6 +25,7 @@ Source   Akkoyunlu, Ekanadham, Huber (SOSP 1975); Gray (1978) named the problem;
 Aliases  coordinated attack, two armies, Two Generals paradox
 """
 
+from collections.abc import Iterable
 from typing import Literal
 
 from playground.protocol import Ask, Decision, Input, Message, Model, Nodes, Pid, Role, Timer
@@ -30,6 +33,8 @@ from playground.protocol import System, Verdict
 from playground.protocol.pictures import Table, grid, picture
 from playground.protocol import always, at_most_one, eventually, inputs, outputs, showpiece, upon
 from playground.protocol.display import Pane, label_as
+from playground.protocol.events import Send
+from playground.protocol.observations import NodeStep, Observation
 
 Plan = str
 Action = Literal["attack", "stay"]
@@ -134,6 +139,26 @@ plans = inputs(Start)
 decisions = outputs(Decided)
 
 
+class _Messengers(Observation[tuple[str, int]]):
+    """The numbers of the messages that were sent, and of those that arrived before the deadline.
+    The plan arrives as number 0.
+    """
+
+    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, tuple[str, int]]]:
+        general, event = node_step.before, node_step.event
+        sent = [e.message for e in node_step.effects if isinstance(e, Send)]
+        facts = [("sent", message.k) for message in sent if isinstance(message, M)]
+        if isinstance(general, General) and general.decision is None:
+            if isinstance(event, Start):
+                facts.append(("arrived", 0))
+            elif isinstance(event, M):
+                facts.append(("arrived", event.k))
+        return [(node_step.pid, fact) for fact in facts]
+
+
+_messengers = _Messengers(M)
+
+
 @always(sees=[decisions], needs=["reliable links", "synchrony"], label="Agreement")
 def agreement(system: System) -> Verdict:
     """Both generals attack, or neither does."""
@@ -146,11 +171,13 @@ def validity(system: System) -> Verdict:
     return bool(system.seen(plans)) or not _attackers(system)
 
 
-@always(sees=[decisions], label="Non-triviality")
+@always(sees=[decisions, _messengers], label="Non-triviality")
 def nontriviality(system: System) -> Verdict:
-    """If all K messages arrive in time, both generals attack."""
+    """If the plan and every message that is sent arrive in time, both generals attack."""
     generals = system.all(General)
-    in_time = sorted(g.got for g in generals) == [generals[0].K - 1, generals[0].K]
+    facts = {fact for _, fact in system.seen(_messengers)}
+    due = {0} | {k for what, k in facts if what == "sent"}
+    in_time = all(("arrived", k) in facts for k in due)
     over = all(g.decision is not None for g in generals)
     return not (in_time and over) or len(_attackers(system)) == len(generals)
 

@@ -1,12 +1,12 @@
 """Fencing: storage rejects clients that have lost their lease without noticing.
 
-Promise  The storage serves its clients in the order of their grants: once it has seen an epoch, it
-         rejects writes of earlier epochs.  So no client overwrites what a later owner has written
-         or read, however long it was paused or its writes were delayed.  To the clients, the
-         storage is an atomic register.
-Model    Messages may be lost, delayed, reordered and duplicated.  Nodes crash, and may pause for
-         any length of time.  Clocks drift as in the lease service, but safety does not depend on
-         them.
+Promise  The storage applies writes in the order of their grants: once it has served a read or
+         stored a write in an epoch, no write of an earlier epoch takes effect. So no client
+         overwrites what a later owner has written or read, however long it was paused or its writes
+         were delayed. To the clients, the storage is an atomic register.
+Model    Messages may be lost, delayed, reordered and duplicated. Nodes crash and recover with their
+         stable storage, and may pause for any length of time. Clocks drift as in the lease service,
+         but safety does not depend on them.
 Why      A client checks its lease and then writes.  A process pause or a network delay can separate
          the two, and no lease is long enough to cover it: by then the lease may have expired and
          been granted to another client.  Only the storage can detect this, because it sees the
@@ -20,6 +20,10 @@ Roles    g is the grantor, c1, c2, .. are clients, and s is the storage.  `Store
          lease and retries.  With "kill", g makes s block the previous holder before it grants the
          lease to another client.  The block is permanent, and the client learns of it when it next
          contacts s.
+Limits   A retry of a write that s has already stored is only acknowledged, so s does not record its
+         epoch. A client that knows of its block ignores all further requests. A client gets the
+         lease only if a reply arrives within `retry` and within its term. STONITH powers a node
+         off; "kill" only blocks it at the storage.
 Cost     The first write or read takes 4 messages, 4 delays and 2 sequential disk writes.  Each
          further one under the same lease takes 2 messages, 2 delays and 1 disk write.  A kill costs
          2 more messages.
@@ -29,7 +33,7 @@ Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke Un
 Aliases  fencing token, STONITH
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from fractions import Fraction
 from typing import Annotated, Literal
 
@@ -43,6 +47,7 @@ from playground.protocol.aliases import former_names
 from playground.protocol.diaries import diary
 from playground.protocol.display import Pane, describe, expiry_label, label_as, phrase
 from playground.protocol.model import TRUST, Link
+from playground.protocol.observations import NodeStep, Observation
 from playground.protocol.pictures import (
     Bar,
     Cell,
@@ -415,13 +420,43 @@ loads = outputs(Loaded)
 atomic = registers.atomic.known_as("FN.S4")
 
 
-@between("FN.S1", needs=TRUST, label="Monotonic fencing tokens")
+class _Served(Observation[str]):
+    """For each request that changes the storage, what is wrong with that, or an empty text.
+
+    The storage's own `epoch` does not show which token a stored write has carried.
+    """
+
+    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, str]]:
+        old, new, request = node_step.before, node_step.after, node_step.event
+        if not (isinstance(old, Storage) and isinstance(new, Storage)):
+            return ()
+        if isinstance(request, Write) and (old.value, old.empty) != (new.value, new.empty):
+            return [(new.pid, _judge_write(request, old, new))]
+        return [(new.pid, "")] if old.last != new.last else ()
+
+
+def _judge_write(write: Write, old: Storage, new: Storage) -> str:
+    stored = f"{write.value} of epoch {write.epoch}"
+    if write.epoch < old.epoch:
+        return f"{stored} is stored after a request of epoch {old.epoch}"
+    if new.epoch < write.epoch:
+        return f"{stored} is stored, but {new.pid} has not recorded that epoch"
+    return ""
+
+
+_served = _Served(Storage)
+
+
+@between("FN.S1", sees=[_served], needs=TRUST, label="Monotonic fencing tokens")
 def epochs_in_order(before: System, after: System) -> Verdict:
-    """The epochs that the storage serves never decrease."""
+    """The storage's epoch never decreases. A write is stored only if its epoch is no lower, and
+    that epoch is recorded with it.
+    """
     for old, new in zip(before.all(Storage), after.all(Storage), strict=True):
         if new.epoch < old.epoch:
             return Clash(f"{new.value} of epoch {new.epoch} replaces {old.value} of {old.epoch}")
-    return True
+    mistakes = [mistake for _, mistake in after.seen(_served) - before.seen(_served) if mistake]
+    return not mistakes or Clash(min(mistakes))
 
 
 @between("FN.S2", needs=TRUST, label="One client per token")

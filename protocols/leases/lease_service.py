@@ -1,8 +1,8 @@
 """Leases: distributed locks that expire unless they are renewed.
 
 Promise  Mutual exclusion: at most one node holds the lease at any time, without synchronized clocks
-         and despite any network fault.  A lease that is not renewed becomes free after its term,
-         even if its holder has crashed or is partitioned.
+         and despite any network fault. A lease that is not renewed becomes free, even if its holder
+         has crashed or is partitioned.
 Model    Messages may be lost, delayed, reordered and duplicated.  Nodes crash and recover with
          their stable storage.  Each node has its own clock.  Clocks need not be synchronized, but
          they run at a rate between 1 - `rho` and 1 + `rho`, and are never set.
@@ -17,9 +17,15 @@ Roles    g is the grantor, and h1, h2, .. compete for the lease.  `Acquire` requ
          action, and may still be paused between the check and the action (see fencing).
 Epochs   Only the order of epochs has a meaning, so no property can call an epoch too high until a
          later holder gets a lower one.
+Limits   No property checks how soon a lease becomes free. It is one term after g last granted or
+         renewed it, or restarted. A node gets the lease only if a reply arrives within `retry` and
+         within its term. There is no queue: with `renew`, the others wait until the holder gives up
+         or fails to renew, which may be never.
 Cost     Each grant or renewal takes 2 messages and 2 delays.  A grant also takes 1 disk write at g.
 Source   Gray and Cheriton, "Leases" (1989); Chase, "Distributed Systems, Failures, and Consensus"
-         (lecture, Duke University).
+         (lecture, Duke University). The paper's leases keep caches consistent: many clients hold
+         one at once, and a write waits for their approval or for expiry. This lease is an exclusive
+         lock, as in the lecture.
 Aliases  leased locks, Gray-Cheriton
 """
 
@@ -305,6 +311,15 @@ def epochs_grow(before: System, after: System) -> Verdict:
             if other != pid and earlier >= epoch:
                 return Clash(f"{pid} gets epoch {epoch} after {other} had epoch {earlier}")
     return True
+
+
+@between(sees=[acquisitions], needs=CLOCKS, label="Valid grants")
+def acquired_is_held(before: System, after: System) -> Verdict:
+    """A node reports that it has acquired the lease only while it holds it by its own clock."""
+    reporting = {pid for pid, _ in after.seen(acquisitions) - before.seen(acquisitions)}
+    running = {holder.pid for holder in after.up(Holder)}
+    mistaken = (reporting & running).difference(_owners(after))
+    return not mistaken or Clash(f"{min(mistaken)} reports a lease that it does not hold")
 
 
 @eventually("LS.L1", sees=[acquisitions], lasting=False, label="Progress")

@@ -2,8 +2,9 @@
 
 Promise  An atomic (linearizable) register for one writer and many readers: each operation appears
          to take effect at one instant between its call and its return.  It is wait-free.
-Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  A minority of the
-         nodes may crash, and recover with their stable storage.  No Byzantine faults.
+Model    Asynchronous. Messages may be lost, delayed, reordered and duplicated. Nodes may crash and
+         recover with their stable storage: any number of clients, and a minority of the servers at
+         a time. No Byzantine faults.
 Why      In the regular register, a read may return a value that only a minority stores, and a later
          read may contact other servers.  Here the reader *writes back* the value before it returns
          it, and waits until a majority stores it.  The quorum of every later read includes one of
@@ -11,6 +12,8 @@ Why      In the regular register, a read may return a value that only a minority
 Roles    w1 is the writer, r1, r2, .. are readers, and S1, S2, .. are servers.  `Again` retransmits
          unanswered messages.  With `skip_unanimous`, a reader skips the write-back if its whole
          quorum already stores the value.
+Limits   In the paper each process is both a client and a server, and none recovers. Its second
+         algorithm bounds the timestamps; these grow without bound.
 Cost     With n servers, a write takes 2n messages and 2 delays.  A read takes 4n and 4, or 2n and 2
          without the write-back.  A write takes one disk write at the writer and one at each server;
          a read takes one at each server that lacked the value.
@@ -29,6 +32,7 @@ from playground.protocol import pids, showpiece, stable, upon
 from playground.protocol import registers
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
+from protocols.substrate._dropped import DroppedRequests
 
 Timestamp = int  # the write's sequence number; 0 is the initial value
 Nonce = tuple[int, int]  # (incarnation, counter): identifies a read across crashes
@@ -253,9 +257,17 @@ def same_value(system: System) -> Verdict:
     return at_most_one_per("timestamp", "stores", stored)
 
 
-@eventually("RG.L1", lasting=False, label="Termination")
+def _is_busy(client: Writer | Reader) -> bool:
+    if isinstance(client, Writer):
+        return client.v is not None
+    return client.phase != "idle"
+
+
+_dropped = DroppedRequests((Writer, Reader), requests=(Write, Read), is_busy=_is_busy)
+
+
+@eventually("RG.L1", sees=[_dropped], lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
     """Every operation of a running client has returned."""
-    return all(writer.v is None for writer in system.up(Writer)) and all(
-        reader.phase == "idle" for reader in system.up(Reader)
-    )
+    clients: list[Writer | Reader] = [*system.up(Writer), *system.up(Reader)]
+    return not system.seen(_dropped) and not any(map(_is_busy, clients))

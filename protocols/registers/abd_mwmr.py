@@ -2,8 +2,9 @@
 
 Promise  An atomic (linearizable) register for many writers and many readers: each operation appears
          to take effect at one instant between its call and its return.  It is wait-free.
-Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  A minority of the
-         nodes may crash, and recover with their stable storage.  No Byzantine faults.
+Model    Asynchronous. Messages may be lost, delayed, reordered and duplicated. Nodes may crash and
+         recover with their stable storage: any number of clients, and a minority of the servers at
+         a time. No Byzantine faults.
 Why      A writer that counts only its own writes may lag behind another, and the servers would
          ignore its writes.  So it first queries a majority quorum, which includes a server with the
          latest write, and increments the highest number.  Concurrent writers may choose the same
@@ -12,6 +13,8 @@ Why      A writer that counts only its own writes may lag behind another, and th
 Roles    w1, w2, .. are writers, r1, r2, .. readers, and S1, S2, .. servers.  `Again` retransmits
          unanswered messages.  A writer persists its last timestamp, so that it does not reuse the
          timestamp after a crash in the middle of a write.
+Limits   The paper allows any read and write quorums that intersect, and changes them while it runs.
+         Here all quorums are majorities of a fixed set of servers.
 Cost     With n servers, each write and each read takes 4n messages and 4 delays.  A write takes one
          disk write at the writer and one at each server.
 Source   Lynch and Shvartsman, "Robust emulation of shared memory" (1997);
@@ -27,6 +30,7 @@ from playground.protocol import Verdict, always, at_most_one_per, eventually, ma
 from playground.protocol import pids, registers, showpiece, stable, upon
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
+from protocols.substrate._dropped import DroppedRequests
 
 Timestamp = tuple[int, Pid]  # the number of the write, and its writer
 Nonce = tuple[int, int]  # (incarnation, counter): identifies an operation across crashes
@@ -230,10 +234,17 @@ def same_value(system: System) -> Verdict:
     return at_most_one_per("timestamp", "stores", stored)
 
 
-@eventually("RG.L1", lasting=False, label="Termination")
+def _is_busy(client: Client) -> bool:
+    return client.phase != "idle"
+
+
+_dropped = DroppedRequests(Client, requests=(Write, Read), is_busy=_is_busy)
+
+
+@eventually("RG.L1", sees=[_dropped], lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
     """Every operation of a running client has returned."""
-    return all(client.phase == "idle" for client in system.up(Client))
+    return not system.seen(_dropped) and not any(map(_is_busy, system.up(Client)))
 
 
 @showpiece(("w1", Write("A")), ("w2", Write("B")))

@@ -5,8 +5,9 @@ Promise  A regular register for one writer: a read returns the value of the last
          clients.  It is not atomic: of two reads during one write, the first may return the new
          value and the second the old one (a new-old inversion).  With several writers there are no
          guarantees.
-Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  A minority of the
-         nodes may crash, and recover with their stable storage.  No Byzantine faults.
+Model    Asynchronous. Messages may be lost, delayed, reordered and duplicated. Nodes may crash and
+         recover with their stable storage: any number of clients, and a minority of the servers at
+         a time. No Byzantine faults.
 Why      Any two majorities intersect.  So every read quorum includes a server that acknowledged the
          last completed write, and no completed write has a higher timestamp.
 Roles    w1 is the writer, r1, r2, .. are readers, and S1, S2, .. are servers.  `Again` retransmits
@@ -16,6 +17,9 @@ Roles    w1 is the writer, r1, r2, .. are readers, and S1, S2, .. are servers.  
 Choices  A server also acknowledges a write that it already stores.  Otherwise a writer whose WACK
          is lost would wait forever.  A client that starts a new operation abandons the pending one,
          whose messages may still arrive.
+Limits   The paper's register is atomic (`abd_atomic`). This one, from the lecture, omits the
+         write-back. The rule of `remember` is checked only with a single reader, by
+         Linearizability.
 Cost     With n servers, each write and each read takes 2n messages and 2 delays.  A write takes one
          disk write at the writer and one at each server.
 Source   Attiya, Bar-Noy, Dolev, "Sharing memory robustly in message-passing systems" (1995);
@@ -31,6 +35,7 @@ from playground.protocol import outputs, pids, showpiece, stable, upon
 from playground.protocol import registers
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
+from protocols.substrate._dropped import DroppedRequests
 
 Timestamp = int  # the write's sequence number; 0 is the initial value
 Nonce = tuple[int, int]  # (incarnation, counter): identifies a read across crashes
@@ -270,9 +275,17 @@ def same_value(system: System) -> Verdict:
     return at_most_one_per("timestamp", "stores", stored)
 
 
-@eventually("RG.L1", lasting=False, label="Termination")
+def _is_busy(client: Writer | Reader) -> bool:
+    if isinstance(client, Writer):
+        return client.v is not None
+    return client.r is not None
+
+
+_dropped = DroppedRequests((Writer, Reader), requests=(Write, Read), is_busy=_is_busy)
+
+
+@eventually("RG.L1", sees=[_dropped], lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
     """Every operation of a running client has returned."""
-    return all(writer.v is None for writer in system.up(Writer)) and all(
-        reader.r is None for reader in system.up(Reader)
-    )
+    clients: list[Writer | Reader] = [*system.up(Writer), *system.up(Reader)]
+    return not system.seen(_dropped) and not any(map(_is_busy, clients))

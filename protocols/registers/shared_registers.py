@@ -18,6 +18,8 @@ Why      An atomic register handles a whole operation in one step, which is its 
          return any permitted value, which you select with `Show`.
 Roles    R is the register, w1, w2, .. are writers, and r1, r2, .. are readers.  A process that
          crashes during a write never completes it, so all later reads overlap that write.
+Limits   Lamport defines these kinds for one writer. With several, a weak register applies the
+         writes in the order in which they end.
 Cost     No messages.  A read or an atomic write is one access; a non-atomic write is two.
 Source   Lamport, "On interprocess communication" (1986); "Fault-Tolerant Distributed Services and
          Paxos" (lecture, INF346, 2015).

@@ -1,10 +1,13 @@
 """Primary-backup: one replica orders commands and replicates them to all live backups.
 
 Promise  All replicas commit the same commands in the same slots, and a committed command is in the
-         log of every later primary.  All replicas but one may crash.
-Model    Synchronous: messages take at most `delay`, and links are reliable and FIFO.  Crashed
-         replicas do not recover.  A replica that is silent for long enough has therefore crashed,
-         and the failure detector is perfect.
+         log of every later primary. All replicas but one may crash. With `lease`, this holds
+         despite false suspicions, and at most one replica acts as the primary even if messages are
+         late.
+Model    Synchronous: messages take at most 4 time units, and links are reliable and FIFO. Crashed
+         replicas do not recover. A replica that is silent for long enough has therefore crashed,
+         and the failure detector is perfect. With `lease` the detector may be wrong, but clocks run
+         at the same rate.
 Why      The primary waits for *all* live backups, so after a failover its successor has every
          committed command.  f+1 replicas tolerate f crashes, whereas Paxos needs 2f+1.  But Paxos
          tolerates false suspicions.  Here a single one causes split brain: two primaries that both
@@ -15,12 +18,19 @@ Roles    p1, p2, .. are replicas over a failure `detector`.  The first replica t
          is the primary.  `Submit` gives a replica a command, which it forwards to the primary.
          With `lease` there are two replicas: p2 repeatedly promises not to take over for that long,
          and p1 serves only while a promise is valid.
+Limits   Without a lease, nothing is promised over a detector that may err: `scripted` or
+         `eventually_perfect`. Over `omega` or `recovery_notice`, which report no suspicions, there
+         is no failover. With a lease, progress is not promised, and Durability and Log Agreement
+         are promised only while messages are on time. A command is lost if it is sent to a crashed
+         primary or to one without a valid lease, and must be submitted again.
 Cost     Per command: 2(n-1) messages, 2 delays until the primary commits, and 1 disk write at each
          replica; n-1 more messages announce the commit.  A new primary sends its log to all
          backups.
 Source   Alsberg and Day, "A Principle for Resilient Sharing of Distributed Resources" (1976);
          Budhiraja, Marzullo, Schneider and Toueg, "The Primary-Backup Approach" (1993); Chase,
-         "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
+         "Distributed Systems, Failures, and Consensus" (lecture, Duke University). Alsberg and Day
+         reply once two hosts have the update, and the simplest protocol of Budhiraja et al. replies
+         without waiting for its backup. This primary waits for all live backups.
 Aliases  passive replication, primary-secondary, primary copy, primary-backup replication,
          master-slave replication, leader-follower replication
 """
@@ -33,10 +43,11 @@ from playground.protocol import Nodes, Pid, Role, System, Timer, Verdict, always
 from playground.protocol import ranked, stable, upon
 from playground.protocol.detector import PUNCTUAL, Accuse, Suspect
 from playground.protocol.display import Pane, as_list, as_log, as_pairs, expiry_label, label_as
-from playground.protocol.model import Assumption
+from playground.protocol.model import TRUST, Assumption
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.pictures import Table, picture
 from playground.protocol.roles import stack
+from protocols.detectors import eventually_perfect, omega, recovery_notice
 
 Epoch = Annotated[int, ranked]
 Log = Map[Slot, Command]
@@ -254,13 +265,25 @@ def setup(
 
 def model(nodes: Nodes) -> Model:
     """All replicas but one may crash permanently.  Messages arrive before any timeout.  With a
-    scripted detector there are no timing assumptions, and so no guarantees.  With a lease, a
-    crash of the backup stops the primary, so progress is not guaranteed.
+    scripted detector and no lease there are no timing assumptions, and so no guarantees.
     """
-    told = any(Accuse in part.handlers for node in nodes for _, part in stack(node))
-    gives_up = ("committed",) if isinstance(nodes[0], Leased) else ()
+    parts = [part for node in nodes for _, part in stack(node)]
+    gives_up = _list_unpromised(parts)
     fifo = Model(links=("fifo",), crashes=len(nodes) - 1, recovery=False, gives_up=gives_up)
-    return fifo if told else replace(fifo, timing="timed", delay=Instant(4))
+    if any(Accuse in part.handlers for part in parts) and not isinstance(nodes[0], Leased):
+        return fifo
+    return replace(fifo, timing="timed", delay=Instant(4))
+
+
+def _list_unpromised(parts: list[Role]) -> tuple[str, ...]:
+    """Return the properties that these replicas cannot keep over their detector."""
+    if isinstance(parts[0], Leased):  # a crash of the backup stops the primary
+        return ("committed",)
+    if any(isinstance(part, eventually_perfect.Process) for part in parts):  # it may err at first
+        return ("one_primary", "nothing_lost", "same_log", "committed")
+    if any(isinstance(part, omega.Process | recovery_notice.Process) for part in parts):
+        return ("committed",)  # they output no suspicions
+    return ()
 
 
 def workload(nodes: Nodes) -> list[Ask]:
@@ -290,6 +313,12 @@ def one_primary(system: System) -> Verdict:
     """At most one replica acts as the primary at any time."""
     names = [primary.pid for primary in acting(system)]
     return len(names) <= 1 or Clash(f"{' and '.join(names)} both act as the primary")
+
+
+@always(needs=TRUST | {"drift", "crash-stop"}, label="Exclusive lease")
+def lease_exclusive(system: System) -> Verdict:
+    """With a lease, at most one replica acts as the primary, however late messages are."""
+    return not system.all(Leased) or one_primary.check(system)
 
 
 @always("PB.S3", sees=[logs.commits], needs=ASSUMED, label="Durability")

@@ -12,7 +12,10 @@ Cuts     A partition holds messages until it heals, like a network that keeps re
          just a long delay. With partitions=drop the messages are lost.
 Use      Drop, duplicate or delay messages, and see which property is violated, and whether the
          model allows that fault.
-Model    Asynchronous; no crashes or Byzantine faults.
+Model    Asynchronous, or timed with a `delay`. No crashes or Byzantine faults.
+Limits   FIFO Delivery also rules out gaps and duplicates. It is therefore promised only with fifo
+         alone: with `loss` or `duplication`, no promised property checks the order. Nothing is
+         retransmitted, so a dropped message never arrives.
 Cost     1 message and 1 delay.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 Aliases  channels, fair-loss links, unreliable network, lossy links, message passing

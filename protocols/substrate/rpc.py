@@ -19,7 +19,8 @@ Model    Asynchronous. Links may lose, duplicate and reorder messages; with `may
 Cost     2 messages and 2 delays per call: the result acknowledges the call.
 Source   Birrell and Nelson, "Implementing Remote Procedure Calls" (1984), for `at_most_once`; known
          here from excerpts and summaries. Their client also reports a failure when the server stays
-         unreachable; this one keeps retransmitting.
+         unreachable; this one keeps retransmitting. They also acknowledge and probe long calls, and
+         discard old entries of the table; here neither happens.
 Aliases  remote procedure call, RPC semantics, call semantics, invocation semantics, request-reply
 """
 
@@ -29,11 +30,12 @@ from typing import Literal
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Record, Role, System, Timer, Verdict, always, eventually, outputs
-from playground.protocol import pids, stable, upon
+from playground.protocol import pids, stable, traces, upon
 from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_log, as_pairs, label_as
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import answers, one_at_a_time
+from protocols.substrate._dropped import DroppedRequests
 
 Semantics = Literal["maybe", "at_least_once", "at_most_once", "durable"]
 Seq = int  # a client's call number
@@ -200,6 +202,14 @@ demo = Demo(speed=2, cues={2: "drop m2"})  # the retry must not deposit again
 
 returns = outputs(Returned)
 failures = outputs(Failed)
+_history = traces(Deposit, Returned)
+
+
+def _is_calling(client: Client) -> bool:
+    return client.pending is not None
+
+
+_dropped = DroppedRequests(Client, requests=(Deposit,), is_busy=_is_calling)
 
 
 def count_executions(system: System) -> Counter[tuple[Pid, Seq]]:
@@ -237,9 +247,30 @@ def exactly_once(system: System) -> Verdict:
     return not wrong or Clash(format_count(wrong[0], counts[wrong[0]]))
 
 
-@always(sees=[returns], label="Correct results")
+def _check_requests(system: System) -> Verdict:
+    """Check that each result stands for an execution of its own, of the requested amount."""
+    ledger = [execution for server in system.all(Server) for execution in server.ledger]
+    requested: dict[Pid, int] = {}
+    returned: set[tuple[Pid, Seq]] = set()
+    for pid, event in system.told(_history):
+        if isinstance(event, Deposit):
+            requested[pid] = event.amount
+            continue
+        call = f"call #{event.seq} of {pid}"
+        if (pid, event.seq) in returned:
+            return Clash(f"{call} has returned twice")
+        returned.add((pid, event.seq))
+        amounts = {e.amount for e in ledger if (e.client, e.seq) == (pid, event.seq)}
+        if wrong := amounts - {requested.get(pid)}:
+            return Clash(f"{call} deposited {min(wrong)}, which was not the requested amount")
+    return True
+
+
+@always(sees=[returns, _history], label="Correct results")
 def results_correct(system: System) -> Verdict:
-    """A call that was executed returns the balance right after one of its executions."""
+    """A call that was executed returns the balance right after one of its executions.
+    It returns once, and has deposited the requested amount.
+    """
     balances: dict[tuple[Pid, Seq], list[int]] = {}
     for server in system.all(Server):
         totals = accumulate(execution.amount for execution in server.ledger)
@@ -250,13 +281,13 @@ def results_correct(system: System) -> Verdict:
             return Clash(
                 f"call #{seq} of {pid} returned {balance}, but left a balance of {right[0]}"
             )
-    return True
+    return _check_requests(system)
 
 
-@eventually(lasting=False, label="Termination")
+@eventually(sees=[_dropped], lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
-    """No running client waits for a call to end."""
-    return not any(client.pending for client in system.up(Client))
+    """Every call of a running client has ended, with a result or a failure."""
+    return not system.seen(_dropped) and not any(map(_is_calling, system.up(Client)))
 
 
 @picture(sees=[returns, failures])

@@ -20,8 +20,10 @@ from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
+from protocols.registers import abd_regular
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, explore
+from tests.protocols.planting import notice
 from tests.protocols.searches import verify
 
 REGULAR, ATOMIC, MWMR = "registers/abd_regular", "registers/abd_atomic", "registers/abd_mwmr"
@@ -331,3 +333,31 @@ def test_what_answered_an_older_read_is_no_answer_to_this_one(name: str) -> None
             run.say(line)
     run.say("deliver * S1>r1")
     assert {*vars(run.world.nodes["r1"])["answers"]} == {"S1"}
+
+
+# ---- planted mistakes
+
+
+@pytest.mark.parametrize("name", ALL)
+@pytest.mark.parametrize(("role", "ask"), [("Writer", "w1 Write value=A"), ("Reader", "r1 Read")])
+def test_an_operation_that_ends_without_a_reply_is_noticed(name, role, ask) -> None:
+    class Silent(getattr(load(name).module, role)):
+        def output(self, output):
+            pass
+
+    assert notice(name, Silent, f"ask {ask}; finish") == {"answered"}
+
+
+class RemembersNothing(abd_regular.RememberingReader):
+    def finish(self, newest):
+        self.last = newest
+        super().finish(newest)
+
+
+def test_a_single_reader_that_does_not_remember_is_noticed() -> None:
+    def read(*servers: str) -> str:
+        replies = (f"deliver R r1>{s}; deliver RVAL {s}>r1" for s in servers)
+        return "; ".join(["ask r1 Read", *replies, "drop R r1>*"])
+
+    script = f"ask w1 Write value=A; deliver W w1>S1; {read('S1', 'S2')}; {read('S2', 'S3')}"
+    assert notice(REGULAR, RemembersNothing, script, readers=1, remember=True) == {"atomic"}

@@ -6,10 +6,12 @@ from typing import Any
 
 import pytest
 
+from playground.protocol import Map, upon
 from playground.session.state import cost
 from playground.testing import BadInput, Faults, load, simulate
 from protocols.coordination import chandy_lamport as cl
 from tests.helpers import played, session
+from tests.protocols.planting import notice
 from tests.protocols.searches import search
 
 NAME = "coordination/chandy_lamport"
@@ -56,3 +58,29 @@ def test_nobody_begins_with_debts() -> None:
 
 def test_a_snapshot_that_is_asked_for_twice_is_taken_once() -> None:
     assert len(played(NAME, "ask p1 Snapshot", "ask p1 Snapshot").state.flights) == 2
+
+
+# ---- planted mistakes
+
+
+class RecordsOpeningBalance(cl.Account):
+    def record(self, snapshot):
+        self.recordings |= {snapshot: cl.Recording(100, Map(), Map(), frozenset(self.others))}
+        self.send(cl.Marker(snapshot), to=self.others)
+
+
+class PaysWithoutDebit(cl.Account):
+    @upon(cl.Pay)
+    def pay(self, to, amount):
+        super().pay(to, amount)
+        self.balance += amount
+
+
+@pytest.mark.parametrize("carried", [False, True])
+@pytest.mark.parametrize(
+    ("wrong", "broken"),
+    [(RecordsOpeningBalance, "records_current"), (PaysWithoutDebit, "conserved")],
+)
+def test_a_consistent_snapshot_that_is_stale_or_too_rich_is_noticed(wrong, broken, carried) -> None:
+    script = "ask p1 Pay to=p2 amount=10; run fifo 5; ask p1 Snapshot; finish"
+    assert notice(NAME, wrong, script, carried=carried) == {broken}

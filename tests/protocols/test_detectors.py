@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
 from playground.core import World
-from playground.protocol import Instant
+from playground.protocol import Instant, upon
 from playground.protocol.detector import (
     CLASSES,
     Detector,
@@ -32,8 +32,10 @@ from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
+from protocols.detectors import fixed_timeout
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, Report, explore
+from tests.protocols.planting import notice
 from tests.protocols.searches import verify
 
 BEATING = ["heartbeat", "eventually_perfect", "omega", "fixed_timeout"]
@@ -462,3 +464,36 @@ def test_omega_is_one_leader_for_all_that_are_up_who_is_up() -> None:
 
 def test_every_class_can_be_told_by_its_claims() -> None:
     assert len(set(CLASSES.values())) == len(CLASSES)
+
+
+# ---- planted mistakes
+
+
+class SkipsRetries(fixed_timeout.Process):
+    @upon(fixed_timeout.Check)
+    def miss(self, of):
+        self.suspected |= {of}
+        self.output(Suspect(of))
+
+
+class KeepsMisses(fixed_timeout.Process):
+    @upon(fixed_timeout.Heartbeat)
+    def hear(self, src, incarnation, seq):
+        missed = self.missed
+        super().hear(src, incarnation, seq)
+        self.missed = missed
+
+
+@pytest.mark.parametrize("wrong", [SkipsRetries, KeepsMisses])
+def test_a_suspicion_without_enough_consecutive_misses_is_noticed(wrong) -> None:
+    script = "advance 15; fire p1 Check; deliver Heartbeat p2>p1"
+    assert notice("fixed_timeout", wrong, script, n=2, retries=2) == {"misses_counted"}
+
+
+@pytest.mark.parametrize("name", ["fixed_timeout"])
+def test_a_suspicion_that_is_not_output_is_noticed(name) -> None:
+    class Silent(load(name).module.Process):
+        def output(self, output):
+            pass
+
+    assert notice(name, Silent, "crash p2; run live 30", n=2) == {"outputs_faithful"}

@@ -13,15 +13,16 @@ from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
 from playground.core import Ask, World
-from playground.protocol import Instant
+from playground.protocol import Instant, upon
 from playground.protocol.registers import Read
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.text.errors import BadInput
-from protocols.leases.fencing import Store
+from protocols.leases.fencing import Storage, Store, Write
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, Report, explore
+from tests.protocols.planting import notice
 from tests.protocols.searches import verify
 
 FENCING = load("leases/fencing")
@@ -283,3 +284,28 @@ def test_until_the_kill_is_confirmed_nobody_else_gets_the_lease() -> None:
 def test_a_lease_without_a_client_a_term_or_clocks_is_refused(setup: Mapping[str, Any]) -> None:
     with pytest.raises(BadInput, match="clients must be at least 1, term and retry positive"):
         session("leases/fencing", setup)
+
+
+# ---- planted mistakes
+
+
+class RaisesStaleTokens(Storage):
+    @upon(Write)
+    def accept(self, src, epoch, nonce, value):
+        writer = self.writer if epoch < self.epoch else src
+        super().accept(src, max(epoch, self.epoch), nonce, value)
+        self.writer = writer
+
+
+class RecordsNoToken(Storage):
+    @upon(Write)
+    def accept(self, src, epoch, nonce, value):
+        super().accept(src, 0, nonce, value)
+        self.writer = None
+
+
+@pytest.mark.parametrize("wrong", [RaisesStaleTokens, RecordsNoToken])
+def test_a_late_write_is_noticed_although_the_stored_epoch_never_falls(wrong) -> None:
+    second = "deliver LeaseReq c2>g", "deliver LeaseGrant g>c2", "fire c2 Act", "deliver Write c2>s"
+    script = "; ".join([*LATE, *second, "deliver Write c1>s"])
+    assert notice("leases/fencing", wrong, script, term=2) == {"epochs_in_order"}

@@ -14,15 +14,16 @@ from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
 from playground.core import Ask, World
-from playground.protocol import Instant
+from playground.protocol import Instant, upon
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
-from protocols.leases.lease_service import Acquire, Acquired, GiveUp
+from protocols.leases.lease_service import Acquire, Acquired, Deny, GiveUp, Grantor, Holder
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, Report, explore
+from tests.protocols.planting import notice
 from tests.protocols.searches import verify
 
 LEASES = load("leases/lease_service")
@@ -266,3 +267,27 @@ def test_a_crash_of_the_holder_takes_the_lease_from_it() -> None:
 def test_a_lease_without_a_holder_a_term_or_clocks_is_refused(setup: Mapping[str, Any]) -> None:
     with pytest.raises(BadInput, match="holders must be at least 1, term and retry positive"):
         session("leases/lease_service", setup)
+
+
+# ---- planted mistakes
+
+
+class NeverFrees(Grantor):
+    def free(self):
+        return self.expiry is None
+
+
+class TakesDenialForGrant(Holder):
+    @upon(Deny)
+    def wait(self, src, nonce):
+        self.output(Acquired(2))
+
+
+def test_a_lease_that_outlives_its_crashed_holder_is_noticed() -> None:
+    script = "; ".join([*GRANT, "crash h1", "ask h2 Acquire", "run live 30"])
+    assert notice("leases/lease_service", NeverFrees, script) == {"served"}
+
+
+def test_a_node_that_reports_a_lease_which_another_holds_is_noticed() -> None:
+    script = "; ".join([*GRANT, "ask h2 Acquire", "deliver LeaseReq h2>g", "deliver Deny g>h2"])
+    assert notice("leases/lease_service", TakesDenialForGrant, script) == {"acquired_is_held"}

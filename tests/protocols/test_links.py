@@ -6,8 +6,11 @@ from typing import Any
 
 import pytest
 
+from playground.protocol import upon
 from playground.testing import BadInput, load, simulate
+from protocols.substrate.links import Node, Text
 from tests.helpers import played, session
+from tests.protocols.planting import notice
 
 NAME = "substrate/links"
 LINKS = load(NAME)
@@ -57,3 +60,16 @@ def test_where_delays_are_bounded_a_late_message_is_outside() -> None:
 def test_a_link_needs_two_ends() -> None:
     with pytest.raises(BadInput, match="n must be at least 2"):
         session(NAME, {"n": 1})
+
+
+# ---- planted mistakes
+
+
+class Garbles(Node):
+    @upon(Text)
+    def receive(self, src, body):
+        super().receive(src, body.upper())
+
+
+def test_a_garbled_message_is_noticed() -> None:
+    assert "no_creation" in notice(NAME, Garbles, "ask p1 Transmit to=p2 body=a; finish")

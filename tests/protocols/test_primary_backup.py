@@ -12,10 +12,12 @@ from playground.protocol.logs import Submit
 from playground.search import Faults
 from playground.session.schedule import FairSchedule
 from playground.session.state import cost
-from playground.session.verdicts import is_guaranteed
+from playground.session.verdicts import bugs, is_guaranteed
+from playground.testing import fuzz, load
 from playground.text.errors import BadInput
 from protocols.replication import primary_backup
 from tests.helpers import played, session
+from tests.protocols.planting import notice
 from tests.protocols.searches import search
 
 NAME = "replication/primary_backup"
@@ -114,3 +116,38 @@ def test_with_a_lease_a_crash_of_the_backup_stops_the_primary_as_the_model_admit
     plain = played(NAME, *stopped, setup={"n": 2})
     assert vars(plain.world.nodes["p1"])["done"] == 1
     assert is_guaranteed(plain.world.rules.model, primary_backup.committed)
+
+
+# ---- planted mistakes
+
+
+class TakesOverAtOnce(primary_backup.Leased):
+    def take_over(self):
+        primary_backup.Replica.take_over(self)
+
+
+def test_a_takeover_before_the_lease_ends_is_a_bug_even_if_messages_are_late() -> None:
+    script = "deliver * *>*; deliver * *>*; cut {p1} | {p2}; advance 15; fire p2 Check of=p1"
+    assert "lease_exclusive" in notice(NAME, TakesOverAtOnce, script, n=2, lease=20)
+    assert "synchrony" not in primary_backup.lease_exclusive.needs
+
+
+def test_with_a_lease_false_suspicions_are_inside_the_model() -> None:
+    setup = {"n": 2, "lease": 20, **YOU}
+    assert {"one_primary", "nothing_lost"} <= {
+        *fuzz(load(NAME), 1_000, setup=setup).check().checked
+    }
+    script = "deliver * *>*", "deliver * *>*", "suspect p1 p2", "suspect p2 p1"
+    run = played(
+        NAME,
+        *script,
+        "ask p1 Submit command=A",
+        "run live 30",
+        setup={**setup, "bug": "go_on_alone"},
+    )
+    assert "nothing_lost" in [broken.property for broken in bugs(run.state, run.properties)]
+
+
+@pytest.mark.parametrize("detector", ["eventually_perfect", "omega", "recovery_notice"])
+def test_an_unsuitable_detector_is_no_bug_of_primary_backup(detector) -> None:
+    fuzz(load(NAME), 1_000, setup={"n": 2, "detector": f"detectors/{detector}"}).check()

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import pytest
 
+from playground.protocol import upon
 from playground.session.state import cost
 from playground.testing import Faults, load
 from protocols.substrate import rpc
 from tests.helpers import played, session
+from tests.protocols.planting import notice
 from tests.protocols.searches import search
 
 NAME = "substrate/rpc"
@@ -56,3 +58,37 @@ def test_only_the_first_call_after_a_restart_of_the_server_fails() -> None:
     run = played(NAME, "crash s", "recover s", *call, *call)
     assert run.world.seen(rpc.failures) == {("c1", rpc.Failed(1))}
     assert run.state.latest["c1"].output == rpc.Returned(2, 1)
+
+
+# ---- planted mistakes
+
+
+class DepositsMore(rpc.AtMostOnceServer):
+    def execute(self, client, seq, amount):
+        return super().execute(client, seq, amount + 1)
+
+
+class ReusesNumbers(rpc.Client):
+    def recover(self):
+        self.seq = 0
+
+
+class ForgetsCall(rpc.Client):
+    @upon(rpc.Timeout)
+    def time_out(self):
+        self.pending = None
+
+
+CALL = "ask c1 Deposit amount=10"
+
+
+@pytest.mark.parametrize(
+    ("wrong", "script", "broken"),
+    [
+        (DepositsMore, f"{CALL}; finish", "results_correct"),
+        (ReusesNumbers, f"{CALL}; finish; crash c1; recover c1; {CALL}; finish", "results_correct"),
+        (ForgetsCall, f"{CALL}; drop *; fire c1 Timeout; finish", "answered"),
+    ],
+)
+def test_a_call_that_is_changed_skipped_or_forgotten_is_noticed(wrong, script, broken) -> None:
+    assert notice(NAME, wrong, script) == {broken}

@@ -8,10 +8,13 @@ from random import Random
 import pytest
 
 from playground.core import Ask, Deliver, Drop, Fire, World, begin, enabled_actions, step
+from playground.protocol import upon
 from playground.protocol.observations import Observation
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.impossibility.two_generals import (
+    General,
+    M,
     Start,
     agreement,
     decided,
@@ -23,6 +26,7 @@ from protocols.impossibility.two_generals import (
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, explore
 from tests.protocols.chain import Run, chain_view
+from tests.protocols.planting import notice
 
 WISHES = (agreement, validity, nontriviality)
 OBSERVED: list[Observation[object]] = [*dict.fromkeys(o for p in WISHES for o in p.sees)]
@@ -214,3 +218,17 @@ def test_copies_of_the_last_message_make_the_split_rare_but_never_impossible(cop
     seen = outcomes(seed=11, p=p, K=2, copies=copies)
     assert seen["split"] / seen["close"] == pytest.approx(p**copies, abs=0.06)
     assert seen["split"] > 0
+
+
+# ---- planted mistakes
+
+
+class IgnoresMessengers(General):
+    @upon(M)
+    def confirm(self, src, k, plan):
+        pass
+
+
+def test_generals_who_stay_although_no_messenger_was_captured_are_noticed() -> None:
+    script = "ask A Start plan=dawn; finish"
+    assert notice("impossibility/two_generals", IgnoresMessengers, script) == {"nontriviality"}
