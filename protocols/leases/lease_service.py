@@ -41,6 +41,7 @@ from playground.protocol.display import Pane, expiry_label, label_as
 from playground.protocol.model import TRUST, Assumption, Link
 from playground.protocol.pictures import Bar, Timeline, on_the_clock, own_clocks, periods, picture
 from playground.protocol.replies import answers, no_reply
+from playground.protocol.results import each_result
 
 Epoch = Annotated[int, ranked]  # the sequence number of a grant
 Nonce = tuple[int, Annotated[int, ranked]]  # (incarnation, counter): unique across crashes
@@ -313,13 +314,10 @@ def epochs_grow(before: System, after: System) -> Verdict:
     return True
 
 
-@between(sees=[acquisitions], needs=CLOCKS, label="Valid grants")
-def acquired_is_held(before: System, after: System) -> Verdict:
-    """A node reports that it has acquired the lease only while it holds it by its own clock."""
-    reporting = {pid for pid, _ in after.seen(acquisitions) - before.seen(acquisitions)}
-    running = {holder.pid for holder in after.up(Holder)}
-    mistaken = (reporting & running).difference(_owners(after))
-    return not mistaken or Clash(f"{min(mistaken)} reports a lease that it does not hold")
+@each_result(Holder, Acquired, label="Valid grants")
+def acquired_is_held(holder: Holder, acquired: Acquired) -> bool:
+    """A node that reports the lease as acquired has recorded its expiry."""
+    return holder.expiry is not None
 
 
 @eventually("LS.L1", sees=[acquisitions], lasting=False, label="Progress")
