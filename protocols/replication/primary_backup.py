@@ -47,7 +47,6 @@ from playground.protocol.model import TRUST, Assumption
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.pictures import Table, picture
 from playground.protocol.roles import stack
-from protocols.detectors import eventually_perfect, omega, recovery_notice
 
 Epoch = Annotated[int, ranked]
 Log = Map[Slot, Command]
@@ -279,9 +278,10 @@ def _list_unpromised(parts: list[Role]) -> tuple[str, ...]:
     """Return the properties that these replicas cannot keep over their detector."""
     if isinstance(parts[0], Leased):  # a crash of the backup stops the primary
         return ("committed",)
-    if any(isinstance(part, eventually_perfect.Process) for part in parts):  # it may err at first
+    sources = {base.__module__ for part in parts for base in type(part).__mro__}
+    if "protocols.detectors.eventually_perfect" in sources:  # it may err at first
         return ("one_primary", "nothing_lost", "same_log", "committed")
-    if any(isinstance(part, omega.Process | recovery_notice.Process) for part in parts):
+    if sources & {"protocols.detectors.omega", "protocols.detectors.recovery_notice"}:
         return ("committed",)  # they output no suspicions
     return ()
 

@@ -6,8 +6,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from typing import Any
 
-from playground.protocol import Input, Pid
-from playground.protocol.events import Emit
+from playground.protocol.events import Emit, Input, Pid
 from playground.protocol.observations import NodeStep, Observation
 
 
