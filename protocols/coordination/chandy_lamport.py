@@ -42,10 +42,10 @@ from playground.protocol import Nodes, Pid, Record, Role, System, Verdict, alway
 from playground.protocol import between, from_setup, inputs, layer, outputs, pids, upon
 from playground.protocol.diaries import diary
 from playground.protocol.display import Pane, as_list, label_as, layer_pane, phrase
-from playground.protocol.execution import reset_all
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Bar, Cell, Timeline, periods, picture
 from playground.protocol.replies import answers, no_reply
+from playground.protocol.steps import reset_all
 
 Sums = Map[Pid, int]
 

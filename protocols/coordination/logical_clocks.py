@@ -30,11 +30,10 @@ from playground.protocol import Record, Role, System, Verdict
 from playground.protocol import always, eventually, outputs, pids, ranked, showpiece, stable, upon
 from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_pairs, label_as
-from playground.protocol.events import Emit, Send
 from playground.protocol.model import TRUST
-from playground.protocol.observations import NodeStep, Observation
 from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import no_reply
+from playground.protocol.steps import Emit, NodeStep, Observation, Send
 
 Time = Annotated[int, ranked]
 Vector = Map[Pid, int]

@@ -7,8 +7,7 @@ from collections.abc import Iterable
 
 from playground.protocol import Clash, Pid, System, Verdict, always
 from playground.protocol.detector import Detector, Recovered, Suspect, Trust
-from playground.protocol.events import Emit
-from playground.protocol.observations import NodeStep, Observation
+from playground.protocol.steps import Emit, NodeStep, Observation
 
 
 class _Misreports(Observation[str]):

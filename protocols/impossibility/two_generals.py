@@ -33,8 +33,7 @@ from playground.protocol import System, Verdict
 from playground.protocol.pictures import Table, grid, picture
 from playground.protocol import always, at_most_one, eventually, inputs, outputs, showpiece, upon
 from playground.protocol.display import Pane, label_as
-from playground.protocol.events import Send
-from playground.protocol.observations import NodeStep, Observation
+from playground.protocol.steps import NodeStep, Observation, Send
 
 Plan = str
 Action = Literal["attack", "stay"]

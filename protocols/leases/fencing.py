@@ -47,7 +47,6 @@ from playground.protocol.aliases import former_names
 from playground.protocol.diaries import diary
 from playground.protocol.display import Pane, describe, expiry_label, label_as, phrase
 from playground.protocol.model import TRUST, Link
-from playground.protocol.observations import NodeStep, Observation
 from playground.protocol.pictures import (
     Bar,
     Cell,
@@ -59,6 +58,7 @@ from playground.protocol.pictures import (
 )
 from playground.protocol.registers import Read, Returned, Value
 from playground.protocol.replies import answers
+from playground.protocol.steps import NodeStep, Observation
 
 Epoch = Annotated[int, ranked]  # the grant's sequence number, used as the fencing token
 Nonce = tuple[int, Annotated[int, ranked]]  # (incarnation, counter): unique across crashes

@@ -29,8 +29,8 @@ from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Rol
 from playground.protocol import Verdict, always, at_most_one_per, eventually, majority, monotone
 from playground.protocol import pids, registers, showpiece, stable, upon
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
-from playground.protocol.dropped import DroppedRequests
 from playground.protocol.registers import Read, Returned, Value, Write, Written
+from playground.protocol.steps import DroppedRequests
 
 Timestamp = tuple[int, Pid]  # the number of the write, and its writer
 Nonce = tuple[int, int]  # (incarnation, counter): identifies an operation across crashes

@@ -34,8 +34,8 @@ from playground.protocol import Verdict, always, at_most_one_per, eventually, ma
 from playground.protocol import outputs, pids, showpiece, stable, upon
 from playground.protocol import registers
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
-from playground.protocol.dropped import DroppedRequests
 from playground.protocol.registers import Read, Returned, Value, Write, Written
+from playground.protocol.steps import DroppedRequests
 
 Timestamp = int  # the write's sequence number; 0 is the initial value
 Nonce = tuple[int, int]  # (incarnation, counter): identifies a read across crashes

@@ -33,9 +33,9 @@ from playground.protocol import Record, Role, System, Timer, Verdict, always, ev
 from playground.protocol import pids, stable, traces, upon
 from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_log, as_pairs, label_as
-from playground.protocol.dropped import DroppedRequests
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import answers, one_at_a_time
+from playground.protocol.steps import DroppedRequests
 
 Semantics = Literal["maybe", "at_least_once", "at_most_once", "durable"]
 Seq = int  # a client's call number

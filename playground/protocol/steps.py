@@ -1,20 +1,26 @@
-"""An observation for goals that ask a client whether it is idle: a client that forgets its request
-is idle too.
+"""Observations of whole steps, for properties that must not rely on a role's own records.
+
+A subclass of `Observation` returns facts from `see`, given one `NodeStep`. A search keeps only the
+set of all facts, so `see` cannot depend on earlier steps.
 """
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from typing import Any
 
-from playground.protocol.events import Emit, Input, Pid
+from playground.protocol.events import Emit, Input, Pid, Send
+from playground.protocol.execution import reset_all
 from playground.protocol.observations import NodeStep, Observation
+
+__all__ = ["DroppedRequests", "Emit", "NodeStep", "Observation", "Send", "reset_all"]
 
 
 @dataclass(frozen=True)
 class DroppedRequests(Observation[str]):
     """The clients of role `kind` that ignored a request, or ended it without a reply.
 
-    A correct client adds no fact, so a search has no more states.
+    Such a client is idle, so a goal that only asks `is_busy` would count as reached. A correct
+    client adds no fact, so a search has no more states.
     """
 
     requests: tuple[type[Input], ...] = field(kw_only=True)
