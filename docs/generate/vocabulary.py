@@ -28,7 +28,7 @@ PROBLEMS = (
 )  # fmt: skip
 TOOLS = (
     "display", "pictures", "diaries", "replies", "model", "graphs", "nodes", "aliases", "results",
-    "demos",
+    "demos", "steps",
 )  # fmt: skip
 
 GROUPS = {

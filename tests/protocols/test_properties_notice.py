@@ -235,6 +235,14 @@ def failing_in_scripts() -> dict[str, set[str]]:
     return found
 
 
+PLANTED = {
+    "coordination/chandy_lamport": {"records_current"},
+    "detectors/fixed_timeout": {"misses_counted", "outputs_faithful"},
+    "leases/lease_service": {"acquired_is_held"},
+    "replication/primary_backup": {"lease_exclusive"},
+}
+"""Properties that a planted mistake breaks in the protocol's own test file."""
+
 RESULT_CHECKS = {"results_correct", "true_results", "lookups_valid", "calendars_valid"}
 RESULT_CHECKS |= {"reads_valid", "results_valid"}
 
@@ -244,7 +252,7 @@ def test_every_property_fails_in_some_test(name):
     """A property that cannot fail promises nothing. Add a known bug, or a run to RUNS."""
     protocol = load(name)
     failing = {broken.lower() for bug in protocol.bugs.values() for broken in bug.breaks}
-    failing |= failing_in_scripts()[name.split("/")[-1]]
+    failing |= failing_in_scripts()[name.split("/")[-1]] | PLANTED.get(name, set())
     failing |= (
         list_noticing(name) if RESULT_CHECKS & {p.name for p in protocol.properties} else set()
     )
