@@ -168,11 +168,11 @@ def bound_double_spend(q, confirmations, blocks):
     return won, won + rest
 
 
-def double_spend_chance(q, z):
-    """The attacker has k blocks when the others have z, and must then get ahead."""
+def double_spend_chance(q, z, lead=1):
+    """The attacker has k blocks when the others have z, and must then gain this lead."""
     p = 1 - q
     return 1 - sum(
-        comb(k + z - 1, k) * p**z * q**k * (1 - (q / p) ** (z - k + 1)) for k in range(z + 1)
+        comb(k + z - 1, k) * p**z * q**k * (1 - (q / p) ** (z - k + lead)) for k in range(z + 1)
     )
 
 
@@ -232,7 +232,17 @@ def test_the_lessons_quote_the_chances_of_a_double_spend():
     six = read_words("nk_six_confirmations")
     assert f"from {low:.1%} to {low6:.3%} if it has 10%" in six
     assert f"from {high:.0%} to {high6:.1%} if it has 30%" in six
-    assert low < nakamotos_estimate(0.1, 2) and high < nakamotos_estimate(0.3, 2)
+
+
+@pytest.mark.parametrize(
+    ("lesson", "z", "digits"), [("nk_double_spend", 2, 1), ("nk_six_confirmations", 6, 3)]
+)
+def test_the_lessons_say_how_their_odds_differ_from_nakamotos_formula(lesson, z, digits):
+    low, high = (nakamotos_estimate(q, z) for q in (0.1, 0.3))
+    assert f"gives higher odds: {low:.{digits}%} and {high:.0%}." in read_words(lesson)
+    assert low > double_spend_chance(0.1, z) and high > double_spend_chance(0.3, z)
+    low, high = (double_spend_chance(q, z, lead=0) for q in (0.1, 0.3))
+    assert f"as a success, the odds are {low:.{digits}%} and {high:.0%}." in read_words(lesson)
 
 
 def test_the_course_quotes_nakamotos_table():
