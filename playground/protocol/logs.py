@@ -20,9 +20,9 @@ from itertools import pairwise
 from typing import Any
 
 from playground.protocol.display import describe, label_as
-from playground.protocol.events import Decision, Input, Output
+from playground.protocol.events import Decision, Emit, Input, Output
 from playground.protocol.labels import SEPARATOR
-from playground.protocol.observations import inputs, outputs, trace
+from playground.protocol.observations import NodeStep, OfOutputs, inputs, outputs, trace
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, Property, System, Verdict, always, eventually
 from playground.protocol.replies import answers, carries
@@ -95,7 +95,19 @@ def validity(system: System) -> Verdict:
     return True
 
 
-@always(sees=[commits], label="No Gaps")
+class _Inversions(OfOutputs[tuple[Slot, Slot]]):
+    """Records two slots that one step commits in the wrong order, which `commits` does not show."""
+
+    def see(self, node_step: NodeStep) -> Iterable[tuple[str, tuple[Slot, Slot]]]:
+        emitted = (effect.output for effect in node_step.effects if type(effect) is Emit)
+        slots = dict.fromkeys(each.slot for each in emitted if isinstance(each, Committed))
+        return [(node_step.pid, (one, other)) for one, other in pairwise(slots) if one > other]
+
+
+_inversions = _Inversions(Output)  # not of the kind Committed, since its facts are no decisions
+
+
+@always(sees=[commits, _inversions], label="No Gaps")
 def no_gaps(system: System) -> Verdict:
     """A server commits a slot only after all slots before it."""
     slots: dict[str, set[Slot]] = {}
@@ -104,6 +116,8 @@ def no_gaps(system: System) -> Verdict:
     for pid, known in sorted(slots.items()):
         if missing := set(range(1, min(max(known), len(known) + 1))) - known:
             return Clash(f"{pid} commits slot {max(known)}, but not slot {min(missing)}")
+    for pid, (early, late) in sorted(system.seen(_inversions)):
+        return Clash(f"{pid} commits slot {early} before slot {late}")
     return True
 
 

@@ -5,17 +5,20 @@ node follows the longest valid chain that it has received. A block is never fina
 may replace it, which is called a reorganization.
 
 Promise  A correct node's chain spends no coin twice and never gets shorter, whatever the others do.
-         Consistency and finality are not guaranteed. They hold with a probability that grows with
-         the number of confirmations, if correct miners have most of the hash power and blocks
-         spread much faster than they are found.
+         The merchant accepts only a payment that has enough confirmations in its chain.
 Model    Asynchronous, with reliable links. Any number of miners may be Byzantine, and a crashed
          miner counts as one. Hash power is not modelled: the input Mine says who finds the next
-         proof of work, and a forged block counts as mined. So a run shows what is possible, and
-         neither a run nor a search says how likely it is.
+         proof of work, and a forged block counts as mined.
+Limits   Consistency and finality are not guaranteed. They hold with a probability that grows with
+         the number of confirmations, if correct miners have most of the hash power and blocks
+         spread much faster than they are found. No property checks that probability: a run shows
+         what is possible, and neither a run nor a search says how likely it is.
 Blocks   G is the genesis block, and A2 the block that miner a found at height 2. A payment has one
          confirmation when it is in a block, and one more for each later block.
 Why      To undo a payment, an attacker must build a longer branch without it. With a share q < 1/2
          of the hash power, it ever makes up a deficit of z blocks with probability (q/(1-q))^z.
+         Nakamoto counts that tie as a success. Here a node keeps the first of two equally long
+         chains, so the attacker needs one block more, and the lessons' odds are lower than his.
 Omitted  Owners, signatures, amounts and difficulty adjustment. A block travels with its ancestors,
          so no node has to request a missing block or keep a shorter branch. Nodes do not relay.
 Cost     n-1 messages per payment and n per block, with n miners and the merchant.
@@ -220,8 +223,11 @@ published = sent(NewBlock)
 def validity(system: System) -> Verdict:
     """No correct node's chain spends a coin twice."""
     for node in system.correct(Node):
-        if coins := find_double_spends(list_payments(node.chain)):
-            return Clash(f"{node.pid} follows a chain that spends {coins[0]} twice")
+        # Counted here, because a mistake in `find_double_spends` would hide itself.
+        spent = Counter(coin for block in node.chain for p in block.payments for coin in p.coins)
+        for coin, times in spent.items():
+            if times > 1:
+                return Clash(f"{node.pid} follows a chain that spends {coin} twice")
     return True
 
 
@@ -242,7 +248,7 @@ def consistency(system: System) -> Verdict:
     """
     correct = {node.pid: node for node in system.correct(Node)}
     seen = sorted(system.seen(chains), key=lambda fact: (-len(fact[1]), fact[0]))
-    confirmed = [(p, correct[p].trim_unconfirmed(chain)) for p, chain in seen if p in correct]
+    confirmed = [(p, _keep_confirmed(correct[p], chain)) for p, chain in seen if p in correct]
     for pid, chain in confirmed:
         first, longest = confirmed[0]
         if chain != longest[: len(chain)]:
@@ -267,7 +273,7 @@ def finality(system: System) -> Verdict:
 @each_result(Merchant, Accepted)
 def results_correct(shop: Merchant, result: Accepted) -> bool:
     """The merchant reports only payments to itself that its chain has confirmed."""
-    confirmed = list_payments(shop.trim_unconfirmed(shop.chain))
+    confirmed = list_payments(_keep_confirmed(shop, shop.chain))
     return result.payment in confirmed and result.payment.payee == shop.pid
 
 
@@ -279,6 +285,11 @@ def propagation(system: System) -> Verdict:
     heights = {node.pid: len(node.chain) for node in list_correct(system)}
     found = [len(message.chain) for pid, message in system.seen(published) if pid in heights]
     return min(heights.values(), default=0) >= max(found, default=0)
+
+
+def _keep_confirmed(node: Node, chain: Chain) -> Chain:
+    """Return the blocks with enough confirmations, without relying on the node's own count."""
+    return tuple(block for at, block in enumerate(chain) if len(chain) - at >= node.confirmations)
 
 
 def list_correct(system: System) -> list[Node]:

@@ -8,6 +8,9 @@ Model    That of the two layers. Synod is asynchronous; Omega needs either clock
          oracle. Termination needs lossless links, a majority that stays up, and an Omega that
          stabilizes on a running process with a value, so let every process propose. Safety needs
          none of this.
+Limits   A duplicate READ aborts its own ballot, so termination also needs duplicates to stop, or
+         `idempotent_read`. Chandra, Hadzilacos and Toueg define Omega and prove it necessary for
+         consensus; this loop is not their algorithm.
 Why      By FLP, no deterministic asynchronous protocol can guarantee a decision, and Synod does
          not: its processes may abort each other forever. It only needs one process to run alone for
          long enough, which Omega guarantees. FLP still holds: Omega cannot be implemented without a

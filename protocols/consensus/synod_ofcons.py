@@ -3,8 +3,7 @@
 Promise  Every proposal returns a decision or "abort".
          Validity (C1): only a proposed value is decided.
          Agreement (C2): no two processes decide differently, here even if they crash.
-         Termination (C3): every proposal returns, and a process that proposes alone often enough
-         decides.
+         Termination (C3): every proposal returns, unless its process crashes or proposes again.
 Price    Concurrent proposers may abort each other forever (livelock), which is why FLP does not
          rule this protocol out. Ending the livelock takes a leader oracle, Omega.
 How      A ballot has two phases. READ asks a majority to reject older ballots, and GATHER reports
@@ -19,12 +18,17 @@ Cost     (n-1)(n+5) messages; 4 delays until the proposer decides, and one more 
          skip_first_read, (n-1)(n+3) messages and 2 delays.
 Model    Asynchronous. C3 needs a majority that stays up, and lossless links: a call that waits for
          a lost message never returns. Safety needs neither.
+Limits   C3 also says that a process that proposes alone often enough decides. Proposals are inputs
+         here, so no property checks that; Termination in `omega_consensus`, which repeats them,
+         does. It needs duplicates to stop, or `idempotent_read`: a duplicate READ aborts its own
+         ballot.
 Source   The pseudocode in "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
          Its phases are those of Lamport's Paxos (1998).
 Aliases  OFCons, obstruction-free consensus
 """
 
 from collections import Counter
+from collections.abc import Iterable
 from typing import Annotated, Literal as OneOf
 
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Output, Pid, Role, Timer
@@ -33,6 +37,8 @@ from playground.protocol import at_most_one, majority, pids, ranked, sent, showp
 from playground.protocol import consensus
 from playground.protocol.consensus import Decided, Propose, Value, ballot_table
 from playground.protocol.display import Pane, describe, label_as, phrase, subscript, tally
+from playground.protocol.events import Crashed, Emit
+from playground.protocol.observations import NodeStep, Observation
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import answers
 
@@ -390,10 +396,30 @@ def chosen(system: System) -> Verdict:
     return bool(_chosen(system))
 
 
-@eventually("C3", lasting=False, label="Every proposal returns")
+class _SilentEnds(Observation[Ballot]):
+    """Records each ballot that ends without an output. A correct process adds no fact, so a search
+    has no more states.
+    """
+
+    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Ballot]]:
+        old, new = node_step.before, node_step.after
+        if not isinstance(old, Process) or not isinstance(new, Process):
+            return ()
+        has_crashed = node_step.interrupted or isinstance(node_step.event, Crashed | None)
+        has_ended = old.phase != "idle" and new.phase == "idle" and not has_crashed
+        has_returned = any(isinstance(effect, Emit) for effect in node_step.effects)
+        return [(new.pid, new.ballot)] if has_ended and not has_returned else ()
+
+
+_silent_ends = _SilentEnds(Process)
+
+
+@eventually("C3", sees=[_silent_ends], lasting=False, label="Every proposal returns")
 def returns(system: System) -> Verdict:
-    """Every running process has decided or has no ballot in progress."""
-    return all(p.phase == "idle" or p.decided is not None for p in system.up(Process))
+    """Every running process has decided, or has no proposal that has yet to return."""
+    silent = system.seen(_silent_ends)
+    undecided = [p for p in system.up(Process) if p.decided is None]
+    return all(p.phase == "idle" and (p.pid, p.ballot) not in silent for p in undecided)
 
 
 chosen = chosen.unless("loss")

@@ -1,7 +1,7 @@
 """First Vote: bivalence and the critical step in the FLP proof.
 
 Promise  No two processes decide differently, and only a value that received a vote is decided,
-         despite any delays. If the judge stays up, every process decides.
+         despite any delays. If no process crashes, every process decides once one has voted.
 How      The judge decides the first vote that arrives, and broadcasts the result.
 Step     While different votes are in flight, either can still win: the state is bivalent. The first
          to arrive determines the outcome. Both possible steps belong to the judge, and necessarily
@@ -12,6 +12,9 @@ FLP      The process that takes the critical step may crash before it reveals th
          undecided. This is the core of Fischer, Lynch and Paterson's proof; Ben-Or's protocol shows
          the other half.
 Model    Asynchronous. Messages may be delayed, but are not lost. One process may crash permanently.
+Limits   Termination is checked only in runs without a crash. The judge's crash may block the voters
+         for good. A voter's crash blocks the others only if no vote reaches the judge. The protocol
+         is an example for the proof, and does not appear in the paper.
 Cost     2n messages and 2 delays for n voters.
 Source   Fischer, Lynch and Paterson, "Impossibility of Distributed Consensus with One Faulty
          Process" (1985), Lemma 3; Chase, "Distributed Systems, Failures, and Consensus" (lecture,

@@ -18,6 +18,10 @@ Roles    p1, p2, .. are acceptors and learners, and follow the leader that `omeg
          could be rejected, so on `Remind` an acceptor reports a rival's ballot to it (PREEMPT).
 Limits   A deposed leader forwards commands that its successor may have recovered already.  So equal
          commands from different servers share a slot if one arrives while the other is undecided.
+         A command is forwarded only once.  It may never be committed if that message is lost or
+         reaches a server that does not lead, or if the server that holds it crashes or loses the
+         leadership.  It must then be submitted again, as the clients of `state_machine` do.
+         `window` does not limit the slots that a new leader proposes again.
 Cost     Per command: 3(n-1) messages, or 2(n-1) without DECIDE; 2 delays until the leader learns
          the decision; and 1 disk write at each server.  A leader change takes 2(n-1) messages and 2
          delays, plus 3(n-1) messages for each undecided slot.

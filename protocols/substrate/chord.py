@@ -2,8 +2,7 @@
 
 Promise  The members always form one ring in the order of their identifiers, and every member leads
          to it. Once joins and failures stop, all pointers become correct, and a lookup returns the
-         key's successor: the first member at or after the key. Until then it may miss a member that
-         has joined, or return one that has failed, so no property can forbid these two answers.
+         key's successor: the first member at or after the key.
 How      Nodes and keys have m-bit identifiers, which wrap around. A member knows its predecessor
          and a list of r successors, and periodically stabilizes to learn of joins and failures.
          Finger i points to the successor of the identifier 2^(i-1) ahead. Fingers only make
@@ -16,6 +15,10 @@ Model    Asynchronous, with reliable links and a perfect failure detector (`susp
          for the timeout of a query. Crashed nodes do not return. Zave assumes that a stable base of
          r+1 members never fails, and that every member always has a live node in its list. To
          ensure the latter, at most r-1 nodes fail between two adjacent base members.
+Limits   Until the pointers are correct, a lookup may miss a member that has joined, or return one
+         that has failed, so no property can forbid these two answers. Nothing is hashed: you choose
+         the identifiers, and the bound on hops holds only for random ones. A joining node starts
+         with no fingers, and fills them one by one.
 Cost     A lookup takes O(log N) hops with high probability, and up to N-1 without fingers.
          Stabilizing takes 3 messages, or 5 if it finds a new successor.
 Source   Stoica, Morris, Karger, Kaashoek and Balakrishnan, "Chord: A Scalable Peer-to-peer Lookup
@@ -31,7 +34,7 @@ from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, from_setup, upon
 from playground.protocol.demos import Demo
 from playground.protocol import between as between_states
-from playground.protocol import outputs, sent
+from playground.protocol import inputs, outputs, sent
 from playground.protocol.detector import Accuse
 from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.model import TRUST, Assumption
@@ -421,10 +424,16 @@ def fingers_correct(system: System) -> Verdict:
 fingers_correct = fingers_correct.in_background()
 
 
-@eventually(lasting=False, label="Lookups answered")
+_lookups = inputs(Lookup)
+
+
+@eventually(sees=[_lookups, results], lasting=False, label="Lookups answered")
 def answered(system: System) -> Verdict:
     """No running node waits for the result of a lookup."""
-    return not any(node.pending for node in system.up(Node))
+    asked = {(pid, lookup.key) for pid, lookup in system.seen(_lookups)}
+    located = {(pid, result.key) for pid, result in system.seen(results)}
+    waiting = {pid for pid, _ in asked - located}
+    return not any(node.pending or node.pid in waiting for node in system.up(Node))
 
 
 @picture()

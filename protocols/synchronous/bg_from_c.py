@@ -28,6 +28,7 @@ from playground.protocol.consensus import Propose
 from playground.protocol.display import Pane
 from playground.protocol.roles import rename_nodes, renamed as renamed
 from protocols.synchronous import ic_from_bg, om
+from protocols.synchronous._checks import require_given_order
 from protocols.synchronous.c_from_ic import processes
 
 
@@ -128,6 +129,11 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Command("ATTACK"))]
 
 
+def _is_early(commander: Commander) -> bool:
+    return commander.r == 0
+
+
 agreement, validity = byzantine.among(Commander, Lieutenant)
+validity = require_given_order(validity, Commander, _is_early)
 decided = byzantine.decided
 orders = byzantine.orders

@@ -15,6 +15,8 @@ from playground.protocol.agreement import Learned
 from playground.protocol.byzantine import Command, Decided, Value
 from playground.protocol.consensus import Propose
 from playground.protocol.display import Pane, layer_pane
+from protocols.synchronous import ic_from_bg
+from protocols.synchronous._checks import require_given_order
 
 
 class General(Role):
@@ -57,6 +59,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Command("ATTACK"))]
 
 
+def _is_early(commander: Commander) -> bool:
+    """Return whether round 1 is still to come. Only the included inner protocols show that."""
+    return isinstance(commander.ic, ic_from_bg.General) and commander.pid not in commander.ic.heard
+
+
 agreement, validity = byzantine.among(Commander, Lieutenant)
+validity = require_given_order(validity, Commander, _is_early)
 decided = byzantine.decided
 orders = byzantine.orders

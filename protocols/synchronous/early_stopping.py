@@ -19,6 +19,8 @@ Why      Suppose that p hears from the same processes in round r as in round r-1
          process still knows. The others may not know them all yet. They will learn them from p,
          unless p crashes first: that is the gap. If p waits one more round before it decides, it
          has sent its values to all.
+Limits   Nobody ever decides if nobody proposes before round 1, or if all proposers crash before
+         their values spread. No property checks the early bounds under Rounds.
 Cost     (F+1)n(n-1) messages, because a process keeps sending after it decides. Without crashes all
          decide after 1 delay with rule "nonuniform", and after 2 with "uniform".
 Source   Dolev, Reischuk and Strong (1990); Charron-Bost and Schiper, "Uniform consensus is harder
@@ -34,6 +36,7 @@ from playground.protocol import consensus, pids, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
 from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.model import LOCK_STEP
+from protocols.synchronous._checks import require_decision
 
 Rule = Literal["uniform", "nonuniform"]
 
@@ -147,6 +150,12 @@ agreement = consensus.agreement.known_as("uniform agreement", needs=LOCK_STEP)
 plain_agreement = consensus.plain_agreement.known_as(needs=LOCK_STEP)
 validity = consensus.validity
 irrevocable = consensus.irrevocable.known_as(needs=LOCK_STEP)
+round_bound = require_decision(
+    Process,
+    consensus.decisions,
+    is_due=lambda process: process.r > process.f + 1 and bool(process.W),
+    doc="After F+1 rounds, every running process that knows a value has decided.",
+)
 decided = consensus.termination(Process)
 
 

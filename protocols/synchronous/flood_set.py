@@ -2,7 +2,7 @@
 
 Promise  Uniform agreement: no two processes decide differently, even if one decides and then
          crashes. Only a proposed value is decided, and every running process decides after F+1
-         rounds. No deterministic protocol can guarantee this in an asynchronous system (FLP).
+         rounds.
 Model    Synchronous rounds. A message sent in a round arrives before the next `tick`, so a process
          that is not heard from has crashed. At most F processes crash, without recovery. A process
          that crashes in a round may reach any subset of the others in that round. No Byzantine
@@ -11,9 +11,13 @@ Why      There are more rounds than crashes, so some round has no crash. In that
          running process sends all its values to every other. Afterwards all have the same set, and
          it never changes, because no process has a new value. With only F rounds there may be a
          chain of crashes: in each round the only process that knows a value sends it to just one
-         other, and crashes.
+         other, and crashes. Without rounds, no deterministic protocol solves consensus (FLP).
 Rounds   The first tick starts round 1; a process that has not proposed by then contributes no value
          of its own.
+Limits   In Lynch's version every process has an input. Here nobody ever decides if nobody proposes
+         in time, or if all proposers crash before their values spread. Her FloodSet decides a
+         default value if it knows several; this one decides the smallest, a variant that she
+         mentions. So `opt` must relay every new value, where her OptFloodSet sends at most two.
 Cost     (F+1)n(n-1) messages, F+1 delays. With `opt`, at most n(n-1) per proposed value.
 Source   Lynch, "Distributed Algorithms" (1996), chapter 6; Chase, "Distributed Systems, Failures,
          and Consensus" (lecture, Duke University), for the model and the F+1 rounds.
@@ -25,6 +29,7 @@ from playground.protocol import consensus, pids, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
 from playground.protocol.display import Pane, label_as
 from playground.protocol.model import LOCK_STEP
+from protocols.synchronous._checks import require_decision
 
 
 # fmt: off
@@ -128,6 +133,12 @@ agreement = consensus.agreement.known_as("uniform agreement", needs=LOCK_STEP)
 plain_agreement = consensus.plain_agreement.known_as(needs=LOCK_STEP)
 validity = consensus.validity
 irrevocable = consensus.irrevocable.known_as(needs=LOCK_STEP)
+round_bound = require_decision(
+    Process,
+    consensus.decisions,
+    is_due=lambda process: process.r > process.f + 1 and bool(process.W),
+    doc="After F+1 rounds, every running process that knows a value has decided.",
+)
 decided = consensus.termination(Process)
 
 

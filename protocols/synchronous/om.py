@@ -39,6 +39,7 @@ from playground.protocol import byzantine, pids, showpiece, upon
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
 from playground.protocol.display import Listing, Pane, as_list, label_as
 from playground.protocol.pictures import Cell, Table, picture
+from protocols.synchronous._checks import require_decision, require_given_order
 
 Path = tuple[Pid, ...]  # the route of an order, from the commander to its sender
 
@@ -179,9 +180,19 @@ def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
     ]
 
 
+def _is_early(commander: Commander) -> bool:
+    return commander.decision is None
+
+
 agreement = byzantine.agreement
-validity = byzantine.validity
+validity = require_given_order(byzantine.validity, Commander, _is_early)
 irrevocable = byzantine.irrevocable
+round_bound = require_decision(
+    Lieutenant,
+    byzantine.decisions,
+    is_due=lambda lieutenant: lieutenant.r > lieutenant.m + 1,
+    doc="After m+1 rounds, every loyal lieutenant has decided.",
+)
 decided = byzantine.decided
 
 
@@ -217,7 +228,7 @@ def two_faced(system: System) -> Verdict:
     return commander not in system.correct(Commander) and len(orders) > 1
 
 
-@showpiece(first=["corrupt l3 turncoat"], sees=[byzantine.decisions])
+@showpiece(first=["corrupt l3 turncoat"], sees=validity.sees)
 def outvoted(system: System) -> Verdict:
     """A traitorous lieutenant relays a false order, but the loyal ones outvote it and obey the
     commander.
@@ -230,7 +241,7 @@ def outvoted(system: System) -> Verdict:
 
 @showpiece(
     first=["corrupt l2 turncoat", "corrupt l3 turncoat"],
-    sees=byzantine.validity.sees,
+    sees=validity.sees,
     leaves=["byzantine bound"],
 )
 def too_many(system: System) -> Verdict:

@@ -5,6 +5,7 @@ different orders (equivocation) provides the proof of its own treason.
 
 Promise  Agreement (IC1): all loyal lieutenants decide the same value. Validity (IC2): if the
          commander is loyal, they decide its order. Every loyal general decides after m+1 rounds.
+         With proof "authenticator", IC1 is not promised.
 Model    Synchronous rounds, reliable links, and unforgeable signatures that every general can
          verify (`sig`). At most m of the n generals are traitors, for any n. With at most one loyal
          lieutenant, IC1 is trivial.
@@ -40,6 +41,7 @@ from playground.protocol import Verdict, byzantine, pids, showpiece, signatures,
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
 from playground.protocol.display import Pane, as_list
 from playground.protocol.pictures import Cell, Table, grid, picture
+from protocols.synchronous._checks import require_decision, require_given_order
 
 
 # fmt: off
@@ -227,9 +229,19 @@ def tagged(value: Value, chain: Iterable[Pid], reader: Pid) -> Signed:
     return order
 
 
+def _is_early(commander: Commander) -> bool:
+    return commander.decision is None
+
+
 agreement = byzantine.agreement
-validity = byzantine.validity
+validity = require_given_order(byzantine.validity, Commander, _is_early)
 irrevocable = byzantine.irrevocable
+round_bound = require_decision(
+    Lieutenant,
+    byzantine.decisions,
+    is_due=lambda lieutenant: lieutenant.r > lieutenant.m + 1,
+    doc="After m+1 rounds, every loyal lieutenant has decided.",
+)
 decided = byzantine.decided
 
 
@@ -255,7 +267,7 @@ def caught(system: System) -> Verdict:
     return any(len(lieutenant.V) > 1 for lieutenant in system.correct(Lieutenant))
 
 
-@showpiece(first=["corrupt l2 silent"], sees=[byzantine.decisions])
+@showpiece(first=["corrupt l2 silent"], sees=validity.sees)
 def withheld(system: System) -> Verdict:
     """A traitorous lieutenant withholds the order, but the loyal ones have it from the commander
     and obey.

@@ -1,8 +1,7 @@
 """TrueTime and commit wait: Spanner's externally consistent timestamps.
 
 Promise  External consistency: if a write commits before another transaction starts, it has the
-         lower timestamp. A read-only transaction takes no locks, and sees exactly the writes up to
-         its timestamp.
+         lower timestamp. A read-only transaction sees exactly the writes up to its timestamp.
 Model    No clock is further than `epsilon` from real time. s1's clock starts `skew` ahead, s2's
          `skew` behind, and the others exact; within the bound, any may drift or jump. Messages may
          be delayed, reordered and duplicated, but are not lost. No node crashes.
@@ -14,7 +13,10 @@ Roles    s1 and s2 lead the shards of x and y, which start at 0. The clients c1,
          `Write`, a transaction on one key, and `Read`, a read-only transaction on both.
 Limits   Each shard is one node, and no write spans shards: spanner_style has the replication and
          the two-phase commit. In Spanner, epsilon grows between clock synchronizations; here it is
-         constant. Timestamps have a resolution of 1.
+         constant. Timestamps have a resolution of 1. There are no locks, so no property checks that
+         a read takes none; it may wait for a write's commit wait. The client picks a read's
+         timestamp, always TT.now().latest, where Spanner often picks an older one (4.2.2). A shard
+         does not wait for its safe time to reach it, but assigns only higher ones from then on.
 Cost     A write takes 2 messages, 1 disk write and a commit wait of at least 2 * epsilon + 1. A
          read takes 2 messages for each shard.
 Source   Corbett et al., "Spanner: Google's Globally-Distributed Database" (2012), sections 3 and
@@ -280,6 +282,12 @@ def externally_consistent(system: System) -> Verdict:
     return True
 
 
+def _find_value(shard: Shard, timestamp: Instant) -> int:
+    """Return the value with the highest timestamp up to this one, without the shard's own code."""
+    visible = {v.timestamp: v.value for v in shard.versions if v.timestamp <= timestamp}
+    return visible[max(visible)] if visible else 0
+
+
 @always(sees=[snapshots], needs={*TRUST, "crash bound"}, label="Snapshot reads")
 def snapshot_reads(system: System) -> Verdict:
     """A read at timestamp t returns the last write to each key at or below t, and no later write
@@ -287,7 +295,7 @@ def snapshot_reads(system: System) -> Verdict:
     """
     for pid, snapshot in sorted(system.seen(snapshots), key=repr):
         for shard in system.all(Shard):
-            seen, stored = getattr(snapshot, shard.key), shard.value_at(snapshot.timestamp)
+            seen, stored = getattr(snapshot, shard.key), _find_value(shard, snapshot.timestamp)
             if seen != stored:
                 at = describe(snapshot.timestamp)
                 return Clash(f"{pid} read {shard.key}={seen} at {at}, but {shard.pid} has {stored}")
@@ -296,9 +304,28 @@ def snapshot_reads(system: System) -> Verdict:
 
 @always(sees=[events], label="Correct results")
 def results_correct(system: System) -> Verdict:
-    """A write that is reported as committed is stored with the reported timestamp."""
+    """A write that is reported as committed is stored with the reported timestamp, and a read
+    returns only initial values and values that a client has asked to write.
+    """
+    transactions = list_transactions(system)
+    return _check_writes(system, transactions) and _check_reads(transactions)
+
+
+def _check_reads(transactions: list[Transaction]) -> Verdict:
+    requests = {txn.request for txn in transactions}
+    for txn in transactions:
+        if not isinstance(txn.result, Snapshot):
+            continue
+        for key in SHARDS:
+            value = getattr(txn.result, key)
+            if value != 0 and Write(key, value) not in requests:
+                return Clash(f"{txn.client} read {key}={value}, which no client has written")
+    return True
+
+
+def _check_writes(system: System, transactions: list[Transaction]) -> Verdict:
     versions = {shard.key: shard.versions for shard in system.all(Shard)}
-    for txn in list_transactions(system):
+    for txn in transactions:
         write, result = txn.request, txn.result
         if not isinstance(write, Write) or result is None:
             continue

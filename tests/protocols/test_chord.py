@@ -6,12 +6,14 @@ import pytest
 
 from playground.catalog.scenario import load as load_scenario
 from playground.catalog.scenarios import find
+from playground.protocol import upon
 from playground.session.playback.playback import Playback
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.testing import BadInput
-from protocols.substrate.chord import Located, find_rings
+from protocols.substrate.chord import Found, Located, Node, find_rings
 from tests.helpers import played, session
+from tests.protocols.planted_roles import list_failures
 
 NAME = "substrate/chord"
 
@@ -125,3 +127,17 @@ def test_the_fingers_are_a_goal_that_outlasts_the_repair_of_the_ring():
     run.say("run live 300")
     assert run.verdicts()["fingers_correct"] == "reached"
     assert run.world.nodes["n3"].fingers == {4: "n6", 5: "n6", 7: "n0"}
+
+
+# ---- planted changes
+
+
+class KeepsResult(Node):
+    @upon(Found)
+    def use_result(self, src: str, key: int, node: str) -> None:
+        self.pending -= {key}
+        super().use_result(src, key, node)
+
+
+def test_a_lookup_that_ends_without_a_result_is_noticed() -> None:
+    assert list_failures(NAME, KeepsResult, "ask n0 Lookup key=20; run fifo 10") == {"answered"}

@@ -15,6 +15,7 @@ from playground.text.errors import BadInput
 from protocols.synchronous.early_stopping import Process
 from tests.helpers import played, session
 from tests.protocols.adversaries import crash_runs, done, started
+from tests.protocols.planted_roles import list_failures
 
 EARLY = load("synchronous/early_stopping")
 
@@ -151,3 +152,16 @@ def test_what_comes_late_is_not_taken_in_and_its_sender_not_heard(rule: str) -> 
 def test_more_crashes_than_can_be_survived_are_refused(sizes: dict[str, int]) -> None:
     with pytest.raises(BadInput, match="f must be from 0 to"):
         session("synchronous/early_stopping", sizes)
+
+
+# ---- planted changes
+
+
+class Undecided(Process):
+    def decide(self) -> None:
+        pass
+
+
+def test_a_process_that_lets_the_last_round_pass_is_noticed() -> None:
+    script = "ask p1 Propose value=A; finish"
+    assert list_failures("early_stopping", Undecided, script) == {"round_bound", "decided"}

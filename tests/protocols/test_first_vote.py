@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import pytest
 
+from playground.protocol import upon
 from playground.session.bivalence import is_bivalent
 from playground.session.state import cost
 from playground.testing import BadInput, Faults, load
+from protocols.impossibility.first_vote import Result, Voter
 from tests.helpers import played, session
+from tests.protocols.planted_roles import list_failures
 from tests.protocols.searches import search
 
 NAME = "impossibility/first_vote"
@@ -45,3 +48,20 @@ def test_a_crash_of_the_judge_blocks_the_others() -> None:
 def test_somebody_has_to_vote() -> None:
     with pytest.raises(BadInput, match="must be at least 1"):
         session(NAME, {"voters": 0})
+
+
+# ---- planted changes
+
+
+class Deaf(Voter):
+    @upon(Result)
+    def obey(self, src: str, value: str) -> None:
+        pass
+
+
+def test_a_voter_that_never_decides_is_noticed() -> None:
+    assert list_failures(NAME, Deaf, f"{VOTES[0]}; finish") == {"decided"}
+
+
+def test_a_crashed_voter_blocks_nobody_if_another_votes() -> None:
+    assert played(NAME, "crash q1", VOTES[1], "finish").verdicts()["decided"] == "reached"

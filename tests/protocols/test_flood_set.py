@@ -12,8 +12,10 @@ from playground.core import Tick, World
 from playground.protocol.consensus import Decided, Propose
 from playground.session.state import cost
 from playground.text.errors import BadInput
+from protocols.synchronous.flood_set import Process
 from tests.helpers import played, session
 from tests.protocols.adversaries import crash_runs, done, started
+from tests.protocols.planted_roles import list_failures
 
 FLOOD_SET = load("synchronous/flood_set")
 
@@ -144,3 +146,21 @@ def test_what_comes_late_is_not_taken_in() -> None:
 def test_more_crashes_than_can_be_survived_are_refused(sizes: dict[str, int]) -> None:
     with pytest.raises(BadInput, match="f must be from 0 to"):
         session("synchronous/flood_set", sizes)
+
+
+# ---- planted changes
+
+
+class ExtraRound(Process):
+    def rounds(self) -> int:
+        return self.f + 2
+
+
+def test_a_decision_that_comes_a_round_late_is_noticed() -> None:
+    script = "ask p1 Propose value=A; finish"
+    assert list_failures("flood_set", ExtraRound, script) == {"round_bound"}
+
+
+def test_nobody_decides_if_the_only_proposer_crashes_in_silence() -> None:
+    verdicts = played("flood_set", "ask p1 Propose value=A", "crash p1", "finish").verdicts()
+    assert (verdicts["decided"], verdicts["round_bound"]) == ("blocked", "holds")

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from playground.protocol import Input
+from playground.protocol import Input, Map
 from playground.protocol.detector import Appoint
 from playground.protocol.logs import Submit
 from playground.search import Faults
@@ -18,6 +18,7 @@ from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.replication import multi_paxos
 from tests.helpers import played
+from tests.protocols.planted_roles import list_failures
 from tests.protocols.searches import search
 
 NAME = "replication/multi_paxos"
@@ -122,3 +123,26 @@ def test_only_the_lowest_ballot_of_all_may_skip_its_read():
     assert run.world.nodes["p1"].phase == "reading"
     asks = [*RIVALS, ("p2", Submit("B"))]
     search(multi_paxos, faults=Faults(timers=0), setup=skip | {"n": 2}, asks=asks).check()
+
+
+# ---- planted changes
+
+
+class VotesInMemory(multi_paxos.Server):
+    votes: Map[int, multi_paxos.Vote] = Map()
+
+
+def test_a_decided_slot_that_does_not_survive_restarts_is_noticed() -> None:
+    restarts = "; ".join(f"crash {pid}; recover {pid}" for pid in ("p1", "p2", "p3"))
+    first, second = (f"leader * p1; ask p1 Submit command={c}; run fifo 100" for c in "AB")
+    assert "same_log" in list_failures(NAME, VotesInMemory, f"{first}; {restarts}; {second}")
+
+
+@pytest.mark.parametrize("fate", ["drop", "deliver"])
+def test_a_command_that_misses_the_leader_must_be_submitted_again(fate: str) -> None:
+    astray = ["ask p3 Appoint who=p1", "ask p3 Submit command=A", f"{fate} Forward p3>p1"]
+    run = played(NAME, "ask p1 Appoint who=p2", *astray, "leader * p2", "run live 100")
+    assert run.verdicts()["committed"] == "blocked"
+    run.say("ask p3 Submit command=A")
+    run.say("run live 100")
+    assert run.verdicts()["committed"] == "reached"

@@ -14,6 +14,7 @@ from playground.protocol.execution import run_handler, with_strategy
 from playground.session.state import cost
 from playground.session.verdicts import bugs, is_guaranteed
 from playground.views.message_labels import Labels, Payload
+from protocols.blockchain import nakamoto
 from protocols.blockchain.nakamoto import (
     FORK,
     Block,
@@ -26,6 +27,7 @@ from protocols.blockchain.nakamoto import (
 )
 from protocols.blockchain.nakamoto_traitor import DoubleSpender, Selfish
 from tests.helpers import played, session
+from tests.protocols.planted_roles import list_failures
 
 NAME = "blockchain/nakamoto"
 
@@ -265,3 +267,22 @@ def test_the_lesson_quotes_the_revenue_and_thresholds_of_selfish_mining():
         assert selfish_revenue(alpha, gamma) == alpha
         assert selfish_revenue(alpha - 0.01, gamma) < alpha - 0.01
         assert selfish_revenue(alpha + 0.01, gamma) > alpha + 0.01
+
+
+# ---- planted changes
+
+
+class Hasty(nakamoto.Merchant):
+    def trim_unconfirmed(self, chain):
+        return chain
+
+
+def test_a_merchant_that_miscounts_confirmations_is_noticed():
+    script = "; ".join(["ask a Pay coin=x payee=shop", *mine("a")])
+    assert list_failures(NAME, Hasty, script) == {"results_correct"}
+
+
+def test_validity_does_not_rely_on_the_nodes_check_for_double_spends(monkeypatch):
+    monkeypatch.setattr(nakamoto, "find_double_spends", lambda payments: [])
+    run = played(NAME, "ask a Pay coin=x payee=b", "ask a Pay coin=x payee=shop", "ask a Mine")
+    assert run.verdicts()["validity"] == "violated"

@@ -11,10 +11,11 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from playground import protocol
 from playground.catalog.catalog import load
 from playground.core import Ask, Corrupt, Envelope, Forge, Tick, World, step
 from playground.core.assumptions import tolerated_traitors
-from playground.protocol import Pid
+from playground.protocol import Pid, upon
 from playground.protocol.byzantine import Command, Decided, Value
 from playground.protocol.display import pane_of
 from playground.session.session import Session
@@ -22,9 +23,10 @@ from playground.session.state import cost
 from playground.session.transitions import EditInFlight
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
-from protocols.synchronous.om import Lieutenant, Order
+from protocols.synchronous.om import Commander, Lieutenant, Order
 from tests.helpers import played, session
 from tests.protocols.adversaries import delivered, done, lies, started
+from tests.protocols.planted_roles import list_failures
 
 OM = load("synchronous/om")
 VALUES: tuple[Value, ...] = get_args(Value)
@@ -349,3 +351,29 @@ def test_a_new_round_changes_no_row_of_a_card_so_the_orders_stay_in_view():
     run.say("tick")
     after = pane_of(run.world.all(Lieutenant)[0])
     assert (after.status, after.rows) == ("round 2", before.rows)
+
+
+# ---- planted changes
+
+
+class Deaf(Commander):
+    @upon(Command)
+    def command(self, value: Value) -> None:
+        pass
+
+
+class Late(Lieutenant):
+    @upon(protocol.Tick)
+    def tick(self) -> None:
+        if self.r == self.m + 1:
+            self.r += 1
+        elif self.r <= self.m:
+            super().tick()
+        elif self.decision is None:
+            self.decision = "ATTACK"
+            self.output(Decided(self.decision))
+
+
+@pytest.mark.parametrize(("wrong", "name"), [(Deaf, "validity"), (Late, "round_bound")])
+def test_an_ignored_command_or_a_late_decision_is_noticed(wrong: Any, name: str) -> None:
+    assert list_failures("om", wrong, "ask c Command value=ATTACK; finish") == {name}

@@ -15,7 +15,7 @@ from playground.catalog import scenarios
 from playground.catalog.catalog import load
 from playground.catalog.scenario import load as load_scenario
 from playground.core import Action, Ask, World, begin, step
-from playground.protocol import Message, Pid
+from playground.protocol import Message, Pid, upon
 from playground.protocol.consensus import Decided, Propose
 from playground.protocol.detector import Appoint
 from playground.session.playback.playback import Playback
@@ -27,6 +27,7 @@ from protocols.consensus import synod_ofcons as synod
 from protocols.consensus.omega_consensus import Process
 from tests.helpers import played
 from tests.model_checker.plain import Faults, explore
+from tests.protocols.planted_roles import list_failures
 from tests.protocols.searches import verify
 
 PROTOCOL = load("consensus/omega_consensus")
@@ -389,3 +390,17 @@ def test_a_follower_decides_after_a_crash(fault):
     chosen = "leader * p1", "ask p1 Propose value=A", *["deliver *"] * 4
     run = played("consensus/omega_consensus", *chosen, *fault, "recover p2", "finish")
     assert (run.world.nodes["p2"].decided, run.outside()) == ("A", [])
+
+
+# ---- planted changes
+
+
+class AlwaysRefuses(synod.Process):
+    @upon(synod.Read)
+    def read(self, src: Pid, ballot: int) -> None:
+        self.send(self.refusal(ballot), to=src)
+
+
+def test_a_lone_leader_that_never_decides_is_noticed() -> None:
+    script = "leader * p1; ask p1 Propose value=A; run live 30"
+    assert list_failures("omega_consensus", AlwaysRefuses, script) == {"chosen", "decided"}

@@ -518,3 +518,11 @@ def test_the_basic_proposer_alone_is_safe_in_a_duel(tmp_path):
     asks = [("p1", Propose("A")), ("p2", Propose("B"))]
     found = search(load(str(file)).module, None, SearchFaults(timers=0), asks=asks).check()
     assert found.complete and not found.never_reached
+
+
+def test_a_leader_that_has_restarted_must_be_asked_again() -> None:
+    run = played("paxos", "ask p1 Propose value=A", "crash p1", "recover p1", "run live 50")
+    assert run.verdicts()["decided"] == "blocked"
+    run.say("ask p1 Propose value=B")
+    run.say("run live 50")
+    assert run.verdicts()["decided"] == "reached"

@@ -10,8 +10,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
-from playground.protocol import Input
-from playground.protocol.logs import Confirm, Submit
+from playground.protocol import Input, Map
+from playground.protocol.logs import Committed, Confirm, Submit
 from playground.protocol.services import Call
 from playground.search import Faults
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
@@ -21,6 +21,7 @@ from playground.session.verdicts import bugs
 from protocols.replication import raft, state_machine
 from protocols.replication.raft import RemoveServer
 from tests.helpers import played
+from tests.protocols.planted_roles import list_failures
 from tests.protocols.searches import search
 
 NAME = "replication/raft"
@@ -213,3 +214,41 @@ def test_the_thesis_already_waits_for_the_previous_membership_change() -> None:
     for server in ("p4", "p3"):
         run.say(f"ask p1 RemoveServer server={server}")
     assert run.world.nodes["p1"].members() == {"p1", "p2", "p3"}
+
+
+# ---- planted changes
+
+
+ELECT_P1 = "fire p1 ElectionTimeout; deliver RequestVote p1>*; deliver Vote *>p1"
+REPLICATE = "deliver AppendEntries p1>*; deliver Appended *>p1"
+
+
+class Backwards(raft.Server):
+    def commit(self, index: int) -> None:
+        for slot in range(index, self.commit_index, -1):
+            self.output(Committed(slot, self.command_at(slot)))
+        self.commit_index = max(index, self.commit_index)
+
+
+class LogInMemory(raft.Server):
+    log: Map[int, raft.Entry] = Map()
+
+
+def test_slots_that_one_step_commits_in_the_wrong_order_are_noticed() -> None:
+    script = f"ask p1 Submit command=A; {ELECT_P1}; {REPLICATE}"
+    assert list_failures(NAME, Backwards, script) == {"no_gaps"}
+
+
+def test_a_committed_entry_that_does_not_survive_restarts_is_noticed() -> None:
+    restarts = "; ".join(f"crash {pid}; recover {pid}" for pid in ("p1", "p2", "p3"))
+    first, second = (f"ask p1 Submit command={c}; {ELECT_P1}; {REPLICATE}" for c in "AB")
+    assert "same_log" in list_failures(NAME, LogInMemory, f"{first}; {restarts}; {second}")
+
+
+def test_without_a_no_op_an_old_entry_waits_for_the_next_command() -> None:
+    script = f"{ELECT_P1}; ask p1 Submit command=A; deliver AppendEntries *; crash p1; recover p1"
+    run = played(NAME, *script.split("; "), "run live 100", setup={"noop": False})
+    assert run.verdicts()["committed"] == "blocked"
+    run.say("ask p1 Submit command=B")
+    run.say("run live 100")
+    assert run.verdicts()["committed"] == "reached"

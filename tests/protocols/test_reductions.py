@@ -12,15 +12,18 @@ from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
 from playground.core import Corrupt, Deliver, Edit, Tick, World
-from playground.protocol.byzantine import ATTACK, RETREAT
+from playground.protocol import upon
+from playground.protocol.byzantine import ATTACK, RETREAT, Command, Value
 from playground.search.find import find_violation
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.state import cost
 from playground.session.transitions import EditInFlight
 from playground.values import replace
+from protocols.synchronous import bg_from_c, bg_from_ic
 from tests.helpers import played, session
 from tests.protocols.adversaries import delivered, done, started
+from tests.protocols.planted_roles import list_failures
 
 OM, SM = "synchronous/om", "synchronous/sm"
 REDUCTIONS = ["ic_from_bg", "c_from_ic", "c_from_bg", "bg_from_ic", "bg_from_c", "ic_from_c"]
@@ -156,3 +159,25 @@ def test_two_loyal_generals_keep_all_promises_whenever_they_are_asked(name: str)
     run = session(f"synchronous/{name}", {"n": 2, "m": 0})
     result = find_violation(run, SearchOptions(asks=parse_inputs(run))).result
     assert (result.complete, result.violation) == (True, None)
+
+
+# ---- planted changes
+
+
+@pytest.mark.parametrize("module", [bg_from_c, bg_from_ic])
+def test_a_commander_that_ignores_its_command_is_noticed(module: Any) -> None:
+    class Deaf(module.Commander):
+        @upon(Command)
+        def command(self, value: Value) -> None:
+            pass
+
+    name = module.__name__.rpartition(".")[2]
+    assert list_failures(name, Deaf, "ask p1 Command value=ATTACK; finish") == {"validity"}
+
+
+@pytest.mark.parametrize(
+    ("name", "commander"), [("om", "c"), ("sm", "c"), ("bg_from_c", "p1"), ("bg_from_ic", "p1")]
+)
+def test_a_command_after_the_first_tick_need_not_be_obeyed(name: str, commander: str) -> None:
+    run = played(name, "tick", f"ask {commander} Command value=ATTACK", "finish")
+    assert run.verdicts()["validity"] == "holds"

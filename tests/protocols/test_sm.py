@@ -12,18 +12,20 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from playground import protocol
 from playground.catalog.catalog import load
 from playground.catalog.silence import make_silent
 from playground.core import Action, Ask, Corrupt, Envelope, Forge, NotEnabled, Tick, World, step
-from playground.protocol import Pid, Signed
+from playground.protocol import Pid, Signed, upon
 from playground.protocol.byzantine import Command, Decided, Value
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
-from protocols.synchronous.sm import Lieutenant, Order
+from protocols.synchronous.sm import Commander, Lieutenant, Order
 from tests.helpers import played, session
 from tests.protocols.adversaries import delivered, done, started, subsets
+from tests.protocols.planted_roles import list_failures
 
 SM = load("synchronous/sm")
 VALUES: tuple[Value, ...] = get_args(Value)
@@ -248,3 +250,29 @@ def test_who_hears_nothing_retreats() -> None:
 def test_no_army_without_a_lieutenant(sizes: dict[str, int]) -> None:
     with pytest.raises(BadInput, match="n must be at least 2"):
         session("synchronous/sm", sizes)
+
+
+# ---- planted changes
+
+
+class Deaf(Commander):
+    @upon(Command)
+    def command(self, value: Value) -> None:
+        pass
+
+
+class Late(Lieutenant):
+    @upon(protocol.Tick)
+    def tick(self) -> None:
+        if self.r == self.m + 1:
+            self.r += 1
+        elif self.r <= self.m:
+            super().tick()
+        elif self.decision is None:
+            self.decision = "ATTACK"
+            self.output(Decided(self.decision))
+
+
+@pytest.mark.parametrize(("wrong", "name"), [(Deaf, "validity"), (Late, "round_bound")])
+def test_an_ignored_command_or_a_late_decision_is_noticed(wrong: Any, name: str) -> None:
+    assert list_failures("sm", wrong, "ask c Command value=ATTACK; finish") == {name}

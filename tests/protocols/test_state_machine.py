@@ -9,8 +9,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.core.perfect_detector import detector_inputs
-from playground.protocol import Input
+from playground.protocol import Input, upon
 from playground.protocol.detector import Appoint
+from playground.protocol.logs import Committed
 from playground.protocol.services import Call
 from playground.search import Faults
 from playground.session.schedule import Odds, RandomSchedule
@@ -19,6 +20,7 @@ from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from protocols.replication import state_machine
 from tests.helpers import played, session
+from tests.protocols.planted_roles import list_failures
 from tests.protocols.searches import search
 
 NAME = "replication/state_machine"
@@ -111,3 +113,25 @@ def test_it_stands_on_a_log_only() -> None:
             session(NAME, {"order": other})
     with pytest.raises(BadInput, match="cannot confirm reads"):
         session(NAME, {"reads": "confirmed"})
+
+
+# ---- planted changes
+
+
+class Mute(state_machine.Replica):
+    def send(self, *_: Any, **__: Any) -> None:
+        """Send no reply. The log below still sends its messages."""
+
+
+class Forgetful(state_machine.Replica):
+    @upon(Committed)
+    def execute(self, slot: int, command: Any) -> None:
+        before = self.state
+        super().execute(slot, command)
+        self.state = before
+
+
+@pytest.mark.parametrize(("wrong", "name"), [(Mute, "answered"), (Forgetful, "linearizable")])
+def test_a_request_without_a_reply_or_an_effect_is_noticed(wrong: Any, name: str) -> None:
+    script = "leader * p1; ask c1 Call f=add value=1 then Call f=read; run fifo 100"
+    assert list_failures(NAME, wrong, script) == {name}

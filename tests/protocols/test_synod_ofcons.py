@@ -13,7 +13,7 @@ from playground.catalog import scenarios
 from playground.catalog.catalog import load
 from playground.catalog.scenario import load as load_scenario
 from playground.core import Action, Ask, Deliver, World, begin, step
-from playground.protocol import Message, Pid
+from playground.protocol import Message, Pid, upon
 from playground.protocol.consensus import Decided, Propose
 from playground.protocol.events import Emit
 from playground.session.playback.playback import Playback
@@ -21,9 +21,10 @@ from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.transitions import MessageAction
-from protocols.consensus.synod_ofcons import Aborted, Decide, Literal, Process, model, setup
+from protocols.consensus.synod_ofcons import Abort, Aborted, Decide, Literal, Process, model, setup
 from tests.helpers import played
 from tests.model_checker.plain import Faults, Report, explore
+from tests.protocols.planted_roles import list_failures
 from tests.protocols.searches import verify
 
 PROTOCOL = load("consensus/synod_ofcons")
@@ -449,3 +450,18 @@ def test_the_literal_form_knows_no_options_that_are_not_in_the_lecture(
 def test_no_process_at_all_is_refused() -> None:
     with pytest.raises(ValueError, match="at least one process"):
         setup(0)
+
+
+# ---- planted changes
+
+
+class SilentAbort(Process):
+    @upon(Abort)
+    def abort(self, src: Pid, ballot: int, seen: int | None) -> None:
+        self.phase = "idle"
+
+
+def test_a_proposal_that_ends_without_returning_is_noticed() -> None:
+    overtaken = "ask p2 Propose value=B; deliver Read p2>p3; crash p2; drop Read p2>p1"
+    script = f"{overtaken}; ask p1 Propose value=A; run fifo 20"
+    assert list_failures("synod_ofcons", SilentAbort, script) == {"returns"}

@@ -4,7 +4,9 @@ import pytest
 
 from playground.session.state import cost
 from playground.text.errors import BadInput
+from protocols.timing.truetime import Shard, Version
 from tests.helpers import playback, played
+from tests.protocols.planted_roles import list_failures
 
 X_THEN_Y = "ask c1 Write key=x value=1 then Write key=y value=2"
 
@@ -76,3 +78,24 @@ def test_a_run_saved_when_any_jump_left_the_model_still_passes():
     )
     list(lesson.play())
     assert all(each.ok for each in lesson.end()) and lesson.warnings()
+
+
+# ---- planted changes
+
+
+class ReadsInitialValue(Shard):
+    def value_at(self, timestamp):
+        return 0
+
+
+class InventsVersion(Shard):
+    def start(self):
+        self.versions = (Version(0, 9),)
+
+
+@pytest.mark.parametrize(
+    ("wrong", "name"), [(ReadsInitialValue, "snapshot_reads"), (InventsVersion, "results_correct")]
+)
+def test_a_read_that_misses_or_invents_a_write_is_noticed(wrong, name):
+    script = "ask c1 Write key=x value=1 then Read; finish"
+    assert list_failures("truetime", wrong, script) == {name}
