@@ -22,7 +22,14 @@ from typing import Any
 from playground.protocol.display import describe, label_as
 from playground.protocol.events import Decision, Emit, Input, Output
 from playground.protocol.labels import SEPARATOR
-from playground.protocol.observations import NodeStep, OfOutputs, inputs, outputs, trace
+from playground.protocol.observations import (
+    NodeStep,
+    OfOutputs,
+    inputs,
+    outputs,
+    read_if_listed,
+    trace,
+)
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, Property, System, Verdict, always, eventually
 from playground.protocol.replies import answers, carries
@@ -116,7 +123,7 @@ def no_gaps(system: System) -> Verdict:
     for pid, known in sorted(slots.items()):
         if missing := set(range(1, min(max(known), len(known) + 1))) - known:
             return Clash(f"{pid} commits slot {max(known)}, but not slot {min(missing)}")
-    for pid, (early, late) in sorted(system.seen(_inversions)):
+    for pid, (early, late) in sorted(read_if_listed(system, _inversions)):
         return Clash(f"{pid} commits slot {early} before slot {late}")
     return True
 

@@ -1,8 +1,8 @@
 """Obstruction-free consensus in shared memory: the two phases of Paxos on registers.
 
-Promise  Every proposal returns a decision or "aborted" after a bounded number of the proposer's own
-         steps, even if all other processes have crashed. No two processes decide differently, and
-         only a proposed value is decided. A process that proposes alone for long enough decides.
+Promise  Every proposal returns a decision or "aborted", even if all other processes have crashed.
+         No two processes decide differently, and only a proposed value is decided. A process that
+         proposes alone for long enough decides.
 Price    Two processes that keep proposing may abort each other forever (livelock). No deterministic
          algorithm on registers can prevent this if a process may crash (FLP for shared memory). The
          same then holds for message passing, because registers can implement channels: see
@@ -19,6 +19,9 @@ Model    Asynchronous. Any number of processes may crash permanently: no majorit
          `memory=registers/abd_regular` the registers are emulated by message passing, which needs a
          majority again. Regular registers suffice. Safe registers do not: a read that overlaps a
          write may miss a ballot, so `kind=safe` gives up agreement.
+Limits   A proposal takes a bounded number of the proposer's own steps (see Cost), but no property
+         counts them. One that is made during another at the same process is ignored. An aborted
+         proposal is not repeated, so nothing is decided until a process is asked again.
 Source   Gafni and Lamport, "Disk Paxos" (2003); Guerraoui and Raynal, "The alpha of indulgent
          consensus" (2007); "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 Aliases  shared-memory consensus, shared-memory Paxos, consensus from registers
@@ -33,10 +36,12 @@ from playground.protocol.consensus import Decided, Propose, Value
 from playground.protocol.display import Pane, describe, label_as, phrase, subscript, tally
 from playground.protocol.memory import Host, client_of, hosts, register_of
 from playground.protocol.model import Link
+from playground.protocol.observations import read_if_listed
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.registers import Read, Returned, Write, Written
 from playground.protocol.registers import Value as Held
 from playground.protocol.replies import answers
+from protocols.consensus._returns import SilentEnds
 
 Ballot = Annotated[int, ranked]
 Phase = Literal["idle", "entering", "reading", "imposing", "checking"]
@@ -168,12 +173,14 @@ validity = consensus.validity.known_as("OF.S1")
 irrevocable = consensus.irrevocable
 
 decisions = outputs(Decided)
+_silent_ends = SilentEnds(Process)
 
 
-@eventually("OF.L1", lasting=False, label="Every proposal returns")
+@eventually("OF.L1", sees=[_silent_ends], lasting=False, label="Every proposal returns")
 def returned(system: System) -> Verdict:
     """Every running process has returned from its proposal, with a decision or an abort."""
-    return all(process.phase == "idle" for process in system.up(Process))
+    silent = read_if_listed(system, _silent_ends)
+    return all(p.phase == "idle" and (p.pid, p.ballot) not in silent for p in system.up(Process))
 
 
 @eventually("OF.L2", sees=[decisions], label="Obstruction-free termination")

@@ -28,7 +28,6 @@ Aliases  OFCons, obstruction-free consensus
 """
 
 from collections import Counter
-from collections.abc import Iterable
 from typing import Annotated, Literal as OneOf
 
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Output, Pid, Role, Timer
@@ -37,10 +36,10 @@ from playground.protocol import at_most_one, majority, pids, ranked, sent, showp
 from playground.protocol import consensus
 from playground.protocol.consensus import Decided, Propose, Value, ballot_table
 from playground.protocol.display import Pane, describe, label_as, phrase, subscript, tally
-from playground.protocol.events import Crashed, Emit
-from playground.protocol.observations import NodeStep, Observation
+from playground.protocol.observations import read_if_listed
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import answers
+from protocols.consensus._returns import SilentEnds
 
 Ballot = Annotated[int, ranked]
 Phase = OneOf["idle", "reading", "imposing"]
@@ -396,28 +395,13 @@ def chosen(system: System) -> Verdict:
     return bool(_chosen(system))
 
 
-class _SilentEnds(Observation[Ballot]):
-    """Records each ballot that ends without an output. A correct process adds no fact, so a search
-    has no more states.
-    """
-
-    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Ballot]]:
-        old, new = node_step.before, node_step.after
-        if not isinstance(old, Process) or not isinstance(new, Process):
-            return ()
-        has_crashed = node_step.interrupted or isinstance(node_step.event, Crashed | None)
-        has_ended = old.phase != "idle" and new.phase == "idle" and not has_crashed
-        has_returned = any(isinstance(effect, Emit) for effect in node_step.effects)
-        return [(new.pid, new.ballot)] if has_ended and not has_returned else ()
-
-
-_silent_ends = _SilentEnds(Process)
+_silent_ends = SilentEnds(Process)
 
 
 @eventually("C3", sees=[_silent_ends], lasting=False, label="Every proposal returns")
 def returns(system: System) -> Verdict:
     """Every running process has decided, or has no proposal that has yet to return."""
-    silent = system.seen(_silent_ends)
+    silent = read_if_listed(system, _silent_ends)
     undecided = [p for p in system.up(Process) if p.decided is None]
     return all(p.phase == "idle" and (p.pid, p.ballot) not in silent for p in undecided)
 

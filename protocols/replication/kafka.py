@@ -19,6 +19,8 @@ Roles    b1, b2, .. are brokers, and b1 leads first.  ctl stands for the control
 Changes  As with acks=all, min.insync.replicas=1 and no unclean leader election.  Every write is
          flushed at once, which Kafka does not do by default.  Brokers also persist the partition's
          state, only the controller shrinks the ISR, and every change of the ISR starts an epoch.
+Limits   A crashed in-sync replica stalls all commits until it recovers or its session expires.  A
+         record that is not committed may be lost in a leader change, and no producer retries it.
 Cost     With every follower's fetch waiting at the leader, a record is committed after 2 delays and
          2(n-1) messages.  As many again spread the high watermark and renew the fetches.
 Source   Kafka Improvement Proposals KIP-101 (leader epochs, Kafka 0.11) and KIP-279 (Kafka 2.0).

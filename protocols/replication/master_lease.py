@@ -11,6 +11,8 @@ Why      Each server promises its leader to reject every other server's READ for
          allow for drift.  The other servers measure it from when they promised, which is later.
 Roles    As in Multi-Paxos.  `Confirm` asks a server for the read index, and the master answers at
          once.  `RenewNow` renews the lease before it expires.
+Limits   Those of Multi-Paxos apply.  A server ignores `Confirm` unless it is the master and has
+         learned the earlier leaders' slots, so the reader must ask again.
 Cost     A read costs only its request and reply: 2 messages, 2 delays.  Renewing the lease takes
          2(n-1) messages every half term.  After the master crashes, all servers wait for the rest
          of the term.

@@ -20,6 +20,8 @@ Roles    p1, p2, .. are servers.  The first `members` of them form the replica s
 Changes  The primary sends its whole oplog, which replaces a secondary's older one.  In MongoDB,
          secondaries pull entries and roll back.  Forced reconfiguration is not modelled.  The paper
          allows any change whose majorities overlap; MongoDB, like this model, changes one member.
+Limits   A primary that crashes or steps down forgets the changes that it has delayed, and its
+         uncommitted writes may be lost.  Both must then be requested again.
 Cost     With m members, a write takes 2(m-1) messages and 2 delays.  A configuration reaches all n
          servers with 2(n-1) messages.
 Source   Schultz, Zhou, Dardik and Tripakis, "Design and Analysis of a Logless Dynamic

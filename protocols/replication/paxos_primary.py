@@ -19,6 +19,10 @@ Roles    p1, p2, .. are replicas over `groups`, a replicated log of configuratio
          a replica a command.  A replica that suspects a member of its group proposes a group
          without that member; `suspect p2 p1` triggers this in the log's failure detector.  `Again`
          retransmits unanswered messages.
+Limits   Groups only shrink: an excluded replica never rejoins, and the log stalls while all members
+         are down.  So a new primary has the log already, where in Vertical Paxos it reads the state
+         from the previous configuration.  A command is forwarded only once; if it is lost, it must
+         be submitted again.
 Cost     Per command: 2(n-1) messages, 2 delays, and 1 disk write at each replica, as in
          primary-backup.  A second round of 2(n-1) messages announces the commit.  Only a change of
          group costs as much as a Multi-Paxos command.

@@ -1,7 +1,7 @@
 """Raft with joint consensus: any number of servers join and leave in one membership change.
 
 Promise  Raft's guarantees hold while the cluster moves from a configuration C_old to any other,
-         C_new, even one with no server in common.  Commands are committed throughout.
+         C_new, even one with no server in common.
 Model    As in Raft.  Progress needs a majority of every configuration in use, so the number of
          crashes that the cluster tolerates follows its size.  Non-members may be down.
 Why      Servers cannot all switch at once, and a majority of C_old need not overlap one of C_new.
@@ -18,6 +18,8 @@ Roles    As in Raft, with `prevote` on by default.  `ChangeMembers` names the ne
          during another change.  `AddServer` and `RemoveServer` also use joint consensus.  A leader
          outside C_new steps down when C_new is committed.  Other removed servers never receive
          C_new, and keep requesting pre-votes, without success, until they are shut down.
+Limits   Those of Raft apply to commands and reads.  The leader goes on committing commands during a
+         change, but no property would notice a pause that ends with the change.
 Cost     Two entries: 2 messages for each follower in C_old,new, then 2 for each follower in C_new.
          Bringing the log of a new server up to date takes at least 2 more.
 Source   Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended
@@ -256,7 +258,8 @@ def joint_before_new(system: System) -> Verdict:
             if isinstance(entry, Joint):
                 holders = frozenset(s.pid for s in servers if s.log.get(index) == (term, entry))
             elif isinstance(entry, Members):
-                if not _is_quorum(holders, old, entry.servers):
+                # Counted here, because a mistake in `_is_quorum` would hide itself.
+                if any(2 * len(holders & group) <= len(group) for group in (old, entry.servers)):
                     early = "before both majorities store C_old,new"
                     return Clash(f"{server.pid} has C_new in slot {index} {early}")
                 old, holders = entry.servers, frozenset()

@@ -14,6 +14,8 @@ Why      After a message from the leader, a server grants no vote for a full `ti
 Roles    As in Raft, but `prevote` is the default; leases are safe without it.  On the first
          `Confirm`, the leader confirms its leadership with heartbeats and acquires the lease.
          Until the lease expires, it answers at once.
+Limits   Those of Raft apply.  Only a read's heartbeats extend the lease, where in the thesis the
+         regular ones do.
 Cost     A read costs only its request and reply: 2 messages, 2 delays.  One read per `timeout`
          costs 2(n-1) more messages and 2 more delays.
 Source   Ongaro's thesis (2014), section 6.4.1, and 4.2.3 for the voting rule.

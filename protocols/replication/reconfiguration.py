@@ -13,6 +13,9 @@ Compare  In Raft a membership change takes effect as soon as it is in a log, and
 Roles    p1, p2, .. are Multi-Paxos servers, the first of which are the initial acceptors.  `Submit
          command=Acceptors({p2,p3,p4})` replaces the acceptors alpha slots later.  To make the
          change take effect sooner, submit no-op commands.
+Limits   Those of Multi-Paxos apply.  A configuration is not validated: one without a majority of
+         existing servers stops the log for good.  The properties compare what servers commit.
+         Unlike in Multi-Paxos, none counts the votes for a command.
 Cost     As in Multi-Paxos, except that READ goes to all servers.
 Source   Lamport, "The Part-Time Parliament" (1998), section 3.3.6, and "Paxos Made Simple" (2001);
          Lamport, Malkhi and Zhou, "Reconfiguring a State Machine" (2010).

@@ -4,10 +4,11 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
-from playground.protocol import Clash, Pid, Role, System, Verdict, always, byzantine
-from playground.protocol.byzantine import Command
+from playground.protocol import Clash, Pid, Role, System, Verdict, agreement, always, byzantine
+from playground.protocol.byzantine import ATTACK, RETREAT, Command, Value
+from playground.protocol.consensus import Propose
 from playground.protocol.model import LOCK_STEP
-from playground.protocol.observations import NodeStep, Observation
+from playground.protocol.observations import NodeStep, Observation, read_if_listed
 from playground.protocol.properties import Property
 
 R = TypeVar("R", bound=Role)
@@ -31,35 +32,56 @@ def require_decision(
 
 
 @dataclass(frozen=True)
-class _TimelyOrders(Observation[Command]):
-    """Records the orders that a commander is given before round 1. It ignores later ones."""
+class _TimelyInputs(Observation[Value]):
+    """Records the values that a role is given before round 1. It ignores later ones."""
 
     is_early: Callable[[Any], bool]
 
-    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Command]]:
+    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Value]]:
         node, event = node_step.before, node_step.event
-        if isinstance(event, Command) and isinstance(node, self.kind) and self.is_early(node):
-            return [(node.pid, event)]
-        return ()
+        if not isinstance(event, Command | Propose) or not isinstance(node, self.kind):
+            return ()
+        value = ATTACK if event.value == ATTACK else RETREAT
+        return [(node_step.pid, value)] if self.is_early(node) else ()
 
 
 def require_given_order(
     validity: Property, commander: type[R], is_early: Callable[[R], bool]
 ) -> Property:
-    """Extend validity (IC2), which takes the commander's decision for its order: that decision
-    must be an order that the commander was given while `is_early` held, if there was one.
-    """
-    orders = _TimelyOrders(commander, is_early)
+    """Extend IC2, which takes the commander's decision for its order, to the commander's input."""
 
-    def check_commander(system: System) -> Verdict:
-        loyal = {c.pid for c in system.correct(commander)} & {c.pid for c in system.up(commander)}
-        given = {command.value for _, command in system.seen(orders)}
-        for pid, decision in sorted(system.seen(byzantine.decisions), key=repr):
-            if pid in loyal and given and decision.value not in given:
-                return Clash(f"{pid} was asked to order {min(given)}, but decided {decision.value}")
+    def list_orders(system: System) -> dict[Pid, Value | None]:
+        return {pid: d.value for pid, d in sorted(system.seen(byzantine.decisions), key=repr)}
+
+    return _require_input(validity, _TimelyInputs(commander, is_early), list_orders)
+
+
+def require_given_proposal(
+    validity: Property, general: type[R], is_early: Callable[[R], bool]
+) -> Property:
+    """Extend C2 or V2, which read each proposal from the general's state, to its input."""
+
+    def list_proposals(system: System) -> dict[Pid, Value | None]:
+        finished = {pid for results in validity.sees for pid, _ in system.seen(results)}
+        return {pid: agreement.proposed(system).get(pid) for pid in finished}
+
+    return _require_input(validity, _TimelyInputs(general, is_early), list_proposals)
+
+
+def _require_input(
+    validity: Property, given: _TimelyInputs, list_used: Callable[[System], dict[Pid, Value | None]]
+) -> Property:
+    """Add to a property that a loyal general uses a value that it was given in time, if any."""
+
+    def check_inputs(system: System) -> Verdict:
+        inputs, loyal = read_if_listed(system, given), agreement.loyal(system)
+        used = list_used(system)
+        for pid, value in sorted(inputs):
+            if pid in loyal and pid in used and (pid, used[pid]) not in inputs:
+                return Clash(f"{pid} was given {value}, but used {used[pid] or 'no value'}")
         return True
 
     def check(system: System) -> Verdict:
-        return validity.check(system) and check_commander(system)
+        return validity.check(system) and check_inputs(system)
 
-    return replace(validity, check=check, sees=(*validity.sees, orders))
+    return replace(validity, check=check, sees=(*validity.sees, given))

@@ -60,8 +60,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 def _is_early(commander: Commander) -> bool:
-    """Return whether round 1 is still to come. Only the included inner protocols show that."""
-    return isinstance(commander.ic, ic_from_bg.General) and commander.pid not in commander.ic.heard
+    return ic_from_bg.is_before_round_one(commander.ic)
 
 
 agreement, validity = byzantine.among(Commander, Lieutenant)

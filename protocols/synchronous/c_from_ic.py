@@ -23,6 +23,8 @@ from playground.protocol.byzantine import RETREAT, Value
 from playground.protocol.consensus import Decided, Propose
 from playground.protocol.display import Pane, layer_pane
 from playground.protocol.pictures import Cell, Table, grid, picture
+from protocols.synchronous import ic_from_bg
+from protocols.synchronous._checks import require_given_proposal
 
 
 class Process(Role):
@@ -66,8 +68,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Propose("RETREAT" if i == 1 else "ATTACK")) for i, node in enumerate(nodes)]
 
 
+def _is_early(process: Process) -> bool:
+    return ic_from_bg.is_before_round_one(process.ic)
+
+
 agreed = agreement.agreement
-unanimity = agreement.unanimity
+unanimity = require_given_proposal(agreement.unanimity, Process, _is_early)
 decided = agreement.decided
 
 

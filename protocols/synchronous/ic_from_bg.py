@@ -24,6 +24,7 @@ from playground.protocol.byzantine import Command, Decided, Value
 from playground.protocol.consensus import Propose
 from playground.protocol.display import Listing, Pane, as_list, tally
 from playground.protocol.roles import rename_nodes, renamed as renamed
+from protocols.synchronous._checks import require_given_proposal
 
 
 class General(agreement.Proposer):
@@ -92,7 +93,12 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Propose("RETREAT" if i == 1 else "ATTACK")) for i, node in enumerate(nodes)]
 
 
+def is_before_round_one(general: Role) -> bool:
+    """Return whether a general is known to be before round 1, in which it decides its own order."""
+    return isinstance(general, General) and general.pid not in general.heard
+
+
 one_vector = agreement.one_vector
-truth = agreement.truth
+truth = require_given_proposal(agreement.truth, General, is_before_round_one)
 learned = agreement.learned
 knowledge = agreement.knowledge

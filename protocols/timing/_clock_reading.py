@@ -90,11 +90,15 @@ def within_bound(system: System) -> Verdict:
 readings = outputs(Synchronized)
 
 
+def list_new_readings(before: System, after: System) -> list[tuple[Pid, Synchronized]]:
+    return sorted(after.seen(readings) - before.seen(readings), key=repr)
+
+
 @between(sees=[readings], label="Correct results")
 def results_correct(before: System, after: System) -> Verdict:
     """A client reports the offset and the error bound that it has adopted."""
     clients = {client.pid: client for client in after.up(ClockReader)}
-    for pid, (offset, bound) in sorted(after.seen(readings) - before.seen(readings), key=repr):
+    for pid, (offset, bound) in list_new_readings(before, after):
         client, now = clients.get(pid), after.local_time(pid)
         if client and (offset != client.offset or bound != client.error_bound(now)):
             claim = f"{format_offset(offset)} ± {on_the_clock(bound)}"

@@ -1,8 +1,7 @@
 """Cristian's algorithm: reading a remote clock, with an error of half the round trip.
 
 Promise  A client's estimate of the server's clock is within the error bound that it computes.
-         Without drift, that is half the round trip, and so at most half of `timeout`. An attempt
-         succeeds only if its reply arrives in time, which no asynchronous network guarantees.
+         Without drift, that is half the round trip, and so at most half of `timeout`.
 Model    Messages may be lost, delayed, reordered and duplicated. The server's clock starts `behind`
          ahead of the clients'; with a negative value, theirs are ahead. Clocks run at a rate
          between 1 - `rho` and 1 + `rho`. No node crashes.
@@ -13,7 +12,9 @@ Why      The server read the time T at some moment of the round trip 2D. When th
 Roles    s is the time server. On `Sync`, a client c1, c2, .. makes attempts until one has a round
          trip of at most `timeout`. It never sets its hardware clock, but keeps an offset to add.
 Limits   A known minimum delay would reduce the bound by that much; here it is 0. The number of
-         attempts is unlimited, and a new reading may make the estimate jump, even backwards.
+         attempts is unlimited, and a new reading may make the estimate jump, even backwards. An
+         attempt succeeds only if its reply arrives in time, which no asynchronous network
+         guarantees.
 Cost     2 messages and 2 delays for each attempt.
 Code     The client's logical clock is in its base class `ClockReader`, in `_clock_reading.py`.
 Source   Cristian, "Probabilistic Clock Synchronization" (1989), known here from its abstract
@@ -24,8 +25,10 @@ Aliases  clock synchronization, clock sync, probabilistic clock synchronization
 from fractions import Fraction
 
 from playground.protocol import Instant, Message, Model, Nodes, Pid, Role, Timer, pids, upon
+from playground.protocol import Clash, System, Verdict, between
 from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, label_as
+from playground.protocol.pictures import on_the_clock
 from protocols.timing import _clock_reading
 from protocols.timing._clock_reading import ClockReader, Sync, list_offsets
 
@@ -122,3 +125,16 @@ results_correct = _clock_reading.results_correct
 synchronized = _clock_reading.synchronized
 estimates = _clock_reading.estimates
 demo = Demo(delays=(3, 1, 1, 2, 1, 1))  # the error is half the difference of the two delays
+
+
+@between(sees=[_clock_reading.readings], label="Precision")
+def precise(before: System, after: System) -> Verdict:
+    """Without drift, a new reading's bound is at most half the round trip and half the timeout."""
+    clients = {client.pid: client for client in before.up(Client) if not client.rho}
+    for pid, reading in _clock_reading.list_new_readings(before, after):
+        if client := clients.get(pid):
+            limit = min(after.local_time(pid) - client.sent_at, client.timeout) / 2
+            if reading.bound > limit:
+                claimed, needed = on_the_clock(reading.bound), on_the_clock(limit)
+                return Clash(f"{pid} claims ± {claimed}, but the limit is ± {needed}")
+    return True

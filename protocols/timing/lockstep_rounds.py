@@ -21,7 +21,7 @@ Aliases  lockstep, synchronous rounds, synchronous model
 
 from playground.protocol import Ask, Clash, Instant, Message, Model, Nodes, Output, Pid, Role
 from playground.protocol import System, Timer, Verdict, always, eventually, outputs, pids
-from playground.protocol import showpiece, upon
+from playground.protocol import sent, showpiece, upon
 from playground.protocol.display import Pane, as_list, as_log, label_as
 from playground.protocol.model import LOCK_STEP
 from playground.protocol.pictures import Cell, Table, grid, picture
@@ -119,6 +119,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 reports = outputs(Heard)
+_heartbeats = sent(Hello)
 
 
 @always(each=Process, needs=IN_STEP, label="Round synchrony")
@@ -137,6 +138,18 @@ def silence_is_death(system: System) -> Verdict:
     for pid, (r, who) in sorted(system.seen(reports), key=repr):
         if missed := up - who - {pid}:
             return Clash(f"{pid} missed {min(missed)} in round {r}, although it is running")
+    return True
+
+
+@always(sees=[reports, _heartbeats], label="No creation")
+def heard_was_sent(system: System) -> Verdict:
+    """A process reports only those that have sent a heartbeat for that round, so it detects every
+    earlier crash.
+    """
+    heartbeats = system.seen(_heartbeats)
+    for pid, (r, who) in sorted(system.seen(reports), key=repr):
+        if silent := [other for other in who if (other, Hello(r)) not in heartbeats]:
+            return Clash(f"{pid} reports {min(silent)}, which has sent nothing in round {r}")
     return True
 
 

@@ -25,8 +25,10 @@ Aliases  Network Time Protocol, NTPv4, RFC 5905
 from fractions import Fraction
 
 from playground.protocol import Instant, Message, Model, Nodes, Pid, Record, Role, Timer, pids, upon
+from playground.protocol import Clash, System, Verdict, between, sent
 from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_log, label_as
+from playground.protocol.pictures import on_the_clock
 from protocols.timing import _clock_reading
 from protocols.timing._clock_reading import ClockReader, Sync, format_offset, list_offsets
 
@@ -133,3 +135,20 @@ results_correct = _clock_reading.results_correct
 synchronized = _clock_reading.synchronized
 estimates = _clock_reading.estimates
 demo = Demo(delays=(3, 1, 1, 2, 1, 1))  # the error is half the difference of the two delays
+
+
+_replies = sent(Reply)
+
+
+@between(sees=[_clock_reading.readings, _replies], label="Precision")
+def precise(before: System, after: System) -> Verdict:
+    """A new reading's bound is at most half the latest round trip, less the time in the server."""
+    requested = {client.pid: client.xmt for client in before.up(Client)}
+    for pid, reading in _clock_reading.list_new_readings(before, after):
+        t4 = after.local_time(pid)
+        replies = [reply for _, reply in after.seen(_replies) if reply.t1 == requested.get(pid)]
+        delays = [(t4 - t1) - (t3 - t2) for t1, t2, t3 in replies]
+        if delays and reading.bound > (limit := max(*delays, Instant(0)) / 2):
+            claimed, needed = on_the_clock(reading.bound), on_the_clock(limit)
+            return Clash(f"{pid} claims ± {claimed}, but half the delay is {needed}")
+    return True

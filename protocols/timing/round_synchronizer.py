@@ -21,6 +21,10 @@ Roles    p1.. run a round-based protocol that takes `Propose`, FloodSet by defau
          failure detector with `suspect p2 p1` and `trust p2 p1`.
 Cost     n(n-1) messages and 1 delay per round.
 Model    Asynchronous.  Only messages to crashed processes are lost.
+Limits   A process joins the rounds only when it is asked to `Propose`.  Until then the others wait
+         for it as for a crashed one.  The protocol on top gets exactly f+1 rounds.  Awerbuch's
+         synchronizer alpha acknowledges each message and tolerates no faults; empty parcels replace
+         its acknowledgements here.
 Source   Awerbuch, "Complexity of Network Synchronization" (1985); Chase, "Distributed Systems,
          Failures, and Consensus" (lecture, Duke University).
 Aliases  synchronizer, alpha synchronizer, fault masking
@@ -29,7 +33,7 @@ Aliases  synchronizer, alpha synchronizer, fault masking
 from typing import Any, Literal
 
 from playground.protocol import Ask, Input, Layers, Map, Message, Model, Nodes, Output, Pid, Role
-from playground.protocol import Tick, consensus, layer, stable, upon
+from playground.protocol import Clash, System, Tick, Verdict, always, consensus, layer, stable, upon
 from playground.protocol.channels import Arrived, Transmit
 from playground.protocol.consensus import Propose, Value
 from playground.protocol.detector import Accuse, Clear
@@ -234,3 +238,16 @@ validity = consensus.validity
 irrevocable = consensus.irrevocable
 decided = consensus.termination(Process).unless("permanent crash")
 proposed_and_decided = consensus.proposed_and_decided
+
+
+@always(label="Communication-closed rounds")
+def same_round(system: System) -> Verdict:
+    """In each round a process uses only the parcels that were sent to it in that round."""
+    layers = system.all(Synchronizer)
+    told = {(s.pid, r): parcels for s in layers for r, parcels in s.told.items()}
+    used = ((s.pid, r, parcels) for s in layers for r, parcels in s.used.items())
+    for pid, r, parcels in used:
+        for src, said in parcels.items():
+            if told.get((src, r), Map()).get(pid) != said:
+                return Clash(f"in round {r}, {pid} uses a parcel that {src} did not send in it")
+    return True

@@ -4,7 +4,7 @@ from playground.protocol import Pid, breaks, upon
 from protocols.timing.round_synchronizer import Parcel, Said, Synchronizer
 
 
-@breaks("agreement", search="--set n=2")
+@breaks("agreement", "same_round", search="--set n=2")
 class MixesRounds(Synchronizer):
     """A process assigns all arriving messages to its current round, although their sender may be in
     a later round.

@@ -8,9 +8,11 @@ from playground.core.errors import NotEnabled
 from playground.core.step import begin
 from playground.protocol import Model
 from playground.session.state import cost
+from protocols.timing import cristian, ntp
 from protocols.timing._clock_reading import measure_error
 from protocols.timing.cristian import Server
 from tests.helpers import played
+from tests.protocols.planted_roles import list_failures
 
 
 def exchange(name, there, back):
@@ -67,3 +69,15 @@ def test_a_client_whose_clock_is_ahead_finds_a_negative_offset(name):
     run = played(name, "ask c1 Sync", "finish", setup={"behind": -50})
     assert (run.world.nodes["c1"].offset, run.outside()) == (-50, [])
     assert set(run.verdicts().values()) == {"holds", "reached"}
+
+
+# ---- planted changes
+
+
+@pytest.mark.parametrize(("name", "client"), [("cristian", cristian.Client), ("ntp", ntp.Client)])
+def test_a_bound_above_half_the_round_trip_is_noticed(name, client):
+    class Vague(client):
+        def error_bound(self, now):
+            return super().error_bound(now) + 1
+
+    assert list_failures(name, Vague, "ask c1 Sync; advance 2; finish") == {"precise"}

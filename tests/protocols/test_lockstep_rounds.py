@@ -7,11 +7,12 @@ from typing import Any
 
 import pytest
 
-from playground.protocol import Instant
+from playground.protocol import Instant, upon
 from playground.session.state import cost
 from playground.testing import BadInput, load, simulate
-from protocols.timing.lockstep_rounds import MOMENT, Process
+from protocols.timing.lockstep_rounds import MOMENT, End, Process
 from tests.helpers import played, session
+from tests.protocols.planted_roles import list_failures
 
 NAME = "timing/lockstep_rounds"
 ROUNDS = load(NAME)
@@ -49,3 +50,17 @@ def test_rounds_are_equally_long_only_if_clocks_are_exact() -> None:
 def test_impossible_clocks_are_refused(sizes: dict[str, Any]) -> None:
     with pytest.raises(BadInput, match="0 <= rho < 1"):
         session(NAME, sizes)
+
+
+# ---- planted changes
+
+
+class Credulous(Process):
+    @upon(End)
+    def end(self) -> None:
+        self.heard |= {(self.r, pid) for pid in self.others}
+        super().end()
+
+
+def test_a_crash_that_goes_unreported_is_noticed() -> None:
+    assert list_failures("lockstep_rounds", Credulous, "crash p3; finish") == {"heard_was_sent"}

@@ -9,7 +9,9 @@ from playground.model_checker.faults import Faults
 from playground.protocol.consensus import Propose
 from playground.session.schedule import Odds
 from playground.session.simulate import Plan, simulate
+from protocols.consensus.ofcons_registers import Process
 from tests.helpers import played
+from tests.protocols.planted_roles import list_failures
 from tests.protocols.searches import search
 
 NAME = "consensus/ofcons_registers"
@@ -46,3 +48,16 @@ def test_it_takes_two_writes_and_two_reads_of_each_other_process(n: int) -> None
     run = played(NAME, "ask p1 Propose value=A", "finish", setup={"n": n})
     done = [type(event.what).__name__ for event in run.past()]
     assert (done.count("Store"), done.count("Load")) == (2, 2 * (n - 1))
+
+
+# ---- planted changes
+
+
+class Silent(Process):
+    def output(self, output) -> None:
+        pass
+
+
+def test_a_proposal_that_ends_without_returning_is_noticed() -> None:
+    script = "ask p1 Propose value=A; finish"
+    assert list_failures("ofcons_registers", Silent, script) == {"returned", "decided"}

@@ -14,13 +14,14 @@ from playground.catalog.catalog import load
 from playground.core import Corrupt, Deliver, Edit, Tick, World
 from playground.protocol import upon
 from playground.protocol.byzantine import ATTACK, RETREAT, Command, Value
+from playground.protocol.consensus import Propose
 from playground.search.find import find_violation
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.state import cost
 from playground.session.transitions import EditInFlight
 from playground.values import replace
-from protocols.synchronous import bg_from_c, bg_from_ic
+from protocols.synchronous import bg_from_c, bg_from_ic, c_from_ic, ic_from_bg
 from tests.helpers import played, session
 from tests.protocols.adversaries import delivered, done, started
 from tests.protocols.planted_roles import list_failures
@@ -181,3 +182,23 @@ def test_a_commander_that_ignores_its_command_is_noticed(module: Any) -> None:
 def test_a_command_after_the_first_tick_need_not_be_obeyed(name: str, commander: str) -> None:
     run = played(name, "tick", f"ask {commander} Command value=ATTACK", "finish")
     assert run.verdicts()["validity"] == "holds"
+
+
+@pytest.mark.parametrize(
+    ("name", "role", "broken"),
+    [("ic_from_bg", ic_from_bg.General, "truth"), ("c_from_ic", c_from_ic.Process, "unanimity")],
+)
+def test_a_general_that_replaces_its_proposal_is_noticed(name: str, role: Any, broken: str) -> None:
+    class Timid(role):
+        @upon(Propose)
+        def propose(self, value: str) -> None:
+            super().propose(RETREAT)
+
+    asks = "; ".join(f"ask p{i} Propose value=ATTACK" for i in range(1, 5))
+    assert list_failures(name, Timid, f"{asks}; finish") == {broken}
+
+
+@pytest.mark.parametrize("name", ["ic_from_bg", "ic_from_c", "c_from_ic", "c_from_bg"])
+def test_a_proposal_after_the_first_tick_need_not_be_used(name: str) -> None:
+    run = played(name, "tick", "ask p1 Propose value=ATTACK", "finish")
+    assert "violated" not in run.verdicts().values()

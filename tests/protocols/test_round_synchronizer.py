@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import pytest
 
+from playground.protocol import upon
 from playground.session.state import cost
 from playground.testing import Faults, load, simulate
+from protocols.timing.round_synchronizer import Parcel, Said, Synchronizer
 from tests.helpers import played
+from tests.protocols.planted_roles import list_failures
 from tests.protocols.searches import search
 
 NAME = "timing/round_synchronizer"
@@ -63,3 +66,19 @@ def test_a_second_proposal_changes_nothing() -> None:
     first = run.world.nodes["p1"]
     run.say("ask p1 Propose value=B")
     assert run.world.nodes["p1"] == first
+
+
+# ---- planted changes
+
+
+class TakesLate(Synchronizer):
+    @upon(Parcel)
+    def hear(self, src: str, r: int, said: Said) -> None:
+        super().hear(src, max(r, self.r), said)
+
+
+def test_a_parcel_that_is_used_in_a_later_round_is_noticed() -> None:
+    asks = "; ".join(f"ask p{i} Propose value=A" for i in (1, 2, 3))
+    script = f"{asks}; deliver Parcel p2>p1; deliver Parcel p3>p1"
+    failures = list_failures("round_synchronizer", TakesLate, script, wait="n_minus_f")
+    assert failures == {"same_round"}
