@@ -18,9 +18,9 @@ Why      Two quorums share a correct validator, so at most one block gets a quor
 Gossip   The paper assumes that whatever one correct validator receives reaches all. Here an
          undecided validator periodically relays its log, and a decided one replies with its own.
 Limits   A validator takes part only after `Propose` has given it a valid block, so termination
-         needs that input at every correct validator. In the paper the timeouts grow with the round,
-         until they exceed the delays. Here they are constant, and the schedule decides when they
-         fire.
+         assumes that input at every correct validator. In the paper the timeouts grow with the
+         round, until they exceed the delays. Here they are constant, and the schedule decides when
+         they fire.
 Cost     (n-1)(2n+1) messages and 3 delays without gossip: 27 messages for n = 4, 90 for n = 7.
 Source   Buchman, Kwon and Milosevic, "The latest gossip on BFT consensus" (2018).
 Aliases  Tendermint BFT, Tendermint consensus, CometBFT, Cosmos

@@ -18,7 +18,7 @@ Roles    p1, p2, .. are replicas over `order`, which can be any replicated log a
          that the replica must reach first.  Not every log supports this.
 Limits   A client has one request at a time.  A new call abandons the pending one, which may or may
          not take effect.  Sessions never expire.  Schneider's clients send each request to every
-         replica; here one replica submits it to the log, and only that replica replies.
+         replica; here they ask one at a time, and only a replica that was asked replies.
 Cost     2 messages and 2 delays more than the log.  If the client contacts the leader of
          Multi-Paxos, Viewstamped Replication or Raft, the total is 2n messages and 4 delays with n
          servers, plus n-1 messages if the commit is announced separately.

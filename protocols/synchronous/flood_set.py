@@ -11,7 +11,8 @@ Why      There are more rounds than crashes, so some round has no crash. In that
          running process sends all its values to every other. Afterwards all have the same set, and
          it never changes, because no process has a new value. With only F rounds there may be a
          chain of crashes: in each round the only process that knows a value sends it to just one
-         other, and crashes. Without rounds, no deterministic protocol solves consensus (FLP).
+         other, and crashes. In an asynchronous system, no deterministic protocol keeps this promise
+         if even one process may crash (FLP).
 Rounds   The first tick starts round 1; a process that has not proposed by then contributes no value
          of its own.
 Limits   In Lynch's version every process has an input. Here nobody ever decides if nobody proposes

@@ -14,9 +14,9 @@ Roles    s1 and s2 lead the shards of x and y, which start at 0. The clients c1,
 Limits   Each shard is one node, and no write spans shards: spanner_style has the replication and
          the two-phase commit. In Spanner, epsilon grows between clock synchronizations; here it is
          constant. Timestamps have a resolution of 1. There are no locks, so no property checks that
-         a read takes none; it may wait for a write's commit wait. The client picks a read's
-         timestamp, always TT.now().latest, where Spanner often picks an older one (4.2.2). A shard
-         does not wait for its safe time to reach it, but assigns only higher ones from then on.
+         a read takes none; it may wait for a write's commit wait. Unlike in Spanner, a shard
+         does not wait for its safe time to reach a read's timestamp, but assigns only higher ones
+         from then on.
 Cost     A write takes 2 messages, 1 disk write and a commit wait of at least 2 * epsilon + 1. A
          read takes 2 messages for each shard.
 Source   Corbett et al., "Spanner: Google's Globally-Distributed Database" (2012), sections 3 and
