@@ -14,6 +14,7 @@ from playground.protocol.execution import run_handler, with_strategy
 from playground.session.state import cost
 from playground.session.verdicts import bugs, is_guaranteed
 from playground.views.message_labels import Labels, Payload
+from protocols.blockchain import nakamoto
 from protocols.blockchain.nakamoto import (
     FORK,
     Block,
@@ -26,6 +27,7 @@ from protocols.blockchain.nakamoto import (
 )
 from protocols.blockchain.nakamoto_traitor import DoubleSpender, Selfish
 from tests.helpers import played, session
+from tests.protocols.planted_roles import list_failures
 
 NAME = "blockchain/nakamoto"
 
@@ -168,11 +170,11 @@ def bound_double_spend(q, confirmations, blocks):
     return won, won + rest
 
 
-def double_spend_chance(q, z):
-    """The attacker has k blocks when the others have z, and must then get ahead."""
+def double_spend_chance(q, z, lead=1):
+    """The attacker has k blocks when the others have z, and must then gain this lead."""
     p = 1 - q
     return 1 - sum(
-        comb(k + z - 1, k) * p**z * q**k * (1 - (q / p) ** (z - k + 1)) for k in range(z + 1)
+        comb(k + z - 1, k) * p**z * q**k * (1 - (q / p) ** (z - k + lead)) for k in range(z + 1)
     )
 
 
@@ -232,7 +234,17 @@ def test_the_lessons_quote_the_chances_of_a_double_spend():
     six = read_words("nk_six_confirmations")
     assert f"from {low:.1%} to {low6:.3%} if it has 10%" in six
     assert f"from {high:.0%} to {high6:.1%} if it has 30%" in six
-    assert low < nakamotos_estimate(0.1, 2) and high < nakamotos_estimate(0.3, 2)
+
+
+@pytest.mark.parametrize(
+    ("lesson", "z", "digits"), [("nk_double_spend", 2, 1), ("nk_six_confirmations", 6, 3)]
+)
+def test_the_lessons_say_how_their_odds_differ_from_nakamotos_formula(lesson, z, digits):
+    low, high = (nakamotos_estimate(q, z) for q in (0.1, 0.3))
+    assert f"gives higher odds: {low:.{digits}%} and {high:.0%}." in read_words(lesson)
+    assert low > double_spend_chance(0.1, z) and high > double_spend_chance(0.3, z)
+    low, high = (double_spend_chance(q, z, lead=0) for q in (0.1, 0.3))
+    assert f"as a success, the odds are {low:.{digits}%} and {high:.0%}." in read_words(lesson)
 
 
 def test_the_course_quotes_nakamotos_table():
@@ -255,3 +267,22 @@ def test_the_lesson_quotes_the_revenue_and_thresholds_of_selfish_mining():
         assert selfish_revenue(alpha, gamma) == alpha
         assert selfish_revenue(alpha - 0.01, gamma) < alpha - 0.01
         assert selfish_revenue(alpha + 0.01, gamma) > alpha + 0.01
+
+
+# ---- planted changes
+
+
+class Hasty(nakamoto.Merchant):
+    def trim_unconfirmed(self, chain):
+        return chain
+
+
+def test_a_merchant_that_miscounts_confirmations_is_noticed():
+    script = "; ".join(["ask a Pay coin=x payee=shop", *mine("a")])
+    assert list_failures(NAME, Hasty, script) == {"results_correct"}
+
+
+def test_validity_does_not_rely_on_the_nodes_check_for_double_spends(monkeypatch):
+    monkeypatch.setattr(nakamoto, "find_double_spends", lambda payments: [])
+    run = played(NAME, "ask a Pay coin=x payee=b", "ask a Pay coin=x payee=shop", "ask a Mine")
+    assert run.verdicts()["validity"] == "violated"
