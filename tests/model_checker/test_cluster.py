@@ -101,7 +101,8 @@ def test_every_part_of_a_world_reaches_the_workers(
 
 
 def test_each_choice_of_traitors_is_a_search_of_its_own(cluster: str) -> None:
-    quarry = SearchOptions(corrupt=1, forgeries=1)
+    # One property, since a cluster also searches once for each set of observations.
+    quarry = SearchOptions(corrupt=1, forgeries=1, properties=("validity",))
     here, there = (
         find_violation(session("synchronous/sm"), replace(quarry, cluster=at))
         for at in ("", cluster)

@@ -25,6 +25,7 @@ from playground.session.verdicts import bugs, is_guaranteed
 from playground.text.notation import fields_of, parse_value
 from playground.values import replace
 from protocols.byzantine.pbft import Executed
+from protocols.timing._clock_reading import Synchronized
 from tests.helpers import played
 from tests.protocols.test_wrong_results import list_noticing
 
@@ -127,6 +128,7 @@ SPLIT = "p2 Decided(ATTACK); p3 Decided(RETREAT)"
 ALL_ATTACK = "; ".join(f"ask p{n} Propose value=ATTACK" for n in range(1, 5))
 
 OUTPUTS = {c.__name__: c for c in (Committed, Confirmed, Decided, Executed, Installed, Returned)}
+OUTPUTS["Synchronized"] = Synchronized
 
 MISTAKES = [
     ("hotstuff_chained", "linearizable", WRONG_RESULT),
@@ -147,6 +149,11 @@ MISTAKES = [
     ("ben_or", "irrevocable", TWO_DECISIONS),
     ("early_stopping", "irrevocable", TWO_DECISIONS),
     ("flood_set", "irrevocable", TWO_DECISIONS),
+    *((name, "round_bound", "p1.W={A}; p1.r=9") for name in ("early_stopping", "flood_set")),
+    *((name, "round_bound", "l1.r=9") for name in ("om", "sm")),
+    ("lockstep_rounds", "heard_was_sent", "p1 Heard(2, {p2})"),
+    ("cristian", "precise", "c1 Synchronized(0, 99)"),
+    ("ntp", "precise", "c1.xmt=0; s Reply(0, 0, 0); c1 Synchronized(0, 99)"),
     ("master_lease", "no_gaps", GAP),
     ("primary_backup", "no_gaps", GAP),
     ("reconfiguration", "no_gaps", GAP),
