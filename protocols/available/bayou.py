@@ -21,6 +21,12 @@ Session  Session guarantees: a client sends a version vector of the bookings tha
          server that lacks any of them does not reply. The client retries later, or at another
          server, so it always reads its own writes. With session=false every server replies, and may
          show the client an older state than the previous server did.
+Limits   In the paper, every write brings its own dependency check and merge procedure, which are
+         arbitrary code. Here both are fixed: a booking conflicts if its hour is taken, and then
+         tries its next hour. Timestamps are logical, where the paper's follow real time. Logs are
+         never truncated, and are replayed from the start instead of being rolled back. A guest is
+         not notified when a result changes or becomes final. A mobile client with a session waits
+         while its server cannot get the bookings that it has seen.
 Cost     No messages for a booking, or 2 with a mobile client; 2 messages for an anti-entropy
          session, however many bookings it transfers.
 Source   Terry et al., "Managing update conflicts in Bayou" (1995), from which the example is taken;
@@ -29,15 +35,18 @@ Aliases  optimistic replication, AP system, tentative writes
 """
 
 from collections.abc import Iterable
+from itertools import pairwise
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
-from playground.protocol import eventually, outputs, pids, showpiece, stable, upon
+from playground.protocol import eventually, outputs, pids, showpiece, stable, traces, upon
 from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_log, as_pairs, describe, label_as
+from playground.protocol.observations import NodeStep
 from playground.protocol.pictures import Table, grid, picture
 from playground.protocol.replies import answers, no_reply
 from playground.protocol.results import each_result
+from protocols.available._steps import StepCheck, list_messages, list_outputs
 
 Hour = int
 Stamp = tuple[int, Pid]
@@ -293,10 +302,24 @@ def one_order(system: System) -> Verdict:
 
 @between("BY.S2b", label="Stability of committed writes")
 def final_is_final(before: System, after: System) -> Verdict:
-    """A committed booking never changes its position in the log."""
+    """A committed booking never changes its position in the log, or its hour."""
+    running = {server.pid for server in after.up(Server)}
     for old, new in zip(before.all(Server), after.all(Server), strict=True):
         if new.committed[: len(old.committed)] != old.committed:
             return Clash(f"{new.pid} changed its committed log")
+        final = old.calendar if new.pid in running and not old.tentative else Map()
+        for hour, who in final.items():
+            if new.calendar.get(hour) != who:
+                return Clash(f"{new.pid} took the hour {hour} from {who}, whose booking was final")
+    return True
+
+
+@between(label="Durability")
+def bookings_kept(before: System, after: System) -> Verdict:
+    """A booking never leaves a server's log."""
+    for old, new in zip(before.all(Server), after.all(Server), strict=True):
+        if lost := {*old.committed, *old.tentative} - {*new.committed, *new.tentative}:
+            return Clash(f"{new.pid} lost {min(lost).who}'s booking")
     return True
 
 
@@ -313,13 +336,78 @@ def own_order(system: System) -> Verdict:
     return True
 
 
-@always("BY.S5", label="Session guarantees")
+def _honors(calendar: Calendar, booking: Book | Booking | Request) -> bool:
+    """Return whether a calendar has the booking, or no free hour that the booking would accept."""
+    held = [calendar.get(hour) for hour in booking.hours]
+    return booking.who in held or None not in held
+
+
+_dialogues = traces(Book, Look, Shown)
+
+
+@always("BY.S5", sees=[_dialogues], label="Session guarantees")
 def nothing_forgotten(system: System) -> Verdict:
-    """A client always sees its own bookings and all bookings that it has seen before."""
+    """A client always sees its own bookings and all bookings that it has seen before, unless other
+    bookings have taken all their hours.
+    """
     for client in system.all(Client):
         if not covers(client.shown, client.seen):
             return Clash(f"{client.pid} no longer sees a booking that it saw earlier")
+        events = [event for pid, event in system.told(_dialogues) if pid == client.pid]
+        if (who := _find_forgotten(system, events)) is not None:
+            return Clash(f"{client.pid} is not shown {who}'s booking, which it made or saw earlier")
     return True
+
+
+def _find_forgotten(system: System, events: list[Book | Look | Shown]) -> str | None:
+    """Return a guest who is missing from a calendar that one client was shown, judging by its
+    requests and results, and not by version vectors.
+    """
+    requested = [event for _, event in system.told(_dialogues) if isinstance(event, Book)]
+    due: list[list[Book]] = []  # for each entry, the requests that may have led to it
+    for request, result in pairwise(events):
+        if not isinstance(result, Shown):
+            continue
+        if isinstance(request, Book):
+            due.append([request])
+        for candidates in filter(None, due):
+            if not any(_honors(result.calendar, booking) for booking in candidates):
+                return candidates[0].who
+        for hour, who in result.calendar.items():
+            due.append([book for book in requested if book.who == who and hour in book.hours])
+    return None
+
+
+class _Refusals(StepCheck):
+    """Finds a request that a server could serve on its own, but does not."""
+
+    def find_fault(self, step: NodeStep) -> str:
+        old, new = step.before, step.after
+        if step.interrupted or not isinstance(old, Server) or not isinstance(new, Server):
+            return ""
+        added = {(b.who, b.hours) for b in {*new.log()} - {*old.log()}}
+        match step.event:
+            case Book(who=who, hours=hours) if (who, hours) not in added or not list_outputs(step):
+                return f"does not accept {who}'s booking at once"
+            case Request() as request if new.replies != old.replies:
+                shown = [m.calendar for m in list_messages(step) if isinstance(m, Reply)]
+                if not any(_honors(calendar, request) for calendar in shown):
+                    return f"does not reply with a calendar that has {request.who}'s booking"
+            case Request(number=number, seen=seen) if covers(old.known(), seen):
+                if all(reply.number < number for reply in old.replies.values()):
+                    return "does not serve a client, although it has all that the client has seen"
+        return ""
+
+
+_refusals = _Refusals((Book, Request))
+
+
+@always(sees=[_refusals, _dialogues], label="Availability")
+def served_at_once(system: System) -> Verdict:
+    """A server accepts a booking without contacting another, and its reply includes the booking.
+    Only a session guarantee may delay it.
+    """
+    return _refusals.judge(system)
 
 
 @always("BY.S3", label="Deterministic replay")
@@ -359,8 +447,7 @@ def calendars_valid(before: System, after: System) -> Verdict:
                     f"{pid} is shown {who} at {hour}, which is no booking that it has seen"
                 )
         for b in covered:
-            held = [calendar.get(hour) for hour in b.hours]
-            if None in held and b.who not in held:
+            if not _honors(calendar, b):
                 return Clash(f"{pid} is not shown {b.who}'s booking, although an hour is free")
     return True
 

@@ -1,6 +1,6 @@
 """Causal store: an always-available key-value store with causal consistency.
 
-Promise  Always available: a replica serves its clients on its own, despite crashes and partitions.
+Promise  Always available: a replica serves its local clients alone, despite crashes and partitions.
          Causal: a client that sees a write also sees everything that the writer had read or written
          before. Convergent: replicas that have applied the same writes have the same state, and
          eventually every replica applies every write. The store is not atomic (linearizable): a
@@ -22,7 +22,9 @@ Roles    p1, p2, .. are replicas, and each serves `Put` and `Get` for its local 
          it has caught up.
 Limits   Replicas do not relay writes. If a writer crashes after reaching only some replicas, the
          others miss that write, and hold back all writes that depend on it, until the writer
-         recovers.
+         recovers. A mobile client waits while its replica lacks a write that it has seen. COPS
+         gives the same guarantee differently: it divides the keys among the nodes of a site, and a
+         write lists its dependencies instead of carrying a vector clock.
 Cost     A write takes n-1 messages and 1 disk write, with no delay for the client; a read is local.
          Each other replica needs 1 delay and 1 disk write. A mobile client pays 2 messages and 2
          delays per operation, and waits for the writes that it has seen elsewhere.

@@ -3,20 +3,30 @@
 Promise  Always available: a replica serves its clients without contacting the others. Strong
          eventual consistency: replicas that have received the same updates, in any order, are in
          the same state, and eventually every replica receives every update. Each type defines the
-         value that results from concurrent updates. None of these types can enforce a bound: two
-         replicas may both sell the last item.
+         value that results from concurrent updates.
 Model    Asynchronous. Links lose, delay, reorder and duplicate messages. Any number of nodes may
          crash, and recover with their stable storage. No Byzantine faults.
 Why      States only grow, and a merge computes the least upper bound of two states. It therefore
          does not matter in which order states arrive, or how often.
 Roles    p1, p2, .. are replicas, and each serves its local clients. When `Gossip` fires, a replica
          sends its whole state to the others.
+Types    g_counter and pn_counter count updates: `increment` adds 1 and `decrement` subtracts 1,
+         whatever their `value` is. In two_phase_set a removal is permanent. In or_set,
+         compact_or_set and optimized_or_set, an add wins over a concurrent remove. The last two
+         need no tombstones. optimized_or_set is the set of Bieniusa et al., with at most one tag
+         for each element and replica; compact_or_set keeps a tag for each repeated add. In both
+         registers, `assign` replaces the values that its replica has received. Of concurrent
+         values, mv_register keeps all and lww_register one.
+Limits   None of these types can enforce a bound: two replicas may both sell the last item. The
+         timestamps of lww_register are logical (Lamport clocks), and the higher replica name breaks
+         a tie. So of two concurrent writes, the one that was earlier in real time may win. Stores
+         such as Cassandra use wall clocks instead. Operation-based CRDTs are not modeled.
 Cost     An update takes no messages and one disk write; a read is local. Each replica that gossips
          sends n-1 messages.
 Source   Shapiro, Preguiça, Baquero and Zawirski, "A Comprehensive Study of Convergent and
          Commutative Replicated Data Types" (2011); Bieniusa et al., "An Optimized Conflict-free
-         Replicated Set" (2012), for the compact OR-Set; Burckhardt et al., "Replicated Data Types:
-         Specification, Verification, Optimality" (2014), for the specifications of the values.
+         Replicated Set" (2012), for the OR-Sets without tombstones; Burckhardt et al., "Replicated
+         Data Types: Specification, Verification, Optimality" (2014), for the specifications.
 Aliases  conflict-free replicated data type, convergent replicated data type, CvRDT,
          state-based CRDT, strong eventual consistency, G-Counter, PN-Counter, OR-Set, LWW register
 """
@@ -26,13 +36,15 @@ from typing import Any, Literal
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, between
-from playground.protocol import eventually, from_setup, pids, showpiece, stable, upon
+from playground.protocol import eventually, from_setup, inputs, pids, showpiece, stable, upon
 from playground.protocol import at_most_one_per as at_most_one_per  # importable in earlier releases
 from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_list, as_log, as_pairs, label_as
+from playground.protocol.observations import NodeStep
 from playground.protocol.pictures import Cell, Mark, Table, picture
 from playground.protocol.replies import no_reply
 from playground.protocol.results import each_result
+from protocols.available._steps import StepCheck, list_outputs
 
 Verb = Literal["increment", "decrement", "add", "remove", "assign"]
 Dot = tuple[Pid, int]  # identifies an update by replica and sequence number
@@ -263,6 +275,19 @@ class CompactOrSet(OrSet):
         )
 
 
+class OptimizedOrSet(CompactOrSet):
+    """A compact OR-Set that keeps at most one tag for each element and replica."""
+
+    def updated(self, dot: Dot, verb: Verb, value: str) -> State:
+        """Replace this replica's earlier tag of the element. A remove that observes the new tag has
+        observed the earlier one too.
+        """
+        entries, heard = super().updated(dot, verb, value)
+        if verb == "add":
+            entries -= {(value, (dot[0], earlier)) for earlier in range(dot[1])}
+        return entries, heard
+
+
 def left(entries: Iterable[tuple[str, Dot]], other: State) -> frozenset[tuple[str, Dot]]:
     """Return the entries whose adds the other replica has not seen, according to its version
     vector. It cannot have removed them, so they survive a merge.
@@ -272,7 +297,9 @@ def left(entries: Iterable[tuple[str, Dot]], other: State) -> frozenset[tuple[st
 
 
 class LwwRegister(Replica):
-    """LWW-Register: the last writer wins, so one of two concurrent writes is lost."""
+    """LWW-Register: the write with the highest logical timestamp wins, so one of two concurrent
+    writes is lost.
+    """
 
     def updated(self, dot: Dot, verb: Verb, value: str) -> State:
         time, _, _ = self.state
@@ -287,6 +314,13 @@ class LwwRegister(Replica):
 
     def value(self) -> Any:
         return self.state[2]
+
+    def meant(self) -> Any:
+        """Allow the value of any write that no other write has observed. `convergent` checks that
+        all replicas choose the same one.
+        """
+        latest = {done.value for done in unseen(self.log, "assign", "assign")}
+        return self.value() if self.value() in latest else max(latest, default=None)
 
     def __pane__(self) -> Pane:
         time, writer, value = self.state
@@ -346,6 +380,7 @@ Kind = Literal[
     "two_phase_set",
     "or_set",
     "compact_or_set",
+    "optimized_or_set",
     "lww_register",
     "mv_register",
 ]
@@ -356,6 +391,7 @@ KINDS: dict[Kind, tuple[type[Replica], State]] = {
     "two_phase_set": (TwoPhaseSet, (NOTHING, NOTHING)),
     "or_set": (OrSet, (NOTHING, NOTHING)),
     "compact_or_set": (CompactOrSet, (NOTHING, Map())),
+    "optimized_or_set": (OptimizedOrSet, (NOTHING, Map())),
     "lww_register": (LwwRegister, (0, "", None)),
     "mv_register": (MvRegister, NOTHING),
 }
@@ -369,8 +405,14 @@ def _tagged(entry: tuple[str, Dot]) -> str:
     return f"{entry[0]}@{_dot(entry[1])}"
 
 
-label_as(Done, lambda update: f"{update.verb} {update.value}".rstrip())
-label_as(Update, lambda update: f"{update.verb} {update.value}".rstrip())
+def _describe_update(update: Update | Done) -> str:
+    """Leave out the value of a counter's update, which is not an amount."""
+    counts = update.verb in ("increment", "decrement")
+    return update.verb if counts else f"{update.verb} {update.value}".rstrip()
+
+
+label_as(Done, _describe_update)
+label_as(Update, _describe_update)
 label_as(Merge, lambda m: f"state after {as_log(m.log)}" if m.log else "initial state")
 
 
@@ -449,6 +491,33 @@ def as_meant(system: System) -> Verdict:
 def results_correct(replica: Replica, answer: Answer) -> bool:
     """A replica answers with its current value."""
     return bool(answer.value == replica.value())
+
+
+class _Refusals(StepCheck):
+    """Finds a request without an immediate reply, and an update that is logged as something else.
+    The other properties trust the log.
+    """
+
+    def find_fault(self, step: NodeStep) -> str:
+        old, new, request = step.before, step.after, step.event
+        if step.interrupted or not isinstance(old, Replica) or not isinstance(new, Replica):
+            return ""
+        if not (replies := list_outputs(step)):
+            return "does not answer its client at once"
+        if isinstance(request, Update) and any(isinstance(reply, Answer) for reply in replies):
+            received = frozenset(done.dot for done in old.log)
+            if (*request, received) not in {(d.verb, d.value, d.after) for d in new.log - old.log}:
+                return f"answers {_describe_update(request)} without applying it"
+        return ""
+
+
+_refusals = _Refusals((Update, Read))
+
+
+@always(sees=[_refusals, inputs(Update)], label="Availability")
+def served_at_once(system: System) -> Verdict:
+    """A replica applies and answers each request without contacting another."""
+    return _refusals.judge(system)
 
 
 def said(value: Any) -> str:

@@ -1,23 +1,36 @@
-"""Dynamo: an always-writable key-value store with sloppy quorums and eventual consistency.
+"""Dynamo: an always-writable key-value store with sloppy quorums (Cassandra and DynamoDB differ).
 
 Promise  Always writable: a write completes as soon as W nodes store it, whether or not they own the
-         key. An acknowledged write is never lost, unless a client that has seen it overwrites it.
-         Concurrent writes are kept as siblings, and a read returns all of them. Eventually all
-         owners of a key store the same versions.
+         key. With the default clocks, an acknowledged write is never lost, unless a client that has
+         seen it overwrites it. Concurrent writes are kept as siblings, and a read returns all that
+         the R replying nodes store. Eventually all owners of a key store the same versions.
 Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them; a
          partition only delays them. Any number of nodes may crash, and recover with their stable
          storage. No Byzantine faults.
-Where    The nodes form a ring (consistent hashing). A key is owned by the N nodes that follow its
-         position. Hinted handoff: if an owner does not reply, the next node on the ring stores the
-         write with a *hint* that names the owner, and hands it off later. An owner and its
-         substitute count only once toward W, because the handoff leaves a single copy.
-Why      Each version carries a vector clock for its key: the number of the latest write of each
-         client that it descends from. The clocks show whether one version supersedes another or is
-         concurrent with it.
-Repair   Read repair: a node that returns stale data is updated immediately. Anti-entropy: a node
-         that recovers from a crash compares its data with the others by Merkle trees. If two nodes
-         have the same hash for a key range, they agree on that range. Otherwise they compare its
-         halves, and finally exchange the few keys that differ.
+Related  This is Amazon's Dynamo of 2007, which Riak and Voldemort follow closely. Cassandra has its
+         ring, quorums and repair, but no vector clocks and no siblings: the write with the highest
+         timestamp wins. DynamoDB is a later service with a different design: each partition has a
+         leader and is replicated by Multi-Paxos.
+Where    The nodes form a ring, and a key is owned by N consecutive nodes. By default the first is
+         chosen by the key's hash modulo n, so a store with one more node places most keys
+         elsewhere. placement=ring is the paper's consistent hashing: nodes and keys are hashed to
+         positions on a circle, and a key's first owner is the next node clockwise. A further node
+         then takes keys only for itself. Hinted handoff: if an owner does not reply, the next node
+         on the ring stores the write with a *hint* that names the owner, and hands it off later. An
+         owner and its substitute count only once toward W, because the handoff leaves one copy.
+Why      Each version carries a vector clock for its key, which shows whether it supersedes another
+         version or is concurrent with it. By default a clock has an entry for each client that
+         wrote. With clocks=coordinators it has one for each node that coordinated a write, as in
+         the paper. That keeps clocks short, but they cannot show that two writes through one
+         coordinator are concurrent. The paper gives no rule for this case. Here the later write
+         supersedes the earlier, so with several writers an acknowledged write can be lost. A write
+         that reaches two coordinators becomes two siblings, so the register is never regular.
+Repair   Read repair: a node that returns stale data is updated immediately. Anti-entropy: two nodes
+         compare their data by Merkle trees. If they have the same hash for a key range, they agree
+         on that range. Otherwise they compare its halves, and finally exchange the few keys that
+         differ. In the paper this always runs in the background. Here only a crash loses messages,
+         so it begins when a node recovers. That node compares its data with all others at once.
+         From then on, each node compares its own on `AntiEntropy`, and again after new writes.
 Quorum   With R + W > N, any R owners that are read include one of the W that were written. The
          register is then regular if there is one writer and only owners store writes: sloppy=false,
          which refuses service in a minority. A sloppy quorum gives no such guarantee: R nodes may
@@ -25,8 +38,14 @@ Quorum   With R + W > N, any R owners that are read include one of the W that we
 Clients  A client sends each request to its own coordinator, and retransmits it on `Again`. On
          `Failover`, a longer timeout, it also asks the next node on the ring, until one replies. In
          the paper, a load balancer or the client's own view of the membership picks the node.
+Limits   A write waits while fewer than W nodes are reachable, and a read while fewer than R are;
+         with sloppy=false only owners count. If a coordinator crashes while it sends a write, and
+         its client gives up, the owners may differ until a node recovers or a read repairs them.
+         Unlike in the paper, membership is fixed, there are no virtual nodes, clocks are never
+         truncated, and a node that does not own a key coordinates a write instead of forwarding it.
 Cost     A read or a write takes 2N messages and 4 delays, and two more messages if the coordinator
-         is not an owner. A write takes 1 disk write at each owner and one at the client.
+         is not an owner. A write takes 1 disk write at each owner and one at the client. With
+         clocks=coordinators, the coordinator and the client each write once more.
 Source   DeCandia et al., "Dynamo: Amazon's highly available key-value store" (2007);
          "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 Aliases  Amazon Dynamo, DynamoDB, Cassandra, Riak, Voldemort, leaderless replication,
@@ -34,19 +53,26 @@ Aliases  Amazon Dynamo, DynamoDB, Cassandra, Riak, Voldemort, leaderless replica
 """
 
 from collections.abc import Iterable
-
 from dataclasses import replace
+from hashlib import md5
+from typing import Literal
+
 from playground.protocol.nodes import for_existing
 from playground.protocol import Ask, Clash, Digest, Map, Message, Model, Nodes, Pid, Record, Role
 from playground.protocol import System, Timer, Verdict, always, digest, eventually, ever, pids
 from playground.protocol import from_setup, registers, showpiece, stable, upon
 from playground.protocol.display import OnDisk, Pane, as_list, as_pairs, describe, label_as, tally
+from playground.protocol.events import Crashed
+from playground.protocol.observations import NodeStep
 from playground.protocol.pictures import Table, Timeline, picture
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
+from protocols.available._steps import StepCheck, list_messages, list_outputs
 
-Clock = Map[Pid, int]  # vector clock: the latest write of each client
+Clock = Map[Pid, int]  # vector clock: the latest write of each client, or of each coordinator
 Op = tuple[Pid, int]  # the client and its operation number
 Part = tuple[int, int]  # a range of key positions
+Placement = Literal["modulo", "ring"]
+Clocks = Literal["clients", "coordinators"]
 
 ALL: Part = (0, 4)
 """The root of a Merkle tree with four leaves; a real store has many more."""
@@ -70,12 +96,19 @@ class Taken(Message,    label="TAKEN"):   key: Key; versions: frozenset[Version]
 class Again(Timer):                       pass
 class Failover(Timer, duration=25):       pass
 class Return(Timer):                      owner: Pid
+class AntiEntropy(Timer, periodic=True):  pass
 # fmt: on
 
 
 def place(key: Key) -> int:
-    """Hash a key to its position on the ring. Any hash function would do."""
+    """Hash a key to a number. Any hash function would do."""
     return sum(map(ord, key))
+
+
+def locate(name: str) -> int:
+    """Hash a key or a node to its position on the circle, in degrees (consistent hashing)."""
+    hashed = int.from_bytes(md5(name.encode(), usedforsecurity=False).digest())
+    return hashed * 360 // 2**128
 
 
 def newest(versions: Iterable[Version]) -> frozenset[Version]:
@@ -119,8 +152,8 @@ class Client(Role):
 
     @upon(Failover)
     def fail_over(self) -> None:
-        """Ask one more node to coordinate the request. Several coordinators do no harm, because
-        they all write the same version.
+        """Ask one more node to coordinate the request. If clocks count clients, all coordinators
+        write the same version.
         """
         if self.pending is not None:
             self.failovers += 1
@@ -168,6 +201,26 @@ class Writer(Client):
         self.begin_request(PutKey((self.pid, self.count), key, Version(value, clock)))
 
 
+class ContextWriter(Writer):
+    """A writer that leaves the clock to its coordinator, as in the paper."""
+
+    @upon(Put)
+    def put(self, value: Value, key: Key) -> None:
+        """Send the value with its *context*: the clock of what this client has seen."""
+        self.count += 1
+        context = self.seen.get(key, Map())
+        self.begin_request(PutKey((self.pid, self.count), key, Version(value, context)))
+
+    @upon(Answer)
+    def hear(self, src: Pid, op: Op, versions: frozenset[Version]) -> None:
+        """Add the clock that the coordinator gave a write to the context of the next one."""
+        if isinstance(self.pending, PutKey) and op == self.pending.op:
+            for version in versions:
+                self.pending = PutKey(op, self.pending.key, version)
+                self.seen |= {self.pending.key: version.clock}
+        super().hear(src, op, versions)
+
+
 def joined(clocks: Iterable[Clock]) -> Clock:
     total: dict[Pid, int] = {}
     for clock in clocks:
@@ -203,10 +256,16 @@ class Node(Role):
     store: Map[Key, frozenset[Version]] = stable(Map())
     hints: Map[Pid, Map[Key, frozenset[Version]]] = stable(Map())  # by owner
     tasks: Map[Pid, Task] = Map()
+    _placement: Placement = from_setup(default="modulo")
+    _recovery_seen: bool = False  # some node has recovered, so messages may have been lost
+    __hidden__ = frozenset({"_placement", "_recovery_seen"})
 
     def owners(self, key: Key) -> tuple[Pid, ...]:
         """Return the ring, starting at the key's position. The first N nodes own the key."""
-        start = place(key) % len(self.ring)
+        if self._placement == "ring":
+            start = sum(locate(pid) < locate(key) for pid in self.ring)
+        else:
+            start = place(key) % len(self.ring)
         return self.ring[start:] + self.ring[:start]
 
     @upon(PutKey)
@@ -282,6 +341,7 @@ class Node(Role):
             self.hints |= {owner: kept | {key: newest({*kept.get(key, ()), version})}}
             self.set_timer(Return(owner))
         self.send(Stored(op, owner), to=src)
+        self._schedule_anti_entropy()
 
     def keep(self, key: Key, versions: Iterable[Version]) -> None:
         self.store |= {key: newest({*self.store.get(key, ()), *versions})}
@@ -303,7 +363,10 @@ class Node(Role):
         task = Task(task.request, task.places | {src: owner}, task.answers | {src: frozenset()})
         self.tasks |= {client: task}
         if self.is_done(task):
-            self.send(Answer(op, frozenset()), to=client)
+            self._acknowledge(task.request)
+
+    def _acknowledge(self, request: PutKey | GetKey) -> None:
+        self.send(Answer(request.op, frozenset()), to=request.op[0])
 
     @upon(Fetched)
     def fetched(self, src: Pid, op: Op, versions: frozenset[Version]) -> None:
@@ -341,13 +404,30 @@ class Node(Role):
         compare both halves of the range; at a leaf, send the keys.
         """
         (low, high), mine = part, self.shared(src, part)
-        if digest(mine) == hash:
-            return
-        if high - low == 1:
+        differs = digest(mine) != hash
+        if differs and high - low == 1:
             self.send(Exchange(part, mine), to=src)
-        else:
+        elif differs:
             self.compare(src, (low, (low + high) // 2))
             self.compare(src, ((low + high) // 2, high))
+        self._note_recovery()
+
+    def _note_recovery(self) -> None:
+        """Begin anti-entropy, because the node that recovered may have left a write half sent."""
+        if not self._recovery_seen:
+            self._recovery_seen = True
+            self._schedule_anti_entropy()
+
+    def _schedule_anti_entropy(self) -> None:
+        if self._recovery_seen and self.store:
+            self.set_timer(AntiEntropy())
+
+    @upon(AntiEntropy)
+    def _synchronize(self) -> None:
+        """Compare Merkle trees with every node that also owns a key that is stored here."""
+        for other in self.ring:
+            if other != self.pid and self.shared(other, ALL):
+                self.compare(other, ALL)
 
     @upon(Exchange)
     def exchange(self, src: Pid, part: Part, keys: Map[Key, frozenset[Version]]) -> None:
@@ -368,6 +448,7 @@ class Node(Role):
     def take(self, src: Pid, key: Key, versions: frozenset[Version]) -> None:
         self.keep(key, versions)
         self.send(Taken(key, versions), to=src)
+        self._schedule_anti_entropy()
 
     @upon(Taken)
     def forget(self, src: Pid, key: Key, versions: frozenset[Version]) -> None:
@@ -381,6 +462,7 @@ class Node(Role):
 
     def recover(self) -> None:
         """Run anti-entropy: this node may have missed writes, or hold the only copy of one."""
+        self._recovery_seen = True
         for other in self.ring:
             if other != self.pid:
                 self.compare(other, ALL)
@@ -404,6 +486,30 @@ class Node(Role):
             request=task and _operation(task.request),
             quorum=quorum,
         )
+
+
+class CountingNode(Node):
+    """A node that gives each write that it coordinates a clock, as in the paper."""
+
+    counters: Map[Key, int] = stable(Map())  # the writes that it has coordinated
+    stamped: Map[Pid, PutKey] = stable(Map())  # each client's latest write, with its new clock
+
+    @upon(PutKey)
+    def put(self, src: Pid, op: Op, key: Key, version: Version) -> None:
+        """Advance this node's entry in the client's context. A retransmission keeps its clock,
+        because with a new one it could supersede a later write.
+        """
+        if src not in self.stamped or self.stamped[src].op[1] < op[1]:
+            self.counters |= {key: self.counters.get(key, 0) + 1}
+            clock = version.clock | {self.pid: self.counters[key]}
+            self.stamped |= {src: PutKey(op, key, Version(version.value, clock))}
+        if self.stamped[src].op == op:
+            self.begin(src, self.stamped[src])
+
+    def _acknowledge(self, request: PutKey | GetKey) -> None:
+        """Return the new version, so that the client's next write supersedes it."""
+        if isinstance(request, PutKey):
+            self.send(Answer(request.op, frozenset({request.version})), to=request.op[0])
 
 
 def _values(versions: frozenset[Version]) -> str:
@@ -441,26 +547,37 @@ def setup(
     sloppy: bool = True,
     writers: int = 1,
     readers: int = 1,
+    placement: Placement = "modulo",
+    clocks: Clocks = "clients",
 ) -> Nodes:
-    """Nodes n1.. in a ring, and writers w1.. and readers r1.., each with its own coordinator."""
+    """Nodes n1.. in a ring, and writers w1.. and readers r1.., each with its own coordinator. The
+    paper's rules are placement=ring and clocks=coordinators.
+    """
     if not 1 <= max(R, W) <= N <= n or min(R, W, writers) < 1 or readers < 0:
         raise ValueError("need 1 <= R <= N <= n, 1 <= W <= N, writers >= 1 and readers >= 0")
-    ring, clients = pids("n", n), (*pids("w", writers), *pids("r", readers))
-    nodes = [Node(pid, ring, N, R, W, sloppy) for pid in ring]
-    roles = [Writer] * writers + [Client] * readers
-    orders = [ring[i % n :] + ring[: i % n] for i in range(len(clients))]
-    each = zip(roles, clients, orders, strict=True)
-    return [*nodes, *(role(pid, order[0], fallbacks=order[1:]) for role, pid, order in each)]
+    names = pids("n", n)
+    ring = tuple(sorted(names, key=locate)) if placement == "ring" else names
+    store, writer = (Node, Writer) if clocks == "clients" else (CountingNode, ContextWriter)
+    nodes: list[Role] = [store(pid, ring, N, R, W, sloppy, _placement=placement) for pid in names]
+    roles = dict.fromkeys(pids("w", writers), writer) | dict.fromkeys(pids("r", readers), Client)
+    for i, (pid, role) in enumerate(roles.items()):
+        at = ring.index(names[i % n])
+        nodes.append(role(pid, ring[at], fallbacks=ring[at + 1 :] + ring[:at]))
+    return nodes
 
 
 def model(nodes: Nodes) -> Model:
     """All nodes may crash, and no message is lost permanently. The register is regular only with a
-    strict quorum and one writer.
+    strict quorum, one writer and clocks that count clients. With clocks that count coordinators,
+    one writer may overwrite another's write unseen.
     """
-    stores = [node for node in nodes if isinstance(node, Node)]
-    writers = [node for node in nodes if isinstance(node, Writer)]
-    strict = not stores[0].sloppy and stores[0].R + stores[0].W > stores[0].N
-    gives_up = () if strict and len(writers) == 1 else ("regular",)
+    store = next(node for node in nodes if isinstance(node, Node))
+    one_writer = sum(isinstance(node, Writer) for node in nodes) == 1
+    strict = not store.sloppy and store.R + store.W > store.N
+    exact = not isinstance(store, CountingNode)
+    gives_up: tuple[str, ...] = () if strict and one_writer and exact else ("regular",)
+    if not exact and not one_writer:
+        gives_up += ("nothing_lost",)
     return Model(links=("duplicating", "reordering"), crashes=len(nodes), gives_up=gives_up)
 
 
@@ -478,8 +595,7 @@ def holders(system: System, put: PutKey) -> list[Pid]:
     """Return the nodes that store the write or a version that supersedes it, hinted or not."""
     found = []
     for node in system.all(Node):
-        here = [keys.get(put.key, frozenset()) for keys in (node.store, *node.hints.values())]
-        every = [version for versions in here for version in versions]
+        every = _list_stored(node, put.key)
         if put.version in every or any(replaces(version, put.version) for version in every):
             found.append(node.pid)
     return found
@@ -487,7 +603,7 @@ def holders(system: System, put: PutKey) -> list[Pid]:
 
 @always("DY.S1", sees=[acknowledged], label="Write quorum")
 def on_w_nodes(system: System) -> Verdict:
-    """Every acknowledged write, or a version that supersedes it, is on W nodes, whether owners or
+    """Every acknowledged write, or a version with a later clock, is on W nodes, whether owners or
     substitutes.
     """
     W = system.all(Node)[0].W
@@ -498,13 +614,99 @@ def on_w_nodes(system: System) -> Verdict:
     return True
 
 
-@always("DY.S2", sees=[acknowledged], label="Durability")
+def _list_stored(node: Node, key: Key) -> list[Version]:
+    """Return a node's versions of a key, hinted or not."""
+    return [version for keys in (node.store, *node.hints.values()) for version in keys.get(key, ())]
+
+
+def _find_pasts(system: System, key: Key) -> dict[Value, set[Value]]:
+    """Map each value written to a key to the values that it may overwrite: itself, those that its
+    writer had read or written, and those that they may overwrite. No clock is consulted.
+    """
+    pasts: dict[Value, set[Value]] = {}
+    known: dict[Pid, set[Value]] = {}
+    reading: dict[Pid, bool] = {}
+    for pid, event in system.told(registers.operations):
+        seen = known.setdefault(pid, set())
+        if isinstance(event, Put) and event.key == key:
+            seen.add(event.value)
+            pasts.setdefault(event.value, set()).update(seen)
+        elif isinstance(event, Returned) and reading.get(pid):
+            seen.update(*(pasts.get(value, pasts) for value in _unpack(event.value)))
+        elif isinstance(event, Crashed) and reading.get(pid):  # the context may be on its disk
+            seen.update(pasts)
+        reading[pid] = isinstance(event, Get) and event.key == key
+    return pasts
+
+
+def _unpack(result: Value | None) -> tuple[Value, ...]:
+    if isinstance(result, Siblings):
+        return result.values
+    return () if result is None else (result,)
+
+
+@always("DY.S2", sees=[acknowledged, registers.operations], label="Durability")
 def nothing_lost(system: System) -> Verdict:
-    """Some node stores every acknowledged write, or a version that supersedes it."""
+    """Some node stores every acknowledged write, or a later one by a client that had seen it."""
     for pid, put in sorted(system.seen(acknowledged), key=repr):
-        if put is not None and not holders(system, put):
-            return Clash(f"{put.version.value}, written by {pid}, is lost")
+        if put is None:
+            continue
+        value, pasts = put.version.value, _find_pasts(system, put.key)
+        if not holders(system, put):
+            return Clash(f"{value}, written by {pid}, is lost")
+        stored = {v.value for node in system.all(Node) for v in _list_stored(node, put.key)}
+        if all(other in pasts and value not in pasts[other] for other in stored):
+            return Clash(f"{value}, written by {pid}, is overwritten by a client that never saw it")
     return True
+
+
+class _HiddenSiblings(StepCheck):
+    """Follows the versions of a read from the disks, through the coordinator, to the client."""
+
+    def find_fault(self, step: NodeStep) -> str:
+        match step.before, step.event:
+            case Node() as node, Fetch(key=key):
+                replies = [m.versions for m in list_messages(step) if isinstance(m, Fetched)]
+                return _name_omission(_list_stored(node, key), replies, "which it stores")
+            case Node() as node, Fetched() as reply:
+                return self.check_coordinator(step, node, reply)
+            case Client(), Answer(versions=versions):
+                results = [_unpack(o.value) for o in list_outputs(step) if isinstance(o, Returned)]
+                hidden = [v.value for v in versions for shown in results if v.value not in shown]
+                return f"does not return {min(map(describe, hidden))}" if hidden else ""
+        return ""
+
+    def check_coordinator(self, step: NodeStep, node: Node, reply: Fetched) -> str:
+        """Check that a reply is in the coordinator's state once it counts, and in the result."""
+        before = _list_replies(node, reply.op)
+        after = _list_replies(step.after, reply.op)
+        kept = [m.versions for m in list_messages(step) if isinstance(m, Answer)]
+        if len(after) > len(before):
+            kept.append(frozenset().union(*after))
+        return _name_omission(reply.versions.union(*before), kept, "which it has received")
+
+
+def _list_replies(node: Role, op: Op) -> list[frozenset[Version]]:
+    task = node.tasks.get(op[0]) if isinstance(node, Node) else None
+    return [*task.answers.values()] if task and task.request.op == op else []
+
+
+def _name_omission(due: Iterable[Version], results: list[frozenset[Version]], source: str) -> str:
+    """Name a version that some result neither includes nor supersedes, or return ""."""
+    for version in sorted(due, key=repr):
+        for result in results:
+            if version not in result and not any(replaces(v, version) for v in result):
+                return f"omits {describe(version.value)}, {source}, from a read"
+    return ""
+
+
+_hidden_siblings = _HiddenSiblings((Fetch, Fetched, Answer))
+
+
+@always(sees=[_hidden_siblings, registers.operations], label="No hidden sibling")
+def siblings_returned(system: System) -> Verdict:
+    """A read returns every version that the replying nodes store, unless it returns a later one."""
+    return _hidden_siblings.judge(system)
 
 
 @eventually("DY.L1", lasting=False, label="Eventual consistency")
@@ -552,7 +754,14 @@ def copies(system: System) -> Table:
             for key, versions in kept.items()
         ]
         rows.append([node.pid, *own, ", ".join(hints)])
-    return Table(["", *keys, "hints"], rows)
+    return Table(["", *keys, "hints"], rows, note=_describe_circle(nodes[0], keys))
+
+
+def _describe_circle(node: Node, keys: list[Key]) -> str:
+    if node._placement != "ring":
+        return ""
+    names = sorted([*keys, *node.ring], key=locate)
+    return "clockwise: " + ", ".join(f"{name} {locate(name)}°" for name in names)
 
 
 def _side_by_side(versions: frozenset[Version]) -> str:

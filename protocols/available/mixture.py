@@ -12,7 +12,8 @@ Why      Deposits commute, and a deposit never invalidates another operation. Bu
 Roles    p1, p2, .. replicate the account over `order`, which can be any replicated log. `Again`
          retransmits messages that may have been lost.
 Limits   Only the server that took a deposit retransmits it. If it crashes, balances may differ
-         until it recovers, or until a server that has the deposit handles another payment.
+         until it recovers, or until a server that has the deposit handles another payment. In
+         the paper, a token orders the strong operations instead of a replicated log.
 Cost     A deposit takes 2(n-1) messages, with no delay for the client; reading the balance is
          local. A withdrawal costs one log entry.
 Source   Li et al., "Making Geo-Replicated Systems Fast as Possible, Consistent when Necessary"
@@ -29,10 +30,12 @@ from playground.protocol import at_most_one_per, eventually, layer, stable, trac
 from playground.protocol.detector import Appoint
 from playground.protocol.display import Pane, as_list, label_as, layer_pane
 from playground.protocol.logs import Command, Committed, Slot, Submit
+from playground.protocol.observations import NodeStep
 from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import answers
 from playground.protocol.results import each_result
 from playground.protocol.roles import stack
+from protocols.available._steps import StepCheck, list_outputs
 from protocols.available.crdt import highest
 
 Deposits = Map[Pid, int]  # the total deposited at each server
@@ -199,13 +202,44 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [*((pid, Appoint("p1")) for pid in told), ("p1", PayIn(1), PayOut(1))]
 
 
-@always("MX.S1", label="No overdraft")
+payments = trace(PaidIn, PayOut, PaidOut, Refused)
+
+
+@always("MX.S1", sees=[payments], label="No overdraft")
 def never_overdrawn(system: System) -> Verdict:
-    """The balance is never negative at any server."""
+    """The balance is never negative at any server, and clients never receive more than the servers
+    have taken in.
+    """
     for server in system.all(Server):
         if server.balance() < 0:
             return Clash(f"{server.pid} has a balance of {server.balance()}")
-    return True
+    taken = sum(server.deposits.get(server.pid, 0) for server in system.all(Server))
+    paid = sum(event.amount for _, event in system.told(payments) if isinstance(event, PaidOut))
+    return paid <= taken or Clash(f"clients have withdrawn {paid}, but deposited only {taken}")
+
+
+class _WrongDeposits(StepCheck):
+    """Finds a deposit that is not confirmed at once, or not recorded with its amount."""
+
+    def find_fault(self, step: NodeStep) -> str:
+        old, new, request = step.before, step.after, step.event
+        if step.interrupted or not isinstance(old, Server) or not isinstance(new, Server):
+            return ""
+        if not isinstance(request, PayIn) or request.amount <= 0:
+            return ""
+        if PaidIn(request.amount) not in list_outputs(step):
+            return f"does not confirm a deposit of {request.amount} at once"
+        added = sum(new.deposits.values()) - sum(old.deposits.values())
+        return "" if added == request.amount else f"records {request.amount} as {added}"
+
+
+_wrong_deposits = _WrongDeposits(PayIn)
+
+
+@always(sees=[_wrong_deposits, payments], label="Available deposits")
+def deposited_at_once(system: System) -> Verdict:
+    """A server records and confirms a deposit without contacting another."""
+    return _wrong_deposits.judge(system)
 
 
 @always("MX.S2", label="Agreement on withdrawals")
@@ -213,9 +247,6 @@ def same_payments(system: System) -> Verdict:
     """Servers that have applied the log up to the same slot have paid out the same amount."""
     paid = ((server.slot, server.pid, server.paid_out) for server in system.all(Server))
     return at_most_one_per("slot", "has paid out", paid)
-
-
-payments = trace(PaidIn, PayOut, PaidOut, Refused)
 
 
 @always("MX.S3", sees=[payments], label="Read your writes")
@@ -241,7 +272,9 @@ def own_money(system: System) -> Verdict:
 @each_result(Server, Balance)
 def results_correct(server: Server, balance: Balance) -> bool:
     """A balance read reflects the deposits and withdrawals that its server knows of."""
-    return balance.amount == server.balance()
+    origins = {*server.deposits, *server.covered}
+    known = sum(max(server.deposits.get(pid, 0), server.covered.get(pid, 0)) for pid in origins)
+    return balance.amount == known - server.paid_out
 
 
 @eventually("MX.L1", lasting=False, label="Termination")

@@ -1,9 +1,9 @@
 """Read one, write all available (ROWAA): replication that tolerates crashes but not partitions.
 
 Promise  As long as the clients know which servers are up, a read contacts a single server and
-         returns the latest write or a concurrent one (a regular register). One server is enough to
-         continue. If both sides of a partition write (split brain), the conflict is detected
-         afterwards, but not merged.
+         returns the latest write or a concurrent one (a regular register). One server that is up to
+         date is enough to continue. If both sides of a partition write (split brain), a server that
+         later receives the other side's version marks a conflict, but does not merge the values.
 Model    A server that does not reply is presumed crashed. With unbounded delays that is a guess,
          and in a partition it is wrong: each side continues on its own. Consistency would need
          synchrony, which this network does not provide, so the playground reports each violation
@@ -28,6 +28,10 @@ Limits   Without `quorum` nothing orders concurrent writes: servers may store th
          orders, and differ until the next write. With or without it, they also differ after a write
          that its client abandons, since clients probe only while a server is missing. Of two reads
          during a write, the first may return the new value and the second the old one.
+         Versions are compared only by a client that has missed a server, and only until it crashes.
+         A recovered server is compared with any other, which may have missed the same write. So a
+         read can be stale after two servers were down together. A strict *write all*, which waits
+         for every server, is not modeled.
 Cost     With n servers, a write takes 2n messages and 2 delays, plus n messages that announce the
          participants; each server writes to disk once for the write and once for that announcement.
          A read takes 2 messages and 2 delays. With `quorum` it takes 2 messages per server of a
@@ -41,7 +45,7 @@ Aliases  available copies, Coda
 from typing import Annotated
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, System, Timer, Verdict
-from playground.protocol import eventually, majority, pids, ranked, showpiece, stable, upon
+from playground.protocol import always, eventually, majority, pids, ranked, showpiece, stable, upon
 from playground.protocol import registers
 from playground.protocol.display import (
     OnDisk,
@@ -55,7 +59,9 @@ from playground.protocol.display import (
 )
 from playground.protocol.model import CrashGroup
 from playground.protocol.model import TRUST as TRUST  # importable in earlier releases
+from playground.protocol.observations import NodeStep
 from playground.protocol.registers import Read, Returned, Value, Write, Written
+from protocols.available._steps import StepCheck
 
 Nonce = tuple[int, int]  # a client's incarnation and operation number
 WriteId = tuple[Pid, Nonce]
@@ -211,6 +217,7 @@ class Client(Role):
     def reconcile(self, one: Pid, other: Pid) -> None:
         """Send the version of the available server `one` to the missing server `other`, and the
         reverse if they differ. Treat `other` as available again if both store the same write.
+        A pending read then goes to it too, because the next timeout would count it as silent.
         """
         mine, its = self.here[one], self.here[other]
         if mine.version[1] == its.version[1]:
@@ -218,6 +225,8 @@ class Client(Role):
         self.send(Resolve(*mine), to=other)
         if mine != its:
             self.send(Resolve(*its), to=one)
+        if self.n is not None and self.value is None and other in self.unheard():
+            self.send(ReadOne(self.n), to=other)
 
     def __pane__(self) -> Pane:
         if self.value is None:
@@ -462,6 +471,33 @@ def workload(nodes: Nodes) -> list[Ask]:
 regular = registers.regular.known_as("RW.S1")
 atomic = registers.atomic.known_as("RW.S2")
 reads_valid = registers.validity()
+
+
+class _MissedConflicts(StepCheck):
+    """Finds a server without timestamps that receives a divergent version, and marks nothing."""
+
+    def find_fault(self, step: NodeStep) -> str:
+        old, new, message = step.before, step.after, step.event
+        if step.interrupted or isinstance(old, QuorumServer) or not isinstance(message, Resolve):
+            return ""
+        if not isinstance(old, Server) or not isinstance(new, Server) or new.conflict:
+            return ""
+        vv, last, value, _ = message.version
+        leads = [vv.get(pid, 0) - old.vv.get(pid, 0) for pid in {*vv, *old.vv}]
+        if last != old.last and min(leads, default=0) < 0 < max(leads):
+            return f"marks no conflict between {describe(old.value)} and {describe(value)}"
+        return ""
+
+
+_missed_conflicts = _MissedConflicts(Resolve)
+
+
+@always(sees=[_missed_conflicts, registers.operations], label="Conflict detection")
+def conflicts_marked(system: System) -> Verdict:
+    """Without `quorum`, a server marks a conflict when it receives another write whose version
+    vector is concurrent with its own.
+    """
+    return _missed_conflicts.judge(system)
 
 
 APART = "cut {c1, S1} | {c2, S2, S3}"

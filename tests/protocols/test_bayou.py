@@ -6,11 +6,13 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.model_checker.faults import Faults
-from playground.protocol import Pid
+from playground.protocol import Map, Pid, upon
 from playground.session.schedule import Odds
 from playground.session.simulate import Plan, simulate
+from protocols.available import bayou
 from protocols.available.bayou import Book, Booked, Look, Move, Server
 from tests.helpers import played
+from tests.protocols.available_variants import play_planted
 from tests.protocols.searches import search
 
 NAME = "available/bayou"
@@ -76,3 +78,81 @@ def test_a_second_booking_of_one_guest_reports_its_own_hour() -> None:
     for hour in (10, 11, None):
         run.say("ask s1 Book who=Ann hours=(10, 11)")
         assert run.state.told["s1"].output == Booked("Ann", hour, final=True)
+
+
+# ---- the promises of the page
+
+
+class RepliesBeforeBooking(Server):
+    @upon(bayou.Request)
+    def serve(self, src, number, who, hours, seen):
+        super().serve(src, number, "", (), seen)
+        if hours:
+            self.add(who, hours)
+
+
+class ServesOnlyAsPrimary(Server):
+    @upon(Book)
+    def book(self, who, hours):
+        if self.primary:
+            super().book(who, hours)
+
+    @upon(bayou.Request)
+    def serve(self, src, number, who, hours, seen):
+        if self.primary:
+            super().serve(src, number, who, hours, seen)
+
+
+class ReplaysBackwards(Server):
+    def replayed(self):
+        return Map({booking.hours[0]: booking.who for booking in self.log()})
+
+
+class DropsTentative(Server):
+    @upon(bayou.Push)
+    def hear(self, src, start, committed, tentative):
+        self.tentative = ()
+        super().hear(src, start, committed, tentative)
+
+
+class KeepsNoVector(bayou.Client):
+    @upon(bayou.Reply)
+    def hear(self, src, number, calendar, known):
+        super().hear(src, number, calendar, Map())
+
+
+ANN, BOB = "Book who=Ann hours=(10,)", "Book who=Bob hours=(10,)"
+AT_S1 = "deliver Request c1>s1; deliver Reply s1>c1"
+LOOK_AT_S2 = "ask c1 Move to=s2; ask c1 Look; deliver Request c1>s2; run fifo 1"
+
+
+@pytest.mark.parametrize(
+    ("wrong", "name", "script"),
+    [
+        (RepliesBeforeBooking, "nothing_forgotten", f"ask c1 {ANN}; {AT_S1}"),
+        (RepliesBeforeBooking, "served_at_once", f"ask c1 {ANN}; {AT_S1}"),
+        (ServesOnlyAsPrimary, "served_at_once", f"ask s2 {ANN}"),
+        (ServesOnlyAsPrimary, "served_at_once", LOOK_AT_S2),
+        (ReplaysBackwards, "final_is_final", f"ask s1 {ANN}; ask s2 {BOB}; finish"),
+        (
+            DropsTentative,
+            "bookings_kept",
+            f"ask s1 {ANN}; ask s2 {BOB}; fire s2 Meet other=s1; run fifo 2",
+        ),
+        (KeepsNoVector, "nothing_forgotten", f"ask c1 {ANN}; {AT_S1}; {LOOK_AT_S2}"),
+        (KeepsNoVector, "nothing_forgotten", f"ask s1 {ANN}; ask c1 Look; {AT_S1}; {LOOK_AT_S2}"),
+    ],
+)
+def test_a_broken_promise_is_noticed(wrong, name, script) -> None:
+    lines, setup = script.split("; "), {"clients": 1}
+    assert played(NAME, *lines, setup=setup).verdicts()[name] == "holds"
+    assert play_planted(NAME, wrong, *lines, setup=setup).verdicts()[name] == "violated"
+
+
+def test_a_client_whose_tentative_booking_loses_its_hour_has_forgotten_nothing() -> None:
+    book = "ask c1 Move to=s2", f"ask c1 {BOB}", "run fifo 2"
+    run = played(
+        NAME, f"ask s1 {ANN}", *book, "finish", "ask c1 Look", "run fifo 30", setup={"clients": 1}
+    )
+    assert run.state.told["c1"].output == bayou.Shown(Map({10: "Ann"}))
+    assert "violated" not in run.verdicts().values()

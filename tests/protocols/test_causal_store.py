@@ -12,14 +12,16 @@ from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
 from playground.core import Ask
+from playground.protocol import upon
 from playground.protocol.registers import Get, Put
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
-from protocols.available.causal_store import Move
+from protocols.available.causal_store import Move, Replica, Update
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults
+from tests.protocols.available_variants import play_planted
 from tests.protocols.searches import verify
 
 NAME = "available/causal_store"
@@ -221,3 +223,55 @@ def test_replicas_converge_after_crashing_in_turn():
     unheard = "crash p1", "recover p1", "deliver Sync p1>p2", "crash p2 after=0", "recover p2"
     run = played("available/causal_store", *unsent, *unheard, "finish", setup={"n": 2})
     assert (run.verdicts()["converged"], run.outside()) == ("reached", [])
+
+
+# ---- the promises of the page
+
+
+class ReadsOnlyWhenCurrent(Replica):
+    @upon(Get)
+    def get(self, key):
+        if not self.held:
+            super().get(key)
+
+
+class KeepsFirstWrite(Replica):
+    def apply(self, update):
+        kept = self.store
+        super().apply(update)
+        self.store |= kept
+
+
+class IgnoresRemoteTime(Replica):
+    @upon(Update)
+    def hear(self, src, key, value, vt, stamp):
+        time = self.time
+        super().hear(src, key, value, vt, stamp)
+        self.time = time
+
+
+class SkipsRemoteValues(Replica):
+    def apply(self, update):
+        kept = self.store
+        super().apply(update)
+        if update.stamp[1] != self.pid:
+            self.store = kept
+
+
+OVERTAKEN = f"{WRITE}; ask p1 Put key=y value=B; deliver UPD p1>p2 key=y; ask p2 Get key=y"
+OVERWRITE = "ask p1 Get key=x; ask p1 Put key=x value=B; ask p1 Get key=x"
+
+
+@pytest.mark.parametrize(
+    ("wrong", "name", "script"),
+    [
+        (ReadsOnlyWhenCurrent, "answered", OVERTAKEN),
+        (KeepsFirstWrite, "causal", f"{WRITE}; {OVERWRITE}"),
+        (IgnoresRemoteTime, "causal", f"ask p2 Put key=x value=A; finish; {OVERWRITE}"),
+        (SkipsRemoteValues, "same_writes_same_store", f"{WRITE}; finish"),
+    ],
+)
+def test_a_broken_promise_is_noticed(wrong, name, script):
+    lines = script.split("; ")
+    assert played(NAME, *lines).verdicts()[name] in ("holds", "reached")
+    assert play_planted(NAME, wrong, *lines).verdicts()[name] in ("violated", "blocked")

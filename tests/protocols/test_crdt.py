@@ -9,10 +9,13 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from playground.protocol import upon
 from playground.session.state import cost
 from playground.text.errors import BadInput
+from protocols.available import crdt
 from protocols.available.crdt import KINDS, Verb
 from tests.helpers import played
+from tests.protocols.available_variants import play_planted
 
 CRDT = "available/crdt"
 UPDATES = [
@@ -60,3 +63,75 @@ def test_who_removes_one_element_keeps_the_others() -> None:
 def test_an_update_spreads_though_its_origin_crashed(lines: tuple[str, ...]) -> None:
     run = played(CRDT, "ask p1 Update verb=add value=milk", *lines, "finish", setup={"n": 3})
     assert run.verdicts()["all_equal"] == "reached"
+
+
+# ---- the promises of the page
+
+
+class KeepsFirstWrite(crdt.LwwRegister):
+    def updated(self, dot, verb, value):
+        return super().updated(dot, verb, self.value() or value)
+
+
+class CountsOnlyOwnWrites(crdt.LwwRegister):
+    def updated(self, dot, verb, value):
+        return dot[1], self.pid, value
+
+
+class IgnoresRemoves(crdt.OrSet):
+    @upon(crdt.Update)
+    def update(self, verb, value):
+        super().update("add", value)
+
+
+class AsksBeforeReading(crdt.OrSet):
+    @upon(crdt.Read)
+    def read(self):
+        self.tell()
+
+
+ASSIGN = "Update verb=assign value="
+
+
+@pytest.mark.parametrize(
+    ("wrong", "kind", "name", "script"),
+    [
+        (KeepsFirstWrite, "lww_register", "as_meant", f"ask p1 {ASSIGN}A; ask p1 {ASSIGN}B"),
+        (
+            CountsOnlyOwnWrites,
+            "lww_register",
+            "as_meant",
+            f"ask p2 {ASSIGN}A; finish; ask p1 {ASSIGN}B; fire p2 Gossip; deliver STATE p2>p1",
+        ),
+        (IgnoresRemoves, "or_set", "served_at_once", "ask p1 Update verb=remove value=A"),
+        (AsksBeforeReading, "or_set", "served_at_once", "ask p1 Read"),
+    ],
+)
+def test_a_broken_promise_is_noticed(wrong, kind, name, script) -> None:
+    lines, setup = script.split("; "), {"type": kind}
+    assert played(CRDT, *lines, setup=setup).verdicts()[name] == "holds"
+    assert play_planted(CRDT, wrong, *lines, setup=setup).verdicts()[name] == "violated"
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_no_specification_accepts_whatever_value_a_replica_has(kind) -> None:
+    role, _ = KINDS[kind]
+    wrong = type("Invents", (role,), {"value": lambda self: "Z"})
+    assert play_planted(CRDT, wrong, setup={"type": kind}).verdicts()["as_meant"] == "violated"
+
+
+@pytest.mark.parametrize(("kind", "tags"), [("compact_or_set", 3), ("optimized_or_set", 1)])
+def test_only_the_optimized_set_keeps_one_tag_for_repeated_adds(kind, tags) -> None:
+    run = played(CRDT, *["ask p1 Update verb=add value=A", "finish"] * 3, setup={"type": kind})
+    assert [len(node.state[0]) for node in run.world.nodes.values()] == [tags, tags]
+
+
+def test_an_increment_adds_one_whatever_its_value() -> None:
+    run = played(CRDT, "ask p1 Update verb=increment value=5", setup={"type": "g_counter"})
+    assert run.state.told["p1"].output == crdt.Answer(1)
+
+
+def test_of_two_concurrent_writes_the_earlier_may_win() -> None:
+    writes = f"ask p2 {ASSIGN}early", f"ask p1 {ASSIGN}late"
+    run = played(CRDT, *writes, "finish", setup={"type": "lww_register"})
+    assert run.world.nodes["p1"].value() == "early"

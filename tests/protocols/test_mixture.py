@@ -6,10 +6,13 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.model_checker.faults import Faults
+from playground.protocol import upon
 from playground.session.schedule import Odds
 from playground.session.simulate import Plan, simulate
 from playground.session.state import cost
+from protocols.available.mixture import PayIn, Server
 from tests.helpers import played
+from tests.protocols.available_variants import play_planted
 from tests.protocols.searches import search
 
 MIXTURE = load("available/mixture")
@@ -35,3 +38,38 @@ def test_two_withdrawals_never_take_the_same_money() -> None:
     asks = MIXTURE.workload(MIXTURE.setup({"n": 2}))
     found = search(MIXTURE.module, faults=Faults(crashes=1, timers=1), setup={"n": 2}, asks=asks)
     found.check()
+
+
+class DepositsOnlyWhenCurrent(Server):
+    @upon(PayIn)
+    def pay_in(self, amount):
+        if not self.behind:
+            super().pay_in(amount)
+
+
+class NeverDebits(Server):
+    def is_enough(self, amount):
+        self.paid_out = 0
+        return super().is_enough(amount)
+
+
+class ShowsDeposits(Server):
+    def balance(self):
+        return sum(self.deposits.values())
+
+
+PAID = "leader * p1; ask p1 PayIn amount=1; ask p1 PayOut amount=1; finish"
+
+
+@pytest.mark.parametrize(
+    ("wrong", "name", "script"),
+    [
+        (DepositsOnlyWhenCurrent, "deposited_at_once", "ask p1 PayIn amount=1; " * 2 + "finish"),
+        (NeverDebits, "never_overdrawn", f"{PAID}; ask p1 PayOut amount=1; finish"),
+        (ShowsDeposits, "results_correct", f"{PAID}; ask p1 Look"),
+    ],
+)
+def test_a_broken_promise_is_noticed(wrong, name, script) -> None:
+    lines = script.split("; ")
+    assert played(MIXTURE.name, *lines).verdicts()[name] == "holds"
+    assert play_planted(MIXTURE.name, wrong, *lines).verdicts()[name] == "violated"

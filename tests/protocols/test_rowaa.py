@@ -11,13 +11,15 @@ from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
 from playground.core import Ask
-from playground.protocol import Input
+from playground.protocol import Input, upon
 from playground.protocol.registers import Read, Returned, Write, Written
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
+from protocols.available import rowaa
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, explore
+from tests.protocols.available_variants import play_planted
 from tests.protocols.searches import verify
 
 NAME = "available/rowaa"
@@ -222,3 +224,32 @@ def test_else_it_serves_what_is_old() -> None:
     assert ROWAA.bugs["no_validate"].breaks == ("RW.S1",)
     assert run.verdicts()["regular"] == "violated"
     assert run.outside() == []
+
+
+def test_a_conflict_that_is_not_marked_is_noticed() -> None:
+    class MarksNothing(rowaa.Server):
+        @upon(rowaa.Resolve)
+        def resolve(self, src, version, t=rowaa.ZERO):
+            super().resolve(src, version, t)
+            self.conflict = False
+
+    lines = *SPLIT, "finish"
+    assert played(NAME, *lines).verdicts()["conflicts_marked"] == "holds"
+    assert play_planted(NAME, MarksNothing, *lines).verdicts()["conflicts_marked"] == "violated"
+
+
+@pytest.mark.parametrize("schedule", ["finish", "run live 100"])
+@pytest.mark.parametrize("n", [2, 3, 4])
+def test_a_read_is_answered_after_each_server_has_restarted_once(n: int, schedule: str) -> None:
+    restarts = [f"{verb} S{i + 1}" for i in range(n) for verb in ("crash", "recover")]
+    run = played(NAME, WRITE, "finish", *restarts, READ, schedule, setup={"servers": n})
+    assert (run.state.told["c2"].output, run.outside()) == (Returned("A"), [])
+
+
+def test_two_servers_that_missed_the_same_write_validate_each_other() -> None:
+    write = "ask c1 Write value=B", "drop RWRITE c1>S1,S2", "run fifo 2", "fire c1 Silence"
+    down = WRITE, "finish", "crash S1", "crash S2", *write, "recover S1", "recover S2"
+    probe = "fire c2 Silence", "fire c2 Probe", "deliver PROBE c2>S1,S2", "deliver HERE *>c2"
+    read = "deliver RESOLVE c2>S1", "deliver RREAD c2>S1", "deliver RVAL S1>c2"
+    run = played(NAME, *down, READ, *probe, *read)
+    assert (run.state.told["c2"].output, run.verdicts()["regular"]) == (Returned("A"), "violated")
