@@ -31,7 +31,8 @@ Limits   Without `quorum` nothing orders concurrent writes: servers may store th
          Versions are compared only by a client that has missed a server, and only until it crashes.
          A recovered server is compared with any other, which may have missed the same write. So a
          read can be stale after two servers were down together. A strict *write all*, which waits
-         for every server, is not modeled.
+         for every server, is not modeled. With `quorum` and a server down, a read can starve: a
+         server that returns just before each timeout is dropped again without being asked.
 Cost     With n servers, a write takes 2n messages and 2 delays, plus n messages that announce the
          participants; each server writes to disk once for the write and once for that announcement.
          A read takes 2 messages and 2 delays. With `quorum` it takes 2 messages per server of a
@@ -217,7 +218,7 @@ class Client(Role):
     def reconcile(self, one: Pid, other: Pid) -> None:
         """Send the version of the available server `one` to the missing server `other`, and the
         reverse if they differ. Treat `other` as available again if both store the same write.
-        A pending read then goes to it too, because the next timeout would count it as silent.
+        A read of one server then goes to it, because the next timeout would count it as silent.
         """
         mine, its = self.here[one], self.here[other]
         if mine.version[1] == its.version[1]:
@@ -225,7 +226,8 @@ class Client(Role):
         self.send(Resolve(*mine), to=other)
         if mine != its:
             self.send(Resolve(*its), to=one)
-        if self.n is not None and self.value is None and other in self.unheard():
+        reads_one = self.value is None and self.least == 1
+        if self.n is not None and reads_one and other in self.unheard():
             self.send(ReadOne(self.n), to=other)
 
     def __pane__(self) -> Pane:

@@ -253,3 +253,12 @@ def test_two_servers_that_missed_the_same_write_validate_each_other() -> None:
     read = "deliver RESOLVE c2>S1", "deliver RREAD c2>S1", "deliver RVAL S1>c2"
     run = played(NAME, *down, READ, *probe, *read)
     assert (run.state.told["c2"].output, run.verdicts()["regular"]) == (Returned("A"), "violated")
+
+
+def test_with_a_quorum_a_read_can_starve_while_a_server_is_down() -> None:
+    lost = "drop RREAD c2>S1", "deliver RREAD c2>S2", "deliver RVAL S2>c2", "fire c2 Silence"
+    run = played(NAME, "crash S3", READ, *lost, "finish", setup={"quorum": True})
+    assert (run.verdicts()["answered"], run.outside()) == ("blocked", [])
+    run.say("recover S3")
+    run.say("finish")
+    assert run.verdicts()["answered"] == "reached"
