@@ -226,12 +226,24 @@ def test_a_goal_is_not_reached_too_early(protocol, name, script):
     assert not run.protocol.property(name)(run.world)
 
 
+PLANTED = [
+    ("dynamo", "siblings_returned"),
+    ("bayou", "bookings_kept"),
+    ("bayou", "served_at_once"),
+    ("crdt", "served_at_once"),
+    ("rowaa", "conflicts_marked"),
+    ("mixture", "deposited_at_once"),
+]
+"""Properties that a wrong subclass violates in the protocol's own test file."""
+
+
 @cache
 def failing_in_scripts() -> dict[str, set[str]]:
     """Return the properties that a scenario or a run above expects to fail, by protocol."""
     tables = [(run["protocol"], run["verdicts"]) for run in RUNS]
     tables += [(protocol, {name: verdict}) for protocol, name, verdict, _ in SHORT_RUNS]
     tables += [(protocol, {name: "violated"}) for protocol, name, _ in MISTAKES + UNMET_GOALS]
+    tables += [(protocol, {name: "violated"}) for protocol, name in PLANTED]
     for path in scenarios.files().values():
         file = tomllib.loads(path.read_text("utf-8"))
         expected = [file.get("end", {}), *(step.get("expect", {}) for step in file.get("step", []))]
