@@ -21,7 +21,8 @@ Aliases  N-version programming, triple modular redundancy, TMR
 """
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Role
-from playground.protocol import System, Verdict, always, eventually, inputs, outputs, pids, upon
+from playground.protocol import Crashed, System, Verdict, always, eventually, inputs, outputs, pids
+from playground.protocol import traces, upon
 from playground.protocol.display import Pane, as_list, label_as, tally
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import one_at_a_time
@@ -113,21 +114,28 @@ def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
 
 questions = inputs(Compute)
 results = outputs(Result)
+_calls = traces(Compute, Result, Crashed)
 
 
-@always("BV.S1", sees=[results], label="Correct result")
+@always("BV.S1", sees=[questions, results], label="Correct result")
 def right(system: System) -> Verdict:
-    """The client gets the correct result."""
+    """The client gets the correct result, for a number that it has asked about."""
+    asked = {(pid, question.x) for pid, question in system.seen(questions)}
     for pid, (x, y) in sorted(system.seen(results), key=repr):
         if y != x * x:
             return Clash(f"{pid} accepts {y} as the square of {x}")
+        if (pid, x) not in asked:
+            return Clash(f"{pid} returns the square of {x}, which was not requested")
     return True
 
 
-@eventually("BV.L1", sees=[questions], lasting=False, label="Termination")
+@eventually("BV.L1", sees=[_calls], lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
-    """The client has sent a request and received its result."""
-    return bool(system.seen(questions)) and all(c.x is None for c in system.up(Client))
+    """The client has sent a request and received its result, unless it crashed in between."""
+    calls = system.told(_calls)
+    latest = dict(calls)
+    has_asked = any(isinstance(event, Compute) for _, event in calls)
+    return has_asked and not any(isinstance(latest.get(c.pid), Compute) for c in system.up(Client))
 
 
 @picture()

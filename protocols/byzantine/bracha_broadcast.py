@@ -17,6 +17,11 @@ Why      Agreement: any two sets of more than (n+f)/2 nodes share more than f no
          honest one, which echoes only one value. So all honest READYs carry the same value.
          Totality: of 2f+1 ready nodes, f+1 are honest. Their READYs reach every node, and f+1
          READYs make a node ready, since one of them must be honest.
+Limits   With n <= 3f, the model allows only as many Byzantine nodes as stay below n/3. If the other
+         nodes are fewer than 2f+1, they cannot deliver on their own, so validity and totality may
+         fail.
+Changes  In the paper, a node that has missed SEND also echoes once it has enough ECHOs or READYs to
+         become ready. Here it sends only READY, which suffices for totality.
 Cost     (n-1)(2n+1) messages and 3 delays: 27 messages for n = 4, 90 for n = 7.
 Source   Bracha, "Asynchronous Byzantine agreement protocols" (1987).
 Aliases  Bracha, Bracha-Toueg, Byzantine reliable broadcast, BRB, double-echo broadcast,
@@ -148,12 +153,17 @@ def model(nodes: Nodes) -> Model:
     """
     [f] = {node.f for node in nodes if isinstance(node, Process)}
     bearable = min(f, (len(nodes) - 1) // 3)
+    gives_up: tuple[str, ...] = ()
+    if len(nodes) <= 2 * f:  # no node ever has 2f+1 READYs
+        gives_up = ("validity",)
+    elif len(nodes) - bearable <= 2 * f:  # a node has them only if a Byzantine node helps it
+        gives_up = ("validity", "totality")
     return Model(
         links=("duplicating", "reordering"),
         byzantine=bearable,
         resilience=3,
         recovery=False,
-        gives_up=("validity",) if len(nodes) <= 2 * f else (),  # too few for 2f+1 READYs
+        gives_up=gives_up,
     )
 
 
@@ -186,17 +196,24 @@ def delivered_by(system: System, who: Iterable[Pid]) -> dict[Pid, Value]:
     return {pid: told.value for pid, told in system.seen(deliveries) if pid in who}
 
 
+def _list_honest_deliveries(system: System) -> list[tuple[Pid, Value]]:
+    """Return every delivery of an honest node, including a second one at the same node."""
+    loyal = honest(system)
+    facts = ((pid, told.value) for pid, told in system.seen(deliveries) if pid in loyal)
+    return sorted(facts, key=repr)
+
+
 @always("BB.S1", sees=[deliveries], label="Agreement")
 def agreement(system: System) -> Verdict:
     """No two honest nodes deliver different values."""
-    return at_most_one("delivered", delivered_by(system, honest(system)).items())
+    return at_most_one("delivered", _list_honest_deliveries(system))
 
 
 @always("BB.S2", sees=[broadcasts, deliveries], label="Integrity")
 def integrity(system: System) -> Verdict:
     """If the sender is honest, only the value that it broadcast is delivered."""
     asked = {asked.value for _, asked in system.seen(broadcasts)}
-    for pid, value in sorted(delivered_by(system, honest(system)).items()):
+    for pid, value in _list_honest_deliveries(system):
         if system.correct(Sender) and value not in asked:
             return Clash(f"{pid} delivered {value}, which the honest sender never sent")
     return True

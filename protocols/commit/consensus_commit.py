@@ -10,10 +10,16 @@ Votes    By default only the coordinator receives the votes. If it fails, no oth
          commit, so the others abort instead of blocking. With everybody=true, each vote goes to all
          sites. Paxos Commit instead has a majority accept the votes themselves, so that any leader
          can find them.
+Limits   Only a site that has voted sets a timer. If the coordinator crashes before it logs its
+         vote, and no PREPARE arrives, no site decides until `Begin` is repeated. No property
+         requires a commit, since a timeout may always cause an abort.
+Changes  In Guerraoui's algorithm, all votes go to all sites, and each site proposes once it has
+         every vote, a "no", or a suspicion from its failure detector. Here timeouts replace the
+         detector, and only the coordinator proposes before a timeout.
 Cost     7(n-1) messages and 7 delays for n sites on top of Paxos; (n-1)(n+6) messages with
          everybody=true.
-Model    That of the underlying consensus protocol, Paxos by default. Nodes crash and recover with
-         their disks intact.
+Model    That of the underlying consensus protocol, Paxos by default. It must decide even if only
+         one arbitrary site proposes. Nodes crash and recover with their disks intact.
 Source   Guerraoui, "Revisiting the Relationship between Non-Blocking Atomic Commitment and
          Consensus" (1995); Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke
          University).

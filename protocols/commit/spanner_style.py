@@ -13,6 +13,12 @@ Beside   Paxos Commit uses the same idea and saves a round trip per vote, becaus
          owns the first ballot for its own vote.
 Omitted  Timestamps. The protocol truetime shows how Spanner orders transactions with TrueTime and
          commit wait: start with the lesson tt_happy.
+Limits   Only a zone that has voted sets a timer. If the coordinator crashes before it logs that it
+         has voted, and no PREPARE arrives, no zone decides until `Begin` is repeated. No property
+         requires a commit, since a timeout may always cause an abort.
+Changes  In Spanner, each shard has a Paxos log of its own, and only that shard's leader writes its
+         vote. The client starts the commit. The coordinator is one of the shards' leaders: it skips
+         its prepare record, and logs the outcome in its own shard.
 Cost     (n-1)(5n+6) messages and 11 delays for n zones on top of Paxos, 5(n-1) per record. Leaders
          that collect their promises in advance, as in Spanner, skip phase 1 of each.
 Model    That of the underlying consensus protocol, Paxos by default. It must decide even if only

@@ -1,7 +1,8 @@
 """Tree commit: hierarchical two-phase commit (2PC), where each site votes for its subtree.
 
 Promise  The atomic commit guarantees of two-phase commit, among sites that know only their
-         neighbors.
+         neighbors: Uniform Agreement, Irrevocability, Commit Validity, Isolation and No Unilateral
+         Abort. Every site decides if all crashed sites recover.
 Why      A transaction spreads through nested calls, so no site knows all the others. Each inner
          site is therefore a participant for its parent and the coordinator for its children. It
          votes "yes" only after all its children have.
@@ -10,6 +11,9 @@ Blocking A site that has voted "yes" must wait for its parent. If an inner site 
 Roles    p1 is the root, and each site calls up to `width` others. `Impatience` aborts if the site
          has not voted, asks again for the outcome, or resends the outcome to children that have not
          acknowledged it.
+Limits   No property requires a commit, since a timeout may always cause an abort.
+Changes  Unlike in R*, no end record is logged, so a site that recovers sends the outcome to its
+         children again. An abort also goes to children that voted "no".
 Cost     3(n-1) messages, plus n-1 acknowledgments. All sites know the outcome after 3 delays per
          level below the root. A root that calls all other sites directly is plain two-phase commit.
 Model    Asynchronous. Links may lose, duplicate and reorder messages. Any node may crash and

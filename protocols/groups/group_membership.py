@@ -1,10 +1,10 @@
 """Group membership: an agreed sequence of views despite unreliable failure detection.
 
 Promise  All processes that install view 7 install it with the same members. Each view contains a
-         majority of the previous one (primary partition), so there is no split brain. If the
-         detector eventually stops making mistakes, the last view contains exactly the members that
-         are up. A falsely suspected process may be excluded, and can rejoin. A group may shrink
-         until one crash blocks it: a view of two needs both members.
+         majority of the previous one (primary partition), so there is no split brain. A member is
+         removed only if it was suspected, perhaps falsely, or asked to leave. If the detector
+         eventually stops making mistakes, all members of the last view are up and install it. A
+         group may shrink until one crash blocks it: a view of two needs both members.
 Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. A minority
          of the members may crash permanently. The failure detector may be wrong. No process is
          Byzantine.
@@ -20,6 +20,14 @@ Requests A JOIN or LEAVE may arrive after its sender has left and even rejoined.
          has been removed adds a view number to its requests, and members disregard a request
          from before the sender's last removal. A leader that missed the removal learns of it when
          the process declines to join (DECLINE).
+Limits   With agreement=coordinator, a crashed or suspected leader can leave two views with one
+         number, so View Agreement and all that rests on it are not promised. No goal requires that
+         a JOIN or LEAVE is served. An excluded process can rejoin once it learns of its exclusion.
+         If the leader crashes before it sends that notice, the process may count itself as a member
+         for good, and ignores `Join`.
+Changes  In Ricciardi and Birman's protocol, a view adds or removes one process, and a suspicion is
+         final: a process returns only under a new name. Their leader needs two phases, and a third
+         only when it takes over. Here every change begins with phase 1.
 Cost     After a crash, a view of m members takes 5(m-1) messages and 5 delays, or 3(m-1) and 3 with
          agreement=coordinator, plus one message to each excluded process. Each joining process adds
          n-1 requests and 1 delay, and saves 2 messages because it has no vote yet.
@@ -28,11 +36,13 @@ Source   Ricciardi and Birman, "Using Process Groups to Implement Failure Detect
 Aliases  membership, membership service, GMS, regrouping
 """
 
+from itertools import pairwise
 from typing import Annotated, Any, Literal
 
 from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Role, System
 from playground.protocol import Timer, Verdict, groups, layer, majority, pids, ranked, showpiece
-from playground.protocol import upon
+from playground.protocol import Clash, always, inputs, outputs, upon
+from playground.protocol.broadcast import CRASH_STOP
 from playground.protocol.demos import Demo
 from playground.protocol.detector import Accuse, Suspect, Trust
 from playground.protocol.display import Pane, as_list, describe, label_as, phrase, tally
@@ -375,6 +385,9 @@ def setup(
     return [Member(pid, pids("p", n), members, agreement, detector[pid]) for pid in pids("p", n)]
 
 
+_NEED_AGREED_VIEWS = ("same_members", "one_after_the_other", "majority_goes_on", "settled")
+
+
 def model(nodes: Nodes) -> Model:
     """A minority of the members may be down."""
     members = [node for node in nodes if isinstance(node, Member)]
@@ -383,7 +396,7 @@ def model(nodes: Nodes) -> Model:
         links=("duplicating", "reordering"),
         crashes=(len(members[0].first) - 1) // 2,
         recovery=False,
-        gives_up=("same_members",) if hasty else (),
+        gives_up=_NEED_AGREED_VIEWS if hasty else (),
         groups=quorums,
     )
 
@@ -409,6 +422,24 @@ self_inclusion = groups.self_inclusion
 majority_goes_on = groups.majority_goes_on
 settled = groups.settled
 views = groups.views
+
+_suspicions = outputs(Suspect)
+_departures = inputs(Leave)
+
+
+@always(
+    sees=[groups.history, _suspicions, _departures], needs=CRASH_STOP, label="Justified Removal"
+)
+def removed_for_cause(system: System) -> Verdict:
+    """A view omits a member of the previous one only if it was suspected or asked to leave."""
+    removable = {suspicion.who for _, suspicion in system.seen(_suspicions)}
+    removable |= {pid for pid, _ in system.seen(_departures)}
+    for _, stays in groups.stays(system):
+        for old, new in pairwise(stay.view for stay in stays):
+            removed = {*old.members} - {*new.members} - removable
+            if removed and new.vid == old.vid + 1:
+                return Clash(f"view {new.vid} removes {min(removed)} without cause")
+    return True
 
 
 @showpiece(("p2", Accuse("p1")))

@@ -16,6 +16,11 @@ Memory   A process keeps a copy of each message until it is stable, meaning that
          has the message can still forward it.
 Roles    As in `group_membership`, whose view change this protocol extends with the flush. A message
          broadcast during a view change waits for the next view.
+Limits   Those of `group_membership`. With agreement=coordinator, two views may have one number, and
+         then their members need not agree on messages or state. A process that is excluded holds
+         its broadcasts until it rejoins.
+Changes  The paper also has a totally ordered multicast (ABCAST), which is omitted here. Vector
+         clocks and the flush follow the later ISIS of Birman, Schiper and Stephenson (1991).
 Cost     n-1 messages and 1 delay per broadcast, plus n(n-1) messages for each stability exchange. A
          view change costs as much as in `group_membership`, but its messages carry the unstable
          messages, and the state for each joining process.
@@ -25,11 +30,12 @@ Aliases  view synchrony, view-synchronous communication, view-synchronous multic
 """
 
 from collections import Counter
-from collections.abc import Mapping
-from itertools import permutations
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from itertools import pairwise, permutations
 
 from playground.protocol import Ask, Clash, Layers, Map, Message, Model, Nodes, Pid, System, Timer
-from playground.protocol import Verdict, always, broadcast, groups, pids, showpiece, upon
+from playground.protocol import Verdict, always, broadcast, groups, pids, sent, showpiece, upon
 from playground.protocol.broadcast import CRASH_STOP, Broadcast, Delivered, Payload
 from playground.protocol.display import Pane, as_list, as_log, label_as
 from playground.protocol.groups import Vid
@@ -195,7 +201,12 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    return membership.model(nodes)
+    """The guarantees for messages rest on the agreement on views."""
+    of_views = membership.model(nodes)
+    if "same_members" not in of_views.gives_up:
+        return of_views
+    of_messages = ("same_messages", "state_transferred", "validity")
+    return replace(of_views, gives_up=of_views.gives_up + of_messages)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
@@ -210,11 +221,49 @@ one_after_the_other = groups.one_after_the_other
 self_inclusion = groups.self_inclusion
 majority_goes_on = groups.majority_goes_on
 same_messages = groups.same_messages
-same_view = groups.same_view
+_multicasts = sent(MC)
+
+
+@always("VS.S3", sees=[groups.history, _multicasts], needs=CRASH_STOP, label="Same View Delivery")
+def same_view(system: System) -> Verdict:
+    """All processes that deliver a message deliver it in the view in which it was sent."""
+    if not (agreed := groups.same_view(system)):
+        return agreed
+    multicasts = [mc for _, mc in system.seen(_multicasts)]
+    for pid, stays in groups.stays(system):
+        for view, delivered, _ in stays:
+            for copy in delivered:
+                sent_in = {mc.vid for mc in multicasts if (mc.sender, mc.m) == copy[:2]}
+                if sent_in and view.vid not in sent_in:
+                    return Clash(f"{pid} got {copy} of view {min(sent_in)} in view {view.vid}")
+    return True
+
+
 causal_order = groups.causal_order
 settled = groups.settled
 validity = broadcast.validity.unless("suspicion")  # an excluded process delivers nothing
 views = groups.views
+removed_for_cause = membership.removed_for_cause
+
+
+@always(sees=[groups.history], needs=CRASH_STOP, label="State Transfer")
+def state_transferred(system: System) -> Verdict:
+    """A member's state has the messages of the earlier views to which it did not belong."""
+    stays = dict(groups.stays(system))
+    completed = _list_completed_stays(stays.values())
+    for member in (process for process in system.up(Process) if process.members):
+        state = {(mc.sender, mc.m) for mc in member.have}
+        for view, delivered, _ in completed:
+            lacking = [copy for copy in delivered if (copy.sender, copy.m) not in state]
+            if lacking and view.vid < member.vid and member.pid not in view.members:
+                return Clash(f"{member.pid} joined without {lacking[0]} of view {view.vid}")
+    return True
+
+
+def _list_completed_stays(histories: Iterable[list[groups.Stay]]) -> list[groups.Stay]:
+    """Return the stays of processes that went on to the next view."""
+    pairs = (pair for stays in histories for pair in pairwise(stays))
+    return [old for old, new in pairs if new.view.vid == old.view.vid + 1]
 
 
 @always("VS.S5", needs=CRASH_STOP, label="Unstable messages are kept", lemma=True)

@@ -1,7 +1,8 @@
 """ATM and bank: Two Generals in practice, handled with retries and idempotence.
 
 Promise  The account is debited at most once per withdrawal, and no cash is dispensed without a
-         debit. If retransmitted messages eventually arrive, every debit is eventually paid out.
+         debit. If retransmitted messages eventually arrive and no node crashes, every debit is
+         eventually paid out.
 Why      A cash machine (ATM) and a bank cannot agree on "debited and paid" by any deadline: that is
          the Two Generals problem. So there is no deadline. The machine retries until it gets a
          reply, and numbers its withdrawals so that the bank can detect duplicates.
@@ -12,6 +13,9 @@ Drawer   Logging a payment and opening the drawer are not atomic. After a crash 
          debits whose payment is unconfirmed.
 Model    Asynchronous. Links may lose, duplicate and reorder messages. Both nodes may crash and
          recover with their disks intact.
+Limits   With drawer=once, a crash at the drawer leaves a debit unpaid for good. The fuzzer
+         therefore checks payment only in runs without crashes, also with drawer=again. DONE is sent
+         once: if it is lost, a paid debit stays on the bank's list.
 Cost     3 messages per withdrawal; cash after 2 delays.
 Source   Gray, "Notes on Data Base Operating Systems" (1978), for the generals; Chase, "Distributed
          Systems, Failures, and Consensus" (lecture, Duke University).
@@ -23,7 +27,7 @@ from typing import Literal
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, from_setup
-from playground.protocol import outputs, showpiece, stable, trace, upon
+from playground.protocol import between, outputs, showpiece, stable, trace, traces, upon
 from playground.protocol.display import Pane, as_log, as_pairs, describe, label_as
 from playground.protocol.pictures import Cell, Mark, Table, grid, picture
 from playground.protocol.replies import answers
@@ -166,15 +170,28 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 payments = trace(Cash)
 cash = outputs(Cash)
+_requests = traces(Withdraw)
 
 
-@always("AB.S1", label="At-most-once debit")
+@always("AB.S1", sees=[_requests], label="At-most-once debit")
 def debited_once(system: System) -> Verdict:
-    """No withdrawal is debited twice."""
+    """No withdrawal is debited twice, under the same number or under a new one."""
     [bank] = system.all(Bank)
     counts = Counter(tx for tx, _ in bank.ledger)
     twice = [tx for tx, n in counts.items() if n > 1]
-    return not twice or Clash(f"withdrawal {min(twice)} is debited {counts[min(twice)]} times")
+    if twice:
+        return Clash(f"withdrawal {min(twice)} is debited {counts[min(twice)]} times")
+    debits, requests = len(bank.ledger), len(system.told(_requests))
+    return debits <= requests or Clash(f"more debits ({debits}) than withdrawals ({requests})")
+
+
+@between(each=Bank, label="Balance follows the ledger")
+def balanced(before: Bank, after: Bank) -> Verdict:
+    """The balance falls by exactly the debits that the ledger gains."""
+    new_debits = Counter(after.ledger) - Counter(before.ledger)
+    booked = sum(amount for _, amount in new_debits.elements())
+    taken = max(0, before.balance - after.balance)
+    return taken == booked or Clash(f"the balance fell by {taken} for a debit of {booked}")
 
 
 @always("AB.S2", sees=[cash], label="No cash without a debit")
@@ -218,11 +235,12 @@ def settled_is_paid(system: System) -> Verdict:
 
 @eventually(sees=[cash], lasting=False, label="Every debit is paid")
 def paid(system: System) -> Verdict:
-    """At least one withdrawal has been debited, all debited cash has been dispensed, and no
-    withdrawal is pending.
+    """At least one withdrawal has been debited or refused, all debited cash has been dispensed,
+    and no withdrawal is pending.
     """
     [bank] = system.all(Bank)
-    return bool(bank.ledger) and not _owed(system) and not any(m.open for m in system.up(Machine))
+    has_served = bool(bank.ledger or bank.refused)
+    return has_served and not _owed(system) and not any(m.open for m in system.up(Machine))
 
 
 paid = paid.unless("crash")  # between the log write and the drawer

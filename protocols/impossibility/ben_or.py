@@ -22,6 +22,11 @@ Why      Two values cannot both be reported by a majority, so all proposals of a
          same value. If f+1 processes propose it, every process receives at least one of those
          proposals and adopts the value. All report it in the next round, and decide it then at the
          latest. So a process that has decided takes part in one more round, and may then stop.
+Limits   Termination is not promised with a deterministic coin, or if `rounds` stops the processes.
+         A process takes part only once it has proposed. No property measures a probability: the
+         goal fails only if no order of messages and no coin leads to a decision.
+Changes  In the paper, values are 0 and 1, a coin chooses between these, and processes never stop.
+         Here any value may be proposed, so a coin chooses among the values reported in its round.
 Cost     2n(n-1) messages and 2 delays per round. Most runs take two or three rounds:
          `simulate ben_or --runs 1000 --schedule random --histogram rounds`.
 Source   Ben-Or, "Another Advantage of Free Choice" (1983); Fischer, Lynch and Paterson,
@@ -34,7 +39,7 @@ from typing import Annotated, Literal
 
 from playground.protocol import Ask, Choice, Event, Map, Message, Model, Nodes, Pid, Role, System
 from playground.protocol import Verdict, always, at_most_one_per, consensus, majority, measure
-from playground.protocol import pids, ranked, sent, showpiece, upon
+from playground.protocol import Clash, pids, ranked, sent, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value, decisions
 from playground.protocol.diaries import diary
 from playground.protocol.display import Pane, as_list, label_as, tally
@@ -172,9 +177,18 @@ def setup(n: int = 3, f: int = 1, coin: Luck = "random", rounds: int | None = No
 
 
 def model(nodes: Nodes) -> Model:
-    """No message is lost, and up to f processes crash permanently."""
-    [f] = {node.f for node in nodes if isinstance(node, Process)}
-    return Model(links=("duplicating", "reordering"), crashes=f, recovery=False)
+    """No message is lost, and up to f processes crash permanently. Termination needs random coins
+    and unlimited rounds.
+    """
+    processes = [node for node in nodes if isinstance(node, Process)]
+    [f] = {p.f for p in processes}
+    terminates = all(p.coin == "random" and p.rounds is None for p in processes)
+    return Model(
+        links=("duplicating", "reordering"),
+        crashes=f,
+        recovery=False,
+        gives_up=() if terminates else ("decided",),
+    )
 
 
 def workload(nodes: Nodes) -> list[Ask]:
@@ -197,6 +211,16 @@ def one_value_per_round(system: System) -> Verdict:
     """All proposals of one round carry the same value."""
     told = ((r, pid, value) for pid, (r, value) in system.seen(proposed) if value is not None)
     return at_most_one_per("round", "proposes", told)
+
+
+@always(sees=[consensus.proposals, decisions], label="Unanimity in one round")
+def unanimous_at_once(system: System) -> Verdict:
+    """If all processes propose the same value, each decides before it starts the second round."""
+    if len({asked.value for _, asked in system.seen(consensus.proposals)}) > 1:
+        return True
+    deciders = {pid for pid, _ in system.seen(decisions)}
+    late = [p.pid for p in system.up(Process) if p.r > 1 and p.pid not in deciders]
+    return not late or Clash(f"{late[0]} left round 1 undecided, although all proposals are equal")
 
 
 @measure(sees=[decisions])

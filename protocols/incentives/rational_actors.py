@@ -33,6 +33,11 @@ Lesson   Without rules it pays to be selfish; if all are, no actor receives anyt
          probability above c/b. With audits it pays to be faithful if D / every > c. Incentives work
          against selfish actors, which are predictable, but not against those that accept a loss to
          harm others.
+Limits   Complete dissemination is not promised once an actor deviates, crashes or is Byzantine. No
+         property checks that a plan is a best response: compare the payoffs instead.
+Changes  Only the classes of actors and the proof of misbehavior come from the BAR paper. Its
+         replicated state machine and backup service are omitted, and this exchange is a simpler
+         game.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Aiyer,
          Alvisi, Clement, Dahlin, Martin and Porth, "BAR Fault Tolerance for Cooperative Services"
          (2005).
@@ -177,7 +182,10 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    return Model(timing="rounds", byzantine=1, auth="sig", recovery=False)
+    """Every update spreads only if all actors are faithful."""
+    faithful = all(node.plan == "faithful" for node in nodes if isinstance(node, Actor))
+    gives_up = () if faithful else ("spread",)
+    return Model(timing="rounds", byzantine=1, auth="sig", recovery=False, gives_up=gives_up)
 
 
 def workload(nodes: Nodes) -> list[Ask]:

@@ -11,11 +11,14 @@ Rules    fifo         one shared queue: a packet for a busy receiver blocks all 
 Why      With its own queue, a sender is delayed only by its own packets and by competitors for the
          same receiver. Round robin bounds the latter: each competitor overtakes it at most once.
 Model    Asynchronous; links are reliable and FIFO. No node fails.
+Limits   A sender discards a packet that is not addressed to a receiver. Bounded waiting reads the
+         switch's own count of overtakings, which covers all competitors together.
 Cost     4 messages per packet: two hops, a credit, and the receiver's READY.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 Aliases  flow control, credit-based flow control, buffer scheduling
 """
 
+from collections.abc import Iterable
 from typing import Any, Literal
 
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Verdict
@@ -97,10 +100,7 @@ class Switch(Role):
 
     def heads(self) -> list[Packet]:
         """Return the first packet of each sender, oldest first."""
-        first: dict[Pid, Packet] = {}
-        for packet in self.queue:
-            first.setdefault(packet.sender, packet)
-        return [*first.values()]
+        return _list_heads(self.queue)
 
     def candidates(self) -> list[Packet]:
         return self.heads()[:1] if self.discipline == "fifo" else self.heads()
@@ -130,6 +130,13 @@ class Switch(Role):
             busy=as_list(self.busy),
             overtaken=as_pairs(self.overtaken),
         )
+
+
+def _list_heads(queue: Iterable[Packet]) -> list[Packet]:
+    first: dict[Pid, Packet] = {}
+    for packet in queue:
+        first.setdefault(packet.sender, packet)
+    return [*first.values()]
 
 
 class Receiver(Role):
@@ -191,7 +198,7 @@ def no_overflow(system: System) -> Verdict:
 def no_blocking(system: System) -> Verdict:
     """The first packet of a sender never waits while its receiver is free."""
     [switch] = system.all(Switch)
-    stuck = [packet for packet in switch.heads() if packet.to not in switch.busy]
+    stuck = [packet for packet in _list_heads(switch.queue) if packet.to not in switch.busy]
     return not stuck or Clash(f"{stuck[0].body} waits, though {stuck[0].to} is free")
 
 

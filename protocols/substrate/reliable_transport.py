@@ -19,6 +19,12 @@ Crashes  A node that recovers starts a new incarnation, whose number is on disk.
          rejected in a new one. Messages in flight during the crash may or may not have arrived. The
          sender is notified of this, and no protocol can do better, as in the two generals problem.
 Use      It can carry other protocols: `app: Role = layer(over="net")`.
+Limits   A crash is outside the model, and delivery without gaps is not promised across it. A sender
+         that crashes loses its queue without notice. One whose receiver crashes is notified
+         (`Unsure`) only once it hears from the new incarnation; no property checks that notice.
+Changes  Unlike TCP, it numbers messages instead of bytes, and has a fixed window and timeout, no
+         handshake and no congestion control. Acknowledgments are cumulative, also with `selective`,
+         so a timeout resends the whole window.
 Cost     2 messages and 1 delay per message.
 Source   Bartlett, Scantlebury and Wilkinson, "A Note on Reliable Full-Duplex Transmission over
          Half-Duplex Links" (1969); Cerf and Kahn, "A Protocol for Packet Network

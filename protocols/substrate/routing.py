@@ -4,7 +4,9 @@ A node accepts a packet only if the next link on the packet's route has buffer s
 of a ring are full, and every packet needs the next link, nothing moves: a *deadlock*, although no
 node has failed.
 
-Promise  Every packet arrives, in order. With rule "ring" or "any_order" a deadlock is possible.
+Promise  With rule "dateline" or "e_cube" there is no deadlock, and every packet arrives. Packets
+         arrive in order, except with a dateline and room above 1. With rule "ring" or "any_order" a
+         deadlock is possible.
 Rules    ring       clockwise around a ring
          dateline   clockwise, but a packet that passes from the last node to the first continues
                     on a second lane (a virtual channel) with its own buffer
@@ -18,6 +20,10 @@ Why      A link waits for the next link on the route of its first packet. If the
 Model    Asynchronous; links are reliable and FIFO, and hold `room` packets per lane. No node fails.
          With a dateline, one lane must be able to overtake the other, so links are not FIFO, and
          packets arrive in order only with room=1.
+Changes  Dally and Seitz route worms of flits, which occupy several links at once; here a link holds
+         whole packets. Their ring chooses the lane by comparing the node's number with the
+         destination, and their e-cube corrects the highest bit first. Any fixed order of bits
+         works.
 Cost     One message per hop: the clockwise distance in a ring, and the number of differing bits in
          a hypercube.
 Source   Dally and Seitz, "Deadlock-free message routing in multiprocessor interconnection networks"

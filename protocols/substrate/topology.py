@@ -15,6 +15,10 @@ Shapes   complete   every pair of nodes has a link, as in a cloud: 1 hop
          hypercube  one hop for each bit in which the numbers of two nodes differ
 Model    Asynchronous; links do not lose messages, and no node crashes. A link failure is outside
          the model: a packet may reach its hop limit before all nodes have learned of the failure.
+Limits   `Unplug` only reports a failure: the link still carries packets that are sent on it. No
+         property checks that the report reaches all nodes, or that packets avoid the link.
+Changes  Unlike in OSPF, all links cost the same, and the graph is known from the start. Updates
+         have no sequence numbers or acknowledgments, and a failed link never returns.
 Cost     One message per hop. If a link carries one flit per time unit, a packet of L flits takes
          h*L units for h hops with store-and-forward switching, and h+L-1 with cut-through.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Moy, OSPF
@@ -150,11 +154,18 @@ def no_detour(system: System) -> Verdict:
     graph = routers[0].graph
     if any(router.broken for router in routers):
         return True
-    for _, near, (sender, to, hops, _) in system.in_flight(packets):
-        ahead, whole = way(graph, near, to), way(graph, sender, to)
-        if ahead is None or whole is None or hops + len(ahead) > len(whole):
+    for here, near, (sender, to, _, _) in system.in_flight(packets):
+        if not _is_shortest_hop(graph, here, near, to):
             return Clash(f"the packet from {sender} to {to} makes a detour through {near}")
     return True
+
+
+def _is_shortest_hop(graph: Graph, here: Pid, near: Pid, to: Pid) -> bool:
+    """Return whether the link from `here` to `near` exists and leads one hop closer to `to`."""
+    whole, ahead = way(graph, here, to), way(graph, near, to)
+    if whole is None or ahead is None:
+        return False
+    return near in graph[here] and len(ahead) < len(whole)
 
 
 def hops(system: System) -> Iterator[int]:

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import pytest
 
+from playground.protocol import Map, Pid, upon
 from playground.session.state import cost
 from playground.testing import BadInput, Faults, load, simulate
-from protocols.impossibility.atm_bank import payments
+from protocols.impossibility.atm_bank import Bank, Debit, Machine, Retry, payments
 from tests.helpers import played, session
+from tests.protocols.planted_roles import list_new_failures
 from tests.protocols.searches import search
 
 NAME = "impossibility/atm_bank"
@@ -70,3 +72,36 @@ def test_the_last_of_the_money_may_be_withdrawn() -> None:
 def test_an_account_below_0_is_refused() -> None:
     with pytest.raises(BadInput, match="must not be negative"):
         session(NAME, {"balance": -1})
+
+
+RETRIED = "ask atm Withdraw amount=300", "deliver DEBIT *", "drop OK *", "fire atm Retry", "finish"
+
+
+class RenumbersRetries(Machine):
+    @upon(Retry)
+    def ask(self) -> None:
+        if self.open:
+            self.tx += 1
+            self.open = Map({self.tx: 300})
+        super().ask()
+
+
+class ChargesRetries(Bank):
+    @upon(Debit)
+    def debit(self, src: Pid, tx: int, amount: int) -> None:
+        if self.knows(tx):
+            self.balance -= amount
+        super().debit(src, tx, amount)
+
+
+def test_a_retry_under_a_new_number_is_a_second_debit() -> None:
+    assert "debited_once" in list_new_failures(NAME, RenumbersRetries, *RETRIED)
+
+
+def test_a_debit_that_bypasses_the_ledger_is_noticed() -> None:
+    assert list_new_failures(NAME, ChargesRetries, *RETRIED) == ["balanced"]
+
+
+def test_a_declined_withdrawal_leaves_nothing_to_pay() -> None:
+    run = played(NAME, "ask atm Withdraw amount=300", "finish", setup={"balance": 100})
+    assert run.verdicts()["paid"] == "reached"

@@ -9,8 +9,10 @@ import pytest
 from playground.core import World
 from playground.session.bivalence import is_bivalent
 from playground.session.state import cost
-from playground.testing import BadInput, Faults, load, replay, simulate
+from playground.testing import BadInput, Faults, fuzz, load, replay, simulate
+from protocols.impossibility.ben_or import Process
 from tests.helpers import played, session
+from tests.protocols.planted_roles import list_new_failures
 from tests.protocols.searches import search
 
 NAME = "impossibility/ben_or"
@@ -107,3 +109,18 @@ def test_finish_tosses_an_open_coin_before_the_oracle_speaks():
     run.say("crash p3")
     run.say("finish")
     assert run.verdicts()["validity"] == "reached"
+
+
+class WaitsForRoundTwo(Process):
+    def conclude(self, proposals: list[str]) -> None:
+        super().conclude(proposals[:1] if self.r == 1 else proposals)
+
+
+def test_equal_proposals_must_be_decided_in_the_first_round() -> None:
+    failures = list_new_failures(NAME, WaitsForRoundTwo, *asks("111"), "finish")
+    assert failures == ["unanimous_at_once"]
+
+
+@pytest.mark.parametrize("setup", [{"rounds": 1}, {"n": 2, "f": 0, "coin": "keep"}])
+def test_termination_needs_random_coins_and_unlimited_rounds(setup: dict[str, object]) -> None:
+    assert "decided" not in fuzz(BEN_OR, 500, setup=setup).check().checked

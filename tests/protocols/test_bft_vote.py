@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import pytest
 
+from playground.protocol import Output, upon
 from playground.search.find import find_violation
 from playground.search.inputs import parse_inputs
 from playground.search.options import SearchOptions
 from playground.session.state import cost
 from playground.text.errors import BadInput
+from protocols.byzantine.bft_vote import Client, Compute, Result
 from tests.helpers import played, session
+from tests.protocols.planted_roles import list_new_failures
 
 NAME = "byzantine/bft_vote"
 LINES = "ask c Compute x=3", "finish"
@@ -51,3 +54,23 @@ def test_there_is_no_negative_number_of_versions() -> None:
 def test_a_client_that_crashed_over_its_question_waits_for_nothing():
     run = played(NAME, "ask c Compute x=3", "crash c", "recover c", "finish")
     assert run.verdicts()["answered"] == "reached"
+
+
+class AsksAboutZero(Client):
+    @upon(Compute)
+    def ask(self, x: int) -> None:
+        super().ask(0)
+
+
+class KeepsTheResult(Client):
+    def output(self, output: Output) -> None:
+        if not isinstance(output, Result):
+            super().output(output)
+
+
+def test_the_square_of_another_number_is_a_wrong_result() -> None:
+    assert list_new_failures(NAME, AsksAboutZero, *LINES) == ["right"]
+
+
+def test_a_client_that_outputs_nothing_has_not_answered() -> None:
+    assert list_new_failures(NAME, KeepsTheResult, *LINES) == ["answered"]

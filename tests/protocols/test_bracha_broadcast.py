@@ -11,6 +11,7 @@ from hypothesis import strategies as st
 from playground.catalog.catalog import load
 from playground.core import Envelope, Forge
 from playground.model_checker.result import Result
+from playground.protocol import Output
 from playground.protocol.events import Message
 from playground.search.find import find_violation
 from playground.search.inputs import parse_inputs
@@ -18,9 +19,11 @@ from playground.search.options import SearchOptions
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
+from playground.testing import fuzz
 from playground.text.errors import BadInput
-from protocols.byzantine.bracha_broadcast import Echo, Process, Ready, Send
+from protocols.byzantine.bracha_broadcast import Delivered, Echo, Process, Ready, Send
 from tests.helpers import played, session
+from tests.protocols.planted_roles import list_new_failures
 
 NAME = "byzantine/bracha_broadcast"
 BRACHA = load(NAME)
@@ -132,3 +135,22 @@ def test_only_the_sender_can_send_and_only_once() -> None:
 def test_impossible_sizes_are_refused(sizes: dict[str, int]) -> None:
     with pytest.raises(BadInput, match="n must be at least 2"):
         session(NAME, sizes)
+
+
+class DeliversBoth(Process):
+    def output(self, output: Output) -> None:
+        super().output(Delivered("X"))
+        super().output(Delivered("Y"))
+
+
+@pytest.mark.parametrize("value", ["X", "Y"])
+def test_a_second_value_at_the_same_node_is_noticed(value: str) -> None:
+    lines = f"ask s Broadcast value={value}", "finish"
+    assert list_new_failures(NAME, DeliversBoth, *lines) == ["agreement", "integrity"]
+
+
+def test_delivery_is_not_promised_if_it_needs_a_byzantine_node() -> None:
+    setup = {"n": 5, "f": 2}
+    run = played(NAME, "crash p1", "ask s Broadcast value=X", "finish", setup=setup)
+    assert (run.verdicts()["validity"], run.outside()) == ("blocked", [])
+    assert "validity" not in fuzz(BRACHA, 1_000, setup=setup).check().checked

@@ -7,7 +7,9 @@ import pytest
 from playground.protocol.transports import Arrived, handed
 from playground.session.session import Session
 from playground.session.state import cost
+from protocols.substrate.buffers import Packet, Switch
 from tests.helpers import played
+from tests.protocols.planted_roles import list_new_failures
 
 
 def queued(discipline: str, *packets: str) -> Session:
@@ -50,3 +52,15 @@ def test_a_sender_without_credit_is_blocked_until_its_packet_has_left() -> None:
     run = played("substrate/buffers", *asked, setup={"room": 1})
     assert len(run.world.network) == 1
     assert arrivals(run) == "abc"
+
+
+class SeesOneQueue(Switch):
+    def heads(self) -> list[Packet]:
+        return super().heads()[:1]
+
+
+def test_blocking_is_judged_by_the_queue_and_not_by_the_switch() -> None:
+    lines = []
+    for src, to, body in map(str.split, ["s1 r1 a", "s1 r1 b", "s2 r2 x"]):
+        lines += [f"ask {src} Transmit to={to} body={body}", f"deliver Packet {src}>sw"]
+    assert list_new_failures("substrate/buffers", SeesOneQueue, *lines, "finish") == ["no_blocking"]

@@ -68,3 +68,12 @@ def test_a_site_that_missed_everything_learns_of_the_abort(name):
     for line in ("drop * *>p3", "crash p1", "heal", "finish"):
         run.say(line)
     assert (run.verdicts()["decided"], run.outside()) == ("reached", [])
+
+
+@pytest.mark.parametrize("name", ["consensus_commit", "spanner_style"])
+def test_a_transaction_without_any_vote_needs_another_begin(name: str) -> None:
+    run = played(f"commit/{name}", "ask p1 Begin", "crash p1 after=0", "recover p1", "finish")
+    assert run.verdicts()["decided"] != "reached"
+    run.say("ask p1 Begin")
+    run.say("finish")
+    assert (run.verdicts()["decided"], run.outside()) == ("reached", [])

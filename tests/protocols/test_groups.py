@@ -6,6 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from playground.protocol import Pid
 from playground.protocol.broadcast import Broadcast
 from playground.protocol.detector import Accuse
 from playground.protocol.groups import settled
@@ -15,8 +16,9 @@ from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.groups import group_membership, virtual_synchrony
-from protocols.groups.virtual_synchrony import Process
+from protocols.groups.virtual_synchrony import MC, Process
 from tests.helpers import played
+from tests.protocols.planted_roles import list_new_failures
 from tests.protocols.searches import search
 
 GROUP = "groups/group_membership"
@@ -257,3 +259,57 @@ def test_scripts_name_a_second_join_and_leave_like_the_first() -> None:
     for line in ("ask p3 Leave", "deliver LEAVE p3>p1", "run live 100"):
         run.say(line)
     assert newest_view(run) == ("p1", "p2")
+
+
+# ---- planted mistakes, and limits
+
+
+class MakesRoom(group_membership.Member):
+    def wanted(self) -> tuple[Pid, ...]:
+        wanted = super().wanted()
+        return tuple(pid for pid in wanted if pid != "p3" or "p4" not in wanted)
+
+
+class TransfersNoState(Process):
+    def fill(self) -> frozenset[MC]:
+        return frozenset()
+
+
+class DeliversOneViewLate(Process):
+    def deliver(self, messages: frozenset[MC]) -> None:
+        if self.vid > 1:
+            super().deliver(messages)
+
+    def begin(self) -> None:
+        self.deliver(self.early)
+        super().begin()
+
+
+def test_a_removal_without_cause_is_noticed() -> None:
+    assert list_new_failures(GROUP, MakesRoom, "ask p4 Join", "finish") == ["removed_for_cause"]
+
+
+@pytest.mark.parametrize(
+    ("role", "broken"),
+    [(TransfersNoState, "state_transferred"), (DeliversOneViewLate, "same_view")],
+)
+def test_a_message_must_stay_in_its_view_and_reach_the_state_of_a_joiner(role, broken) -> None:
+    lines = "ask p1 Broadcast m=a", "deliver MC *", "ask p4 Join", "finish"
+    assert broken in list_new_failures(SYNCHRONY, role, *lines, n=4)
+
+
+def test_two_views_with_one_number_excuse_different_messages() -> None:
+    first = "suspect p1 p3", "deliver Propose p1>p2", "deliver Pack p2>p1", "hold * p1>*"
+    second = "ask p3 Broadcast m=a", "suspect p2 p1", "run fifo 20"
+    run = played(SYNCHRONY, *first, *second, setup={"agreement": "coordinator"})
+    assert (run.verdicts()["same_messages"], run.outside()) == ("violated", [])
+    assert bugs(run.state, run.properties) == []
+
+
+def test_a_process_that_missed_its_exclusion_does_not_rejoin() -> None:
+    phases = [f"deliver {kind} *>*" for kind in ("Propose", "Pack", "Accept")]
+    crash = "deliver Accepted p2>p1", "deliver Accepted p3>p1", "crash p1 after=2", "finish"
+    lines = "suspect p1 p5", *phases, *crash, "ask p5 Join", "finish"
+    run = played(GROUP, *lines, setup={"n": 5, "first": 5})
+    assert (newest_view(run), run.outside()) == (("p2", "p3", "p4"), [])
+    assert run.world.nodes["p5"].vid == 1

@@ -23,8 +23,10 @@ from playground.protocol.graphs import (
 )
 from playground.protocol.transports import Transmit
 from playground.session.simulate import Plan, simulate
+from protocols.substrate.topology import Packet, Router
 from tests.helpers import played
 from tests.model_checker.plain import explore
+from tests.protocols.planted_roles import list_new_failures
 from tests.protocols.searches import search
 
 ROUTING, TOPOLOGY = load("substrate/routing"), load("substrate/topology")
@@ -129,3 +131,16 @@ def test_a_packet_beyond_the_dateline_does_not_wait_for_the_other_lane() -> None
     second = "deliver Crossed p4>p1", "ask p4 Transmit to=p2 body=b"
     run = played("substrate/routing", *first, *second, "finish")
     assert (run.state.broken, run.verdicts()["delivered"]) == ((), "reached")
+
+
+class GoesClockwise(Router):
+    """It neither counts hops nor looks at failed links."""
+
+    def pass_on(self, packet: Packet) -> None:
+        ring_order = sorted(self.graph)
+        self.send(packet, to=ring_order[(ring_order.index(self.pid) + 1) % len(ring_order)])
+
+
+def test_a_detour_is_noticed_without_the_hop_count() -> None:
+    lines = "ask p1 Transmit to=p4 body=x", "finish"
+    assert list_new_failures("substrate/topology", GoesClockwise, *lines) == ["no_detour"]

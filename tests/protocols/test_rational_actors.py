@@ -7,6 +7,7 @@ from typing import Any, cast
 import pytest
 
 from playground.core import World
+from playground.testing import fuzz
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain_text
 from playground.views.pictures import drawings, stack_pictures
@@ -70,3 +71,9 @@ def test_the_picture_does_not_call_a_traitor_faithful() -> None:
         for row in stack_pictures(drawings(run, run.state, run.state), 80)
     ]
     assert ["p2", "faithful"] in rows and ["p3", "faulty"] in rows
+
+
+@pytest.mark.parametrize("plan", PLANS)
+def test_dissemination_is_promised_only_among_faithful_actors(plan: str) -> None:
+    result = fuzz(NAME, 500, setup={"p1": plan}).check()
+    assert ("spread" in result.checked) == (plan == "faithful")
