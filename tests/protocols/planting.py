@@ -12,20 +12,33 @@ from playground.session.verdicts import FAILURES, is_guaranteed
 from tests.helpers import played
 
 
+def play_planted(name: str, wrong: type[Role], script: str, **setup: Any) -> Session:
+    """Play commands, separated by semicolons, with `wrong` in place of its base class."""
+    protocol = copy(load(name))
+    vars(protocol)["bugs"] = {"planted": Bug("planted", wrong, (), "", "")}
+    run = Session(protocol, {**setup, "bug": "planted"})
+    for line in script.split("; "):
+        run.say(line)
+    return run
+
+
+def list_failed(run: Session) -> set[str]:
+    return {name for name, verdict in run.verdicts().items() if verdict in FAILURES}
+
+
 def list_broken_promises(run: Session) -> set[str]:
     """Return the properties that fail in the run although its model promises them."""
     model = run.world.rules.model
-    failed = {name for name, verdict in run.verdicts().items() if verdict in FAILURES}
-    return {name for name in failed if is_guaranteed(model, run.protocol.property(name))}
+    return {name for name in list_failed(run) if is_guaranteed(model, run.protocol.property(name))}
+
+
+def list_failures(name: str, wrong: type[Role], script: str, **setup: Any) -> set[str]:
+    """Return the properties that fail with the mistake, but not in the same run without it."""
+    correct = played(name, *script.split("; "), setup=setup)
+    return list_failed(play_planted(name, wrong, script, **setup)) - list_failed(correct)
 
 
 def notice(name: str, wrong: type[Role], script: str, **setup: Any) -> set[str]:
     """Return the promises that the script breaks with the mistake. Without it, none may break."""
-    lines = script.split("; ")
-    assert list_broken_promises(played(name, *lines, setup=setup)) == set()
-    protocol = copy(load(name))
-    vars(protocol)["bugs"] = {"planted": Bug("planted", wrong, (), "", "")}
-    run = Session(protocol, {**setup, "bug": "planted"})
-    for line in lines:
-        run.say(line)
-    return list_broken_promises(run)
+    assert list_broken_promises(played(name, *script.split("; "), setup=setup)) == set()
+    return list_broken_promises(play_planted(name, wrong, script, **setup))

@@ -13,7 +13,7 @@ from playground.session.verdicts import bugs
 from playground.testing import BadInput
 from protocols.substrate.chord import Found, Located, Node, find_rings
 from tests.helpers import played, session
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 
 NAME = "substrate/chord"
 

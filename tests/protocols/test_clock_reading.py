@@ -12,7 +12,7 @@ from protocols.timing import cristian, ntp
 from protocols.timing._clock_reading import measure_error
 from protocols.timing.cristian import Server
 from tests.helpers import played
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 
 
 def exchange(name, there, back):

@@ -15,7 +15,7 @@ from playground.text.errors import BadInput
 from protocols.synchronous.early_stopping import Process
 from tests.helpers import played, session
 from tests.protocols.adversaries import crash_runs, done, started
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 
 EARLY = load("synchronous/early_stopping")
 

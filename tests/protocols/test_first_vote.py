@@ -10,7 +10,7 @@ from playground.session.state import cost
 from playground.testing import BadInput, Faults, load
 from protocols.impossibility.first_vote import Result, Voter
 from tests.helpers import played, session
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 from tests.protocols.searches import search
 
 NAME = "impossibility/first_vote"

@@ -12,7 +12,7 @@ from playground.session.state import cost
 from playground.testing import BadInput, load, simulate
 from protocols.timing.lockstep_rounds import MOMENT, End, Process
 from tests.helpers import played, session
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 
 NAME = "timing/lockstep_rounds"
 ROUNDS = load(NAME)

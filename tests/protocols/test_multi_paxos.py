@@ -18,7 +18,7 @@ from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.replication import multi_paxos
 from tests.helpers import played
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 from tests.protocols.searches import search
 
 NAME = "replication/multi_paxos"

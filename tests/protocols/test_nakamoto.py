@@ -27,7 +27,7 @@ from protocols.blockchain.nakamoto import (
 )
 from protocols.blockchain.nakamoto_traitor import DoubleSpender, Selfish
 from tests.helpers import played, session
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 
 NAME = "blockchain/nakamoto"
 

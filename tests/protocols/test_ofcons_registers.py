@@ -11,7 +11,7 @@ from playground.session.schedule import Odds
 from playground.session.simulate import Plan, simulate
 from protocols.consensus.ofcons_registers import Process
 from tests.helpers import played
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 from tests.protocols.searches import search
 
 NAME = "consensus/ofcons_registers"

@@ -26,7 +26,7 @@ from playground.text.errors import BadInput
 from protocols.synchronous.om import Commander, Lieutenant, Order
 from tests.helpers import played, session
 from tests.protocols.adversaries import delivered, done, lies, started
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 
 OM = load("synchronous/om")
 VALUES: tuple[Value, ...] = get_args(Value)

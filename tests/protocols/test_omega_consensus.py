@@ -27,7 +27,7 @@ from protocols.consensus import synod_ofcons as synod
 from protocols.consensus.omega_consensus import Process
 from tests.helpers import played
 from tests.model_checker.plain import Faults, explore
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 from tests.protocols.searches import verify
 
 PROTOCOL = load("consensus/omega_consensus")

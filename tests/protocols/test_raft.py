@@ -21,7 +21,7 @@ from playground.session.verdicts import bugs
 from protocols.replication import raft, state_machine
 from protocols.replication.raft import RemoveServer
 from tests.helpers import played
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 from tests.protocols.searches import search
 
 NAME = "replication/raft"

@@ -24,7 +24,7 @@ from playground.values import replace
 from protocols.synchronous import bg_from_c, bg_from_ic, c_from_ic, ic_from_bg
 from tests.helpers import played, session
 from tests.protocols.adversaries import delivered, done, started
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 
 OM, SM = "synchronous/om", "synchronous/sm"
 REDUCTIONS = ["ic_from_bg", "c_from_ic", "c_from_bg", "bg_from_ic", "bg_from_c", "ic_from_c"]

@@ -9,7 +9,7 @@ from playground.session.state import cost
 from playground.testing import Faults, load, simulate
 from protocols.timing.round_synchronizer import Parcel, Said, Synchronizer
 from tests.helpers import played
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 from tests.protocols.searches import search
 
 NAME = "timing/round_synchronizer"

@@ -25,7 +25,7 @@ from playground.text.errors import BadInput
 from protocols.synchronous.sm import Commander, Lieutenant, Order
 from tests.helpers import played, session
 from tests.protocols.adversaries import delivered, done, started, subsets
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 
 SM = load("synchronous/sm")
 VALUES: tuple[Value, ...] = get_args(Value)

@@ -20,7 +20,7 @@ from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from protocols.replication import state_machine
 from tests.helpers import played, session
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 from tests.protocols.searches import search
 
 NAME = "replication/state_machine"

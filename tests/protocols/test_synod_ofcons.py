@@ -24,7 +24,7 @@ from playground.session.transitions import MessageAction
 from protocols.consensus.synod_ofcons import Abort, Aborted, Decide, Literal, Process, model, setup
 from tests.helpers import played
 from tests.model_checker.plain import Faults, Report, explore
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 from tests.protocols.searches import verify
 
 PROTOCOL = load("consensus/synod_ofcons")

@@ -6,7 +6,7 @@ from playground.session.state import cost
 from playground.text.errors import BadInput
 from protocols.timing.truetime import Shard, Version
 from tests.helpers import playback, played
-from tests.protocols.planted_roles import list_failures
+from tests.protocols.planting import list_failures
 
 X_THEN_Y = "ask c1 Write key=x value=1 then Write key=y value=2"
 
