@@ -9,7 +9,7 @@ from playground.session.state import cost
 from playground.testing import BadInput, Faults, load, simulate
 from protocols.impossibility.atm_bank import Bank, Debit, Machine, Retry, payments
 from tests.helpers import played, session
-from tests.protocols.planting import list_new_failures
+from tests.protocols.planting import list_failures
 from tests.protocols.searches import search
 
 NAME = "impossibility/atm_bank"
@@ -95,11 +95,11 @@ class ChargesRetries(Bank):
 
 
 def test_a_retry_under_a_new_number_is_a_second_debit() -> None:
-    assert "debited_once" in list_new_failures(NAME, RenumbersRetries, *RETRIED)
+    assert "debited_once" in list_failures(NAME, RenumbersRetries, "; ".join(RETRIED))
 
 
 def test_a_debit_that_bypasses_the_ledger_is_noticed() -> None:
-    assert list_new_failures(NAME, ChargesRetries, *RETRIED) == ["balanced"]
+    assert list_failures(NAME, ChargesRetries, "; ".join(RETRIED)) == {"balanced"}
 
 
 def test_a_declined_withdrawal_leaves_nothing_to_pay() -> None:

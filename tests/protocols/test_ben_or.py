@@ -12,7 +12,7 @@ from playground.session.state import cost
 from playground.testing import BadInput, Faults, fuzz, load, replay, simulate
 from protocols.impossibility.ben_or import Process
 from tests.helpers import played, session
-from tests.protocols.planting import list_new_failures
+from tests.protocols.planting import list_failures
 from tests.protocols.searches import search
 
 NAME = "impossibility/ben_or"
@@ -117,8 +117,8 @@ class WaitsForRoundTwo(Process):
 
 
 def test_equal_proposals_must_be_decided_in_the_first_round() -> None:
-    failures = list_new_failures(NAME, WaitsForRoundTwo, *asks("111"), "finish")
-    assert failures == ["unanimous_at_once"]
+    failures = list_failures(NAME, WaitsForRoundTwo, "; ".join([*asks("111"), "finish"]))
+    assert failures == {"unanimous_at_once"}
 
 
 @pytest.mark.parametrize("setup", [{"rounds": 1}, {"n": 2, "f": 0, "coin": "keep"}])

@@ -12,7 +12,7 @@ from playground.session.state import cost
 from playground.text.errors import BadInput
 from protocols.byzantine.bft_vote import Client, Compute, Result
 from tests.helpers import played, session
-from tests.protocols.planting import list_new_failures
+from tests.protocols.planting import list_failures
 
 NAME = "byzantine/bft_vote"
 LINES = "ask c Compute x=3", "finish"
@@ -69,8 +69,8 @@ class KeepsTheResult(Client):
 
 
 def test_the_square_of_another_number_is_a_wrong_result() -> None:
-    assert list_new_failures(NAME, AsksAboutZero, *LINES) == ["right"]
+    assert list_failures(NAME, AsksAboutZero, "; ".join(LINES)) == {"right"}
 
 
 def test_a_client_that_outputs_nothing_has_not_answered() -> None:
-    assert list_new_failures(NAME, KeepsTheResult, *LINES) == ["answered"]
+    assert list_failures(NAME, KeepsTheResult, "; ".join(LINES)) == {"answered"}

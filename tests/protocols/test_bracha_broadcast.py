@@ -23,7 +23,7 @@ from playground.testing import fuzz
 from playground.text.errors import BadInput
 from protocols.byzantine.bracha_broadcast import Delivered, Echo, Process, Ready, Send
 from tests.helpers import played, session
-from tests.protocols.planting import list_new_failures
+from tests.protocols.planting import list_failures
 
 NAME = "byzantine/bracha_broadcast"
 BRACHA = load(NAME)
@@ -146,7 +146,7 @@ class DeliversBoth(Process):
 @pytest.mark.parametrize("value", ["X", "Y"])
 def test_a_second_value_at_the_same_node_is_noticed(value: str) -> None:
     lines = f"ask s Broadcast value={value}", "finish"
-    assert list_new_failures(NAME, DeliversBoth, *lines) == ["agreement", "integrity"]
+    assert list_failures(NAME, DeliversBoth, "; ".join(lines)) == {"agreement", "integrity"}
 
 
 def test_delivery_is_not_promised_if_it_needs_a_byzantine_node() -> None:

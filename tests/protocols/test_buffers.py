@@ -9,7 +9,7 @@ from playground.session.session import Session
 from playground.session.state import cost
 from protocols.substrate.buffers import Packet, Switch
 from tests.helpers import played
-from tests.protocols.planting import list_new_failures
+from tests.protocols.planting import list_failures
 
 
 def queued(discipline: str, *packets: str) -> Session:
@@ -63,4 +63,6 @@ def test_blocking_is_judged_by_the_queue_and_not_by_the_switch() -> None:
     lines = []
     for src, to, body in map(str.split, ["s1 r1 a", "s1 r1 b", "s2 r2 x"]):
         lines += [f"ask {src} Transmit to={to} body={body}", f"deliver Packet {src}>sw"]
-    assert list_new_failures("substrate/buffers", SeesOneQueue, *lines, "finish") == ["no_blocking"]
+    assert list_failures("substrate/buffers", SeesOneQueue, "; ".join([*lines, "finish"])) == {
+        "no_blocking"
+    }

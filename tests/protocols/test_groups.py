@@ -18,7 +18,7 @@ from playground.session.verdicts import bugs
 from protocols.groups import group_membership, virtual_synchrony
 from protocols.groups.virtual_synchrony import MC, Process
 from tests.helpers import played
-from tests.protocols.planting import list_new_failures
+from tests.protocols.planting import list_failures
 from tests.protocols.searches import search
 
 GROUP = "groups/group_membership"
@@ -286,7 +286,7 @@ class DeliversOneViewLate(Process):
 
 
 def test_a_removal_without_cause_is_noticed() -> None:
-    assert list_new_failures(GROUP, MakesRoom, "ask p4 Join", "finish") == ["removed_for_cause"]
+    assert list_failures(GROUP, MakesRoom, "ask p4 Join; finish") == {"removed_for_cause"}
 
 
 @pytest.mark.parametrize(
@@ -295,7 +295,7 @@ def test_a_removal_without_cause_is_noticed() -> None:
 )
 def test_a_message_must_stay_in_its_view_and_reach_the_state_of_a_joiner(role, broken) -> None:
     lines = "ask p1 Broadcast m=a", "deliver MC *", "ask p4 Join", "finish"
-    assert broken in list_new_failures(SYNCHRONY, role, *lines, n=4)
+    assert broken in list_failures(SYNCHRONY, role, "; ".join(lines), n=4)
 
 
 def test_two_views_with_one_number_excuse_different_messages() -> None:

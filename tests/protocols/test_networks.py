@@ -26,7 +26,7 @@ from playground.session.simulate import Plan, simulate
 from protocols.substrate.topology import Packet, Router
 from tests.helpers import played
 from tests.model_checker.plain import explore
-from tests.protocols.planting import list_new_failures
+from tests.protocols.planting import list_failures
 from tests.protocols.searches import search
 
 ROUTING, TOPOLOGY = load("substrate/routing"), load("substrate/topology")
@@ -143,4 +143,4 @@ class GoesClockwise(Router):
 
 def test_a_detour_is_noticed_without_the_hop_count() -> None:
     lines = "ask p1 Transmit to=p4 body=x", "finish"
-    assert list_new_failures("substrate/topology", GoesClockwise, *lines) == ["no_detour"]
+    assert list_failures("substrate/topology", GoesClockwise, "; ".join(lines)) == {"no_detour"}
