@@ -27,13 +27,13 @@ from playground.protocol.observations import (
     OfOutputs,
     inputs,
     outputs,
-    read_if_listed,
     trace,
 )
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, Property, System, Verdict, always, eventually
 from playground.protocol.replies import answers, carries
 from playground.protocol.roles import Role
+from playground.protocol.steps import seen_if_listed
 from playground.values import Record
 
 LONG_GAP = 20
@@ -123,7 +123,7 @@ def no_gaps(system: System) -> Verdict:
     for pid, known in sorted(slots.items()):
         if missing := set(range(1, min(max(known), len(known) + 1))) - known:
             return Clash(f"{pid} commits slot {max(known)}, but not slot {min(missing)}")
-    for pid, (early, late) in sorted(read_if_listed(system, _inversions)):
+    for pid, (early, late) in sorted(seen_if_listed(system, _inversions)):
         return Clash(f"{pid} commits slot {early} before slot {late}")
     return True
 

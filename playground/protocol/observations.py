@@ -273,16 +273,6 @@ def granted(observation: Observation[Any], sees: Iterable[Observation[Any]]) -> 
         raise LookupError("it reads an observation that is not in its `sees`; add it: sees=[votes]")
 
 
-def read_if_listed(system: Any, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
-    """Return the facts of an observation that a released property has gained, or none if it is not
-    in `sees`: a user's property that calls the released one lists only the earlier observations.
-    """
-    try:
-        return frozenset(system.seen(observation))
-    except (LookupError, ValueError):  # ValueError: the run does not record it at all
-        return frozenset()
-
-
 def is_blind(observation: Observation[Any], event: type[Event]) -> bool:
     """Return whether an observation cannot record the handling of an event of this type, unless the
     handler outputs something or passes an event between layers.

@@ -2,17 +2,46 @@
 
 A subclass of `Observation` returns facts from `see`, given one `NodeStep`. A search keeps only the
 set of all facts, so `see` cannot depend on earlier steps.
+
+A property that others call must keep working when it gains an observation, although their `sees`
+lacks that. It reads the new one with `seen_if_listed` or `told_if_listed`.
 """
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, TypeVar
 
 from playground.protocol.events import Emit, Input, Pid, Send
 from playground.protocol.execution import reset_all
-from playground.protocol.observations import NodeStep, Observation
+from playground.protocol.observations import NodeStep, Observation, Trace
+from playground.protocol.properties import System
 
-__all__ = ["DroppedRequests", "Emit", "NodeStep", "Observation", "Send", "reset_all"]
+__all__ = [
+    "DroppedRequests", "Emit", "NodeStep", "Observation", "Send", "is_listed", "reset_all",
+    "seen_if_listed", "told_if_listed",
+]  # fmt: skip
+
+F = TypeVar("F")
+
+
+def is_listed(system: System, observation: Observation[Any]) -> bool:
+    """Check whether the property that is being checked has an observation in its `sees`."""
+    read: Callable[[Any], object] = system.told if isinstance(observation, Trace) else system.seen
+    try:
+        read(observation)
+    except (LookupError, ValueError):  # ValueError: the run does not record it at all
+        return False
+    return True
+
+
+def seen_if_listed(system: System, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
+    """Return the facts of an observation, or none if it is not in `sees`."""
+    return system.seen(observation) if is_listed(system, observation) else frozenset()
+
+
+def told_if_listed(system: System, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
+    """Return the events of a trace, or none if it is not in `sees`."""
+    return system.told(trace) if is_listed(system, trace) else ()
 
 
 @dataclass(frozen=True)

@@ -3,8 +3,7 @@
 from collections.abc import Iterable
 
 from playground.protocol import Clash, Message, Output, Pid, System, Verdict
-from playground.protocol.events import Emit, Send
-from playground.protocol.observations import NodeStep, Observation
+from playground.protocol.steps import Emit, NodeStep, Observation, Send
 
 
 class StepCheck(Observation[str]):

@@ -42,10 +42,10 @@ from playground.protocol import Role, System, Timer, Verdict, always, at_most_on
 from playground.protocol import eventually, outputs, pids, showpiece, stable, traces, upon
 from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_log, as_pairs, describe, label_as
-from playground.protocol.observations import NodeStep
 from playground.protocol.pictures import Table, grid, picture
 from playground.protocol.replies import answers, no_reply
 from playground.protocol.results import each_result
+from playground.protocol.steps import NodeStep, told_if_listed
 from protocols.available._steps import StepCheck, list_messages, list_outputs
 
 Hour = int
@@ -353,7 +353,7 @@ def nothing_forgotten(system: System) -> Verdict:
     for client in system.all(Client):
         if not covers(client.shown, client.seen):
             return Clash(f"{client.pid} no longer sees a booking that it saw earlier")
-        events = [event for pid, event in system.told(_dialogues) if pid == client.pid]
+        events = [event for pid, event in told_if_listed(system, _dialogues) if pid == client.pid]
         if (who := _find_forgotten(system, events)) is not None:
             return Clash(f"{client.pid} is not shown {who}'s booking, which it made or saw earlier")
     return True
@@ -363,7 +363,9 @@ def _find_forgotten(system: System, events: list[Book | Look | Shown]) -> str | 
     """Return a guest who is missing from a calendar that one client was shown, judging by its
     requests and results, and not by version vectors.
     """
-    requested = [event for _, event in system.told(_dialogues) if isinstance(event, Book)]
+    requested = [
+        event for _, event in told_if_listed(system, _dialogues) if isinstance(event, Book)
+    ]
     due: list[list[Book]] = []  # for each entry, the requests that may have led to it
     for request, result in pairwise(events):
         if not isinstance(result, Shown):

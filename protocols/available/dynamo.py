@@ -63,9 +63,9 @@ from playground.protocol import System, Timer, Verdict, always, digest, eventual
 from playground.protocol import from_setup, registers, showpiece, stable, upon
 from playground.protocol.display import OnDisk, Pane, as_list, as_pairs, describe, label_as, tally
 from playground.protocol.events import Crashed
-from playground.protocol.observations import NodeStep
 from playground.protocol.pictures import Table, Timeline, picture
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
+from playground.protocol.steps import NodeStep, told_if_listed
 from protocols.available._steps import StepCheck, list_messages, list_outputs
 
 Clock = Map[Pid, int]  # vector clock: the latest write of each client, or of each coordinator
@@ -626,7 +626,7 @@ def _find_pasts(system: System, key: Key) -> dict[Value, set[Value]]:
     pasts: dict[Value, set[Value]] = {}
     known: dict[Pid, set[Value]] = {}
     reading: dict[Pid, bool] = {}
-    for pid, event in system.told(registers.operations):
+    for pid, event in told_if_listed(system, registers.operations):
         seen = known.setdefault(pid, set())
         if isinstance(event, Put) and event.key == key:
             seen.add(event.value)

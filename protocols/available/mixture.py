@@ -30,11 +30,11 @@ from playground.protocol import at_most_one_per, eventually, layer, stable, trac
 from playground.protocol.detector import Appoint
 from playground.protocol.display import Pane, as_list, label_as, layer_pane
 from playground.protocol.logs import Command, Committed, Slot, Submit
-from playground.protocol.observations import NodeStep
 from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import answers
 from playground.protocol.results import each_result
 from playground.protocol.roles import stack
+from playground.protocol.steps import NodeStep, told_if_listed
 from protocols.available._steps import StepCheck, list_outputs
 from protocols.available.crdt import highest
 
@@ -214,7 +214,9 @@ def never_overdrawn(system: System) -> Verdict:
         if server.balance() < 0:
             return Clash(f"{server.pid} has a balance of {server.balance()}")
     taken = sum(server.deposits.get(server.pid, 0) for server in system.all(Server))
-    paid = sum(event.amount for _, event in system.told(payments) if isinstance(event, PaidOut))
+    paid = sum(
+        event.amount for _, event in told_if_listed(system, payments) if isinstance(event, PaidOut)
+    )
     return paid <= taken or Clash(f"clients have withdrawn {paid}, but deposited only {taken}")
 
 
@@ -255,7 +257,7 @@ def own_money(system: System) -> Verdict:
     withdrawals may have spent that money.
     """
     wanted, own, waiting = 0, Counter[Pid](), Counter[Pid]()
-    for pid, event in system.told(payments):
+    for pid, event in told_if_listed(system, payments):
         match event:
             case PaidIn(amount) if not waiting[pid]:  # otherwise it may have arrived too late
                 own[pid] += amount

@@ -60,7 +60,7 @@ from playground.protocol.display import (
 )
 from playground.protocol.model import CrashGroup
 from playground.protocol.model import TRUST as TRUST  # importable in earlier releases
-from playground.protocol.observations import NodeStep
+from playground.protocol.steps import NodeStep
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from protocols.available._steps import StepCheck
 

@@ -4,8 +4,8 @@ from collections.abc import Iterable
 from typing import Any
 
 from playground.protocol import Pid
-from playground.protocol.events import Crashed, Emit
-from playground.protocol.observations import NodeStep, Observation
+from playground.protocol.events import Crashed
+from playground.protocol.steps import Emit, NodeStep, Observation
 
 
 class SilentEnds(Observation[int]):

@@ -36,9 +36,9 @@ from playground.protocol import at_most_one, majority, pids, ranked, sent, showp
 from playground.protocol import consensus
 from playground.protocol.consensus import Decided, Propose, Value, ballot_table
 from playground.protocol.display import Pane, describe, label_as, phrase, subscript, tally
-from playground.protocol.observations import read_if_listed
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import answers
+from playground.protocol.steps import seen_if_listed
 from protocols.consensus._returns import SilentEnds
 
 Ballot = Annotated[int, ranked]
@@ -401,7 +401,7 @@ _silent_ends = SilentEnds(Process)
 @eventually("C3", sees=[_silent_ends], lasting=False, label="Every proposal returns")
 def returns(system: System) -> Verdict:
     """Every running process has decided, or has no proposal that has yet to return."""
-    silent = read_if_listed(system, _silent_ends)
+    silent = seen_if_listed(system, _silent_ends)
     undecided = [p for p in system.up(Process) if p.decided is None]
     return all(p.phase == "idle" and (p.pid, p.ballot) not in silent for p in undecided)
 

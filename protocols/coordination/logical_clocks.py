@@ -33,7 +33,7 @@ from playground.protocol.display import OnDisk, Pane, as_pairs, label_as
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import no_reply
-from playground.protocol.steps import Emit, NodeStep, Observation, Send
+from playground.protocol.steps import Emit, NodeStep, Observation, Send, seen_if_listed
 
 Time = Annotated[int, ranked]
 Vector = Map[Pid, int]
@@ -183,7 +183,7 @@ def _classify_pairs(system: System) -> Iterator[tuple[Event, Event, bool]]:
     A wrong process may also record its past wrongly, so the two direct causes are added: an earlier
     event of the same process, and the sending of a received message.
     """
-    hops = [hop for _, hop in system.seen(_hops)]
+    hops = [hop for _, hop in seen_if_listed(system, _hops)]
     senders = {hop.news: hop.event for hop in hops if hop.is_send}
     messages = {(senders.get(hop.news), hop.event) for hop in hops if not hop.is_send}
     for one, other in pairs(system):

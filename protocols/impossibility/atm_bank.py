@@ -31,6 +31,7 @@ from playground.protocol import between, outputs, showpiece, stable, trace, trac
 from playground.protocol.display import Pane, as_log, as_pairs, describe, label_as
 from playground.protocol.pictures import Cell, Mark, Table, grid, picture
 from playground.protocol.replies import answers
+from playground.protocol.steps import is_listed
 
 Number = int  # the id of a withdrawal
 
@@ -181,6 +182,8 @@ def debited_once(system: System) -> Verdict:
     twice = [tx for tx, n in counts.items() if n > 1]
     if twice:
         return Clash(f"withdrawal {min(twice)} is debited {counts[min(twice)]} times")
+    if not is_listed(system, _requests):
+        return True
     debits, requests = len(bank.ledger), len(system.told(_requests))
     return debits <= requests or Clash(f"more debits ({debits}) than withdrawals ({requests})")
 

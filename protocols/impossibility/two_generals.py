@@ -33,7 +33,7 @@ from playground.protocol import System, Verdict
 from playground.protocol.pictures import Table, grid, picture
 from playground.protocol import always, at_most_one, eventually, inputs, outputs, showpiece, upon
 from playground.protocol.display import Pane, label_as
-from playground.protocol.steps import NodeStep, Observation, Send
+from playground.protocol.steps import NodeStep, Observation, Send, is_listed
 
 Plan = str
 Action = Literal["attack", "stay"]
@@ -170,13 +170,20 @@ def validity(system: System) -> Verdict:
     return bool(system.seen(plans)) or not _attackers(system)
 
 
+def _have_all_arrived(system: System) -> bool:
+    if not is_listed(system, _messengers):
+        generals = system.all(General)
+        return sorted(g.got for g in generals) == [generals[0].K - 1, generals[0].K]
+    facts = {fact for _, fact in system.seen(_messengers)}
+    due = {0} | {k for what, k in facts if what == "sent"}
+    return all(("arrived", k) in facts for k in due)
+
+
 @always(sees=[decisions, _messengers], label="Non-triviality")
 def nontriviality(system: System) -> Verdict:
     """If the plan and every message that is sent arrive in time, both generals attack."""
     generals = system.all(General)
-    facts = {fact for _, fact in system.seen(_messengers)}
-    due = {0} | {k for what, k in facts if what == "sent"}
-    in_time = all(("arrived", k) in facts for k in due)
+    in_time = _have_all_arrived(system)
     over = all(g.decision is not None for g in generals)
     return not (in_time and over) or len(_attackers(system)) == len(generals)
 

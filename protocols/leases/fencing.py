@@ -58,7 +58,7 @@ from playground.protocol.pictures import (
 )
 from playground.protocol.registers import Read, Returned, Value
 from playground.protocol.replies import answers
-from playground.protocol.steps import NodeStep, Observation
+from playground.protocol.steps import NodeStep, Observation, seen_if_listed
 
 Epoch = Annotated[int, ranked]  # the grant's sequence number, used as the fencing token
 Nonce = tuple[int, Annotated[int, ranked]]  # (incarnation, counter): unique across crashes
@@ -455,7 +455,11 @@ def epochs_in_order(before: System, after: System) -> Verdict:
     for old, new in zip(before.all(Storage), after.all(Storage), strict=True):
         if new.epoch < old.epoch:
             return Clash(f"{new.value} of epoch {new.epoch} replaces {old.value} of {old.epoch}")
-    mistakes = [mistake for _, mistake in after.seen(_served) - before.seen(_served) if mistake]
+    mistakes = [
+        mistake
+        for _, mistake in seen_if_listed(after, _served) - seen_if_listed(before, _served)
+        if mistake
+    ]
     return not mistakes or Clash(min(mistakes))
 
 

@@ -30,7 +30,7 @@ from playground.protocol import Verdict, always, at_most_one_per, eventually, ma
 from playground.protocol import pids, registers, showpiece, stable, upon
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
-from playground.protocol.steps import DroppedRequests
+from playground.protocol.steps import DroppedRequests, seen_if_listed
 
 Timestamp = tuple[int, Pid]  # the number of the write, and its writer
 Nonce = tuple[int, int]  # (incarnation, counter): identifies an operation across crashes
@@ -244,7 +244,7 @@ _dropped = DroppedRequests(Client, requests=(Write, Read), is_busy=_is_busy)
 @eventually("RG.L1", sees=[_dropped], lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
     """Every operation of a running client has returned."""
-    return not system.seen(_dropped) and not any(map(_is_busy, system.up(Client)))
+    return not seen_if_listed(system, _dropped) and not any(map(_is_busy, system.up(Client)))
 
 
 @showpiece(("w1", Write("A")), ("w2", Write("B")))

@@ -35,7 +35,7 @@ from playground.protocol import outputs, pids, showpiece, stable, upon
 from playground.protocol import registers
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
-from playground.protocol.steps import DroppedRequests
+from playground.protocol.steps import DroppedRequests, seen_if_listed
 
 Timestamp = int  # the write's sequence number; 0 is the initial value
 Nonce = tuple[int, int]  # (incarnation, counter): identifies a read across crashes
@@ -288,4 +288,4 @@ _dropped = DroppedRequests((Writer, Reader), requests=(Write, Read), is_busy=_is
 def answered(system: System) -> Verdict:
     """Every operation of a running client has returned."""
     clients: list[Writer | Reader] = [*system.up(Writer), *system.up(Reader)]
-    return not system.seen(_dropped) and not any(map(_is_busy, clients))
+    return not seen_if_listed(system, _dropped) and not any(map(_is_busy, clients))

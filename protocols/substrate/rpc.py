@@ -35,7 +35,7 @@ from playground.protocol.demos import Demo
 from playground.protocol.display import Pane, as_log, as_pairs, label_as
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import answers, one_at_a_time
-from playground.protocol.steps import DroppedRequests
+from playground.protocol.steps import DroppedRequests, seen_if_listed, told_if_listed
 
 Semantics = Literal["maybe", "at_least_once", "at_most_once", "durable"]
 Seq = int  # a client's call number
@@ -252,7 +252,7 @@ def _check_requests(system: System) -> Verdict:
     ledger = [execution for server in system.all(Server) for execution in server.ledger]
     requested: dict[Pid, int] = {}
     returned: set[tuple[Pid, Seq]] = set()
-    for pid, event in system.told(_history):
+    for pid, event in told_if_listed(system, _history):
         if isinstance(event, Deposit):
             requested[pid] = event.amount
             continue
@@ -287,7 +287,7 @@ def results_correct(system: System) -> Verdict:
 @eventually(sees=[_dropped], lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
     """Every call of a running client has ended, with a result or a failure."""
-    return not system.seen(_dropped) and not any(map(_is_calling, system.up(Client)))
+    return not seen_if_listed(system, _dropped) and not any(map(_is_calling, system.up(Client)))
 
 
 @picture(sees=[returns, failures])
