@@ -278,9 +278,13 @@ def _build_faults(
     session: Session, options: SearchOptions, traitors: tuple[Corrupt, ...]
 ) -> Faults:
     corrupt = {traitor.pid for traitor in traitors}
+    byzantine = corrupt | session.world.corrupt
     # "At most n Byzantine nodes" includes the run with none, in which nothing is forged.
-    loyal = options.corrupt and not (corrupt or session.world.corrupt)
+    loyal = options.corrupt and not byzantine
     forgeries = 0 if loyal else options.forgeries
+    forgeable = select_forgeries(session, traitors) if forgeries != 0 else ()
+    if options.auto and not forgeable:  # it tries every traitor, also one that sends to nobody
+        forgeries = 0
     recoveries, time = options.recoveries, session.world.time
     if recoveries is None:
         recoveries = total_crashes(options.crashes) if session.world.rules.model.recovery else 0
@@ -293,10 +297,10 @@ def _build_faults(
         timers=options.timers if time is None else None,  # with clocks, the horizon bounds timers
         extra=tuple(ask for ask in options.asks if ask.pid not in corrupt),
         forgeries=forgeries,
-        forgeable=select_forgeries(session, traitors) if forgeries != 0 else (),
+        forgeable=forgeable,
         reports=options.reports,
         drifts=options.drifts,
         until=until,
         grain=options.grain,
-        past=session.state.list_asks(),
+        past=tuple(ask for ask in session.state.list_asks() if ask.pid not in byzantine),
     )

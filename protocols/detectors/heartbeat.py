@@ -1,7 +1,7 @@
 """Heartbeats: a perfect failure detector (P) for synchronous systems.
 
-Promise  Completeness and accuracy: every running process suspects a crashed process within delay +
-         timeout, and no process is suspected before it crashes.
+Promise  Completeness and accuracy: every running process eventually suspects a process that stays
+         crashed, and no process is suspected before it crashes.
 Model    Synchronous. A message takes at most `delay`, none is lost, nodes take due steps
          immediately, and clock rates are within `rho` of 1. Messages may be reordered and
          duplicated. Nodes may crash and recover.
@@ -13,6 +13,8 @@ Why      Each process sends a heartbeat every `period`, so consecutive heartbeat
 Roles    p1.. pn are identical. `Beat` triggers the next heartbeat, and `Check` is the timeout for
          one. A heartbeat carries the sender's incarnation and a sequence number, so that a late or
          duplicate one is ignored.
+Limits   No property checks the time to detection. It is about delay + timeout, and longer if the
+         observer's clock is slow or it restarts.
 Cost     n(n-1) messages per period.
 Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems" (1996);
          Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
