@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import cache, partial
@@ -21,7 +21,7 @@ from playground.model_checker.result import Bounds, Minimality, Progress, Result
 from playground.model_checker.traces.minimise import shrink_trace
 from playground.model_checker.traces.simplify import cost_of
 from playground.model_checker.valency import Valence, find_valence
-from playground.protocol import Property
+from playground.protocol import Pid, Property
 from playground.protocol.observations import NodeStep
 from playground.search.cluster import connect_cluster, search_on
 from playground.search.counterexample import narrate_steps, replay_actions, trace_lines
@@ -98,11 +98,17 @@ def _shrink_traitors(start: World, found: Finding) -> Finding:
     return Finding(replace(result, violation=shrunk, start=start), ())
 
 
+def _list_past_asks(session: Session, byzantine: Collection[Pid]) -> tuple[Ask, ...]:
+    """Return the earlier requests that may be repeated. A traitor is not a client that failed."""
+    return tuple(ask for ask in session.state.list_asks() if ask.pid not in byzantine)
+
+
 def _is_owed_dead_end(found: SearchOutcome, missed: Violation) -> bool:
     if not missed.is_dead_end:
         return False
     left = {each.breach.assumption for each in found.session.state.outside}
-    start, asks = found.result.start, (*found.session.state.list_asks(), *found.options.asks)
+    start = found.result.start
+    asks = (*_list_past_asks(found.session, start.corrupt), *found.options.asks)
     return not left & missed.property.needs and is_owed(start, missed, asks)
 
 
@@ -302,5 +308,5 @@ def _build_faults(
         drifts=options.drifts,
         until=until,
         grain=options.grain,
-        past=tuple(ask for ask in session.state.list_asks() if ask.pid not in byzantine),
+        past=_list_past_asks(session, byzantine),
     )

@@ -1,4 +1,4 @@
-"""Dynamo: an always-writable key-value store with sloppy quorums (Cassandra and DynamoDB differ).
+"""Dynamo: an always-writable key-value store with sloppy quorums and eventual consistency.
 
 Promise  Always writable: a write completes as soon as W nodes store it, whether or not they own the
          key. With the default clocks, an acknowledged write is never lost, unless a client that has

@@ -257,7 +257,7 @@ def own_money(system: System) -> Verdict:
     withdrawals may have spent that money.
     """
     wanted, own, waiting = 0, Counter[Pid](), Counter[Pid]()
-    for pid, event in told_if_listed(system, payments):
+    for pid, event in system.told(payments):
         match event:
             case PaidIn(amount) if not waiting[pid]:  # otherwise it may have arrived too late
                 own[pid] += amount
