@@ -48,7 +48,6 @@ from playground.protocol.display import phrase
 from playground.protocol.events import Crashed, Event
 from playground.protocol.pictures import Cell, Mark, Table, grid, of_nodes, picture
 from playground.protocol.replies import answers
-from playground.values import replace
 
 REPLICAS = 3
 
@@ -272,7 +271,7 @@ class ExtentNode(Role):
     def freeze(self, number: int) -> None:
         replica = self.get_replica(number)
         if replica.state == "open":
-            self.replicas |= {number: replace(replica, state="frozen")}
+            self.replicas |= {number: Replica(replica.blocks, "frozen", replica.secondaries)}
 
     @upon(Seal)
     def synchronize(self, src: Pid, extent: Extent, length: int) -> None:

@@ -40,7 +40,10 @@ from playground.protocol.display import Pane, as_log, describe, expiry_label, la
 from playground.protocol.model import TRUST, Assumption
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.registers import Read, Returned, Value, Write, Written
-from protocols.consensus.paxos import NONE, Ballot, Round
+
+Round = Annotated[int, ranked]
+Ballot = tuple[Round, Pid]  # the proposal number; totally ordered and unique to one proposer
+NONE: Ballot = (0, "none")  # below all ballots
 
 Position = int  # in the log, from 1
 Epoch = Annotated[int, ranked]
