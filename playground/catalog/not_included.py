@@ -6,7 +6,7 @@ from functools import cache
 from typing import NamedTuple
 
 from playground.catalog import scenarios
-from playground.catalog.spelling import make_keys
+from playground.catalog.spelling import make_keys, split_words
 from playground.text.encodings import try_read_text
 
 
@@ -26,6 +26,13 @@ def find(name: str) -> NotIncluded | None:
     """Return the protocol of this name, in any spelling, if it is known not to be included."""
     keys = make_keys(name)
     return next((each for each in list_all() if keys & make_keys(each.name)), None)
+
+
+def find_mention(text: str) -> NotIncluded | None:
+    """Return a lacking protocol that a text names among other words, as in "SWIM membership"."""
+    words = f" {' '.join(split_words(text))} "
+    mentioned = (each for each in list_all() if f" {' '.join(split_words(each.name))} " in words)
+    return find(text) or next(mentioned, None)
 
 
 @cache

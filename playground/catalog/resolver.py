@@ -94,7 +94,7 @@ def resolve(name: str, kinds: Collection[str] = KINDS) -> Entry | None:
 def _describe_miss(name: str, what: str, listed: Sequence[Entry], kinds: Collection[str]) -> str:
     if other := match_whole_name(name, listed):
         return f"{name!r} is the {other[0].kind} {other[0].name}, not a {what}"
-    if lacking := not_included.find(name[:MAX_NAME_LENGTH]):
+    if lacking := not_included.find_mention(name[:MAX_NAME_LENGTH]):
         return lacking.describe()
     if near := suggest(name, [entry for entry in listed if entry.kind in kinds]):
         return f"unknown {what} {name!r}; did you mean {near}?"

@@ -62,7 +62,7 @@ def _select(installed: list[Entry], query: str) -> list[Entry]:
 
 
 def _describe_miss(query: str, installed: list[Entry]) -> str:
-    if lacking := not_included.find(query):
+    if lacking := not_included.find_mention(query):
         return lacking.describe()
     near = resolver.suggest(query, installed)
     hint = f"did you mean {near}?" if near else "playground list --all shows everything"

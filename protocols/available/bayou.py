@@ -35,7 +35,6 @@ Aliases  optimistic replication, AP system, tentative writes
 """
 
 from collections.abc import Iterable
-from itertools import pairwise
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
@@ -367,11 +366,14 @@ def _find_forgotten(system: System, events: list[Book | Look | Shown]) -> str | 
         event for _, event in told_if_listed(system, _dialogues) if isinstance(event, Book)
     ]
     due: list[list[Book]] = []  # for each entry, the requests that may have led to it
-    for request, result in pairwise(events):
+    pending: list[Book | Look] = []  # a client may queue requests, or abandon them
+    for result in events:
         if not isinstance(result, Shown):
+            pending.append(result)
             continue
-        if isinstance(request, Book):
-            due.append([request])
+        if not any(isinstance(request, Look) for request in pending):
+            due.append([request for request in pending if isinstance(request, Book)])
+        pending = pending[1:]
         for candidates in filter(None, due):
             if not any(_honors(result.calendar, booking) for booking in candidates):
                 return candidates[0].who

@@ -493,6 +493,11 @@ def results_correct(replica: Replica, answer: Answer) -> bool:
     return bool(answer.value == replica.value())
 
 
+def _lacks(replica: Replica, element: str) -> bool:
+    elements = replica.value()
+    return isinstance(elements, frozenset) and element not in elements
+
+
 class _Refusals(StepCheck):
     """Finds a request without an immediate reply, and an update that is logged as something else.
     The other properties trust the log.
@@ -504,6 +509,8 @@ class _Refusals(StepCheck):
             return ""
         if not (replies := list_outputs(step)):
             return "does not answer its client at once"
+        if isinstance(request, Update) and request.verb == "remove" and _lacks(old, request.value):
+            return ""  # removing an absent element need not be an update
         if isinstance(request, Update) and any(isinstance(reply, Answer) for reply in replies):
             received = frozenset(done.dot for done in old.log)
             if (*request, received) not in {(d.verb, d.value, d.after) for d in new.log - old.log}:

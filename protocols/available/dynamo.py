@@ -65,7 +65,7 @@ from playground.protocol.display import OnDisk, Pane, as_list, as_pairs, describ
 from playground.protocol.events import Crashed
 from playground.protocol.pictures import Table, Timeline, picture
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
-from playground.protocol.steps import NodeStep, told_if_listed
+from playground.protocol.steps import NodeStep, Observation, seen_if_listed, told_if_listed
 from protocols.available._steps import StepCheck, list_messages, list_outputs
 
 Clock = Map[Pid, int]  # vector clock: the latest write of each client, or of each coordinator
@@ -619,6 +619,19 @@ def _list_stored(node: Node, key: Key) -> list[Version]:
     return [version for keys in (node.store, *node.hints.values()) for version in keys.get(key, ())]
 
 
+class _InternalReads(Observation[Value]):
+    """The values that a client receives without a result, as when it reads before each write."""
+
+    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Value]]:
+        answer, client = node_step.event, node_step.before
+        if not isinstance(answer, Answer) or list_outputs(node_step) or client == node_step.after:
+            return ()
+        return [(node_step.pid, version.value) for version in answer.versions]
+
+
+_internal_reads = _InternalReads(Answer)
+
+
 def _find_pasts(system: System, key: Key) -> dict[Value, set[Value]]:
     """Map each value written to a key to the values that it may overwrite: itself, those that its
     writer had read or written, and those that they may overwrite. No clock is consulted.
@@ -626,10 +639,13 @@ def _find_pasts(system: System, key: Key) -> dict[Value, set[Value]]:
     pasts: dict[Value, set[Value]] = {}
     known: dict[Pid, set[Value]] = {}
     reading: dict[Pid, bool] = {}
+    internal = seen_if_listed(system, _internal_reads)
     for pid, event in told_if_listed(system, registers.operations):
         seen = known.setdefault(pid, set())
         if isinstance(event, Put) and event.key == key:
             seen.add(event.value)
+            for value in (value for reader, value in internal if reader == pid):
+                seen.update({value}, pasts.get(value, pasts))
             pasts.setdefault(event.value, set()).update(seen)
         elif isinstance(event, Returned) and reading.get(pid):
             seen.update(*(pasts.get(value, pasts) for value in _unpack(event.value)))
@@ -645,7 +661,7 @@ def _unpack(result: Value | None) -> tuple[Value, ...]:
     return () if result is None else (result,)
 
 
-@always("DY.S2", sees=[acknowledged, registers.operations], label="Durability")
+@always("DY.S2", sees=[acknowledged, registers.operations, _internal_reads], label="Durability")
 def nothing_lost(system: System) -> Verdict:
     """Some node stores every acknowledged write, or a later one by a client that had seen it."""
     for pid, put in sorted(system.seen(acknowledged), key=repr):

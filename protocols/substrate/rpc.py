@@ -250,18 +250,18 @@ def exactly_once(system: System) -> Verdict:
 def _check_requests(system: System) -> Verdict:
     """Check that each result stands for an execution of its own, of the requested amount."""
     ledger = [execution for server in system.all(Server) for execution in server.ledger]
-    requested: dict[Pid, int] = {}
+    requested: dict[Pid, set[int]] = {}  # a client may queue its calls
     returned: set[tuple[Pid, Seq]] = set()
     for pid, event in told_if_listed(system, _history):
         if isinstance(event, Deposit):
-            requested[pid] = event.amount
+            requested.setdefault(pid, set()).add(event.amount)
             continue
         call = f"call #{event.seq} of {pid}"
         if (pid, event.seq) in returned:
             return Clash(f"{call} has returned twice")
         returned.add((pid, event.seq))
         amounts = {e.amount for e in ledger if (e.client, e.seq) == (pid, event.seq)}
-        if wrong := amounts - {requested.get(pid)}:
+        if wrong := amounts - requested.get(pid, set()):
             return Clash(f"{call} deposited {min(wrong)}, which was not the requested amount")
     return True
 

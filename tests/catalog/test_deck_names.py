@@ -75,7 +75,9 @@ def test_a_lacking_protocol_opens_nothing_or_is_told_apart(listed: list[Entry]) 
             assert lacking.difference in resolver.describe_opened(lacking.name, entry.name)
 
 
-@pytest.mark.parametrize("name", ["Fast Paxos", "swim", "Disk-Paxos", "the Berkeley algorithm"])
+@pytest.mark.parametrize(
+    "name", ["Fast Paxos", "swim", "SWIM failure detector", "Disk-Paxos", "the Berkeley algorithm"]
+)
 def test_a_lacking_protocol_is_refused_with_the_difference(name: str) -> None:
     with pytest.raises(BadInput, match=r"is not included\. It.*The nearest protocol is \w+/"):
         resolver.resolve(name)

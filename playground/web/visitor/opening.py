@@ -160,7 +160,7 @@ def _resolve_name(name: str, host: VisitorHost) -> str:
         raise resolver.AmbiguousName(name, found)
     if found:
         return found[0].name
-    if lacking := not_included.find(name[:80]):
+    if lacking := not_included.find_mention(name[:80]):
         raise BadInput(lacking.describe())
     near = nearest_name(name[:80], short) or resolver.suggest(name[:80], listed)
     hint = f"; did you mean {near}?" if near else ""
