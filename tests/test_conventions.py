@@ -20,7 +20,7 @@ SHIPPED = ("playground", "protocols", "scenarios")
 # The parts of the standard library that make no protocol less readable or less repeatable.
 PLAIN_PYTHON = {
     "__future__", "collections", "collections.abc", "dataclasses", "enum", "fractions",
-    "functools", "itertools", "math", "operator", "typing", "typing_extensions",
+    "functools", "hashlib", "itertools", "math", "operator", "typing", "typing_extensions",
 }  # fmt: skip
 
 

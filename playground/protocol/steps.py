@@ -11,14 +11,14 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
-from playground.protocol.events import Emit, Input, Pid, Send
+from playground.protocol.events import Emit, Input, Message, Output, Pid, Send
 from playground.protocol.execution import reset_all
 from playground.protocol.observations import NodeStep, Observation, Trace
-from playground.protocol.properties import System
+from playground.protocol.properties import Clash, System, Verdict
 
 __all__ = [
-    "DroppedRequests", "Emit", "NodeStep", "Observation", "Send", "is_listed", "reset_all",
-    "seen_if_listed", "told_if_listed",
+    "DroppedRequests", "Emit", "NodeStep", "Observation", "Send", "StepCheck", "is_listed",
+    "list_messages", "list_outputs", "reset_all", "seen_if_listed", "told_if_listed",
 ]  # fmt: skip
 
 F = TypeVar("F")
@@ -63,3 +63,32 @@ class DroppedRequests(Observation[str]):
         if owed and not replied and not self.is_busy(node_step.after):
             return [(node_step.pid, "dropped a request")]
         return ()
+
+
+class StepCheck(Observation[str]):
+    """An observation of the steps that handle an event of some kind. It records only faults, so a
+    correct protocol has no more states.
+
+    A search calls a property vacuous if all its observations stay empty, so the property also lists
+    an observation of the requests.
+    """
+
+    def find_fault(self, step: NodeStep) -> str:
+        """Describe what is wrong with the step, or return ""."""
+        raise NotImplementedError
+
+    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, str]]:
+        fault = self.find_fault(node_step) if isinstance(node_step.event, self.kind) else ""
+        return [(node_step.pid, fault)] if fault else []
+
+    def judge(self, system: System) -> Verdict:
+        faults = [f"{pid} {fault}" for pid, fault in system.seen(self)]
+        return not faults or Clash(min(faults))
+
+
+def list_messages(step: NodeStep) -> list[Message]:
+    return [effect.message for effect in step.effects if isinstance(effect, Send)]
+
+
+def list_outputs(step: NodeStep) -> list[Output]:
+    return [effect.output for effect in step.effects if isinstance(effect, Emit)]

@@ -44,8 +44,8 @@ from playground.protocol.display import OnDisk, Pane, as_log, as_pairs, describe
 from playground.protocol.pictures import Table, grid, picture
 from playground.protocol.replies import answers, no_reply
 from playground.protocol.results import each_result
-from playground.protocol.steps import NodeStep, told_if_listed
-from protocols.available._steps import StepCheck, list_messages, list_outputs
+from playground.protocol.steps import NodeStep, StepCheck, list_messages, list_outputs
+from playground.protocol.steps import told_if_listed
 
 Hour = int
 Stamp = tuple[int, Pid]

@@ -40,11 +40,10 @@ from playground.protocol import eventually, from_setup, inputs, pids, showpiece,
 from playground.protocol import at_most_one_per as at_most_one_per  # importable in earlier releases
 from playground.protocol.demos import Demo
 from playground.protocol.display import OnDisk, Pane, as_list, as_log, as_pairs, label_as
-from playground.protocol.steps import NodeStep
+from playground.protocol.steps import NodeStep, StepCheck, list_outputs
 from playground.protocol.pictures import Cell, Mark, Table, picture
 from playground.protocol.replies import no_reply
 from playground.protocol.results import each_result
-from protocols.available._steps import StepCheck, list_outputs
 
 Verb = Literal["increment", "decrement", "add", "remove", "assign"]
 Dot = tuple[Pid, int]  # identifies an update by replica and sequence number

@@ -65,8 +65,8 @@ from playground.protocol.display import OnDisk, Pane, as_list, as_pairs, describ
 from playground.protocol.events import Crashed
 from playground.protocol.pictures import Table, Timeline, picture
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
-from playground.protocol.steps import NodeStep, Observation, seen_if_listed, told_if_listed
-from protocols.available._steps import StepCheck, list_messages, list_outputs
+from playground.protocol.steps import NodeStep, Observation, StepCheck, list_messages, list_outputs
+from playground.protocol.steps import seen_if_listed, told_if_listed
 
 Clock = Map[Pid, int]  # vector clock: the latest write of each client, or of each coordinator
 Op = tuple[Pid, int]  # the client and its operation number

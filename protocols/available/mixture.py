@@ -34,8 +34,7 @@ from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import answers
 from playground.protocol.results import each_result
 from playground.protocol.roles import stack
-from playground.protocol.steps import NodeStep, told_if_listed
-from protocols.available._steps import StepCheck, list_outputs
+from playground.protocol.steps import NodeStep, StepCheck, list_outputs, told_if_listed
 from protocols.available.crdt import highest
 
 Deposits = Map[Pid, int]  # the total deposited at each server

@@ -60,9 +60,8 @@ from playground.protocol.display import (
 )
 from playground.protocol.model import CrashGroup
 from playground.protocol.model import TRUST as TRUST  # importable in earlier releases
-from playground.protocol.steps import NodeStep
+from playground.protocol.steps import NodeStep, StepCheck
 from playground.protocol.registers import Read, Returned, Value, Write, Written
-from protocols.available._steps import StepCheck
 
 Nonce = tuple[int, int]  # a client's incarnation and operation number
 WriteId = tuple[Pid, Nonce]

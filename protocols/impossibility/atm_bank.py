@@ -238,12 +238,11 @@ def settled_is_paid(system: System) -> Verdict:
 
 @eventually(sees=[cash], lasting=False, label="Every debit is paid")
 def paid(system: System) -> Verdict:
-    """At least one withdrawal has been debited or refused, all debited cash has been dispensed,
-    and no withdrawal is pending.
+    """At least one withdrawal has been debited, all debited cash has been dispensed, and no
+    withdrawal is pending.
     """
     [bank] = system.all(Bank)
-    has_served = bool(bank.ledger or bank.refused)
-    return has_served and not _owed(system) and not any(m.open for m in system.up(Machine))
+    return bool(bank.ledger) and not _owed(system) and not any(m.open for m in system.up(Machine))
 
 
 paid = paid.unless("crash")  # between the log write and the drawer

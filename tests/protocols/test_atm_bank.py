@@ -100,8 +100,3 @@ def test_a_retry_under_a_new_number_is_a_second_debit() -> None:
 
 def test_a_debit_that_bypasses_the_ledger_is_noticed() -> None:
     assert list_failures(NAME, ChargesRetries, "; ".join(RETRIED)) == {"balanced"}
-
-
-def test_a_declined_withdrawal_leaves_nothing_to_pay() -> None:
-    run = played(NAME, "ask atm Withdraw amount=300", "finish", setup={"balance": 100})
-    assert run.verdicts()["paid"] == "reached"

@@ -12,7 +12,7 @@ from playground.session.simulate import Plan, simulate
 from protocols.available import bayou
 from protocols.available.bayou import Book, Booked, Look, Move, Server
 from tests.helpers import played
-from tests.protocols.available_variants import play_planted
+from tests.protocols.planting import play_planted
 from tests.protocols.searches import search
 
 NAME = "available/bayou"
@@ -146,7 +146,7 @@ LOOK_AT_S2 = "ask c1 Move to=s2; ask c1 Look; deliver Request c1>s2; run fifo 1"
 def test_a_broken_promise_is_noticed(wrong, name, script) -> None:
     lines, setup = script.split("; "), {"clients": 1}
     assert played(NAME, *lines, setup=setup).verdicts()[name] == "holds"
-    assert play_planted(NAME, wrong, *lines, setup=setup).verdicts()[name] == "violated"
+    assert play_planted(NAME, wrong, "; ".join(lines), **setup).verdicts()[name] == "violated"
 
 
 def test_a_client_whose_tentative_booking_loses_its_hour_has_forgotten_nothing() -> None:

@@ -21,7 +21,7 @@ from playground.session.verdicts import bugs
 from protocols.available.causal_store import Move, Replica, Update
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults
-from tests.protocols.available_variants import play_planted
+from tests.protocols.planting import play_planted
 from tests.protocols.searches import verify
 
 NAME = "available/causal_store"
@@ -274,4 +274,4 @@ OVERWRITE = "ask p1 Get key=x; ask p1 Put key=x value=B; ask p1 Get key=x"
 def test_a_broken_promise_is_noticed(wrong, name, script):
     lines = script.split("; ")
     assert played(NAME, *lines).verdicts()[name] in ("holds", "reached")
-    assert play_planted(NAME, wrong, *lines).verdicts()[name] in ("violated", "blocked")
+    assert play_planted(NAME, wrong, "; ".join(lines)).verdicts()[name] in ("violated", "blocked")

@@ -44,7 +44,8 @@ class SkipsAbsentElements(crdt.OrSet):
 
 def test_a_set_need_not_log_the_removal_of_an_absent_element():
     script = "ask p1 Update verb=remove value=C"
-    assert not list_failed(play_planted("crdt", SkipsAbsentElements, script, type="or_set"))
+    run = play_planted("crdt", SkipsAbsentElements, script, type="or_set")
+    assert run.verdicts()["served_at_once"] == "holds"
 
 
 class QueuesBookings(bayou.Client):

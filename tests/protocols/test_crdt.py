@@ -15,7 +15,7 @@ from playground.text.errors import BadInput
 from protocols.available import crdt
 from protocols.available.crdt import KINDS, Verb
 from tests.helpers import played
-from tests.protocols.available_variants import play_planted
+from tests.protocols.planting import play_planted
 
 CRDT = "available/crdt"
 UPDATES = [
@@ -103,21 +103,26 @@ ASSIGN = "Update verb=assign value="
             "as_meant",
             f"ask p2 {ASSIGN}A; finish; ask p1 {ASSIGN}B; fire p2 Gossip; deliver STATE p2>p1",
         ),
-        (IgnoresRemoves, "or_set", "served_at_once", "ask p1 Update verb=remove value=A"),
+        (
+            IgnoresRemoves,
+            "or_set",
+            "served_at_once",
+            "ask p1 Update verb=add value=A; ask p1 Update verb=remove value=A",
+        ),
         (AsksBeforeReading, "or_set", "served_at_once", "ask p1 Read"),
     ],
 )
 def test_a_broken_promise_is_noticed(wrong, kind, name, script) -> None:
     lines, setup = script.split("; "), {"type": kind}
     assert played(CRDT, *lines, setup=setup).verdicts()[name] == "holds"
-    assert play_planted(CRDT, wrong, *lines, setup=setup).verdicts()[name] == "violated"
+    assert play_planted(CRDT, wrong, "; ".join(lines), **setup).verdicts()[name] == "violated"
 
 
 @pytest.mark.parametrize("kind", KINDS)
 def test_no_specification_accepts_whatever_value_a_replica_has(kind) -> None:
     role, _ = KINDS[kind]
     wrong = type("Invents", (role,), {"value": lambda self: "Z"})
-    assert play_planted(CRDT, wrong, setup={"type": kind}).verdicts()["as_meant"] == "violated"
+    assert play_planted(CRDT, wrong, "", type=kind).verdicts()["as_meant"] == "violated"
 
 
 @pytest.mark.parametrize(("kind", "tags"), [("compact_or_set", 3), ("optimized_or_set", 1)])

@@ -13,7 +13,7 @@ from playground.session.simulate import Plan, run, simulate
 from protocols.available import dynamo
 from protocols.available.dynamo import Answer, Node, Version, newest
 from tests.helpers import played
-from tests.protocols.available_variants import play_planted
+from tests.protocols.planting import play_planted
 from tests.protocols.searches import search
 
 NAME = "available/dynamo"
@@ -183,7 +183,7 @@ class ReturnsOne(dynamo.Client):
 
 @pytest.mark.parametrize("wrong", [RepliesWithOne, CountsOne, AnswersWithOne, ReturnsOne])
 def test_a_hidden_sibling_is_noticed_wherever_it_is_dropped(wrong) -> None:
-    run = play_planted(NAME, wrong, *SIBLINGS, "finish", setup={"writers": 2})
+    run = play_planted(NAME, wrong, "; ".join([*SIBLINGS, "finish"]), writers=2)
     assert run.verdicts()["siblings_returned"] == "violated"
 
 
@@ -195,7 +195,7 @@ def test_a_write_over_a_version_that_its_client_never_saw_is_noticed() -> None:
             super().put(value, key)
 
     lines = "ask w1 Put value=A key=x", "finish", "ask w2 Put value=B key=x", "finish"
-    verdicts = play_planted(NAME, ClaimsTooMuch, *lines, setup={"writers": 2}).verdicts()
+    verdicts = play_planted(NAME, ClaimsTooMuch, "; ".join(lines), writers=2).verdicts()
     assert (verdicts["on_w_nodes"], verdicts["nothing_lost"]) == ("holds", "violated")
 
 
@@ -218,7 +218,7 @@ def test_a_coordinator_that_asks_no_substitute_is_not_always_writable() -> None:
 
     lines = "crash n2", "crash n3", "ask w1 Put value=A key=x", "finish"
     assert played(NAME, *lines).verdicts()["answered"] == "reached"
-    assert play_planted(NAME, AsksOnlyOwners, *lines).verdicts()["answered"] != "reached"
+    assert play_planted(NAME, AsksOnlyOwners, "; ".join(lines)).verdicts()["answered"] != "reached"
 
 
 # ---- anti-entropy

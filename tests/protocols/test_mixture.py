@@ -12,7 +12,7 @@ from playground.session.simulate import Plan, simulate
 from playground.session.state import cost
 from protocols.available.mixture import PayIn, Server
 from tests.helpers import played
-from tests.protocols.available_variants import play_planted
+from tests.protocols.planting import play_planted
 from tests.protocols.searches import search
 
 MIXTURE = load("available/mixture")
@@ -72,4 +72,4 @@ PAID = "leader * p1; ask p1 PayIn amount=1; ask p1 PayOut amount=1; finish"
 def test_a_broken_promise_is_noticed(wrong, name, script) -> None:
     lines = script.split("; ")
     assert played(MIXTURE.name, *lines).verdicts()[name] == "holds"
-    assert play_planted(MIXTURE.name, wrong, *lines).verdicts()[name] == "violated"
+    assert play_planted(MIXTURE.name, wrong, "; ".join(lines)).verdicts()[name] == "violated"

@@ -237,6 +237,11 @@ PLANTED = [
     ("crdt", "served_at_once"),
     ("rowaa", "conflicts_marked"),
     ("mixture", "deposited_at_once"),
+    ("chandy_lamport", "records_current"),
+    ("fixed_timeout", "misses_counted"),
+    ("fixed_timeout", "outputs_faithful"),
+    ("lease_service", "acquired_is_held"),
+    ("primary_backup", "lease_exclusive"),
 ]
 """Properties that a wrong subclass violates in the protocol's own test file."""
 
@@ -258,14 +263,6 @@ def failing_in_scripts() -> dict[str, set[str]]:
     return found
 
 
-PLANTED = {
-    "coordination/chandy_lamport": {"records_current"},
-    "detectors/fixed_timeout": {"misses_counted", "outputs_faithful"},
-    "leases/lease_service": {"acquired_is_held"},
-    "replication/primary_backup": {"lease_exclusive"},
-}
-"""Properties that a planted mistake breaks in the protocol's own test file."""
-
 RESULT_CHECKS = {"results_correct", "true_results", "lookups_valid", "calendars_valid"}
 RESULT_CHECKS |= {"reads_valid", "results_valid"}
 
@@ -275,7 +272,7 @@ def test_every_property_fails_in_some_test(name):
     """A property that cannot fail promises nothing. Add a known bug, or a run to RUNS."""
     protocol = load(name)
     failing = {broken.lower() for bug in protocol.bugs.values() for broken in bug.breaks}
-    failing |= failing_in_scripts()[name.split("/")[-1]] | PLANTED.get(name, set())
+    failing |= failing_in_scripts()[name.split("/")[-1]]
     failing |= (
         list_noticing(name) if RESULT_CHECKS & {p.name for p in protocol.properties} else set()
     )

@@ -19,7 +19,7 @@ from playground.session.verdicts import bugs
 from protocols.available import rowaa
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, explore
-from tests.protocols.available_variants import play_planted
+from tests.protocols.planting import play_planted
 from tests.protocols.searches import verify
 
 NAME = "available/rowaa"
@@ -235,7 +235,10 @@ def test_a_conflict_that_is_not_marked_is_noticed() -> None:
 
     lines = *SPLIT, "finish"
     assert played(NAME, *lines).verdicts()["conflicts_marked"] == "holds"
-    assert play_planted(NAME, MarksNothing, *lines).verdicts()["conflicts_marked"] == "violated"
+    assert (
+        play_planted(NAME, MarksNothing, "; ".join(lines)).verdicts()["conflicts_marked"]
+        == "violated"
+    )
 
 
 @pytest.mark.parametrize("schedule", ["finish", "run live 100"])
