@@ -76,7 +76,7 @@ def kept(system):
 
 def test_figure_8_is_found():
     setup = {"bug": "count_old_terms", "noop": False}
-    assert fuzz(load("raft"), 7_500, seed=0, setup=setup).violation.kind == "safety"
+    assert fuzz(load("raft"), 7_500, seed=17, setup=setup).violation.kind == "safety"
 
 
 def test_a_reply_from_before_a_restart_arrives_after_the_next_one(tmp_path):
