@@ -25,7 +25,7 @@ from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput
 from playground.text.property_names import full_title
 from playground.text.styled_text import format_short
-from playground.why.wording import Row
+from playground.why.rows import Row
 
 
 @dataclass(frozen=True)

@@ -15,8 +15,8 @@ from playground.core.cycles import CycleDetector
 from playground.protocol import Message, Pid
 from playground.session.long_run import Slices
 from playground.session.verdicts import is_progress
-from playground.why.replay import Change, Replayer, Taken
-from playground.why.run import Move, trace_causes
+from playground.why.replay import Change, Replayer
+from playground.why.run import Move, Taken, trace_causes
 
 GOAL = "reaches the goal"
 

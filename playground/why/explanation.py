@@ -16,9 +16,10 @@ from playground.why.known_bug import Decisive
 from playground.why.lost_state import LostState
 from playground.why.replay import Rerun
 from playground.why.replies import Replies
+from playground.why.rows import USUAL_STYLE, Row, Style
 from playground.why.run import Move, RecordedRun
 from playground.why.waits import Wait
-from playground.why.wording import USUAL_STYLE, Row, Style, describe_causes, describe_verdict
+from playground.why.wording import describe_causes, describe_verdict
 
 
 @dataclass

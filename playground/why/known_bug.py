@@ -18,9 +18,9 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition, advance
 from playground.values import replace
-from playground.why.replay import Change, Replayer, Taken, combine
+from playground.why.replay import Change, Replayer, combine
 from playground.why.rules import Rule, find_rule
-from playground.why.run import START, UNWATCHED, RecordedRun
+from playground.why.run import START, UNWATCHED, RecordedRun, Taken
 from playground.why.subsets import find_remedies
 
 

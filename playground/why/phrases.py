@@ -34,7 +34,7 @@ from playground.text.styled_text import clip, width
 from playground.values import naturally, text
 from playground.why.facts import Fact, Variable, list_changes
 from playground.why.faults import Fault
-from playground.why.run import Move
+from playground.why.run import Move, Taken
 
 VALUE_COLUMNS = 56
 MAX_NAMES = 4
@@ -70,6 +70,10 @@ def name_nodes(pids: Iterable[str]) -> str:
     if len(names) > MAX_NAMES + 1:
         names[MAX_NAMES:] = [f"{len(names) - MAX_NAMES} more"]
     return join_words(names)
+
+
+def name_sent(steps: Sequence[Move | Taken]) -> str:
+    return join_words(sorted({type(e.message).__name__ for s in steps for e in s.result.step.sent}))
 
 
 def format_value(value: Any) -> str:

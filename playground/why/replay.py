@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from playground.core import CannotStep, Deliver, Elapse, Envelope, Fire, Tick
+from playground.core import CannotStep, Deliver, Elapse, Fire, Tick
 from playground.core.errors import NotEnabled
 from playground.core.monitor import Monitor
 from playground.protocol import Property
@@ -30,9 +30,9 @@ from playground.session.transitions import (
     advance,
     record_verdicts,
 )
-from playground.session.verdicts import look_ahead
 from playground.values import replace
-from playground.why.run import START, Move, Origin, RecordedRun, Route, list_origins
+from playground.why.continuation import continue_fairly
+from playground.why.run import START, Move, Origin, RecordedRun, Route, Taken, list_origins
 
 MAX_REPLAYED_STEPS = 40_000
 """The number of steps that all replays for one explanation may take."""
@@ -89,19 +89,6 @@ def combine(changes: Iterable[Change]) -> Change:
     )
 
 
-class Taken(NamedTuple):
-    """A step of a replay. `move` is the index of the move at or after which it was taken."""
-
-    move: int
-    before: State
-    action: SessionAction
-    result: Transition
-
-    @property
-    def delivered(self) -> Envelope | None:
-        return self.result.action.envelope if isinstance(self.result.action, Deliver) else None
-
-
 class Rerun(NamedTuple):
     """Whether a replay fails, with its steps from the first change on.
 
@@ -143,7 +130,9 @@ class Replayer:
             replay.follow(index)
         last = change.at_end(replay.state) if change.at_end else replay.state
         if self.blocked:
-            outcome = yield from self._continue_fairly(last, replay.steps)
+            end = yield from continue_fairly(last, self.property, len(self.run.moves), self.spend)
+            fails, steps = self.property.name not in end.last.goals, replay.steps + end.steps
+            outcome = Rerun(fails, steps, end.last, last.outside, end.repeats)
         else:
             outcome = Rerun(bool(last.broken), replay.steps, last, last.outside)
         return outcome._replace(error=replay.error)
@@ -159,23 +148,6 @@ class Replayer:
         if self.spent > MAX_REPLAYED_STEPS:
             raise OutOfSteps
         return self.spent
-
-    def _continue_fairly(self, state: State, steps: list[Taken]) -> Slices[Rerun]:
-        more: dict[int, Taken] = {}  # by step, because a second schedule may replace the first
-
-        def record(before: State, action: SessionAction, result: Transition) -> None:
-            more[before.step] = Taken(len(self.run.moves), before, action, result)
-
-        looking = look_ahead(state, (self.property,), record)
-        while True:
-            try:
-                next(looking)
-            except StopIteration as stop:
-                period, last = stop.value
-                break
-            yield self.spend()
-        steps += [taken for step, taken in more.items() if step < last.step]
-        return Rerun(self.property.name not in last.goals, steps, last, state.outside, period != 0)
 
 
 class _Replay:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from playground.core import Crash, Deliver, Envelope, World
 from playground.core.assumptions import Breach
@@ -22,9 +22,6 @@ from playground.session.transitions import (
     Transition,
     advance,
 )
-
-if TYPE_CHECKING:
-    from playground.why.replay import Taken
 
 START = -1
 """The index that stands for the initial state, in which nodes may already have sent messages."""
@@ -77,6 +74,19 @@ class Move(NamedTuple):
         if isinstance(self.action, MessageAction | EditInFlight):
             return self.before.flights[self.action.key]
         return None
+
+
+class Taken(NamedTuple):
+    """A step of a replay. `move` is the index of the move at or after which it was taken."""
+
+    move: int
+    before: State
+    action: SessionAction
+    result: Transition
+
+    @property
+    def delivered(self) -> Envelope | None:
+        return self.result.action.envelope if isinstance(self.result.action, Deliver) else None
 
 
 class RecordedRun(NamedTuple):

@@ -18,8 +18,8 @@ from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.values import naturally, replace
 from playground.why.faults import Fault, undo_for, undo_others
-from playground.why.replay import Replayer, Rerun, Taken, combine
-from playground.why.run import Route, route_of
+from playground.why.replay import Replayer, Rerun, combine
+from playground.why.run import Route, Taken, route_of
 from playground.why.subsets import shrink
 
 MAX_TRIES = 32

@@ -21,7 +21,8 @@ from playground.text.property_names import caption
 from playground.text.styled_text import line, plain_text
 from playground.views.node_rows import VariableRow
 from playground.views.view import node_view
-from playground.why import Explanation, wording
+from playground.why import Explanation
+from playground.why import rows as why_rows
 from playground.why.facts import list_changes
 
 SIZE, TEXT_HEIGHT, CROWDED_TEXT_HEIGHT, LAST_ROW = 26, 345, 280, 36
@@ -32,13 +33,13 @@ STEP_INDENT, CODE_INDENT = 130, 250
 
 def draw_why(title: str, run: Snapshot, found: Explanation) -> Iterator[Slide]:
     """Yield the facts and the faults first, and the decisive step last."""
-    sections: list[list[wording.Row]] = []
+    sections: list[list[why_rows.Row]] = []
     for row in found.rows(style=_choose_style(found, run)):
-        sections += [[]] if row.indent < wording.MARGIN else []
+        sections += [[]] if row.indent < why_rows.MARGIN else []
         sections[-1].append(row)
-    sections.sort(key=lambda rows: any(row.indent > wording.MARGIN for row in rows))
+    sections.sort(key=lambda rows: any(row.indent > why_rows.MARGIN for row in rows))
     most = TEXT_HEIGHT if len(run.track.lanes) < 8 else CROWDED_TEXT_HEIGHT
-    pages: list[list[wording.Row]] = [[]]
+    pages: list[list[why_rows.Row]] = [[]]
     for section in sections:
         for rows in [section] if measure_height(_wrap(section, run)) <= most else zip(section):
             spare = 0 if rows[1:] else LAST_ROW  # a single row is not worth a slide
@@ -51,7 +52,7 @@ def draw_why(title: str, run: Snapshot, found: Explanation) -> Iterator[Slide]:
         yield from draw_panels(title, [Panel(_shoot(run, found, rows), place, [], text)])
 
 
-def _choose_style(found: Explanation, run: Snapshot) -> wording.Style:
+def _choose_style(found: Explanation, run: Snapshot) -> why_rows.Style:
     """Name the property, and show collections, as the other slides do.
 
     `why` prints identifiers and exact values, which suit the author of a protocol.
@@ -68,7 +69,7 @@ def _choose_style(found: Explanation, run: Snapshot) -> wording.Style:
                 now, was = spell_none(row.now), spell_none(row.was or "")
                 contrasts[variable] = f"is {now} instead of {was}"
     title = quote_caption(caption(found.failed.name, found.failed.label))
-    return wording.Style(title, "Up to there, the run has no faults", values, contrasts)
+    return why_rows.Style(title, "Up to there, the run has no faults", values, contrasts)
 
 
 def _find_row(pid: Pid, name: str, before: State, after: State) -> VariableRow | None:
@@ -78,14 +79,14 @@ def _find_row(pid: Pid, name: str, before: State, after: State) -> VariableRow |
     return next((r for r in view.rows if nested and r.name == name and r.was is not None), None)
 
 
-def _wrap(rows: Sequence[wording.Row], run: Snapshot) -> list[Row]:
+def _wrap(rows: Sequence[why_rows.Row], run: Snapshot) -> list[Row]:
     """Wrap rows, with the number of a cited step or the version of a rule in the margin."""
     wrapped = []
     for row in rows:
         cells, mark, indent = row.text, line(), 0
-        if row.indent >= wording.MARGIN:
+        if row.indent >= why_rows.MARGIN:
             (text, tag), cells = cells[0], cells[1:]
-            indent = CODE_INDENT if row.indent > wording.MARGIN else STEP_INDENT
+            indent = CODE_INDENT if row.indent > why_rows.MARGIN else STEP_INDENT
             text = text.strip()
             mark = line((f"step {text}" if text.isdecimal() else text, tag))
         cells = cells if indent == CODE_INDENT else run.track.hues.paint(cells, prose=True)
@@ -94,12 +95,12 @@ def _wrap(rows: Sequence[wording.Row], run: Snapshot) -> list[Row]:
     return wrapped
 
 
-def _shoot(run: Snapshot, found: Explanation, rows: Sequence[wording.Row]) -> Shot:
+def _shoot(run: Snapshot, found: Explanation, rows: Sequence[why_rows.Row]) -> Shot:
     """Return the run up to its failure on one page, which has the first decisive step if any."""
     old, bare = run.track, run._replace(verdicts=(), outside=())
     if len(old.lanes) > MAX_LIFELINES:
         return Shot(partial(figures.draw_stage, run), bare)
-    listed = (row for row in rows if row.indent == wording.MARGIN or found.verdict == "violated")
+    listed = (row for row in rows if row.indent == why_rows.MARGIN or found.verdict == "violated")
     cited = frozenset(n for row in listed for n in (row.step, *row.also) if n)
     last = max(min(max(found.step, *cited, 0), run.state.step), old.start.step)
     words = list_words(" ".join(plain_text(row.text) for row in rows))

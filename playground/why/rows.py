@@ -1,0 +1,74 @@
+"""The lines of styled text of which an explanation consists."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, NamedTuple
+
+from playground.text.styled_text import Cell, Line, line, make_visible
+from playground.values import Map
+from playground.why.facts import Fact, Variable
+from playground.why.phrases import name_steps
+
+if TYPE_CHECKING:
+    pass
+
+MAX_FACTS, MAX_FAULTS, MAX_NODES, MAX_CODE_LINES, MAX_DIFFERENCES = 8, 4, 4, 4, 2
+"""How many of each are listed before the rest is counted. JSON has all of them."""
+
+MARGIN = 7
+"""The columns before the text of a row that cites a step."""
+
+
+class Row(NamedTuple):
+    """A line with the step that it is about, if any, and the indentation of its continuation.
+    `also` are further steps that it stands for.
+    """
+
+    text: Line
+    step: int | None = None
+    indent: int = 2
+    also: tuple[int, ...] = ()
+
+
+class Style(NamedTuple):
+    """Wording that replaces the usual one, for readers other than the protocol's author.
+
+    title      the name of the property
+    no_faults  the clause for a run without faults
+    values     the value that a fact sets
+    contrasts  how a variable differs with the bug, as in "is A instead of B"
+    unit       what a step of the run is called
+    """
+
+    title: str = ""
+    no_faults: str = "This run has no faults"
+    values: Mapping[Fact, str] = Map()
+    contrasts: Mapping[Variable, str] = Map()
+    unit: str = "step"
+
+
+USUAL_STYLE = Style()
+
+
+def make_row(*cells: str | Cell, step: int | None = None, indent: int = 2) -> Row:
+    return Row(tuple((make_visible(text), tag) for text, tag in line(*cells)), step, indent)
+
+
+def make_heading(text: str) -> Row:
+    return make_row((text, "strong"))
+
+
+def cite(step: int | None, *cells: str | Cell) -> Row:
+    number = "" if step is None else str(step or "start")
+    return make_row((f"{number:>{MARGIN - 2}}  ", "now"), *cells, step=step, indent=MARGIN)
+
+
+def limit_rows(rows: list[Row], most: int) -> list[Row]:
+    """Keep the first row and the last ones, and count those in between."""
+    if len(rows) <= most + 1:
+        return rows
+    hidden = rows[1 : len(rows) - most + 1]
+    steps = [step for row in hidden if row.step is not None for step in (row.step, *row.also)]
+    more = f"… {len(steps)} more, at {name_steps(steps)}" if steps else f"… {len(hidden)} more"
+    return [rows[0], cite(None, (more, "dim")), *rows[-(most - 1) :]]
