@@ -14,6 +14,7 @@ from playground.why.facts import Fact
 from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
 from playground.why.lost_state import LostState
+from playground.why.races import Race
 from playground.why.replay import Rerun
 from playground.why.replies import Replies
 from playground.why.rows import USUAL_STYLE, Row, Style
@@ -62,6 +63,7 @@ class Explanation:
     escapes: int | None = None
     cycle: list[Move] = field(default_factory=list)
     preemptions: list[Preemption] = field(default_factory=list)
+    race: Race | None = None
     replies: list[Replies] = field(default_factory=list)
     ended: Move | None = None
     stale: dict[int, str] = field(default_factory=dict)

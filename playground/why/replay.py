@@ -6,12 +6,16 @@ origin; if that message was not sent, it takes a new one on the same route.
 
 A safety property fails if it is violated by the end of the schedule. A goal fails unless a fair
 continuation reaches it.
+
+A change of order leaves the schedule more easily than other changes do, and a replay that has left
+it avoids any failure. So such a replay delivers new messages in search of the one that a move
+needs, and a safety property must also survive a fair continuation.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -30,12 +34,19 @@ from playground.session.transitions import (
     advance,
     record_verdicts,
 )
+from playground.session.verdicts import FairRun
 from playground.values import replace
 from playground.why.continuation import continue_fairly
 from playground.why.run import START, Move, Origin, RecordedRun, Route, Taken, list_origins
 
 MAX_REPLAYED_STEPS = 40_000
 """The number of steps that all replays for one explanation may take."""
+
+SETTLING_STEPS = 100
+"""The length of the fair continuation in which a reordered run must not violate the property."""
+
+MAX_CHAIN = 24
+"""The most messages that are delivered in one go because each may trigger others."""
 
 Stepper = Callable[[State, SessionAction, Monitor], Transition]
 """A replacement for `advance`."""
@@ -57,6 +68,19 @@ class Owed(NamedTuple):
     early: bool = False
 
 
+class Flip(NamedTuple):
+    """Messages that arrive just before a move, although in the run they arrive later or never.
+
+    causes   the later moves that they depend on, which are taken first
+    relayed  whether the messages that follow from them arrive before that move too
+    """
+
+    before: int
+    messages: tuple[Origin, ...]
+    causes: tuple[int, ...] = ()
+    relayed: bool = False
+
+
 @dataclass(frozen=True)
 class Change:
     """How a replay differs from the run. Moves are given by index.
@@ -67,6 +91,8 @@ class Change:
     overdue   messages that arrive just before a move, which had made them late
     first     another initial state
     at_end    changes the last state, before the fair continuation
+    flip      puts a race into its other order
+    prompt    the move from which on every message arrives at once, unless a fault befalls it
     """
 
     omitted: frozenset[int] = frozenset()
@@ -75,6 +101,12 @@ class Change:
     overdue: Mapping[int, frozenset[Origin]] = field(default_factory=dict)
     first: State | None = None
     at_end: Callable[[State], State] | None = None
+    flip: Flip | None = None
+    prompt: int | None = None
+
+    @property
+    def reorders(self) -> bool:
+        return self.prompt is not None or self.flip is not None
 
 
 def combine(changes: Iterable[Change]) -> Change:
@@ -108,12 +140,16 @@ class Rerun(NamedTuple):
 class Replayer:
     """Replays one run for one property, within a budget of steps."""
 
-    def __init__(self, run: RecordedRun, failed: Property, blocked: bool) -> None:
+    def __init__(
+        self, run: RecordedRun, failed: Property, blocked: bool, watched: Sequence[Property] = ()
+    ) -> None:
+        """`watched` are further properties, whose verdicts the states of a replay record."""
         self.run, self.property, self.blocked = run, failed, blocked
         self.spent = 0
-        self.monitor = Monitor([failed], run.first.world.rules.observed)
+        self.monitor = Monitor([failed, *watched], run.first.world.rules.observed)
         self.known = frozenset(run.origins.values())
         self.last_use = {move.message: i for i, move in enumerate(run.moves) if move.message}
+        self.arrival = {move.message: i for i, move in enumerate(run.moves) if move.delivered}
         self.last_fault = {
             move.message: index
             for index, move in enumerate(run.moves)
@@ -124,18 +160,32 @@ class Replayer:
         """Replay the run with a change. Raises OutOfSteps."""
         replay = _Replay(self, change)
         for index in range(replay.begin, len(self.run.moves)):
-            if replay.state.broken and not self.blocked:
+            if self._is_violated(replay.state) and not self.blocked:
                 break
             yield self.spend()
             replay.follow(index)
+        if change.reorders:
+            replay.release_all()
+            yield from () if self.blocked else self._settle(replay)
         last = change.at_end(replay.state) if change.at_end else replay.state
         if self.blocked:
             end = yield from continue_fairly(last, self.property, len(self.run.moves), self.spend)
             fails, steps = self.property.name not in end.last.goals, replay.steps + end.steps
             outcome = Rerun(fails, steps, end.last, last.outside, end.repeats)
         else:
-            outcome = Rerun(bool(last.broken), replay.steps, last, last.outside)
+            outcome = Rerun(self._is_violated(last), replay.steps, last, last.outside)
         return outcome._replace(error=replay.error)
+
+    def _is_violated(self, state: State) -> bool:
+        return any(broken.property == self.property.name for broken in state.broken)
+
+    def _settle(self, replay: _Replay) -> Slices[None]:
+        schedule = FairRun()
+        for _ in range(SETTLING_STEPS):
+            action = None if self._is_violated(replay.state) else schedule.next(replay.state)
+            if action is None or not replay.take_extra(len(self.run.moves), action):
+                break
+            yield self.spent
 
     def is_remedy(self, change: Change) -> Slices[bool]:
         """Check whether a change avoids the failure, other than by making the code raise."""
@@ -158,11 +208,14 @@ class _Replay:
         self._moves = run.moves
         changed = [*change.omitted, *change.steppers, *change.overdue]
         changed += [owed.since for owed in change.owed]
+        changed += [change.flip.before] if change.flip else []
+        changed += [] if change.prompt is None else [change.prompt]
         if run.moves and not replayer.blocked:  # the violation may be a transition
             changed.append(len(run.moves) - 1)
         self.begin = 0 if change.first else min(changed, default=len(run.moves))
         self.steps: list[Taken] = []
         self.error = ""
+        self._done: set[int] = set()  # the moves that have been taken ahead of their turn
         if change.first:
             state, origins = change.first, dict(list_origins(START, 0, change.first))
         else:
@@ -189,20 +242,84 @@ class _Replay:
 
     def follow(self, index: int) -> None:
         """Take a move of the run, if it is still possible, and then deliver what is owed."""
-        move = self._moves[index]
+        move, flip = self._moves[index], self._change.flip
+        if flip and flip.before == index:
+            self._hasten(flip)
+        if self._change.prompt is not None:
+            self._deliver_chains(index, 0)
         if isinstance(move.action, Tick) or _is_deadline(move):
             self._deliver(index, self._is_new)
         if index in self._change.overdue:
             self._deliver(index, self._change.overdue[index].__contains__, early=True)
         if index in self._change.omitted:
             self._keep_unedited(index, move)
-        elif action := self._adapt(move):
-            if isinstance(action, MessageAction) and isinstance(move.result.action, Deliver):
-                self._deliver_new_before(index, action.key)
-            self._take(index, index, action, self._change.steppers.get(index, advance))
+        elif index not in self._done:
+            self._repeat(index, index)
         for since, includes, early in self._change.owed:
             if since <= index:
                 self._deliver(index, includes, early)
+
+    def _repeat(self, index: int, repeated: int) -> None:
+        move = self._moves[repeated]
+        if move.message and self._change.reorders:
+            self._catch_up(index, move)
+        if action := self._adapt(move):
+            if isinstance(action, MessageAction) and isinstance(move.result.action, Deliver):
+                self._deliver_new_before(index, action.key)
+            self._take(index, repeated, action, self._change.steppers.get(repeated, advance))
+
+    def _hasten(self, flip: Flip) -> None:
+        """Deliver the messages of a flip, after their causes and those ahead on a FIFO link."""
+        for cause in flip.causes:
+            self._replayer.spend()
+            self._repeat(flip.before, cause)
+            self._done.add(cause)
+        known = len(self._sent)
+        for origin in flip.messages:
+            for each in [*self._list_ahead(origin), origin]:
+                self._deliver_now(flip.before, each)
+        if flip.relayed:
+            self._deliver_chains(flip.before, known)
+
+    def _list_ahead(self, origin: Origin) -> list[Origin]:
+        if not self.state.world.rules.model.fifo or origin not in self._keys:
+            return []
+        earlier = self._sent[: self._sent.index(origin)] if origin in self._sent else []
+        return [other for other in earlier if other.route[:2] == origin.route[:2]]
+
+    def _deliver_chains(self, index: int, known: int) -> None:
+        """Deliver the messages after the first `known` ones, and those that follow from them."""
+        last = len(self.steps) + MAX_CHAIN
+        while known < len(self._sent) and len(self.steps) < last:
+            if self._replayer.last_fault.get(self._sent[known], START) < index:
+                self._deliver_now(index, self._sent[known])
+            known += 1
+
+    def _catch_up(self, index: int, move: Move) -> None:
+        """Deliver new messages until the one that a move acts on has been sent."""
+        for _ in range(MAX_CHAIN):
+            if move.message in self._keys or self._find_message(move) is not None:
+                return
+            new = (origin for origin in self._sent if self._is_new(origin))
+            if not any(self._deliver_now(index, origin) for origin in new):
+                return
+
+    def _deliver_now(self, index: int, origin: Origin) -> bool:
+        """Deliver a message if that is possible, in place of any later move that delivers it."""
+        key = self._keys.get(origin, -1)
+        if key in self.state.flights and self.state.flights[key].held:
+            self.take_extra(index, MessageAction("release", key))
+        flight = self.state.flights.get(key)
+        if flight is None or why_not_deliverable(self.state, flight):
+            return False
+        self._replayer.spend()
+        arrival = self._replayer.arrival.get(origin)
+        return self._take(index, arrival, MessageAction("deliver", key), advance)
+
+    def release_all(self) -> None:
+        for flight in self.state.in_flight():
+            if flight.held:
+                self.take_extra(len(self._moves), MessageAction("release", flight.key))
 
     def _deliver_new_before(self, index: int, key: int) -> None:
         """On a FIFO link, deliver the new messages that this one would otherwise overtake."""
@@ -273,21 +390,28 @@ class _Replay:
             if last_use.get(origin, START) > index or why_not_deliverable(self.state, flight):
                 waiting.append(origin)
                 continue
-            self._replayer.spend()
-            extra = len(self._moves) + len(self.steps)  # the index of no move
-            self._take(index, extra, MessageAction("deliver", flight.key), advance)
+            self.take_extra(index, MessageAction("deliver", flight.key))
 
-    def _take(self, index: int, sender: int, action: SessionAction, stepper: Stepper) -> None:
+    def take_extra(self, index: int, action: SessionAction) -> bool:
+        """Take a step that repeats no move of the run."""
+        self._replayer.spend()
+        return self._take(index, None, action, advance)
+
+    def _take(
+        self, index: int, repeated: int | None, action: SessionAction, stepper: Stepper
+    ) -> bool:
         try:
             before, result = self.state, stepper(self.state, action, self._replayer.monitor)
         except NotEnabled:
-            return
+            return False
         except CannotStep as error:
             self.error = self.error or str(error)
-            return
+            return False
+        sender = len(self._moves) + len(self.steps) if repeated is None else repeated
         self.state = result.state
-        self.steps.append(Taken(index, before, action, result))
+        self.steps.append(Taken(index, before, action, result, repeated))
         self._register(list_origins(sender, before.keys, result.state))
+        return True
 
 
 def _is_deadline(move: Move) -> bool:

@@ -6,12 +6,13 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from playground.core import Crash, Deliver, Envelope, World
+from playground.core import CannotStep, Crash, Deliver, Envelope, World
 from playground.core.assumptions import Breach
 from playground.core.monitor import Monitor
 from playground.protocol import Pid
 from playground.protocol.events import Path
 from playground.session.long_run import Slices
+from playground.session.schedule import FairSchedule
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import (
@@ -77,12 +78,17 @@ class Move(NamedTuple):
 
 
 class Taken(NamedTuple):
-    """A step of a replay. `move` is the index of the move at or after which it was taken."""
+    """A step of a replay.
+
+    move     the index of the move at or after which it was taken
+    repeats  the index of the move that it repeats, if any
+    """
 
     move: int
     before: State
     action: SessionAction
     result: Transition
+    repeats: int | None = None
 
     @property
     def delivered(self) -> Envelope | None:
@@ -133,16 +139,33 @@ def trace_causes(steps: Sequence[Move | Taken]) -> list[int]:
 def read_run(session: Session, last: int) -> Slices[RecordedRun]:
     state = session.history.at(0)
     run = RecordedRun(state, [], dict(list_origins(START, 0, state)))
-    for index, (step, action) in enumerate(_order_actions(session, last)):
+    for step, action in _order_actions(session, last):
         yield 0
-        result = advance(state, action, UNWATCHED)
-        message = None
-        if isinstance(action, MessageAction | EditInFlight):
-            message = run.origins[action.key]
-        run.moves.append(Move(step, action, message, state, result))
-        run.origins.update(list_origins(index, state.keys, result.state))
-        state = result.state
+        _append(run, step, action)
     return run
+
+
+def add_deliveries(run: RecordedRun, most: int) -> RecordedRun:
+    """Return a longer run, in which the messages arrive in a fair order while no timer fires."""
+    longer, schedule = RecordedRun(run.first, [*run.moves], {**run.origins}), FairSchedule()
+    for _ in range(most):
+        action = schedule.pending(longer.last)
+        if not isinstance(action, MessageAction):
+            break
+        try:
+            _append(longer, longer.last.step + 1, action)
+        except CannotStep:
+            break
+    return longer
+
+
+def _append(run: RecordedRun, step: int, action: SessionAction) -> None:
+    state, message = run.last, None
+    result = advance(state, action, UNWATCHED)
+    if isinstance(action, MessageAction | EditInFlight):
+        message = run.origins[action.key]
+    run.origins.update(list_origins(len(run.moves), state.keys, result.state))
+    run.moves.append(Move(step, action, message, state, result))
 
 
 def _order_actions(session: Session, last: int) -> list[tuple[int, SessionAction]]:

@@ -16,6 +16,7 @@ from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
 from playground.why.lost_state import LostState
 from playground.why.phrases import format_value, name_nodes, name_steps
+from playground.why.race_wording import describe_race
 from playground.why.replies import Replies
 from playground.why.rows import (
     MARGIN,
@@ -94,6 +95,8 @@ def _describe_replays(found: Explanation, moves: dict[int, Move], style: Style) 
             yield from limit_rows(
                 [cite(n, (text, "warn")) for n, text in texts.items()], MAX_FAULTS
             )
+    if found.race:
+        yield from describe_race(found.race, bool(found.stalled), found.step, style.unit)
     yield from _describe_faults(found, style)
     if found.lost:
         outcome = "The goal is reached" if found.stalled else "This schedule does not violate it"
