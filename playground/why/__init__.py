@@ -1,7 +1,8 @@
 """Explains a violated property or a blocked goal.
 
-Every statement comes from a replay or from evaluating the property on a changed state; nothing is
-ranked by suspicion. A statement that something is needed holds for the given schedule only.
+Every statement comes from a replay or from evaluating the property on a changed state. A statement
+that something is needed holds for the given schedule only. Of several true ones about races, a
+ranking chooses one.
 """
 
 from playground.why.analysis import explain, explain_in_slices

@@ -18,6 +18,7 @@ from playground.why.facts import find_facts
 from playground.why.faults import find_needed, list_faults
 from playground.why.known_bug import find_decisive
 from playground.why.lost_state import find_lost_state
+from playground.why.race_ranking import Clues
 from playground.why.races import find_race
 from playground.why.replay import MAX_REPLAYED_STEPS, Change, OutOfSteps, Replayer
 from playground.why.replies import find_replies
@@ -163,5 +164,5 @@ def _replay(
         found.waits[index] = yield from find_enough(
             replayer, wait, stalled.last.world, found.faults, needed
         )
-    fact_steps = {fact.step for fact in found.facts}
-    found.race = yield from find_race(session, replayer, needed, fact_steps)
+    clues = Clues(needed, decisive)
+    found.race = yield from find_race(session, replayer, clues)

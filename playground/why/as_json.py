@@ -7,7 +7,9 @@ from typing import TYPE_CHECKING, Any
 from playground.values import text
 from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
+from playground.why.other_order import Effect
 from playground.why.phrases import describe_fact, describe_faults
+from playground.why.race import LateMessage, Race
 
 if TYPE_CHECKING:
     from playground.why.explanation import Explanation
@@ -49,6 +51,7 @@ def to_json(found: Explanation) -> dict[str, Any]:
             | {"enough": w.enough}
             for w in found.waits
         ],
+        "race": _race_json(found.race) if found.race else None,
         "cycle": [found.cycle[0].step, found.cycle[-1].step] if found.cycle else None,
         "preemptions": [
             {"step": p.move.step, "node": p.pid, "victim": p.victim} for p in found.preemptions
@@ -84,3 +87,38 @@ def _bug_json(bug: Decisive) -> dict[str, Any]:
         "correct": right._asdict() if right else None,
         "error": bug.error or None,
     }
+
+
+def _race_json(race: Race) -> dict[str, Any]:
+    difference = race.difference
+    return {
+        "late": [*map(_late_json, race.late)],
+        "before": race.rival.step,
+        "node": difference.pid,
+        "would": [*map(_effect_json, difference.gained)],
+        "would_not": [*map(_effect_json, difference.spared)],
+        "fields": [
+            {"step": difference.step, "field": variable.dotted}
+            | {"would_be": text(other), "is": text(actual)}
+            for variable, other, actual in difference.fields
+        ],
+        "other_order": {"after": race.script.first, "commands": race.script.commands},
+    }
+
+
+def _late_json(late: LateMessage) -> dict[str, Any]:
+    envelope = late.envelope
+    return {
+        "message": text(envelope.message),
+        "from": envelope.src,
+        "to": envelope.dst,
+        "sent": late.sent,
+        "arrives": late.arrives,
+        "lost": late.lost,
+    }
+
+
+def _effect_json(effect: Effect) -> dict[str, Any]:
+    if effect.to is None:
+        return {"output": text(effect.event)}
+    return {"message": text(effect.event), "to": effect.to}

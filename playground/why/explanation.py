@@ -14,7 +14,7 @@ from playground.why.facts import Fact
 from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
 from playground.why.lost_state import LostState
-from playground.why.races import Race
+from playground.why.race import Race
 from playground.why.replay import Rerun
 from playground.why.replies import Replies
 from playground.why.rows import USUAL_STYLE, Row, Style
@@ -39,6 +39,7 @@ class Explanation:
     stalled  the fair continuation that does not reach the goal
     escapes  the length of a fair continuation that does reach it
     cycle    the last moves of a livelock that lead back to their first state
+    race     a race that the schedule needs, if one was found
     ended    for a goal that failed only for a while: a later step at which it no longer does
     stale    the stale answers of a real program's services, by step
     suspects likewise, its writes over an unread value, or the messages of its storm
@@ -82,6 +83,7 @@ class Explanation:
         steps = {*self.decisive, *self.stale, *self.suspects, *(fact.step for fact in self.facts)}
         steps.update(fault.move.step for fault in self.needed or ())
         steps.update(each.move.step for each in self.preemptions)
+        steps.update(self.race.steps if self.race else ())
         steps.update([self.step] if self.verdict == "violated" else [])
         return tuple(sorted(steps - {0}))
 

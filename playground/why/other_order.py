@@ -1,18 +1,21 @@
-"""Reads a replay in the other order of a race: what a node does differently, and how to play it."""
+"""A replay in the other order of a race: what a node does differently, and how to play it."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from copy import copy
+from itertools import takewhile
 from typing import Any, NamedTuple
 
-from playground.core import Crash
+from playground.core import Crash, Elapse, Envelope, Fire, Tick
 from playground.protocol import Message, Output, Pid
 from playground.protocol.events import Emit, Send
 from playground.session.events import spell
 from playground.session.session import Session
+from playground.session.transitions import is_choice
 from playground.text.errors import BadInput
 from playground.why.facts import Variable, list_changes
+from playground.why.replay import Flip, Rerun
 from playground.why.run import Move, Taken
 
 
@@ -23,18 +26,25 @@ class Effect(NamedTuple):
     to: Pid | None = None
 
 
+class Contrast(NamedTuple):
+    variable: Variable
+    other: Any
+    actual: Any
+
+
 class Difference(NamedTuple):
     """How a node behaves in the other order, from the rival on.
 
     gained  effects that it has there, and never in the run
     spared  effects that it has in the run, and never there
-    field   failing those, a variable with its values there and in the run, after the racing steps
+    fields  failing those, how its variables differ once the schedule has come to `step`
     """
 
     pid: Pid
     gained: tuple[Effect, ...] = ()
     spared: tuple[Effect, ...] = ()
-    field: tuple[Variable, Any, Any] | None = None
+    fields: tuple[Contrast, ...] = ()
+    step: int | None = None
 
 
 class Script(NamedTuple):
@@ -44,37 +54,113 @@ class Script(NamedTuple):
     commands: tuple[str, ...]
 
 
-def compare_orders(
-    moves: Sequence[Move], steps: Sequence[Taken], pid: Pid, rival: int, arrival: int | None
-) -> Difference | None:
-    """Return the difference that is nearest to the race, or None if the node shows none.
+class OtherOrder(NamedTuple):
+    """The `outcome` of a `flip`, for a `blocked` goal or else for a safety property."""
+
+    flip: Flip
+    outcome: Rerun
+    blocked: bool
+
+    @property
+    def hastened(self) -> list[Taken]:
+        """The steps that are taken ahead of the rival."""
+        rival = self.flip.before
+        at_rival = (taken for taken in self.outcome.steps if taken.move == rival)
+        return [*takewhile(lambda taken: taken.repeats != rival, at_rival)]
+
+    @property
+    def arrived(self) -> list[Envelope]:
+        return [taken.delivered for taken in self.hastened if taken.delivered]
+
+    def has_arrived(self, sent: Envelope) -> bool:
+        """Check that a message is ahead of the rival, with the contents that it has in the run."""
+        wanted = sent.src, sent.dst, sent.message
+        return any((each.src, each.dst, each.message) == wanted for each in self.arrived)
+
+    def compare(
+        self, moves: Sequence[Move], end: int, pid: Pid, arrival: int | None
+    ) -> Difference | None:
+        """Return the difference that is nearest to the race, or None if the node shows none.
+
+        `arrival` is the move that delivers the late message. Those from `end` on only continue the
+        run, so they cannot be cited.
+        """
+        rival = self.flip.before
+        sides = _Sides(moves, self._list_shown(end), self.outcome.steps, rival, pid)
+
+        def list_differences() -> Iterator[Difference | None]:
+            yield sides.compare_move(rival)
+            if arrival is not None and arrival < end:
+                yield sides.compare_move(arrival)
+                yield sides.compare_fields(arrival)
+            yield sides.compare_fields(rival)
+            yield from map(sides.compare_move, range(rival + 1, end))
+            yield from (sides.compare_effects([], [taken]) for taken in sides.shown)
+
+        return next(filter(None, list_differences()), None)
+
+    def _list_shown(self, end: int) -> list[Taken]:
+        """Return the steps worth watching: no timeouts after the schedule, unless for the goal."""
+
+        def is_shown(taken: Taken) -> bool:
+            is_idle = isinstance(taken.action, Fire | Tick | Elapse) and not is_choice(taken.action)
+            return self.blocked or taken.move < end or not is_idle
+
+        return [*takewhile(is_shown, self.outcome.steps)]
+
+    def write_script(self, session: Session, end: int) -> Script | None:
+        """Return the replay as commands, or None unless a session that runs them ends alike."""
+        steps = self._list_shown(end)
+        script = Script(steps[0].before.step, tuple(_spell_steps(steps)))
+        other = copy(session)
+        other.history, other.listeners, other.transcript = session.history.alone(), [], []
+        other.history.go(script.first)
+        try:
+            for command in script.commands:
+                other.say(command)
+        except BadInput:
+            return None
+        return script if other.world == steps[-1].result.state.world else None
+
+
+class _Sides:
+    """One node in the run and in the replay, from the rival on.
 
     An effect counts only if the other side lacks it altogether, so that "would not send" is not
     true of one step and false of the next.
     """
-    steps = [taken for taken in steps if taken.move >= rival]
-    repeated = {taken.repeats: taken for taken in steps}
-    in_run, in_replay = {*_list_effects(moves[rival:], pid)}, {*_list_effects(steps, pid)}
 
-    def compare_effects(old: Sequence[Move], new: Sequence[Taken]) -> Difference | None:
-        gained = (effect for effect in _list_effects(new, pid) if effect not in in_run)
-        spared = (effect for effect in _list_effects(old, pid) if effect not in in_replay)
-        found = Difference(pid, tuple(dict.fromkeys(gained)), tuple(dict.fromkeys(spared)))
-        return found if found.gained or found.spared else None
+    def __init__(
+        self, moves: Sequence[Move], shown: list[Taken], steps: list[Taken], rival: int, pid: Pid
+    ) -> None:
+        self._moves, self._rival, self._pid = moves, rival, pid
+        self.shown = [taken for taken in shown if taken.move >= rival]
+        self._repeated = {taken.repeats: taken for taken in self.shown}
+        self._in_run = {*_list_effects(moves[rival:], pid)}
+        self._in_replay = {*_list_effects([t for t in steps if t.move >= rival], pid)}
 
-    def compare_move(index: int) -> Difference | None:
-        return compare_effects([moves[index]], [repeated[index]] if index in repeated else [])
+    def compare_effects(self, old: Sequence[Move], new: Sequence[Taken]) -> Difference | None:
+        gained = dict.fromkeys(e for e in _list_effects(new, self._pid) if e not in self._in_run)
+        spared = dict.fromkeys(e for e in _list_effects(old, self._pid) if e not in self._in_replay)
+        return Difference(self._pid, (*gained,), (*spared,)) if gained or spared else None
 
-    def list_differences() -> Iterator[Difference | None]:
-        yield compare_move(rival)
-        if arrival is not None and arrival < len(moves):
-            yield compare_move(arrival)
-            yield _compare_fields(moves[arrival], steps, pid, arrival)
-        yield _compare_fields(moves[rival], steps, pid, rival)
-        yield from map(compare_move, range(rival + 1, len(moves)))
-        yield from (compare_effects([], [taken]) for taken in steps)
+    def compare_move(self, index: int) -> Difference | None:
+        return self.compare_effects([self._moves[index]], self._list_repeats(index))
 
-    return next(filter(None, list_differences()), None)
+    def _list_repeats(self, index: int) -> list[Taken]:
+        return [self._repeated[index]] if index in self._repeated else []
+
+    def compare_fields(self, index: int) -> Difference | None:
+        """Compare the node after a move. The variables that the rival sets come first."""
+        move = self._moves[index]
+        reached = [taken for taken in self.shown if taken.move <= index][-1].result.state
+        changes = list_changes(reached.world, move.after.world)
+        fields = [Contrast(*change) for change in changes if change[0].pid == self._pid]
+        rivals: list[Move | Taken] = [self._moves[self._rival], *self._list_repeats(self._rival)]
+        worlds = ((step.before.world, step.result.state.world) for step in rivals)
+        touched = {variable for pair in worlds for variable, _, _ in list_changes(*pair)}
+        fields.sort(key=lambda contrast: contrast.variable not in touched)
+        return Difference(self._pid, fields=tuple(fields), step=move.step) if fields else None
 
 
 def _list_effects(steps: Sequence[Move | Taken], pid: Pid) -> Iterator[Effect]:
@@ -84,29 +170,6 @@ def _list_effects(steps: Sequence[Move | Taken], pid: Pid) -> Iterator[Effect]:
             yield Effect(effect.output)
         elif isinstance(effect, Send) and effect.to != pid:
             yield Effect(effect.message, effect.to)
-
-
-def _compare_fields(move: Move, steps: Sequence[Taken], pid: Pid, index: int) -> Difference | None:
-    """Compare a node after a move with the replay once it has come as far in the schedule."""
-    reached = [taken for taken in steps if taken.move <= index]
-    for variable, old, new in list_changes(move.after.world, reached[-1].result.state.world):
-        if variable.pid == pid:
-            return Difference(pid, field=(variable, new, old))
-    return None
-
-
-def write_script(session: Session, steps: Sequence[Taken]) -> Script | None:
-    """Return a replay as commands, or None unless a session that executes them ends as it does."""
-    script = Script(steps[0].before.step, tuple(_spell_steps(steps)))
-    other = copy(session)
-    other.history, other.listeners, other.transcript = session.history.alone(), [], []
-    other.history.go(script.first)
-    try:
-        for command in script.commands:
-            other.say(command)
-    except BadInput:
-        return None
-    return script if other.world == steps[-1].result.state.world else None
 
 
 def _spell_steps(steps: Sequence[Taken]) -> Iterator[str]:

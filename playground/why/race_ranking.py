@@ -1,8 +1,8 @@
 """Lists the races of a run, the most telling first.
 
-A race is a message and a move that it could have preceded, its rival. A minimal counterexample needs
-every one of its steps, so the other order of many a race avoids the failure. The ranking prefers
-the orders that an author least expects.
+A race is a message and a move that it could have preceded, its rival. A minimal counterexample
+needs every one of its steps, so several races may each avoid the failure in their other order. The
+ranking prefers the order that an author least expects.
 """
 
 from __future__ import annotations
@@ -25,45 +25,52 @@ DELAYS = frozenset({"drop", "duplicate", "reorder", "timing"})
 class Rank(NamedTuple):
     """What makes a race worth naming, the most important first.
 
+    under_way  the message, or one that led to it, was in flight, so that no timer must fire sooner
     overtaken  a move that led to the message also led to the rival, by as many messages or more
     on_link    a younger message of the same sender arrived first
-    at_fault   the race is with a crash or suspicion that the schedule needs
-    clashes    the rival, or the arrival, set off a clashing fact
-    related    a move that led to the message happens before the rival
+    at_fault   the race is with a crash or suspicion that the schedule needs, or with a known bug
     direct     the rival is a move of the receiver
-    in_flight  the message had been sent before the rival
-    rival      the index of the rival, since the last chance tells the most
+    older      the message was sent before the one that the rival delivers, if any
+    arrives    the message does arrive in the run, so it is late and not merely missing
+    delay      the number of moves from the sending to the rival
     """
 
+    under_way: bool
     overtaken: bool
     on_link: bool
     at_fault: bool
-    clashes: bool
-    related: bool
     direct: bool
-    in_flight: bool
-    rival: int
+    older: bool
+    arrives: bool
+    delay: int
 
 
 class Candidate(NamedTuple):
     rank: Rank
     message: Origin
+    rival: int
 
 
-def list_candidates(
-    order: CausalOrder, rivals: range, needed: Sequence[Fault], fact_steps: Collection[int]
-) -> list[Candidate]:
-    clashing = [index for index in rivals if order.moves[index].step in fact_steps]
-    leading = {i for c in clashing for i in (c, *order.trace_back(order.moves[c].message))}
-    faults = [fault for fault in needed if fault.kind not in DELAYS]
+class Clues(NamedTuple):
+    """What the rest of the explanation has found.
+
+    needed    the faults that the schedule needs
+    decisive  the steps at which the correct code avoids the failure
+    """
+
+    needed: Sequence[Fault]
+    decisive: Collection[int]
+
+
+def list_candidates(order: CausalOrder, rivals: range, clues: Clues) -> list[Candidate]:
+    ranker = _Ranker(order, rivals, clues)
     candidates = [
-        Candidate(_rank(order, message, rival, faults, leading), message)
+        Candidate(ranker.rank(message, rival), message, rival)
         for rival in rivals
         for message in _list_racing(order, rival)
     ]
-    if faults:  # they explain the run, unless a message was plainly late as well
-        candidates = [each for each in candidates if each.rank.overtaken or each.rank.at_fault]
-    return sorted(candidates, key=lambda each: (each.rank, -each.message.move), reverse=True)
+    telling = (each for each in candidates if ranker.adds_to_clues(each.rank))
+    return sorted(telling, key=lambda each: (each.rank, each.rival), reverse=True)
 
 
 def could_precede(order: CausalOrder, message: Origin, rival: int) -> bool:
@@ -88,47 +95,81 @@ def find_suspect(move: Move) -> Pid | None:
 
 
 def _list_racing(order: CausalOrder, rival: int) -> Iterator[Origin]:
-    """Yield the messages to the rival's node, and those whose answers might have got there."""
+    """Yield the messages that race with a move.
+
+    A crash point would interrupt another step if a message came in between, so it has no rivals.
+    """
+    move = order.moves[rival]
+    if move.before.world.crash_points or move.after.world.crash_points:
+        return
+    for message, envelope in order.sent.items():
+        is_copy = envelope == move.delivered
+        if not is_copy and _may_affect(order, message, rival):
+            yield from [message] if could_precede(order, message, rival) else []
+
+
+def _may_affect(order: CausalOrder, message: Origin, rival: int) -> bool:
+    """Check whether a message goes to the rival's node, or one that follows from it might."""
     move = order.moves[rival]
     node = find_node(move)
-    is_sudden = is_timeout(move) or find_suspect(move) or isinstance(move.action, Elapse)
-    for message in order.sent:
-        is_under_way = message.move < rival and (is_sudden or message not in order.arrival)
-        is_racing = message.route.dst == node or (is_under_way and (node or is_sudden))
-        if is_racing and could_precede(order, message, rival):
-            yield message
+    if node == message.route.dst:
+        return True
+    if message.move >= rival:
+        return False
+    if is_timeout(move) or find_suspect(move) or isinstance(move.action, Elapse):
+        return True
+    # If the message arrives in the run, then those that follow from it are candidates themselves.
+    is_fellow = message.move in order.trace_back(move.message)
+    return node is not None and message not in order.arrival and not is_fellow
 
 
-def _rank(
-    order: CausalOrder, message: Origin, rival: int, faults: list[Fault], leading: set[int]
-) -> Rank:
-    direct = find_node(order.moves[rival]) in (message.route.dst, None)
-    overtaken, related = _compare_paths(order, message, rival)
-    overtaken &= direct
-    return Rank(
-        overtaken,
-        on_link=overtaken and order.find_overtaker(message, rival) is not None,
-        at_fault=any(_is_involved(order, fault, message, rival) for fault in faults),
-        clashes=not leading.isdisjoint({rival, order.arrival.get(message)}),
-        related=related,
-        direct=direct,
-        in_flight=message.move < rival,
-        rival=rival,
-    )
+class _Ranker:
+    def __init__(self, order: CausalOrder, rivals: range, clues: Clues) -> None:
+        self._order, moves = order, order.moves
+        self._faults = [fault for fault in clues.needed if fault.kind not in DELAYS]
+        self._decisive = {index for index in rivals if moves[index].step in clues.decisive}
+        self._has_bug, self._end = bool(clues.decisive), rivals.stop
+
+    def adds_to_clues(self, rank: Rank) -> bool:
+        """A known bug or a fault explains the run, unless a message was plainly late as well."""
+        if self._has_bug:
+            return rank.at_fault or rank.on_link
+        return rank.at_fault or rank.overtaken or not self._faults
+
+    def rank(self, message: Origin, rival: int) -> Rank:
+        order, move = self._order, self._order.moves[rival]
+        direct = find_node(move) in (message.route.dst, None)
+        overtaken = direct and _is_overtaken(order, message, rival)
+        causes = (order.moves[index] for index in order.past(message.move) if index > rival)
+        racing = {rival, order.arrival.get(message)}
+        if self._has_bug:
+            at_fault = not self._decisive.isdisjoint(racing)
+        else:
+            at_fault = any(_is_involved(order, fault, message, rival) for fault in self._faults)
+        return Rank(
+            under_way=not any(map(is_timeout, causes)),
+            overtaken=overtaken,
+            on_link=overtaken and order.find_overtaker(message, rival) is not None,
+            at_fault=at_fault,
+            direct=direct,
+            older=message.move < (move.message.move if move.message else rival),
+            arrives=order.arrival.get(message, self._end) < self._end,
+            delay=rival - message.move,
+        )
 
 
-def _compare_paths(order: CausalOrder, message: Origin, rival: int) -> tuple[bool, bool]:
-    """Return whether a message was overtaken, and whether it is related to its rival.
+def _is_overtaken(order: CausalOrder, message: Origin, rival: int) -> bool:
+    """Check whether a message took a path no longer than its rival's, and still came second.
 
     The two paths fork at the last move that led to the message and happens before the rival. Fellow
-    replies to one broadcast are not related: they are meant to arrive in any order.
+    replies to one broadcast do not count: they are meant to arrive in any order.
     """
-    chain, past = order.trace_back(message), order.past(rival)
-    for hops, fork in enumerate(chain, 1):
+    past = order.past(rival)
+    for hops, fork in enumerate(order.trace_back(message), 1):
         if fork in past:
-            related = fork not in order.trace_back(order.moves[rival].message)
-            return past[fork] > hops or (past[fork] == hops and related), related
-    return False, False
+            is_fellow = fork in order.trace_back(order.moves[rival].message)
+            return past[fork] > hops if is_fellow else past[fork] >= hops
+    return False
 
 
 def _is_involved(order: CausalOrder, fault: Fault, message: Origin, rival: int) -> bool:

@@ -4,27 +4,37 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from playground.core import Envelope
+from playground.core import Envelope, Fire
 from playground.text.english import join_words
 from playground.why import phrases
-from playground.why.other_order import Difference, Effect
+from playground.why.other_order import Contrast, Difference, Effect
 from playground.why.phrases import format_value, name_nodes
-from playground.why.races import LateMessage, Race
-from playground.why.rows import Row, cite, make_heading
-
-MAX_EFFECTS = 2
+from playground.why.race import LateMessage, Race
+from playground.why.race_ranking import is_timeout
+from playground.why.rows import MAX_DIFFERENCES, Row, cite, make_heading
+from playground.why.run import Move
 
 
 def describe_race(race: Race, blocked: bool, last: int, unit: str) -> Iterator[Row]:
-    """Yield a heading, the late message, the step that it had to precede, and the difference."""
+    """Yield a heading, the late message, the step that it had to precede, and the difference.
+
+    `last` is the last step of the run.
+    """
     first = race.late[0]
     yield make_heading("A race that this schedule needs:")
     fate = f" {_describe_fate(first, last, unit)}{_describe_context(race, unit)}"
-    yield cite(first.sent, (_name_messages([first.envelope]), "warn"), fate)
-    outcome = "the goal is reached" if blocked else "there is no violation"
-    rival = phrases.describe_move(race.rival)
-    yield cite(race.rival.step, f"{outcome} if {_describe_arrival(race)} just before {rival}")
-    yield cite(None, describe_difference(race.difference))
+    row = cite(first.sent, (_name_messages([first.envelope]), "warn"), fate)
+    yield row._replace(also=tuple(sorted(race.steps - {first.sent})))
+    outcome = "the goal is reached" if blocked else "the violation is avoided"
+    condition = f"{_describe_arrival(race)} just before {_describe_move(race.rival)}"
+    yield cite(race.rival.step, f"{outcome} if {condition}")
+    yield cite(race.difference.step, describe_difference(race.difference))
+
+
+def _describe_move(move: Move) -> str:
+    if isinstance(move.action, Fire) and is_timeout(move):
+        return f"{move.action.pid}'s timer {format_value(move.action.timer.bare)} fires"
+    return phrases.describe_move(move)
 
 
 def _name_messages(envelopes: Sequence[Envelope]) -> str:
@@ -41,52 +51,85 @@ def _name_messages(envelopes: Sequence[Envelope]) -> str:
 
 def _describe_fate(late: LateMessage, last: int, unit: str) -> str:
     if late.sent is None:
-        return f"is not even sent by {unit} {last}"
+        return f"has not been sent by {unit} {last}"
+    start = "is duplicated, but the copy" if late.is_duplicate else "is sent, but"
     if late.arrives is not None:
-        return f"is sent, and arrives only at {unit} {late.arrives}"
+        return f"{start} arrives only at {unit} {late.arrives}"
     if late.lost is not None:
-        return f"is sent, and is lost at {unit} {late.lost}"
-    return f"is sent, and has not arrived by {unit} {last}"
+        return f"{start} is lost at {unit} {late.lost}"
+    return f"{start} has not arrived by {unit} {last}"
 
 
 def _describe_context(race: Race, unit: str) -> str:
-    clauses = []
+    clauses = {}
     if move := race.meanwhile:
-        clauses.append(f"meanwhile {phrases.describe_move(move)} at {unit} {move.step}")
+        clauses[move.step] = _describe_move(move)
     if (move := race.overtaker) and move.delivered:
-        kind = type(move.delivered.message).__name__
-        clauses.append(f"a later {kind} overtakes it at {unit} {move.step}")
-    return f"; {', and '.join(clauses)}" if clauses else ""
+        clauses[move.step] = f"a later {type(move.delivered.message).__name__} overtakes it"
+    listed = [f"{clause} at {unit} {step}" for step, clause in sorted(clauses.items())]
+    return f"; meanwhile {', and '.join(listed)}" if listed else ""
 
 
 def _describe_arrival(race: Race) -> str:
     first, *others = race.late
-    subjects = ["it", *([_name_messages([late.envelope for late in others])] if others else [])]
+    kinds: dict[type, list[Envelope]] = {}
+    for late in others:
+        kinds.setdefault(type(late.envelope.message), []).append(late.envelope)
+    subjects = ["it", *map(_name_messages, kinds.values())]
     if race.answers:
-        kinds = join_words([*dict.fromkeys(type(e.message).__name__ for e in race.answers)])
-        subjects.append(f"the messages that follow ({kinds} to {race.answers[0].dst})")
-    s = "" if subjects[1:] else "s"
-    is_unsent = first.sent is None or first.sent > race.rival.step
-    sending = f"{'is' if s else 'are'} sent and " if is_unsent else ""
-    return f"{join_words(subjects)} {sending}arrive{s}"
+        names = join_words([*dict.fromkeys(type(e.message).__name__ for e in race.answers)])
+        subjects.append(f"the messages that follow ({names} to {race.answers[0].dst})")
+    verbs = "arrive" if subjects[1:] else "arrives"
+    if first.sent is None or first.sent > race.rival.step:
+        verbs = f"{'are' if subjects[1:] else 'is'} sent and {verbs}"
+    return f"{join_words(subjects)} {verbs}"
 
 
 def describe_difference(difference: Difference) -> str:
-    if difference.field:
-        variable, value, was = difference.field
-        contrast = phrases.contrast_values(value, was)
-        return f"then {difference.pid}.{variable.dotted} {contrast}"
-    gained, spared = _name_effects(difference.gained), _name_effects(difference.spared)
-    parts = [f"would {join_words(gained)}"] if gained else []
-    parts += [f"would not {join_words(spared, 'or')}"] if spared else []
-    return f"then {difference.pid} {', and '.join(parts)}"
+    pid, gained, spared = difference.pid, difference.gained, difference.spared
+    if difference.fields:
+        return f"then {join_words([*map(_contrast, difference.fields[:MAX_DIFFERENCES])])}"
+    if _is_one_replacement(gained, spared):
+        return f"then {pid} would {_describe_replacement(gained, spared[0])}"
+    parts = [f"would {join_words(_name_effects(gained))}"] if gained else []
+    parts += [f"would not {join_words(_name_effects(spared), 'or')}"] if spared else []
+    return f"then {pid} {', and '.join(parts)}"
+
+
+def _contrast(field: Contrast) -> str:
+    name = f"{field.variable.pid}.{field.variable.dotted}"
+    return f"{name} {phrases.contrast_values(field.other, field.actual)}"
+
+
+def _is_one_replacement(gained: Sequence[Effect], spared: Sequence[Effect]) -> bool:
+    """Check whether one event takes the place of another of its type, for the same receivers."""
+    events = {effect.event for effect in (*gained, *spared)}
+    same_receivers = {effect.to for effect in gained} == {effect.to for effect in spared}
+    return same_receivers and len(events) == 2 and len({*map(type, events)}) == 1
+
+
+def _describe_replacement(gained: Sequence[Effect], spared: Effect) -> str:
+    """Show only the fields that differ, which shortening the whole might cut off."""
+    new, old = gained[0].event, spared.event
+    values = ((name, getattr(new, name), getattr(old, name)) for name in new.names())
+    changes = [
+        f"{name} {phrases.contrast_values(value, was)}"
+        for name, value, was in values
+        if value != was
+    ]
+    receivers = name_nodes(effect.to for effect in gained if effect.to)
+    kind = type(new).__name__
+    action = f"send {kind} to {receivers}" if receivers else f"output {kind}"
+    return f"{action}, in which {join_words(changes)}"
 
 
 def _name_effects(effects: Iterable[Effect]) -> list[str]:
     """Name the first effects, outputs before messages."""
-    receivers: dict[str, list[str]] = {}
+    receivers: dict[object, list[str]] = {}
     for event, to in sorted(effects, key=lambda effect: effect.to is not None):
-        verb = "send" if to else "output"
-        receivers.setdefault(f"{verb} {format_value(event)}", []).extend([to] if to else [])
-    names = [f"{what} to {name_nodes(pids)}" if pids else what for what, pids in receivers.items()]
-    return names[:MAX_EFFECTS]
+        receivers.setdefault(event, []).extend([to] if to else [])
+    names = [
+        f"send {format_value(event)} to {name_nodes(to)}" if to else f"output {format_value(event)}"
+        for event, to in receivers.items()
+    ]
+    return names[:MAX_DIFFERENCES]

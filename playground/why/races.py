@@ -2,256 +2,159 @@
 it had to precede.
 
 The candidates are tried in the order of `race_ranking`. One is confirmed if the replay in the other
-order is within the same assumptions as the run, avoids the failure, and causes no other.
+order keeps the assumptions that the run keeps, avoids the failure, and causes no other.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
-from typing import NamedTuple
+from collections.abc import Iterator
 
-from playground.core import Crash, Envelope
-from playground.protocol import Property
+from playground.core import Crash
 from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.why.causal_order import CausalOrder, find_node
-from playground.why.faults import Fault
-from playground.why.other_order import Difference, Script, compare_orders, write_script
-from playground.why.race_ranking import (
-    Candidate,
-    could_precede,
-    find_suspect,
-    is_timeout,
-    list_candidates,
-)
-from playground.why.replay import Change, Flip, Replayer, Rerun
-from playground.why.run import Move, Origin, Taken, add_deliveries
+from playground.why.other_order import OtherOrder
+from playground.why.race import Race, read_race
+from playground.why.race_ranking import Candidate, Clues, could_precede, list_candidates
+from playground.why.replay import Change, Flip, Replayer
+from playground.why.run import Origin, add_deliveries
 
 MAX_RIVALS = 200
 """The number of moves, at the end of a run, among which a rival is sought."""
 
-MAX_RACE_STEPS = 5_000
+MAX_RACE_STEPS = 4_000
 """The number of replayed steps after which no further candidate is tried."""
 
 MAX_ADDED_DELIVERIES = 30
 """How far a blocked run is continued, since it may end before the late message is even sent."""
 
-LIES = frozenset({"forge", "edit", "replay", "corrupt"})
+MAX_COMPANIONS, MAX_LATE = 8, 4
+"""How many other messages are tried along with one, and how many in all a race may need."""
+
+ATTACKS = frozenset({"forge", "edit", "replay", "corrupt"})
 """The faults of an attacker, who also chooses the order."""
 
 
-class LateMessage(NamedTuple):
-    """A message, with the steps at which the run sends, delivers and drops it, or None.
-
-    Step 0 is the start.
-    """
-
-    envelope: Envelope
-    sent: int | None
-    arrives: int | None
-    lost: int | None
-
-
-class Race(NamedTuple):
-    """The failure is avoided if the `late` messages arrive just before the `rival`.
-
-    late        the message that is named, and any others that must arrive with it
-    answers     those that follow from them and reach the rival's node, if the first is not for it
-    overtaker   the delivery of a younger message on the same link
-    meanwhile   a timeout, crash or suspicion between the sending and the rival that bears on them
-    difference  what the node does differently in the other order
-    script      the commands that play the other order
-    """
-
-    late: tuple[LateMessage, ...]
-    rival: Move
-    answers: tuple[Envelope, ...]
-    overtaker: Move | None
-    meanwhile: Move | None
-    difference: Difference
-    script: Script
-
-    @property
-    def steps(self) -> set[int]:
-        first = self.late[0]
-        moves = self.rival, self.overtaker, self.meanwhile
-        steps = {first.sent, first.arrives, first.lost, *(move.step for move in moves if move)}
-        return {step for step in steps if step}
-
-
-class _Flipped(NamedTuple):
-    flip: Flip
-    outcome: Rerun
-
-    @property
-    def hastened(self) -> list[Taken]:
-        """The steps that are taken ahead of the rival."""
-        before = self.flip.before
-        return [t for t in self.outcome.steps if t.move == before and t.repeats != before]
-
-
-def find_race(
-    session: Session, replayer: Replayer, needed: Sequence[Fault], fact_steps: Collection[int]
-) -> Slices[Race | None]:
+def find_race(session: Session, replayer: Replayer, clues: Clues) -> Slices[Race | None]:
     """Return the most telling race that replays confirm, or None. Raises OutOfSteps."""
-    if not replayer.run.moves or any(fault.kind in LIES for fault in needed):
+    if not replayer.run.moves or any(fault.kind in ATTACKS for fault in clues.needed):
         return None
     search = _RaceSearch(session, replayer)
-    candidates = list_candidates(search.order, search.rivals, needed, fact_steps)
+    candidates = search.list_candidates(clues)
     if not candidates or not (yield from search.needs_a_delay()):
         return None
-    stalling: tuple[Candidate, Race] | None = None
-    for candidate in candidates:
-        if search.is_spent or (stalling and stalling[0].rank.overtaken > candidate.rank.overtaken):
-            break
-        flipped = yield from search.confirm(candidate)
-        completes = flipped is not None and search.completes(flipped)
-        if flipped and (completes or not stalling) and (race := search.describe(flipped)):
-            if completes:
-                return race
-            stalling = candidate, race  # an order that only stalls the protocol is the last resort
-    return stalling[1] if stalling else None
+    # A race that is not clear is named only if no other of its class is.
+    for is_overtaken in (True, False):
+        unclear = None
+        for candidate in (each for each in candidates if each.rank.overtaken == is_overtaken):
+            if other := (yield from search.confirm(candidate)):
+                if search.is_clear(other) and (race := search.read(other)):
+                    return race
+                unclear = unclear or search.read(other)
+        if unclear:
+            return unclear
+    return None
 
 
 class _RaceSearch:
     def __init__(self, session: Session, replayer: Replayer) -> None:
         run, failed, blocked = replayer.run, replayer.property, replayer.blocked
-        self._session, self._last_step = session, run.last.step
-        self.rivals = range(max(len(run.moves) - MAX_RIVALS, 0), len(run.moves))
+        self._session, self._blocked = session, blocked
+        self._rivals = range(max(len(run.moves) - MAX_RIVALS, 0), len(run.moves))
+        self._broken = {b.property for b in session.state.broken if b.step <= run.last.step}
+        self._breached = {each.breach.assumption for each in run.last.outside}
+        self._others = [p for p in session.properties if p.name != failed.name]
         run = add_deliveries(run, MAX_ADDED_DELIVERIES) if blocked else run
-        self._others: list[Property] = [p for p in session.properties if p.name != failed.name]
+        self._order = CausalOrder(run, self._rivals.start)
         self._replayer = Replayer(run, failed, blocked, self._others)
         self._replayer.spent, self._limit = replayer.spent, replayer.spent + MAX_RACE_STEPS
-        self.order = CausalOrder(run, self.rivals.start)
-        self._broken = {b.property for b in session.state.broken if b.step <= self._last_step}
-        self._breached = {each.breach.assumption for each in run.last.outside}
-        self._tried: dict[Flip, _Flipped | None] = {}
+        self._tried: dict[Flip, OtherOrder | None] = {}
 
-    @property
-    def is_spent(self) -> bool:
-        return self._replayer.spent > self._limit
+    def list_candidates(self, clues: Clues) -> list[Candidate]:
+        candidates = list_candidates(self._order, self._rivals, clues)
+        return [each for each in candidates if not self._only_escapes_a_fault(each)]
+
+    def _only_escapes_a_fault(self, candidate: Candidate) -> bool:
+        """It is no news that a goal is reached if a message is not lost, or before a crash."""
+        is_crash = isinstance(self._order.moves[candidate.rival].action, Crash)
+        return self._blocked and (is_crash or candidate.message in self._order.loss)
 
     def needs_a_delay(self) -> Slices[bool]:
         """Check that the run fails as it is, but not if every message arrives at once."""
-        if self._replayer.blocked and not (yield from self._replayer.replay(Change())).fails:
+        if self._blocked and not (yield from self._replayer.replay(Change())).fails:
             return False
-        prompt = yield from self._replayer.replay(Change(prompt=self.rivals.start))
+        prompt = yield from self._replayer.replay(Change(prompt=self._rivals.start))
         return not prompt.fails
 
-    def confirm(self, candidate: Candidate) -> Slices[_Flipped | None]:
+    def confirm(self, candidate: Candidate) -> Slices[OtherOrder | None]:
         """Flip a message alone or, failing that, with as few others as will do."""
-        message = candidate.message
+        if self._replayer.spent > self._limit:
+            return None
         for others in self._list_companions(candidate):
-            if not (flipped := (yield from self._try(candidate, (message, *others)))):
-                continue
-            for other in others:
-                fewer = tuple(each for each in flipped.flip.messages if each != other)
-                flipped = (yield from self._try(candidate, fewer)) or flipped
-            rest = flipped.flip.messages[1:]
-            if rest and (yield from self._try(candidate, rest)):
-                return None  # the others will do, and have their own turn
-            return flipped if self._is_telling(candidate, flipped) else None
+            if other := (yield from self._try(candidate, (candidate.message, *others))):
+                other = yield from self._shrink(candidate, other)
+                rest = other.flip.messages[1:]
+                if len(rest) >= MAX_LATE or (rest and (yield from self._try(candidate, rest))):
+                    return None  # too many to tell, or the others will do and have their own turn
+                return other if self._counts(candidate, other) else None
         return None
 
     def _list_companions(self, candidate: Candidate) -> Iterator[list[Origin]]:
-        """Yield no message, then the copies of the same broadcast, then all of the same kind."""
-        message, rival = candidate.message, candidate.rank.rival
+        """Yield no message, then the rest of its broadcast, of its kind, and for its receiver."""
         yield []
-        alike = [
-            other
-            for other in self.order.sent
-            if other != message
-            and other.route.kind == message.route.kind
-            and other.move <= max(rival - 1, message.move)
-            and could_precede(self.order, other, rival)
-        ]
-        yield [other for other in alike if other.move == message.move]
-        yield alike
+        message, rival = candidate.message, candidate.rival
+        sent = (m for m in self._order.sent if m.move <= max(rival - 1, message.move))
+        others = [m for m in sent if m != message and could_precede(self._order, m, rival)]
+        alike = [other for other in others if other.route.kind == message.route.kind]
+        groups = [[other for other in alike if other.move == message.move], alike]
+        if candidate.rank.overtaken:
+            groups.append([other for other in others if other.route.dst == message.route.dst])
+        yield from (group for group in groups if len(group) <= MAX_COMPANIONS)
 
-    def _try(self, candidate: Candidate, messages: tuple[Origin, ...]) -> Slices[_Flipped | None]:
-        order, rival = self.order, candidate.rank.rival
+    def _shrink(self, candidate: Candidate, other: OtherOrder) -> Slices[OtherOrder]:
+        for companion in other.flip.messages[1:]:
+            fewer = tuple(each for each in other.flip.messages if each != companion)
+            other = (yield from self._try(candidate, fewer)) or other
+        return other
+
+    def _try(self, candidate: Candidate, messages: tuple[Origin, ...]) -> Slices[OtherOrder | None]:
+        order, rival = self._order, candidate.rival
         causes = {index for m in messages for index in order.past(m.move) if index > rival}
-        flip = Flip(rival, messages, tuple(sorted(causes)), not candidate.rank.direct)
-        drops = frozenset(order.loss[m] for m in messages if m in order.loss)
+        flip = Flip(rival, messages, tuple(sorted(causes)), relayed=not candidate.rank.direct)
         if flip not in self._tried:
-            flipped = _Flipped(flip, (yield from self._replayer.replay(Change(drops, flip=flip))))
-            self._tried[flip] = flipped if self._avoids_failure(flipped) else None
+            drops = frozenset(order.loss[m] for m in messages if m in order.loss)
+            outcome = yield from self._replayer.replay(Change(drops, flip=flip))
+            other = OtherOrder(flip, outcome, self._blocked)
+            self._tried[flip] = other if self._avoids_failure(other) else None
         return self._tried[flip]
 
-    def _avoids_failure(self, flipped: _Flipped) -> bool:
-        outcome = flipped.outcome
+    def _avoids_failure(self, other: OtherOrder) -> bool:
+        outcome = other.outcome
         if outcome.fails or outcome.error:
             return False
-        arrived = [taken.delivered for taken in flipped.hastened]
         return (
-            all(self._has_arrived(message, arrived) for message in flipped.flip.messages)
+            all(other.has_arrived(self._order.sent[message]) for message in other.flip.messages)
             and all(broken.property in self._broken for broken in outcome.last.broken)
             and all(each.breach.assumption in self._breached for each in outcome.last.outside)
         )
 
-    def _has_arrived(self, message: Origin, arrived: list[Envelope | None]) -> bool:
-        """Check that a message has arrived with the contents that it has in the run."""
-        sent = self.order.sent[message]
-        return any(
-            e and (e.src, e.dst, e.message) == (sent.src, sent.dst, sent.message) for e in arrived
-        )
+    def _counts(self, candidate: Candidate, other: OtherOrder) -> bool:
+        """Reject an order in which a message only comes so early that it is ignored.
 
-    def _is_telling(self, candidate: Candidate, flipped: _Flipped) -> bool:
-        """Reject an order that only has a message come too early to count, or saves a lost one."""
-        message, rank = candidate.message, candidate.rank
-        if self._replayer.blocked and message in self.order.loss:
+        That a stale message is ignored if it comes in time is to the point, though.
+        """
+        node = find_node(self._order.moves[candidate.rival]) or candidate.message.route.dst
+        steps = [t for t in other.hastened if t.delivered and t.delivered.dst == node]
+        if not steps:
             return False
-        node = find_node(self.order.moves[rank.rival]) or message.route.dst
-        steps = [t for t in flipped.hastened if t.delivered and t.delivered.dst == node]
-        return rank.overtaken or any(
-            taken.result.step.has_effect(taken.before.world, node) for taken in steps[-1:]
-        )
+        is_stale = candidate.rank.direct and (candidate.rank.overtaken or candidate.rank.older)
+        return is_stale or steps[-1].result.step.has_effect(steps[-1].before.world, node)
 
-    def completes(self, flipped: _Flipped) -> bool:
+    def is_clear(self, other: OtherOrder) -> bool:
+        """Check that one kind of message is late, and that the other order does not just stall."""
         goals = (p for p in self._others if p.kind == "eventually")
-        return self._replayer.blocked or all(p.name in flipped.outcome.last.goals for p in goals)
+        completes = self._blocked or all(p.name in other.outcome.last.goals for p in goals)
+        return completes and len({message.route.kind for message in other.flip.messages}) == 1
 
-    def describe(self, flipped: _Flipped) -> Race | None:
-        """Return the race, or None if it makes no visible difference or no session can play it."""
-        flip, order = flipped.flip, self.order
-        message, rival = flip.messages[0], order.moves[flip.before]
-        node = find_node(rival) or message.route.dst
-        moves = order.moves[: self.rivals.stop]
-        racing = flip.before, order.arrival.get(message) if not flip.relayed else None
-        difference = compare_orders(moves, flipped.outcome.steps, node, *racing)
-        script = write_script(self._session, flipped.outcome.steps)
-        if difference is None or script is None:
-            return None
-        answers = (e for t in flipped.hastened if (e := t.delivered) and e.dst == node)
-        overtaker = order.find_overtaker(message, flip.before)
-        return Race(
-            tuple(map(self._describe_late, flip.messages)),
-            rival,
-            tuple(answers) if flip.relayed else (),
-            None if overtaker is None else order.moves[overtaker],
-            self._find_meanwhile(message, flip.before),
-            difference,
-            script,
-        )
-
-    def _describe_late(self, message: Origin) -> LateMessage:
-        order = self.order
-
-        def number(index: int | None) -> int | None:
-            if index is None or index >= self.rivals.stop:
-                return None
-            return order.moves[index].step if index >= 0 else 0
-
-        moves = message.move, order.arrival.get(message), order.loss.get(message)
-        return LateMessage(order.sent[message], *map(number, moves))
-
-    def _find_meanwhile(self, message: Origin, rival: int) -> Move | None:
-        """Return the first crash of either end, or timeout or suspicion that led to the rival."""
-        past = self.order.past(rival)
-        for index in range(max(message.move + 1, self.rivals.start), rival):
-            move = self.order.moves[index]
-            if isinstance(move.action, Crash) and move.action.pid in message.route[:2]:
-                return move
-            if index in past and (is_timeout(move) or find_suspect(move)):
-                return move
-        return None
+    def read(self, other: OtherOrder) -> Race | None:
+        return read_race(self._session, self._order, other, self._rivals.stop)

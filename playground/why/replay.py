@@ -265,7 +265,8 @@ class _Replay:
             self._catch_up(index, move)
         if action := self._adapt(move):
             if isinstance(action, MessageAction) and isinstance(move.result.action, Deliver):
-                self._deliver_new_before(index, action.key)
+                keeps_order = self._change.reorders and not move.breaches
+                self._deliver_ahead(index, action.key, only_new=not keeps_order)
             self._take(index, repeated, action, self._change.steppers.get(repeated, advance))
 
     def _hasten(self, flip: Flip) -> None:
@@ -276,16 +277,10 @@ class _Replay:
             self._done.add(cause)
         known = len(self._sent)
         for origin in flip.messages:
-            for each in [*self._list_ahead(origin), origin]:
-                self._deliver_now(flip.before, each)
+            self._deliver_ahead(flip.before, self._keys.get(origin, -1), only_new=False)
+            self._deliver_now(flip.before, origin)
         if flip.relayed:
             self._deliver_chains(flip.before, known)
-
-    def _list_ahead(self, origin: Origin) -> list[Origin]:
-        if not self.state.world.rules.model.fifo or origin not in self._keys:
-            return []
-        earlier = self._sent[: self._sent.index(origin)] if origin in self._sent else []
-        return [other for other in earlier if other.route[:2] == origin.route[:2]]
 
     def _deliver_chains(self, index: int, known: int) -> None:
         """Deliver the messages after the first `known` ones, and those that follow from them."""
@@ -321,21 +316,22 @@ class _Replay:
             if flight.held:
                 self.take_extra(len(self._moves), MessageAction("release", flight.key))
 
-    def _deliver_new_before(self, index: int, key: int) -> None:
-        """On a FIFO link, deliver the new messages that this one would otherwise overtake."""
-        if not self.state.world.rules.model.fifo:
-            return
+    def _deliver_ahead(self, index: int, key: int, only_new: bool) -> None:
+        """On a FIFO link, deliver the messages that this one would otherwise overtake."""
         flights = self.state.flights
+        if not self.state.world.rules.model.fifo or key not in flights:
+            return
         link = flights[key].envelope.src, flights[key].envelope.dst
-        ahead = {
+        ahead = [
             origin
-            for origin in filter(self._is_new, self._sent)
-            if (other := self._keys.get(origin, key)) < key
-            and other in flights
-            and (flights[other].envelope.src, flights[other].envelope.dst) == link
-        }
-        if ahead:
-            self._deliver(index, ahead.__contains__)
+            for origin in self._sent
+            if origin.route[:2] == link and self._keys.get(origin, key) < key
+        ]
+        if not only_new:
+            for origin in ahead:
+                self._deliver_now(index, origin)
+        elif new := {*filter(self._is_new, ahead)}:
+            self._deliver(index, new.__contains__)
 
     def _adapt(self, move: Move) -> SessionAction | None:
         """Return the move's action for the current state, or None if it has no counterpart."""

@@ -74,6 +74,8 @@ def describe_causes(found: Explanation, style: Style) -> Iterator[Row]:
     else:
         steps = format_count(found.escapes, "step")
         yield make_heading(f"The schedule is the cause: a fair one reaches the goal in {steps}.")
+    if found.race:
+        yield from describe_race(found.race, bool(found.stalled), found.step, style.unit)
     if found.limit:
         yield make_row((found.limit, "warn"))
     if found.ended:
@@ -95,8 +97,6 @@ def _describe_replays(found: Explanation, moves: dict[int, Move], style: Style) 
             yield from limit_rows(
                 [cite(n, (text, "warn")) for n, text in texts.items()], MAX_FAULTS
             )
-    if found.race:
-        yield from describe_race(found.race, bool(found.stalled), found.step, style.unit)
     yield from _describe_faults(found, style)
     if found.lost:
         outcome = "The goal is reached" if found.stalled else "This schedule does not violate it"

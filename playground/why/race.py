@@ -1,0 +1,106 @@
+"""A confirmed race, as the reader is told about it."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from playground.core import Crash, Envelope
+from playground.session.session import Session
+from playground.session.transitions import MessageAction
+from playground.why.causal_order import CausalOrder, find_node
+from playground.why.other_order import Difference, OtherOrder, Script
+from playground.why.race_ranking import find_suspect, is_timeout
+from playground.why.run import START, Move, Origin
+
+
+class LateMessage(NamedTuple):
+    """A message, with the steps at which the run sends, delivers and drops it, or None.
+
+    Step 0 is the start. A duplicate is sent by the step that makes it.
+    """
+
+    envelope: Envelope
+    sent: int | None
+    arrives: int | None
+    lost: int | None
+    is_duplicate: bool
+
+
+class Race(NamedTuple):
+    """The failure is avoided if the `late` messages arrive just before the `rival`.
+
+    late        the message that is named, and any others that must arrive with it
+    answers     those that follow from them and reach the rival's node, if the first is not for it
+    overtaker   the delivery of a younger message on the same link
+    meanwhile   a timeout, crash or suspicion between the sending and the rival that bears on them
+    difference  what the node does differently in the other order
+    script      the commands that play the other order
+    """
+
+    late: tuple[LateMessage, ...]
+    rival: Move
+    answers: tuple[Envelope, ...]
+    overtaker: Move | None
+    meanwhile: Move | None
+    difference: Difference
+    script: Script
+
+    @property
+    def steps(self) -> set[int]:
+        """The steps of the run that the description cites."""
+        first = self.late[0]
+        moves = self.rival, self.overtaker, self.meanwhile
+        steps = {first.sent, first.arrives, first.lost, self.difference.step}
+        return {step for step in steps if step} | {move.step for move in moves if move}
+
+
+def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int) -> Race | None:
+    """Return the race of a replay, or None if it makes no visible difference or no session can play
+    it. The run's own moves are those before `end`.
+    """
+    flip = other.flip
+    message, rival = flip.messages[0], order.moves[flip.before]
+    node = find_node(rival) or message.route.dst
+    arrival = None if flip.relayed else order.arrival.get(message)
+    difference = other.compare(order.moves, end, node, arrival)
+    script = difference and other.write_script(session, end)
+    if difference is None or script is None:
+        return None
+    overtaker = order.find_overtaker(message, flip.before)
+    return Race(
+        tuple(_read_late(order, each, end) for each in flip.messages),
+        rival,
+        tuple(e for e in other.arrived if flip.relayed and e.dst == node),
+        None if overtaker is None else order.moves[overtaker],
+        _find_meanwhile(order, message, flip.before),
+        difference,
+        script,
+    )
+
+
+def _read_late(order: CausalOrder, message: Origin, end: int) -> LateMessage:
+    def find_step(index: int | None) -> int | None:
+        if index is None or index >= end:
+            return None
+        return 0 if index == START else order.moves[index].step
+
+    sending = None if message.move == START else order.moves[message.move].action
+    return LateMessage(
+        order.sent[message],
+        sent=find_step(message.move),
+        arrives=find_step(order.arrival.get(message)),
+        lost=find_step(order.loss.get(message)),
+        is_duplicate=isinstance(sending, MessageAction) and sending.verb == "duplicate",
+    )
+
+
+def _find_meanwhile(order: CausalOrder, message: Origin, rival: int) -> Move | None:
+    """Return the first crash of either end, or timeout or suspicion that led to the rival."""
+    past = order.past(rival)
+    for index in range(message.move + 1, min(rival, order.loss.get(message, rival))):
+        move = order.moves[index]
+        if isinstance(move.action, Crash) and move.action.pid in message.route[:2]:
+            return move
+        if index in past and (is_timeout(move) or find_suspect(move)):
+            return move
+    return None
