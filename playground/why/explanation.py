@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
+from playground.core import Envelope
 from playground.protocol import Pid, Property
 from playground.session.verdicts import Blame, Status
 from playground.text.styled_text import plain_text
@@ -76,6 +77,11 @@ class Explanation:
         """The steps of the run at which the correct code, or keeping state, avoids the failure."""
         steps = {*(self.bug.steps if self.bug else ()), *(lost.step for lost in self.lost)}
         return tuple(sorted(step for step in steps if 0 < step <= self.step))
+
+    @property
+    def late(self) -> list[tuple[int | None, Envelope]]:
+        """The messages that are late in the race, each with the step that sends it."""
+        return [(late.sent, late.envelope) for late in self.race.late] if self.race else []
 
     @property
     def steps(self) -> tuple[int, ...]:

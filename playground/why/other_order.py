@@ -93,8 +93,8 @@ class OtherOrder(NamedTuple):
             if arrival is not None and arrival < end:
                 yield sides.compare_move(arrival)
                 yield sides.compare_fields(arrival)
-            yield sides.compare_fields(rival)
             yield from map(sides.compare_move, range(rival + 1, end))
+            yield sides.compare_fields(rival)
             yield from (sides.compare_effects([], [taken]) for taken in sides.shown)
 
         return next(filter(None, list_differences()), None)

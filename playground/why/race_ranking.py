@@ -139,15 +139,16 @@ class _Ranker:
     def rank(self, message: Origin, rival: int) -> Rank:
         order, move = self._order, self._order.moves[rival]
         direct = find_node(move) in (message.route.dst, None)
-        overtaken = direct and _is_overtaken(order, message, rival)
         causes = (order.moves[index] for index in order.past(message.move) if index > rival)
+        under_way = not any(map(is_timeout, causes))
+        overtaken = under_way and direct and _is_overtaken(order, message, rival)
         racing = {rival, order.arrival.get(message)}
         if self._has_bug:
             at_fault = not self._decisive.isdisjoint(racing)
         else:
             at_fault = any(_is_involved(order, fault, message, rival) for fault in self._faults)
         return Rank(
-            under_way=not any(map(is_timeout, causes)),
+            under_way=under_way,
             overtaken=overtaken,
             on_link=overtaken and order.find_overtaker(message, rival) is not None,
             at_fault=at_fault,

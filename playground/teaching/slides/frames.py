@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from playground.catalog.comparison import ComparisonStep
@@ -118,7 +118,7 @@ def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
             run = recorder.take(step, expected, number == last)
             narration = _narrate(step, hues) or _describe_commands(step, run)
             concludes = number == last and playback.over and not script.challenge
-            failures = [*_explain_failure(run, _list_tables(script))] if concludes else []
+            failures = [*_explain_expected(run, _list_tables(script))] if concludes else []
             frame = Frame(playback.place, [*narration, *rules], step.ask, [run], unmet=unmet)
             yield frame._replace(figures=_list_figures(step), failures=failures)
             unmet = unmet if number == last else []  # the last frame also reports on the tail
@@ -155,7 +155,7 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
             failure
             for run, lane in zip(runs, lanes.lanes, strict=True)
             if row.number == last and lanes.over
-            for failure in _explain_failure(run, lanes.list_expectations(lane))
+            for failure in _explain_expected(run, lanes.list_expectations(lane))
         ]
         featured, table = _choose_lanes(step, runs), tabulate_verdicts(lanes)
         frame = Frame(lanes.place, narration, step.ask, runs, featured, table=table, unmet=unmet)
@@ -203,12 +203,19 @@ def _choose_lanes(step: ComparisonStep, runs: Sequence[Snapshot]) -> list[int]:
     return active if len(named) <= MAX_NAMED_LANES else []
 
 
-def _explain_failure(
+def _explain_expected(
     run: Snapshot, expected: Iterable[Mapping[str, Any]]
 ) -> Iterator[tuple[Snapshot, Explanation]]:
     """Explain a violation, or else a stuck goal that the script expects."""
     words = {word for table in expected for word in table.values() if isinstance(word, str)}
-    stuck = [row for row in run.verdicts if row.word in words.intersection(STUCK)]
+    return explain_failure(run, words.intersection(STUCK))
+
+
+def explain_failure(
+    run: Snapshot, words: Collection[str] = STUCK
+) -> Iterator[tuple[Snapshot, Explanation]]:
+    """Explain a violation, or else a goal whose verdict is one of `words`."""
+    stuck = [row for row in run.verdicts if row.word in words]
     try:
         if failed := run._replace(known=()).violation or next(iter(stuck), None):
             found = explain(run.session, failed.name)

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from playground.catalog.comparison import ComparisonStep
 from playground.catalog.scenario import Question, ScenarioStep
+from playground.core import Envelope
 from playground.protocol import Pid
 from playground.session.events import StepRecord, step_record
 from playground.session.outlook import STUCK
@@ -31,7 +32,10 @@ MAX_SHARED_STEPS = 100
 
 @dataclass
 class Track:
-    """One path through a run. It is laid out when it is first drawn, and must be complete then."""
+    """One path through a run. It is laid out when it is first drawn, and must be complete then.
+
+    late  the messages to emphasise as late, each with the step that sends it
+    """
 
     start: State
     hues: Hues
@@ -39,10 +43,14 @@ class Track:
     steady: bool = True
     moves: list[Move] = field(default_factory=list)
     beats: list[Beat] = field(default_factory=list)
+    late: Collection[tuple[int | None, Envelope]] = ()
 
     @cached_property
     def steps(self) -> list[Step]:
-        return record_run(self.start, self.moves)
+        steps = record_run(self.start, self.moves)
+        for message in (message for step in steps for message in step.sent):
+            message.late = (message.n, message.envelope) in self.late
+        return steps
 
     @cached_property
     def lanes(self) -> list[Pid]:

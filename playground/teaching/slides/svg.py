@@ -44,7 +44,7 @@ FILLS = {
     "card": "#f0f2f5", "head": "#d6dce5", "chip": "#dce8f8",
     "leader": "#b5e2bc", "isolated": "#f5dc9a", "traitor": "#f5b9b4",
     "narration": "#edf2f9", "alarm": "#fde6e4", "rule": "#2f5d9b",
-    "paper": "#fff", "step": "#fff8e1",
+    "paper": "#fff", "step": "#fff8e1", "late": "#ffd9a8",
 }  # fmt: skip
 
 
@@ -55,7 +55,7 @@ DARK_COLOURS = {
     "title": "#a9c4ee", "key": "#7aa2d8", "code": "#8fc3d8", "now": "#ffa45c",
     "good": "#7fc98f", "warn": "#e6c07b", "bad": "#ff7b72", "dim": "#a5abb4",
     "message": "#a8b7cf", "leader": "#2f6b3d", "traitor": "#8a3430", "head": "#323a47",
-    "step": "#2b2718", "alarm": "#4a2220",
+    "step": "#2b2718", "alarm": "#4a2220", "late": "#66401a",
 }  # fmt: skip
 """The colours that replace the others when a single figure is shown on a dark page."""
 

@@ -7,7 +7,7 @@ from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.slides import figures
 from playground.teaching.slides.diagram.drawing import Focus
-from playground.teaching.slides.frames import check_figures, follow, list_steps
+from playground.teaching.slides.frames import check_figures, explain_failure, follow, list_steps
 from playground.teaching.slides.prose import abridge, measure_height, place_rows
 from playground.teaching.slides.slide import MARGIN, WIDTH, Band, Element, Slide
 from playground.teaching.slides.snapshots import Snapshot
@@ -34,6 +34,8 @@ def draw_whole_run(script: Playback | SideBySide) -> str:
         recorder.choose_fields([name for step in steps for name in step.fields or ()] or None)
         run = recorder.take(whole, {}, last=True)
         run.track.beats[:] = [run.track.beats[0]._replace(pages=None)]
+        for _, found in explain_failure(run):
+            run.track.late = found.late
         heading = abridge(line((title, "title")), TITLE_SIZE, 2)
         elements += place_rows(heading, MARGIN, y)
         y = _add_run(elements, run._replace(before=run.state), y + measure_height(heading))

@@ -106,7 +106,7 @@ def _shoot(run: Snapshot, found: Explanation, rows: Sequence[why_rows.Row]) -> S
     words = list_words(" ".join(plain_text(row.text) for row in rows))
     beat = Beat(last, words, old.beats[run.beat].fields, 1, cited)
     moves = old.moves[: last - old.start.step]
-    diagram = replace(old, moves=moves, beats=[beat]).diagram
+    diagram = replace(old, moves=moves, beats=[beat], late=found.late).diagram
     decisive = next((n for n in found.decisive[:1] if n in cited), None)
 
     def count_cited(steps: range) -> tuple[bool, int, int]:

@@ -49,12 +49,13 @@ class PickScreen(Modal[str]):
         keys: Mapping[str, str] | None = None,
         enter: str = "choose",
         at: str = "",
+        hints: Sequence[Hint] = (),
     ) -> None:
-        """`keys` maps shortcut keys to the values that they choose. `enter` says what choosing
-        does, and the cursor starts `at` the last item with that value.
+        """`keys` maps shortcut keys to the values that they choose, and `hints` announces them.
+        `enter` says what choosing does, and the cursor starts `at` the last item with that value.
         """
         super().__init__()
-        self._enter, self._at = enter, at
+        self._enter, self._at, self._hints = enter, at, hints
         self._chosen_by = keys or {}
         self._title = title
         self._items = items
@@ -85,7 +86,7 @@ class PickScreen(Modal[str]):
         choosing = any(item.value for item in self._items)
         chosen = [("enter", self._enter, "choose")] if choosing else []
         copying = [] if "y" in self._chosen_by else [("y", "copy", "copy")]
-        return [moving, *chosen, close, *copying]
+        return [moving, *chosen, *self._hints, close, *copying]
 
     def _fit(self) -> None:
         """Size the dialog to its content, within the screen."""

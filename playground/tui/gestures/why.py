@@ -14,6 +14,7 @@ from playground.text.styled_text import Cell, line, make_visible
 from playground.tui.gestures.commands import Commands
 from playground.tui.gestures.dialogs import Dialogs
 from playground.tui.gestures.part import GesturePart, PlayView
+from playground.tui.keys.actions import key_of
 from playground.tui.lazy import lazy_import
 from playground.tui.session.open_session import SOLVERS_OFF
 from playground.views.view import PropertyRow
@@ -28,13 +29,19 @@ else:
 
 WIDEST_COLUMNS = 116
 
+OTHER_ORDER_KEY, OTHER_ORDER = "o", "other order"
+
 
 class _Answer(NamedTuple):
-    """An explanation, with the branch that holds its last step and the marks for the diagram."""
+    """An explanation, with the branch that holds its last step and the marks for the diagram.
+
+    other  the branch in the other order of its race, once that has been played
+    """
 
     found: why.Explanation
     owner: Branch
     marks: dict[int, Cell]
+    other: Branch | None = None
 
     def applies_to(self, history: History) -> bool:
         step, branch = self.found.step, history.branch
@@ -58,8 +65,15 @@ class Why(GesturePart):
         answer = self._answer
         return answer if answer and answer.applies_to(self.session.history) else None
 
+    @property
+    def _flipped(self) -> _Answer | None:
+        """The last answer, while the current branch is the other order of its race."""
+        answer = self._answer
+        return answer if answer and answer.other is self.session.history.branch else None
+
     def has_answer(self, rows: Iterable[PropertyRow]) -> bool:
-        failed = self._current is not None or any(r.word in FAILURES and r.is_news for r in rows)
+        is_kept = bool(self._current or self._flipped)
+        failed = is_kept or any(r.word in FAILURES and r.is_news for r in rows)
         return failed and self.opened.solvers_allowed
 
     def find_mark(self, step: int) -> Cell | None:
@@ -70,7 +84,10 @@ class Why(GesturePart):
         """Explain the violation that the banner names, if there is one."""
         violation = find_violation(self.session.state)
         answer = self._current
-        if violation is None:
+        if violation is None and (flipped := self._flipped):
+            self._commands.act(f"goto b{flipped.owner.number}.{flipped.found.step}")
+            self._open(flipped.found)
+        elif violation is None:
             self.report(self.explain())
         elif answer and answer.explains(violation):
             self._open(answer.found)
@@ -111,12 +128,35 @@ class Why(GesturePart):
             text = line((f"Also failed: {make_visible(titles[other])}", "dim"))
             items.append(pick_screen.Item(text, f":why {other}"))
         first = f":goto {found.decisive[0]}" if found.decisive else ""
-        page = pick_screen.PickScreen("why", items, WIDEST_COLUMNS, enter="go there", at=first)
-        self.screen.call_later(self.screen.app.push_screen, page, self._dialogs.run_choice)
+        keys = {OTHER_ORDER_KEY: OTHER_ORDER} if found.race else {}
+        hints = [(key, value, f"dismiss({value!r})") for key, value in keys.items()]
+        page = pick_screen.PickScreen("why", items, WIDEST_COLUMNS, keys, "go there", first, hints)
+        self.screen.call_later(self.screen.app.push_screen, page, self._follow)
+
+    def _follow(self, choice: str | None) -> None:
+        if choice == OTHER_ORDER:
+            self._play_other_order()
+        else:
+            self._dialogs.run_choice(choice)
+
+    def _play_other_order(self) -> None:
+        answer = self._answer
+        assert answer and answer.found.race
+        script = answer.found.race.script
+        self._commands.act(f"goto {script.first}")
+        self._commands.act_on_all(script.commands)
+        branch = self.session.history.branch
+        self._answer = answer._replace(other=branch)
+        back = f"{key_of('why')} returns to the failure"
+        self.play.notice(f"The other order is branch b{branch.number}; {back}.", wrong=False)
 
 
 def _mark_steps(found: why.Explanation) -> dict[int, Cell]:
     marks: dict[int, Cell] = {fact.step: ("fact", "warn") for fact in found.facts}
     marks |= {fault.move.step: ("fault", "warn") for fault in found.needed or ()}
+    if race := found.race:
+        late = (each.arrives or each.lost or each.sent for each in race.late)
+        marks |= {step: ("late", "warn") for step in late if step}
+        marks[race.rival.step] = ("early", "warn")
     marks |= dict.fromkeys(found.stale, ("stale", "warn"))
     return marks | dict.fromkeys(found.decisive, ("decisive", "bad"))

@@ -18,6 +18,9 @@ UNDER_WAY = ("in flight", "held up")
 
 HEAD_LENGTH = 16
 
+LATE_WIDTH = 16
+"""The width of the highlight behind a late message."""
+
 
 class Arrow(NamedTuple):
     """A message as one slide shows it. Its `fate` is "delivered", "lost" or under way."""
@@ -73,6 +76,8 @@ def draw_arrow(arrow: Arrow) -> Iterator[Shape]:
     faded = not emphasised and fate != "in flight"  # that is still part of the present
     dashes, width = "9 8" if fate in UNDER_WAY else "", 3.5 if emphasised else 2
     path = trace_line(*points[:-1], (base.real, base.imag))
+    if message.late:
+        yield Shape("late", path, "late", width=LATE_WIDTH)
     yield Shape(fate.replace(" ", "-"), path, colour, "", width, dashes, faded)
     if fate == "lost":
         yield Shape("loss", trace_cross(*points[-1], 10), "bad", width=5, faded=faded)
@@ -92,7 +97,7 @@ def label_arrows(arrows: Iterable[Arrow], near: float, cited: Collection[int]) -
     batches: dict[object, list[list[Arrow]]] = defaultdict(list)
     labelled = (a for a in arrows if not (a.message.sketched and a.fate == "delivered"))
     for arrow in sorted(labelled, key=lambda arrow: arrow.points[-2][0]):
-        alike = batches[arrow.message.label, arrow.fate, arrow.emphasised]
+        alike = batches[arrow.message.label, arrow.fate, arrow.emphasised, arrow.message.late]
         if not alike or arrow.points[-2][0] - alike[-1][0].points[-2][0] > near:
             alike.append([])
         alike[-1].append(arrow)
@@ -102,6 +107,7 @@ def label_arrows(arrows: Iterable[Arrow], near: float, cited: Collection[int]) -
         if fate != "delivered":
             number = f"step {message.end} " if message.end in cited else ""
             rows.append(line((number, "now"), (fate, "bad" if fate == "lost" else "dim")))
+        rows[:0] = [line(("late", "now"))] if message.late else []
         segments = [(arrow.points[-2], arrow.points[-1]) for arrow in batch]
         spots = [
             Anchor(abs(t - 0.5) * 6 + 4 * abs(side), ax + (bx - ax) * t, ay + (by - ay) * t, side)
@@ -110,6 +116,8 @@ def label_arrows(arrows: Iterable[Arrow], near: float, cited: Collection[int]) -
             for side in (0, 0.85, -0.85)
         ]
         tampered = message.origin or message.source.mode == "traitor"
-        priority, least = 1 if tampered else 4, 2 if message.origin else 1
+        priority = 1 if tampered or message.late else 4
+        least = 2 if message.origin or message.late else 1
         label = Label((message, fate), rows, spots, emphasised, priority, least, segments)
-        yield label._replace(border=message.hue or "message", content=len(message.label))
+        content = len(message.label) + int(message.late)
+        yield label._replace(border=message.hue or "message", content=content)

@@ -70,6 +70,7 @@ class Message:
     origin  "forged", "edited", "copy" or "replay", unless its sender simply sent it
     fate    an edit, and a crash in the middle of the sending step, withdraw a message
     healed  the step that ended its wait at a partition
+    late    it comes late or never in a race that the run's failure needs
     """
 
     source: Event
@@ -80,6 +81,7 @@ class Message:
     end: int = sys.maxsize
     target: Event | None = None
     healed: Step | None = None
+    late: bool = False
     # These are set by `wording` and `layout`. `stub` is the width while it is in flight, and only a
     # lost message has an `x` of its own.
     hue: str = ""

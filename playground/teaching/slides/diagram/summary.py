@@ -66,7 +66,7 @@ def rank_arrows(steps: Sequence[Step], beat: Beat) -> tuple[Groups, int]:
         else:
             routine = bool(source.received) and idle.issuperset(source.received)
         faulty = bool(m.origin or (ends and m.fate == "lost"))
-        special = (
+        special = m.late or (
             not beat.cited.isdisjoint((m.end, m.n if m.origin else 0)) if beat.cited else faulty
         )
         idle |= {m} if routine and not special and m.kind not in beat.words else set()
