@@ -63,7 +63,8 @@ def make_run(protocol: ProtocolFile, seed: int, bug: str = "") -> Session:
 
     An even seed stays inside the model. An odd seed may leave it.
     """
-    session = Session(protocol, {"bug": bug} if bug else {})
+    setup = {"bug": bug} if bug else {}
+    session = Session(protocol, {**setup, **protocol.find_mask(setup).needs})
     driver = _Driver(session, Random(f"{protocol.name} {bug} {seed}"), is_inside=seed % 2 == 0)
     for _ in range(driver.random.choice([15, 30, 60, 100])):
         if session.state.broken and driver.random.random() < 0.5:
