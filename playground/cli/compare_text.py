@@ -126,9 +126,9 @@ class ComparisonPrinter:
 
 def _list_facts(view: LaneSummary) -> list[list[Line]]:
     """Return a lane's verdicts and last outputs, and then a row for each side of the partition."""
-    facts = [(f"{view.short_title(name)} violated", "bad") for name in view.broken]
+    facts = [(f"{view.short_title(name)}: violated", "bad") for name in view.broken]
     facts += [
-        (f"{view.short_title(goal)} {GOAL_PHRASES.get(word, word)}", GOAL_STYLES.get(word, "warn"))
+        (f"{view.short_title(goal)}: {GOAL_PHRASES.get(word, word)}", GOAL_STYLES.get(word, "warn"))
         for goal, word in view.goals
     ]
     facts += [(f"{who} {what}", "") for who, what in group_by_fact(view.output_labels)]

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import get_args
 
 from playground.catalog.parts import Numbering
 from playground.catalog.scenario import Question
 from playground.cli.styled_out import StyledPrinter
 from playground.session.playback.expectations import Expectation
+from playground.session.verdicts import Status
 from playground.text.english import add_full_stop, join_words
+from playground.text.property_names import quote_full_title
 from playground.text.styled_text import line, plain_text, style_prose
 from playground.views.event_trace import VIOLATION_MARK
 from playground.views.narration import spell_out
@@ -74,6 +77,11 @@ def _describe_expected(e: Expectation) -> str:
         return f"the detector's outputs are consistent with {e.expected}"
     if e.what == "outside":
         return f"outside the model: {e.expected}"
-    if e.expected in ("holds", "down", "up"):
-        return f"{e.subject} {'holds' if e.expected == 'holds' else f'is {e.expected}'}"
+    if e.expected in ("down", "up"):
+        return f"{e.what} is {e.expected}"
+    if e.what.isidentifier() and e.expected in get_args(Status):  # a field's name has a dot
+        title = quote_full_title(e.what, e.label)
+        if e.expected == "livelock":
+            return f"a livelock keeps the run from reaching the goal {title}"
+        return f"{title} holds" if e.expected == "holds" else f"{title} is {e.expected}"
     return f"{e.what} is {spell_out(e.expected)}"

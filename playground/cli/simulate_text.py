@@ -11,7 +11,7 @@ from playground.session.simulate import BrokenInRun, Plan, Summary
 from playground.session.statistics import histogram, spread
 from playground.session.waiting import summarize_unanswered
 from playground.text.english import format_count, join_words
-from playground.text.property_names import full_title
+from playground.text.property_names import full_title, quote_full_title
 
 VERDICT_ORDER = ("holds", "violated", "reached", "blocked", "livelock", "open")
 STATISTICS = ("min", "median", "max")
@@ -218,7 +218,8 @@ def _print_frequency(summary: Summary, name: str) -> BrokenInRun:
     """
     violations = [v for v in summary.violations if v.property == name]
     first = min(violations, key=lambda v: not v.blame.bug)
-    runs, title = len(summary.outcomes), _property_title(summary, name)
+    label = summary.labels.get(name, "")
+    runs, title = len(summary.outcomes), f"The property {quote_full_title(name, label)}"
     if runs > 1:
         bugs = sum(v.blame.bug for v in violations)
         often = f"{title} was violated in {len(violations)} of {runs} runs"

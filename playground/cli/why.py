@@ -24,11 +24,11 @@ def command(
 ) -> None:
     """Explain why a scenario violates a property or blocks a goal.
 
-    Names the facts that clash, the faults that the schedule needs and, for a known bug, the step at
-    which the correct code behaves differently. Steps are numbered as the events of playground play.
+    Names the facts that clash, the faults that the schedule needs and, for a known bug, the event
+    at which the correct code behaves differently. Events are numbered as in playground play.
     """
     from playground.cli.why_text import print_explanation
-    from playground.why import describe_no_failure, explain
+    from playground.why import EVENT_STYLE, describe_no_failure, explain
 
     playback = open_playback(scenario, seed)
     playback.numbering.check(until, scenario)
@@ -36,11 +36,11 @@ def command(
         pass
     found = explain(playback.session, prop)
     if as_json:
-        why = found.to_json() if found else None
+        why = found.to_json(EVENT_STYLE) if found else None
         print_json({"scenario": scenario, "why": why, **playback.session.mask.report()})
     elif found is None:
         print_text(describe_no_failure(prop))
     else:
-        print_explanation(found)
+        print_explanation(found, style=EVENT_STYLE)
         if found.others and not prop:
             print_text(f"Also failed: {join_words(found.others)}; choose with --property.", "dim")

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from playground.cli.styled_out import StyledPrinter
 from playground.why import Explanation
+from playground.why.rows import USUAL_STYLE, Style
 
 
-def print_explanation(found: Explanation, verdict: bool = True) -> None:
+def print_explanation(found: Explanation, verdict: bool = True, style: Style = USUAL_STYLE) -> None:
     """Print an explanation, without its first lines if the `verdict` has been printed already."""
     out = StyledPrinter()
-    for row in found.rows(verdict):
+    for row in found.rows(verdict, style):
         cells = tuple((text, "bold" if tag == "strong" else tag) for text, tag in row.text)
         out.print_line(cells, row.indent)

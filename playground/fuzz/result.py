@@ -29,7 +29,7 @@ from playground.session.playback.save import write
 from playground.session.session import Session
 from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput
-from playground.text.property_names import caption, full_titles
+from playground.text.property_names import full_titles, title_counterexample
 from playground.text.writing import write_text
 
 if TYPE_CHECKING:
@@ -259,9 +259,7 @@ class FuzzResult:
                 regression_test(self.session, trace, name, found.why, claim, path, "fuzz"), path
             )
             return
-        title = (
-            f"How {caption(name, found.property.label)} of {self.session.protocol.name} is violated"
-        )
+        title = title_counterexample(found.property, self.session.protocol.name)
         lesson = f"Found by fuzzing: {found.headline(name_first=False)}"
         if found.doubt:
             lesson = "\n".join([f"{lesson} {found.hints()[0]}", *found.timeline])

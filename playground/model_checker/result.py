@@ -61,8 +61,8 @@ Minimality = Literal["shortest", "1-minimal", "circle", "long"]
 
 HEADINGS: dict[Minimality, str] = {
     "shortest": "Shortest {}",
-    "1-minimal": "Minimal {} (no step can be removed)",
-    "circle": "Cyclic {} (its last steps repeat)",
+    "1-minimal": "Minimal {} (nothing can be removed)",
+    "circle": "Cyclic {} (its end repeats)",
     "long": "Unshortened {} (it may not be the shortest)",
 }
 

@@ -6,7 +6,7 @@ from playground.protocol import Property
 from playground.search.syntax import Syntax
 from playground.session.blame import is_guaranteed
 from playground.session.session import Session
-from playground.text.property_names import caption
+from playground.text.property_names import name_in_sentence
 
 
 def is_only_lemma(ended: Session, broken: Property) -> bool:
@@ -17,8 +17,8 @@ def is_only_lemma(ended: Session, broken: Property) -> bool:
 
 def describe_lemma(session: Session, lemma: Property, syntax: Syntax) -> str:
     """Say that a run has broken no promise yet, and how to look for one that does."""
-    title = caption(lemma.name, lemma.label)
-    fact = f"{title} is a lemma: the proof relies on it, but this run breaks no promise yet."
+    title = name_in_sentence(lemma, short=True)
+    fact = f"The {title} is a lemma: the proof relies on it, but this run breaks no promise yet."
     if promises := _list_promises(session):
         return f"{fact} To look for a broken promise, use {syntax.spell_auto_search(promises)}."
     return fact

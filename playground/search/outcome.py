@@ -21,7 +21,7 @@ from playground.search.saved_scenario import build_scenario
 from playground.session.session import Session
 from playground.session.verdicts import Blame
 from playground.text.errors import BadInput
-from playground.text.property_names import caption
+from playground.text.property_names import title_counterexample
 
 
 @dataclass(frozen=True)
@@ -102,8 +102,7 @@ class SearchOutcome:
         """Return the counterexample as a scenario. Raises BadInput if there is none."""
         found, broken = self.counterexample, self.result.violation
         assert broken is not None
-        label = caption(broken.property.name, broken.property.label)
-        title = f"How {label} of {self.session.protocol.name} is violated"
+        title = title_counterexample(broken.property, self.session.protocol.name)
         return build_scenario(found, title, f"Found by a search: {broken.why()}.")
 
     def report(self) -> dict[str, Any]:

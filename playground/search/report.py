@@ -25,7 +25,7 @@ from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput
 from playground.text.property_names import full_title
 from playground.text.styled_text import format_short
-from playground.why.rows import Row
+from playground.why.rows import EVENT_STYLE, Row
 
 
 @dataclass(frozen=True)
@@ -63,7 +63,7 @@ class SearchReport:
             lines=tuple(trace_lines(found.session, steps)),
             sentences=tuple(f"{stale[n]}." if n in stale else narration[n] for n in steps),
             first=found.first,
-            why=tuple(explanation.rows(verdict=False)) if explanation else (),
+            why=tuple(explanation.rows(verdict=False, style=EVENT_STYLE)) if explanation else (),
         )
 
 
@@ -75,7 +75,7 @@ def report_search(
     if broken is None:
         return _assemble(session, request, found, "", verdict)
     run = found.fold(may_pad=False)
-    length = Sentence(f"{broken.heading()}: {format_count(len(run.steps), 'step')}.")
+    length = Sentence(f"{broken.heading()}: {format_count(len(run.steps), 'event')}.")
     name = f"breaks-{broken.property.name}"
     return _assemble(session, request, found, name, [*verdict, length]).with_run(run)
 
@@ -89,7 +89,7 @@ def report_path(session: Session, request: SearchRequest, found: SearchOutcome) 
     piece = session.protocol.showpieces[request.what] if request.verb == "show" else None
     guided = piece is not None and bool(found.trace) and _was_guided(session, piece, found)
     heading = HEADINGS["long" if guided else reached.minimal].format("path")
-    length = Sentence(f"{heading}: {format_count(len(found.trace), 'step')}.")
+    length = Sentence(f"{heading}: {format_count(len(found.trace), 'event')}.")
     name = "way" if request.verb == "way" else request.what
     return _assemble(session, request, found, name, [*verdict, length])
 
@@ -133,7 +133,7 @@ def _describe_path(wanted: Property, found: SearchOutcome) -> Iterator[Sentence]
     if result.violation is not None:
         about = " ".join(wanted.doc.split("\n\n")[0].split()).removesuffix(".")
         if found.trace:
-            yield Sentence(f"Reachable in {format_count(len(found.trace), 'step')}: {about}.")
+            yield Sentence(f"Reachable in {format_count(len(found.trace), 'event')}: {about}.")
         else:
             yield Sentence(f"This already holds: {full_title(wanted.name, wanted.label)}.")
         if found.blame.left:
@@ -180,7 +180,7 @@ def valence(found: Valence) -> str:
 
 def progress_text(p: Progress) -> str:
     if isinstance(p, FuzzingProgress):
-        return f"fuzzing · {p.transitions:,} steps · {p.seconds:.0f} s"
+        return f"fuzzing · {p.transitions:,} events · {p.seconds:.0f} s"
     rate = f"{p.rate / 1000:,.0f}k" if p.rate >= 10_000 else f"{p.rate:,.0f}"
     return f"{p.states:,} states · {rate}/s · depth {p.depth} · {p.frontier:,} queued"
 
@@ -188,7 +188,7 @@ def progress_text(p: Progress) -> str:
 def describe_progress_at_stop(p: Progress | None) -> str:
     """Continue the word "stopped" with how far a search had come."""
     if isinstance(p, FuzzingProgress):
-        return f" after {p.transitions:,} steps"
+        return f" after {p.transitions:,} events"
     return f": nothing found in {p.states:,} states, to depth {p.depth}" if p else ""
 
 

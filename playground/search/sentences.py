@@ -24,7 +24,7 @@ from playground.search.lemmas import describe_lemma
 from playground.search.outcome import SearchOutcome
 from playground.search.syntax import Syntax
 from playground.text.english import capitalise, format_count, join_words
-from playground.text.property_names import full_title, full_titles, verdict_phrase
+from playground.text.property_names import full_titles, name_in_sentence, verdict_phrase
 
 MAX_UNEXECUTED_LINES = 12
 
@@ -98,7 +98,7 @@ def describe_verdict(
 
     beyond  what else was tried, and what to try next
     """
-    unpromised = [_describe_unpromised(broken) for broken in found.given_up]
+    unpromised = [_describe_unpromised(broken, syntax) for broken in found.given_up]
     idle = list_idle_options(found.session, found.options, found.result).items()
     series = [
         *describe_cluster(found.result.cluster_problems),
@@ -264,9 +264,9 @@ def _describe_ignored_inputs(found: SearchOutcome, end: World) -> Iterator[Sente
         )
 
 
-def _describe_unpromised(broken: Violation) -> Sentence:
-    name = full_title(broken.property.name, broken.property.label)
-    steps = format_count(len(broken.trace), "step")
+def _describe_unpromised(broken: Violation, syntax: Syntax) -> Sentence:
+    name = f"The {name_in_sentence(broken.property)}"
+    steps = format_count(len(broken.trace), syntax.unit)
     if broken.property.kind == "eventually":
         brief = (a for a in broken.trace if not isinstance(a, Forge | SetClock))
         faults = [format_action(a) for a in brief if isinstance(a, FaultAction)]
@@ -290,7 +290,9 @@ def _describe_completeness(found: SearchOutcome, syntax: Syntax) -> Iterator[Sen
             states = f"{result.shifted:,} states"
             yield Sentence(f"{states} were merged with others up to a shift of ballots.")
         if result.cycle:
-            cycle = f"A run can repeat {result.cycle} steps forever without reaching the goal"
+            cycle = (
+                f"A run can repeat {result.cycle} {syntax.unit}s forever without reaching the goal"
+            )
             yield Sentence(f"{cycle}, but the goal always remains reachable.", "warn")
     elif found.options.walks:
         early = f" Not all walks were run: {describe_stop(found, syntax)}."

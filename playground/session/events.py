@@ -326,7 +326,7 @@ def _describe_interruption(before: State, after: State) -> str:
     unsent = len(before.flights) - len(after.flights)
     were = "was" if unsent == 1 else "were"
     detail = f": {unsent} of its messages {were} never sent" if unsent > 0 else ""
-    return f"step {before.step} was cut short{detail}"
+    return f"event {before.step} was cut short{detail}"
 
 
 def _find_mishap(

@@ -121,7 +121,7 @@ class History:
         """Move to a step of the current branch or of `branch`."""
         branch = branch or self.branch
         if not 0 <= step <= branch.tip:
-            raise NotEnabled(f"there is no step {step}; this branch has steps 0 to {branch.tip}")
+            raise NotEnabled(f"there is no event {step}; this branch has events 0 to {branch.tip}")
         if branch is not self.branch:
             self._cache.clear()
             self._switch_to(branch)
@@ -245,7 +245,7 @@ class History:
         if not isinstance(action, CrashInStep):
             return advance(state, action, self._monitor)
         if step == 1:
-            raise NotEnabled("there is no step yet for the crash to interrupt")
+            raise NotEnabled("there is no event yet for the crash to interrupt")
         armed = advance(before or self.at(step - 2), Crash(action.pid, action.after), self._monitor)
         return advance(replace(armed.state, redone=step), self.action(step - 1), self._monitor)
 

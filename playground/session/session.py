@@ -239,7 +239,7 @@ class Session:
                 self.history.go(step, branch)
             case c.BookmarkCommand(name):
                 if _MOMENT.fullmatch(name):
-                    raise BadInput(f"{name} already names a step or branch; try at_{name}")
+                    raise BadInput(f"{name} already names an event or branch; try at_{name}")
                 self.history.bookmark(name)
             case _:
                 for action in self._resolve(command):
@@ -350,14 +350,14 @@ class Session:
         match = _MOMENT.fullmatch(where)
         if match is None:
             names = ", ".join(history.bookmarks) or "none"
-            raise BadInput(f"{where} is neither a step nor a bookmark; bookmarks: {names}")
+            raise BadInput(f"{where} is neither an event nor a bookmark; bookmarks: {names}")
         number, step = match[1] or match[3], match[2]
         if number is not None and not 1 <= int(number) <= len(history.branches):
             raise BadInput(f"there is no branch {where}; the last one is b{len(history.branches)}")
         branch = history.branches[int(number) - 1] if number else history.branch
         if step is not None and int(step) > branch.tip:
             line = branch.name if number else "this branch"
-            raise BadInput(f"there is no step {step}; {line} has steps 0 to {branch.tip}")
+            raise BadInput(f"there is no event {step}; {line} has events 0 to {branch.tip}")
         return branch, branch.tip if step is None else int(step)
 
     def run(self, schedule: Schedule, steps: int) -> int:

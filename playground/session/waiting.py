@@ -131,7 +131,7 @@ def _explain_unobstructed(state: State, key: Key) -> str:
     if world.down and (clients or not inputs):
         return f"{idle}, and {_format_subject(world.down)} down: `{key('recover')}` recovers a node"
     if not inputs:
-        return f"the run is over: `{key('undo')}` takes a step back"
+        return f"the run is over: `{key('undo')}` undoes an event"
     if clients:
         return f"{idle}, and nothing will be resent: {ask} gives a node another input"
     return f"the nodes are waiting for a request ({_format_names(inputs)}): {ask} submits one"

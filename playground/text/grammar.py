@@ -244,7 +244,7 @@ def _parse_run(rest: str) -> Command:
     match = re.fullmatch(r"(fifo|live|random|bivalent)\s+(\d+)", rest)
     if match is None:
         raise BadInput(
-            "give a schedule and a number of steps, as in run fifo 20 or seed 7 random 100"
+            "give a schedule and a number of events, as in run fifo 20 or seed 7 random 100"
         )
     policy = cast(c.Policy, match.group(1))
     return c.RunCommand(policy, int(match.group(2)), 0 if policy == "random" else None)
@@ -253,7 +253,7 @@ def _parse_run(rest: str) -> Command:
 def _parse_seed(rest: str) -> Command:
     match = re.fullmatch(r"(\d+)\s+random\s+(\d+)", rest)
     if match is None:
-        raise BadInput("give a seed and a number of steps, as in seed 7 random 100")
+        raise BadInput("give a seed and a number of events, as in seed 7 random 100")
     return c.RunCommand("random", int(match.group(2)), int(match.group(1)))
 
 
@@ -269,7 +269,7 @@ def _bare_parser(command: Callable[[], Command]) -> Callable[[str], Command]:
 def _count_parser(command: Callable[[int], Command]) -> Callable[[str], Command]:
     def read(rest: str) -> Command:
         if rest and not re.fullmatch(r"[1-9]\d*", rest):
-            raise BadInput(f"{rest!r} is not a number of steps")
+            raise BadInput(f"{rest!r} is not a number of events")
         return command(int(rest or 1))
 
     return read

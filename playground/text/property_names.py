@@ -47,15 +47,46 @@ def distinct_label(name: str, label: str) -> str:
 
 
 def verdict_phrase(p: Property, verdict: str, *, name_first: bool) -> str:
-    """Return "Leader Completeness (leaders_have_it_all) is violated".
+    """Return 'The property "Leader Completeness" (leaders_have_it_all) is violated'.
 
     The headlines of `playground search` and `fuzz` have the name first, as in "leaders_have_it_all
     is violated (Leader Completeness)", because users' scripts match "NAME is violated".
     """
     if not name_first:
-        return f"{full_title(p.name, p.label)} {verdict}"
+        return f"The {name_in_sentence(p)} {verdict}"
     label = distinct_label(p.name, p.label)
     return f"{p.name} {verdict} ({label})" if label else f"{p.name} {verdict}"
+
+
+def quote_title(title: str) -> str:
+    """Quote a negative title or one of several words, so that a sentence can treat it as a name.
+
+    A title may be a clause, a plural or a negation. Without quotes, "Promises are kept is violated"
+    is no sentence, and "No deadlock is violated" reads as good news.
+    """
+    return f'"{title}"' if " " in title or title.lower().startswith("no") else title
+
+
+def quote_full_title(name: str, label: str) -> str:
+    """Return '"Value chosen" (chosen)', or the name if the label adds nothing."""
+    return full_title(name, quote_title(distinct_label(name, label)))
+
+
+def name_in_sentence(p: Property, *, short: bool = False) -> str:
+    """Return 'goal "Value chosen" (chosen)', to follow "the". If `short`, a label stands alone.
+
+    The noun makes a subject even of a function's name, such as `elected`.
+    """
+    noun = "goal" if p.kind == "eventually" else "property"
+    if short:
+        return f"{noun} {quote_title(caption(p.name, p.label))}"
+    return f"{noun} {quote_full_title(p.name, p.label)}"
+
+
+def title_counterexample(p: Property, protocol: str) -> str:
+    """Return the title of a saved run in which a property fails."""
+    verb = "misses" if p.kind == "eventually" else "violates"
+    return f"How {protocol} {verb} the {name_in_sentence(p, short=True)}"
 
 
 def caption(name: str, label: str) -> str:

@@ -345,7 +345,7 @@ def diagram_line(
     refusal = event.what is not None and is_refusal(event.what)
     tag = "now" if here else "refusal" if refusal else "arrow"
     canvas = _draw_step(lanes, moment, "dim" if future else tag, labels)
-    late: Cell = (f"late, sent at step {moment.cause} · " if moment.late else "", "warn")
+    late: Cell = (f"late, sent at event {moment.cause} · " if moment.late else "", "warn")
     alarms = [
         *(f"✗ {n}" for n in event.captions),
         *(f"outside the model: {w}" for w in event.outside),

@@ -58,7 +58,7 @@ def try_delivery(session: Session, state: State, key: int) -> TriedStep:
 def try_at_node(session: Session, state: State, action: Fire | Ask) -> TriedStep:
     """Try to fire a timer that is set in `state`, or to give a node an input."""
     if session.protocol.hosts_program(state.world, action.pid):
-        obstacle = f"{action.pid} runs a program: to see what it does, take the step and undo."
+        obstacle = f"{action.pid} runs a program: to see what it does, run the event and undo."
         return TriedStep(action.pid, state, state, obstacle=obstacle)
     return _try_action(session, state, action.pid, action, "")
 

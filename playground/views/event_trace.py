@@ -31,6 +31,7 @@ from playground.session.transitions import (
     is_fault,
 )
 from playground.text.delta import change_label
+from playground.text.property_names import quote_title
 from playground.text.styled_text import Line, line, make_visible, plain_text, width
 from playground.views.distinct_labels import DistinctLabels
 from playground.views.narration import MESSAGE_VERBS, describe_action, describe_node_action
@@ -104,7 +105,8 @@ class EventTrace:
             warning = line((f"{FAULT_MARK} outside the model: {make_visible(what)}", "warn"))
             yield TraceRow(self._format_margin(""), [warning])
         for caption, (_, why) in zip(step.captions, step.broken, strict=True):
-            alarm = line((make_visible(f"{VIOLATION_MARK} violates {caption}: {why}"), "bad"))
+            verdict = f"{VIOLATION_MARK} violates {quote_title(caption)}: {why}"
+            alarm = line((make_visible(verdict), "bad"))
             yield TraceRow(self._format_margin(""), [alarm])
 
     def _format_margin(self, who: str, mark: str = " ", number: str = "") -> Line:

@@ -10,7 +10,7 @@ from playground.session.history import History
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.delta import change_label
-from playground.text.property_names import full_titles
+from playground.text.property_names import name_in_sentence
 from playground.text.styled_text import Line, line, make_visible
 from playground.views.timers import timer_views
 from playground.views.view import event_text
@@ -27,7 +27,7 @@ def branch_lines(history: History) -> list[tuple[Line, str]]:
         here = history.branch.owner(history.step) is branch or history.branch is branch
         drawn = _draw_branch(history, branch, longest)
         about = _describe_span(branch.fork + 1, branch.tip)
-        of = f", from step {branch.fork} of branch {branch.parent.number}" if branch.parent else ""
+        of = f", from event {branch.fork} of branch {branch.parent.number}" if branch.parent else ""
         mark = "▸" if history.branch is branch else " "
         cells = line(
             (f"{mark} branch {branch.number:<3}", "now" if history.branch is branch else "strong"),
@@ -41,8 +41,8 @@ def branch_lines(history: History) -> list[tuple[Line, str]]:
 
 def _describe_span(first: int, last: int) -> str:
     if first >= last:
-        return f"step {last}" if first == last else "no steps yet"
-    return f"steps {first} to {last}"
+        return f"event {last}" if first == last else "no events yet"
+    return f"events {first} to {last}"
 
 
 def _draw_branch(history: History, branch: Branch, longest: int, columns: int = 24) -> str:
@@ -82,7 +82,9 @@ def compare_steps(session: Session, where: str, there: str = "") -> list[Line]:
     after = state_at(history, *session.moment(there)) if there else session.state
     return [
         *compare_states(before, after),
-        *_compare_verdicts(before, after, full_titles(session.properties)),
+        *_compare_verdicts(
+            before, after, {p.name: name_in_sentence(p) for p in session.properties}
+        ),
     ]
 
 
@@ -108,14 +110,14 @@ def compare_states(before: State, after: State) -> Iterator[Line]:
 def _compare_verdicts(before: State, after: State, titles: dict[str, str]) -> Iterator[Line]:
     was, now = ({b.property: b for b in state.broken} for state in (before, after))
     for name in [n for n in now if n not in was]:
-        text = f"✗ {titles[name]} violated at step {now[name].step}: {make_visible(now[name].why)}"
-        yield line((text, "bad"))
+        verdict = f"✗ the {titles[name]} is violated at event {now[name].step}"
+        yield line((f"{verdict}: {make_visible(now[name].why)}", "bad"))
     for name in [n for n in was if n not in now]:
-        yield line((f"✓ {titles[name]} is not violated here", "good"))
+        yield line((f"✓ the {titles[name]} is not violated here", "good"))
     for name in sorted(set(after.goals) - set(before.goals)):
-        yield line((f"✓ {titles[name]} reached at step {after.goals[name]}", "good"))
+        yield line((f"✓ the {titles[name]} is reached at event {after.goals[name]}", "good"))
     for name in sorted(set(before.goals) - set(after.goals)):
-        yield line((f"… {titles[name]} has not been reached here", "warn"))
+        yield line((f"… the {titles[name]} has not been reached here", "warn"))
 
 
 def _compare_node(before: State, after: State, pid: str) -> Iterator[Line]:
@@ -136,6 +138,6 @@ def _compare_node(before: State, after: State, pid: str) -> Iterator[Line]:
             yield line("  ", ("◷ ", "dim"), f"{make_visible(str(timer))} is no longer set")
     decided, decision = before.latest.get(pid), after.latest.get(pid)
     if decision is not None and (decided is None or decided.output != decision.output):
-        yield line("  ", (f"★ {event_text(decision.output)} at step {decision.step}", "good"))
+        yield line("  ", (f"★ {event_text(decision.output)} at event {decision.step}", "good"))
     elif decided is not None and decision is None:
         yield line("  ", ("★ has not decided here", "warn"))

@@ -16,6 +16,7 @@ from playground.session.branch import ALL_NODES, Branch
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import VERBS
+from playground.text.property_names import quote_title
 from playground.text.styled_text import Cell, Line, line, merge_cells
 from playground.values import Record, naturally, replace
 from playground.views.canvas import Canvas, Lanes
@@ -151,7 +152,7 @@ class Overview:
             if step <= chain.get(b, -1)
         ]
         found += [
-            Landmark(broken.step, "✗", "bad", f"{broken.caption} violated", 5)
+            Landmark(broken.step, "✗", "bad", f"violates {quote_title(broken.caption)}", 5)
             for broken in self._last_state().broken
         ]
         return sorted(found, key=lambda m: (m.step, m.weight))
@@ -268,11 +269,11 @@ MAX_LISTED_LANDMARKS = 4
 
 def span_lines(span: Span, pids: Sequence[Pid]) -> list[Line]:
     """Describe a span: its landmarks, its actions, and the steps per node."""
-    lines = [line((f"{m.sign} ", m.tag), f"step {m.step}: {m.what}") for m in span.marks]
+    lines = [line((f"{m.sign} ", m.tag), f"event {m.step}: {m.what}") for m in span.marks]
     lines += [line((", ".join(f"{n} {sort}" for sort, n in span.counts), "strong"))]
     busy = sorted(zip(span.ran, pids, strict=True), key=lambda ran: -ran[0])
     lines += [
-        line(("steps per node ", "dim"), ", ".join(f"{pid}: {ran}" for ran, pid in busy if ran))
+        line(("events per node ", "dim"), ", ".join(f"{pid}: {ran}" for ran, pid in busy if ran))
     ]
     return lines
 

@@ -84,7 +84,7 @@ def preview(session: Session, flight: InFlightMessage) -> Preview:
         result, calls = trace_handlers(partial(advance, state, action, session.monitor))
     except NotEnabled:
         since = crash_step(session.history, envelope.dst) if why and why.kind == "down" else 0
-        alarms.append(f"cannot be delivered: {why}" + (f" since step {since}" if since else ""))
+        alarms.append(f"cannot be delivered: {why}" + (f" since event {since}" if since else ""))
     except CannotStep as error:
         alarms.append(str(error))
     else:

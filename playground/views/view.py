@@ -25,7 +25,7 @@ from playground.session.state import InFlightMessage, Made, State
 from playground.session.verdicts import Blame, Status, blame
 from playground.text.delta import change_label
 from playground.text.notation import link_text, to_snake_case
-from playground.text.property_names import caption, full_title
+from playground.text.property_names import caption, full_title, quote_title
 from playground.text.signatures import format_compact
 from playground.text.styled_text import Cell, Line, format_short, make_visible
 from playground.values import Record, replace
@@ -296,7 +296,7 @@ def has_bad_tag(world: World, envelope: Envelope) -> bool:
 
 def describe_origin(flight: InFlightMessage) -> str:
     """Describe where a message comes from: "copy of m7 · sent at step 4"."""
-    sent = f"sent at step {flight.step}" if flight.step else "sent at startup"
+    sent = f"sent at event {flight.step}" if flight.step else "sent at startup"
     return f"{flight.origin} · {sent}" if flight.origin else sent
 
 
@@ -447,7 +447,7 @@ def summarize_step(event: StepRecord) -> str:
         parts.append(f"{event.pid} will crash during its next step")
     parts += [f"outside the model: {what}" for what in event.outside]
     broken = zip(event.captions, event.broken, strict=True)
-    parts += [f"{name} violated: {why}" for name, (_, why) in broken]
+    parts += [f"violates {quote_title(name)}: {why}" for name, (_, why) in broken]
     return " · ".join(parts)
 
 

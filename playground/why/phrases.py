@@ -56,12 +56,12 @@ EVENT_VERBS = (
 )
 
 
-def name_steps(steps: Iterable[int], conjunction: str = "and") -> str:
+def name_steps(steps: Iterable[int], conjunction: str = "and", unit: str = "step") -> str:
     numbers = [str(step) for step in sorted(set(steps))]
     if len(numbers) > MAX_NAMES + 2:
         amount = len(numbers) if conjunction == "and" else f"one of {len(numbers)}"
-        return f"{amount} steps from {numbers[0]} to {numbers[-1]}"
-    noun = "steps" if len(numbers) > 1 and conjunction == "and" else "step"
+        return f"{amount} {unit}s from {numbers[0]} to {numbers[-1]}"
+    noun = f"{unit}s" if len(numbers) > 1 and conjunction == "and" else unit
     return f"{noun} {join_words(numbers, conjunction)}"
 
 
@@ -109,7 +109,7 @@ def describe_fact(fact: Fact, shown: str = "") -> str:
         return f"{format_value(value.message)} from {pid} to {value.dst} is in flight"
     long = fact.kind == "field" and width(format_labelled(value)) > VALUE_COLUMNS
     if long and (delta := format_delta(fact.was, value, format_labelled)):
-        return f"{pid}.{name} {_shorten(delta)}"
+        return f"{pid}.{name} changes by {_shorten(delta)}"
     return f"{pid}.{f'({name})' if ',' in name else name} = {format_value(value)}"
 
 
@@ -132,7 +132,7 @@ def _describe_event(event: Any) -> str:
 
 def describe_cause(move: Move, pid: str) -> str:
     """Name the event on which a node acted in a move."""
-    crashing = ", then it crashes" if pid in move.after.world.down - move.before.world.down else ""
+    crashing = "; then it crashes" if pid in move.after.world.down - move.before.world.down else ""
     match move.result.action:
         case Deliver(envelope):
             return f"on {type(envelope.message).__name__} from {envelope.src}{crashing}"
@@ -171,7 +171,7 @@ def describe_move(move: Move) -> str:
             changes = [f"runs at rate {text(rate)}"] if rate is not None else []
             changes += [f"jumps by {text(offset)}"] if offset else []
             return f"{pid}'s clock {join_words(changes) or 'is set to real time'}"
-    return spell(move.before, move.action)
+    return f"the command `{spell(move.before, move.action)}` runs"
 
 
 def describe_attempt(move: Move) -> str:
@@ -235,7 +235,7 @@ def describe_faults(faults: Sequence[Fault]) -> str:
     breaches = join_words([breach.noun for breach in move.breaches])
     return {
         "corrupt": f"{pid} turns traitor ({strategy})" if strategy else f"{pid} turns traitor",
-        "partition": f"the network is cut: {arguments}",
+        "partition": f"the network is partitioned: {arguments}",
         "timing": f"the run has {breaches}",
     }.get(kind) or describe_move(move)
 

@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from playground.text.styled_text import Cell, Line, line, make_visible
 from playground.values import Map
 from playground.why.facts import Fact, Variable
 from playground.why.phrases import name_steps
-
-if TYPE_CHECKING:
-    pass
 
 MAX_FACTS, MAX_FAULTS, MAX_NODES, MAX_CODE_LINES, MAX_DIFFERENCES = 8, 4, 4, 4, 2
 """How many of each are listed before the rest is counted. JSON has all of them."""
@@ -34,11 +31,11 @@ class Row(NamedTuple):
 class Style(NamedTuple):
     """Wording that replaces the usual one, for readers other than the protocol's author.
 
-    title      the name of the property
+    title      the property as it follows "the", as in "goal Termination"
     no_faults  the clause for a run without faults
     values     the value that a fact sets
     contrasts  how a variable differs with the bug, as in "is A instead of B"
-    unit       what a step of the run is called
+    unit       what a step of the run is called: "event" wherever a script has steps of its own
     """
 
     title: str = ""
@@ -49,6 +46,9 @@ class Style(NamedTuple):
 
 
 USUAL_STYLE = Style()
+
+EVENT_STYLE = Style(unit="event")
+"""The wording for a scenario and for the screen."""
 
 
 def make_row(*cells: str | Cell, step: int | None = None, indent: int = 2) -> Row:
@@ -64,11 +64,12 @@ def cite(step: int | None, *cells: str | Cell) -> Row:
     return make_row((f"{number:>{MARGIN - 2}}  ", "now"), *cells, step=step, indent=MARGIN)
 
 
-def limit_rows(rows: list[Row], most: int) -> list[Row]:
+def limit_rows(rows: list[Row], most: int, unit: str = "step") -> list[Row]:
     """Keep the first row and the last ones, and count those in between."""
     if len(rows) <= most + 1:
         return rows
     hidden = rows[1 : len(rows) - most + 1]
     steps = [step for row in hidden if row.step is not None for step in (row.step, *row.also)]
-    more = f"… {len(steps)} more, at {name_steps(steps)}" if steps else f"… {len(hidden)} more"
+    where = f", at {name_steps(steps, unit=unit)}" if steps else ""
+    more = f"… {len(steps or hidden)} more{where}"
     return [rows[0], cite(None, (more, "dim")), *rows[-(most - 1) :]]

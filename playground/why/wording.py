@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from playground.protocol import Input
 from playground.protocol.events import Crashed
 from playground.text.english import add_full_stop, format_count, join_words
-from playground.text.property_names import full_title
+from playground.text.property_names import name_in_sentence, quote_title
 from playground.why import phrases
 from playground.why.cycles import Preemption
 from playground.why.facts import Fact, list_changes
@@ -38,22 +38,16 @@ from playground.why.wait_wording import describe_stall
 if TYPE_CHECKING:
     from playground.why.explanation import Explanation
 
-VERDICTS = {"violated": "violated", "blocked": "blocked", "livelock": "in a livelock"}
-
 
 def describe_no_failure(name: str | None) -> str:
     """Say that there is nothing to explain, about this property or about any."""
     if name:
-        return f"Nothing to explain: {name} is neither violated nor blocked."
+        return f"Nothing to explain: {quote_title(name)} is neither violated nor blocked."
     return "Nothing to explain: no property is violated, and no goal is blocked."
 
 
 def describe_verdict(found: Explanation, style: Style) -> Iterator[Row]:
-    verb = "was" if found.ended else "is"
-    title = style.title or full_title(found.failed.name, found.failed.label)
-    phrase = f"{title} {verb} {VERDICTS[found.verdict]}"
-    if found.verdict == "violated" or found.ended:
-        phrase += f" at step {found.step}" if found.step else " from the start"
+    phrase = _state_failure(found, style)
     # A check that only returns False is described by its docstring, which says the opposite.
     link = ". It requires: " if found.message == found.failed.why(False) else ": "
     telling = found.message not in ("", found.failed.name)
@@ -63,20 +57,35 @@ def describe_verdict(found: Explanation, style: Style) -> Iterator[Row]:
         yield make_row((found.blame.sentence(), "dim"))
 
 
+def _state_failure(found: Explanation, style: Style) -> str:
+    """Say what has failed, and when. A livelock is a state of the run, not of the goal."""
+    title = style.title or name_in_sentence(found.failed)
+    when = ""
+    if found.verdict == "violated" or found.ended:
+        when = f" at {style.unit} {found.step}" if found.step else " from the start"
+    if found.verdict == "livelock":
+        verb = "kept" if found.ended else "keeps"
+        return f"A livelock {verb} the run from reaching the {title}{when}"
+    return f"The {title} {'was' if found.ended else 'is'} {found.verdict}{when}"
+
+
 def describe_causes(found: Explanation, style: Style) -> Iterator[Row]:
     moves = {move.step: move for move in found.run.moves}
     yield from _describe_facts(found.facts, found.replies, moves, style)
     if found.cycle and not found.waits:
-        yield from _describe_cycle(found.cycle, found.preemptions)
+        yield from _describe_cycle(found.cycle, found.preemptions, style.unit)
     if found.escapes is None:
         yield from _describe_replays(found, moves, style)
     else:
-        steps = format_count(found.escapes, "step")
+        steps = format_count(found.escapes, style.unit)
         yield make_heading(f"The schedule is the cause: a fair one reaches the goal in {steps}.")
     if found.limit:
         yield make_row((found.limit, "warn"))
     if found.ended:
-        yield make_heading(f"It is no longer {VERDICTS[found.verdict]} after this step:")
+        over = "The goal is no longer blocked"
+        if found.verdict == "livelock":
+            over = "The run is no longer in a livelock"
+        yield make_heading(f"{over} after this {style.unit}:")
         yield cite(found.ended.step, phrases.describe_move(found.ended))
 
 
@@ -91,15 +100,14 @@ def _describe_replays(found: Explanation, moves: dict[int, Move], style: Style) 
     ):
         if texts:
             yield make_heading(heading)
-            yield from limit_rows(
-                [cite(n, (text, "warn")) for n, text in texts.items()], MAX_FAULTS
-            )
+            rows = [cite(n, (text, "warn")) for n, text in texts.items()]
+            yield from limit_rows(rows, MAX_FAULTS, style.unit)
     yield from _describe_faults(found, style)
     if found.lost:
-        outcome = "The goal is reached" if found.stalled else "This schedule does not violate it"
+        outcome = "The goal is reached" if found.stalled else "This schedule avoids the violation"
         what = "the state on any one of these lines" if found.lost[1:] else "this state"
         yield make_heading(f"{outcome} if {what} survives the crash:")
-        yield from limit_rows([_describe_loss(lost) for lost in found.lost], MAX_NODES)
+        yield from limit_rows([_describe_loss(lost) for lost in found.lost], MAX_NODES, style.unit)
 
 
 def _describe_facts(
@@ -117,25 +125,26 @@ def _describe_facts(
         rows.append(cite(step, phrases.describe_facts(same, style.values), (cause, "dim")))
     if rows:
         yield make_heading("The facts that clash:" if len(facts) > 1 else "The fact behind it:")
-        yield from limit_rows(rows, MAX_FACTS)
+        yield from limit_rows(rows, MAX_FACTS, style.unit)
 
 
-def _describe_cycle(cycle: list[Move], preemptions: list[Preemption]) -> Iterator[Row]:
+def _describe_cycle(cycle: list[Move], preemptions: list[Preemption], unit: str) -> Iterator[Row]:
     before, after = cycle[0].before.world, cycle[-1].after.world
     grown = sorted({variable.name for variable, _, _ in list_changes(before, after)})
     apart = f", apart from higher numbers in {join_words(grown)}" if grown else ""
-    span = f"Steps {cycle[0].step} to {cycle[-1].step}"
+    span = f"{unit.capitalize()}s {cycle[0].step} to {cycle[-1].step}"
     yield make_heading(f"{span} form a cycle: they end in the state in which they began{apart}.")
     for each in preemptions:
         how = phrases.describe_attempt(each.move) + phrases.describe_answers(each.turned)
         yield cite(each.move.step, (f"{each.pid} preempts {each.victim}", "warn"), f": {how}")
     if preemptions:
         gain = join_words(sorted({each.gain for each in preemptions}), "or")
-        proof = f"Without that step and later attempts, the preempted node {gain}."
+        proof = f"Without the preempting {unit} and later attempts, the preempted node {gain}."
         yield cite(None, (proof, "dim"))
         return
     attempts = [m for m in cycle if m.result.step.sent and not m.delivered]
-    yield from limit_rows([cite(m.step, phrases.describe_attempt(m)) for m in attempts], MAX_NODES)
+    rows = [cite(move.step, phrases.describe_attempt(move)) for move in attempts]
+    yield from limit_rows(rows, MAX_NODES, unit)
     if not attempts and (kinds := phrases.name_sent(cycle)):
         yield cite(None, f"the nodes keep sending {kinds}")
 
@@ -147,17 +156,19 @@ def _describe_faults(found: Explanation, style: Style) -> Iterator[Row]:
         besides = f" besides the Byzantine {traitors}" if traitors else ""
         yield make_heading(f"{style.no_faults}{besides}.")
     elif total and needed == []:
-        still = "a fair continuation misses the goal" if found.stalled else "it is violated"
+        still = (
+            "a fair continuation misses the goal" if found.stalled else "the property is violated"
+        )
         faults = "its one fault" if total == 1 else f"its {total} faults"
         yield make_heading(f"This schedule needs no fault: {still} even without {faults}.")
     elif needed:
         everything = {1: "its one fault", 2: "both of its faults"}.get(total, f"all {total} faults")
         share = everything if len(needed) == total else f"{len(needed)} of its {total} faults"
         yield make_heading(f"This schedule needs {share}:")
-        yield from limit_rows([*_group_faults(needed)], MAX_FAULTS)
+        yield from limit_rows([*_group_faults(needed, style.unit)], MAX_FAULTS, style.unit)
 
 
-def _group_faults(faults: list[Fault]) -> Iterator[Row]:
+def _group_faults(faults: list[Fault], unit: str) -> Iterator[Row]:
     groups: dict[object, list[Fault]] = {}
     for fault in faults:
         envelope = phrases.find_envelope(fault)
@@ -165,7 +176,7 @@ def _group_faults(faults: list[Fault]) -> Iterator[Row]:
         groups.setdefault(key, []).append(fault)
     for group in groups.values():
         first, *rest = (fault.move.step for fault in group)
-        also = f" (also {name_steps(rest)})" if rest else ""
+        also = f" (also at {name_steps(rest, unit=unit)})" if rest else ""
         row = cite(first, (phrases.describe_faults(group), "warn"), (also, "dim"))
         yield row._replace(also=tuple(rest))
 
@@ -179,18 +190,19 @@ def _describe_bug(
         )
         return
     if not bug.steps:
-        same = "misses the goal" if found.stalled else "violates it"
+        same = "misses the goal" if found.stalled else "violates the property"
         yield make_heading(
             f"In this schedule the correct code {same} too, without the bug {bug.bug}."
         )
         return
-    first, remedy = bug.steps[0], "reaches the goal" if found.stalled else "avoids it"
+    first = bug.steps[0]
+    remedy = "reaches the goal" if found.stalled else "avoids the violation"
     if first > found.step:
         yield make_heading(f"From here on, the correct code {remedy}:")
     else:
-        yield make_heading(f"The decisive step, where the correct code {remedy}:")
+        yield make_heading(f"The decisive {style.unit}, where the correct code {remedy}:")
         what = phrases.describe_move(moves[first]) if first else "the nodes start"
-        yield cite(first, what, (_describe_other_steps(bug, found.step), "dim"))
+        yield cite(first, what, (_describe_other_steps(bug, found.step, style.unit), "dim"))
     compared = (
         phrases.compare_results(*bug.results, found.facts, style.contrasts) if bug.results else ()
     )
@@ -201,12 +213,12 @@ def _describe_bug(
         yield from _describe_rule(bug.rule)
 
 
-def _describe_other_steps(bug: Decisive, last: int) -> str:
+def _describe_other_steps(bug: Decisive, last: int, unit: str) -> str:
     if bug.needs == "later":
         return " (and from then on)"
     conjunction = "and" if bug.needs == "all" else "or"
     steps = [step for step in bug.steps[1:] if step <= last]
-    places = [f"at {name_steps(steps, conjunction)}"] if steps else []
+    places = [f"at {name_steps(steps, conjunction, unit)}"] if steps else []
     places += ["after this run"] if bug.steps[-1] > last else []
     return f" ({conjunction} {f', {conjunction} '.join(places)})" if places else ""
 
@@ -220,7 +232,7 @@ def _describe_rule(rule: Rule) -> Iterator[Row]:
         shown = [(text, "code") for text in lines]
         if len(shown) > MAX_CODE_LINES + 1:
             shown[MAX_CODE_LINES:] = [(f"… {len(lines) - MAX_CODE_LINES} more lines", "dim")]
-        for number, cell in enumerate(shown or [("has no such code", "dim")]):
+        for number, cell in enumerate(shown or [("(no such code)", "dim")]):
             head = " " * MARGIN + f"{'' if number else label:<9}"
             yield make_row((head, tag), cell, indent=len(head) + 4)
 

@@ -46,7 +46,10 @@ def test_a_protocols_page_and_verdicts_lead_with_labels(name, monkeypatch):
         assert f"\n- **{p.label}**" in text
         lead = p.label if distinct_label(p.name, p.label) else p.name  # as in total_order
         assert any(row.partition("open")[2].lstrip().startswith(lead) for row in rows)
-        assert verdict_phrase(p, "is violated", name_first=False).startswith(lead)
+        noun = "goal" if p.kind == "eventually" else "property"
+        sentence = verdict_phrase(p, "is violated", name_first=False)
+        assert sentence.replace('"', "").startswith(f"The {noun} {lead}")
+        assert " " not in lead or f'"{lead}"' in sentence
 
 
 @pytest.mark.parametrize("name", names())

@@ -200,7 +200,7 @@ def test_the_answer_describes_the_showpiece_and_the_violated_assumption() -> Non
     session = set_up("detectors/ping_ack")
     said = report_path(session, read(session, "show misled"), shown(session, "misled"))
     assert said.head == (
-        "Reachable in 13 steps: A heartbeat is lost, although the model assumes reliable links, "
+        "Reachable in 13 events: A heartbeat is lost, although the model assumes reliable links, "
         "causing a false suspicion."
     )
     assert said.grounds[0].text == "The run is outside the model: drop on a reliable link."

@@ -50,5 +50,5 @@ def test_what_the_user_holds_back_does_not_arrive() -> None:
 
 
 def test_it_needs_a_number_of_steps() -> None:
-    with pytest.raises(BadInput, match="a number of steps"):
+    with pytest.raises(BadInput, match="a number of events"):
         played(BEN_OR, "run bivalent")

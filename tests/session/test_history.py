@@ -158,7 +158,7 @@ def test_nothing_is_before_the_start_nor_after_the_tip() -> None:
         line.undo()
     with pytest.raises(NotEnabled, match="only 1 can be redone"):
         line.redo(2)
-    with pytest.raises(NotEnabled, match="there is no step 7; this branch has steps 0 to 1"):
+    with pytest.raises(NotEnabled, match="there is no event 7; this branch has events 0 to 1"):
         line.go(7)
     assert line.again() is None
 
@@ -343,7 +343,7 @@ def test_a_checkpoint_may_stand_right_before_a_step_that_is_cut_short() -> None:
 
 
 def test_no_step_is_cut_short_before_the_first() -> None:
-    with pytest.raises(NotEnabled, match="there is no step yet"):
+    with pytest.raises(NotEnabled, match="there is no event yet"):
         history().do(CrashInStep("p1", 1))
 
 

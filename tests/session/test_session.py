@@ -134,8 +134,8 @@ def test_nothing_arrives_at_a_node_that_is_down_or_across_a_cut() -> None:
         ("heal p1>a1", "the link p1>a1 is not cut"),
         ("edit m1 n=7", "Prepare.n: 7 is not (an integer, a node)"),
         ("replay m99", "no message m99 has been sent yet"),
-        ("goto 99", "there is no step 99; this branch has steps 0 to 1"),
-        ("goto nowhere", "nowhere is neither a step nor a bookmark"),
+        ("goto 99", "there is no event 99; this branch has events 0 to 1"),
+        ("goto nowhere", "nowhere is neither an event nor a bookmark"),
         ("undo 5", "only 1 can be undone"),
         ("redo", "there is nothing to redo"),
         ("release m1", "it is not held"),
@@ -231,7 +231,7 @@ def test_a_saved_session_replays_to_the_same_state(tmp_path: Path) -> None:
 @pytest.mark.parametrize("name", ["3", "b1", "b2.7"])
 def test_no_bookmark_takes_the_name_of_a_step_or_a_branch(name: str) -> None:
     one = session()
-    with pytest.raises(BadInput, match=f"{name} already names a step"):
+    with pytest.raises(BadInput, match=f"{name} already names an event"):
         one.say(f"bookmark {name}")
     assert not one.history.bookmarks
 

@@ -105,14 +105,14 @@ async def test_pasted_commands_may_undo_or_start_a_long_run() -> None:
         await d.press("space", "space", "colon")
         d.app.post_message(Paste("undo\nundo"))
         await d.until(lambda: d.step == 0)
-        assert "step 0" in d.text().splitlines()[0]
+        assert "event 0" in d.text().splitlines()[0]
         await d.press("colon")
         d.app.post_message(Paste("seed 7 random 1000000\ncrash p1"))
         await d.until(lambda: d.where == "LongRunScreen")
         assert "2 commands" in d.text()
         await d.press("escape")
         await d.until(lambda: d.where == "Play")
-        assert d.log()[-1] == f"seed 7 random {d.step}" and f"step {d.step}" in d.text()
+        assert d.log()[-1] == f"seed 7 random {d.step}" and f"event {d.step}" in d.text()
 
 
 @on_screen

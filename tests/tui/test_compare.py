@@ -219,7 +219,7 @@ async def test_esc_stops_a_long_run_at_the_same_step_in_all_lanes() -> None:
         await d.until(lambda: d.where == "Compare")
         taken = {now - then for now, then in zip(steps(d), before, strict=True)}
         assert len(taken) == 1 and 0 < taken.pop() < 1_000_000
-        assert "all running lanes took the same number of steps" in d.notices()
+        assert "all running lanes ran the same number of events" in d.notices()
         assert "in all lanes: seed 7 random " in d.text() and "1000000" not in d.text()
         await d.press("u")
         assert steps(d) == before and "1a of 4" in d.text()

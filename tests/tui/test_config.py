@@ -91,7 +91,7 @@ async def test_the_actions_of_the_panes_that_the_stage_replaced_act_on_it() -> N
         await d.press("f6")
         assert d.focus == "stage" and "▸ m7" not in d.text() and "1 of 3 in flight" in d.text()
         await d.press("f7", "enter")
-        assert "a1 at step 7" in d.text()
+        assert "a1 at event 7" in d.text()
     REMAPPED_KEYS.clear()
 
 

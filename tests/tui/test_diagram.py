@@ -39,7 +39,7 @@ async def test_brackets_walk_along_arrows_and_enter_travels_there() -> None:
         await d.press("left_square_bracket")
         assert diagram.step == 1
         await d.press("left_square_bracket")
-        assert "step 1 has no message sent by an earlier step" in d.notices()
+        assert "event 1 has no message sent by an earlier event" in d.notices()
         await d.press("right_square_bracket", "enter")
         assert (diagram.step, d.step) == (2, 2)
 
@@ -81,7 +81,7 @@ async def test_left_and_right_go_through_time_and_braces_from_mark_to_mark() -> 
         await d.press("left_curly_bracket")
         assert (d.step, d.play.query_one(SpaceTime).step) == (10, 8)
         await d.press("left_curly_bracket")
-        assert "no fault, violation or bookmark before step 8" in d.notices()
+        assert "no fault, violation or bookmark before event 8" in d.notices()
 
 
 @on_screen
@@ -133,7 +133,7 @@ async def test_the_clocks_key_explains_why_a_zoomed_diagram_has_none() -> None:
     async with playing("consensus/paxos") as d:
         d.play.gestures.execute("run fifo 20")
         await d.press("3", "left_parenthesis", "V")
-        assert "vector clocks need one step per row" in d.notices()
+        assert "vector clocks need one event per row" in d.notices()
 
 
 @on_screen

@@ -43,7 +43,7 @@ GONE = """
 import os, threading
 from textual.drivers._writer_thread import WriterThread
 def write(self, text, write=WriterThread.write):
-    if "step 3 " in text:
+    if "event 3 " in text:
         os.write(1, b"blocked")
         threading.Event().wait()
     write(self, text)

@@ -24,4 +24,4 @@ async def test_a_reader_gets_from_a_lesson_through_a_fault_to_the_semester() -> 
         await driver.press("m")
         await driver.type("semester")
         await driver.press("enter", "enter")
-        assert "Nodes, messages and timers" in driver.text() and "step 0" in driver.text()
+        assert "Nodes, messages and timers" in driver.text() and "event 0" in driver.text()

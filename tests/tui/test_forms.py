@@ -24,7 +24,7 @@ async def test_the_last_command_shows_its_seed() -> None:
         await d.press("z")
         await d.type("7")
         await d.press("enter")
-        assert "seed 7 random 20 (20 steps) · " in d.text()
+        assert "seed 7 random 20 (20 events) · " in d.text()
         await d.press("u")
         assert "seed 7" not in d.text()
 

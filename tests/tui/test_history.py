@@ -27,10 +27,10 @@ async def test_the_wheel_scrolls_the_history_until_the_next_step():
         first, y = stage.drawing.past[0].steps, stage.drawing.past[2].y
         for _ in range(3):
             stage.post_message(events.MouseScrollUp(stage, 50, y, 0, 0, 0, False, False, False))
-        await d.until(lambda: "later steps" in d.text())
+        await d.until(lambda: "later events" in d.text())
         assert stage.drawing.past[0].steps.start < first.start and d.step >= 60
         await d.press("s")
-        assert "later step" not in d.text()
+        assert "later event" not in d.text()
 
 
 @on_screen

@@ -282,9 +282,9 @@ async def test_without_a_script_the_protocol_runs_until_paused() -> None:
     async with playing("consensus/paxos", SMALL) as d:
         there = d.step
         await d.press("L", "r")
-        await d.until(lambda: d.step > there and "steps/s" in d.text())
+        await d.until(lambda: d.step > there and "events/s" in d.text())
         await d.press("space")
-        assert "steps/s" not in d.text()
+        assert "events/s" not in d.text()
 
 
 @on_screen
@@ -380,9 +380,9 @@ async def test_a_lecture_shows_blocked_goals_and_can_go_to_a_violation() -> None
         await d.press("L")
         while d.play.opened.scripted:
             await d.press("space")
-        assert "is violated since step" in d.text()
+        assert "is violated at event" in d.text()
         await d.press("o")
-        assert "enter goes to step 15" in d.text() and d.step == 16
+        assert "enter goes to event 15" in d.text() and d.step == 16
         await d.press("enter")
         assert d.step == 15 and d.where == "Lecture"
 

@@ -96,7 +96,7 @@ def test_a_stopped_step_of_the_script_is_incomplete(tmp_path: Path) -> None:
             await d.press("escape")
             await d.until(lambda: d.where == "Play")
             assert d.play.opened.playback is not None and d.play.opened.playback.done == 0
-            assert f"stopped after {d.step:,} steps" in d.notices() and d.step > 1
+            assert f"stopped after {d.step:,} events" in d.notices() and d.step > 1
             assert d.log() == ["step", f"seed 7 random {d.step - 1}"]
             await d.press("U")
             assert d.step == 0
@@ -123,7 +123,7 @@ async def test_a_screen_below_a_long_run_may_be_resized() -> None:
             await d.pilot.pause()
         await d.press("escape")
         await d.until(lambda: d.where == "Play")
-        assert d.highlighted in d.text() and f"step {d.step}" in d.text()
+        assert d.highlighted in d.text() and f"event {d.step}" in d.text()
 
 
 @in_short_parts
@@ -145,7 +145,7 @@ async def test_a_run_that_ends_behind_another_screen_is_over_when_that_is_closed
         assert d.where == "PickScreen"
         await d.press("escape")
         await d.until(lambda: d.where == "Play")
-        assert f"step {d.step}" in d.text()
+        assert f"event {d.step}" in d.text()
 
 
 @in_short_parts
@@ -193,7 +193,7 @@ async def test_a_condition_that_never_holds_is_searched_for_in_slices(progress: 
     async with playing("commit/two_phase_commit") as d:
         await d.command("crash p3")
         await d.command("until c.log == (END,)")
-        await d.until(lambda: "c.log == (END,) does not hold within 5,000 steps" in d.notices())
+        await d.until(lambda: "c.log == (END,) does not hold within 5,000 events" in d.notices())
         assert largest_slice(progress) < 5_000 / 4
         assert (d.where, d.step, d.log()) == ("Play", 2, ["ask c Begin", "crash p3"])
 

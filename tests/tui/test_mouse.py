@@ -176,13 +176,13 @@ async def test_a_dismissed_notification_can_appear_again() -> None:
         await d.press("plus")
         await d.press("minus")
         await d.press("plus")
-        assert d.notices().count("speed: 5 steps per second") == 1
+        assert d.notices().count("speed: 5 events per second") == 1
         while d.app.screen.query(Toast):
             await d.pilot.click(Toast)
             await d.pilot.pause()
         assert not d.notices()
         await d.press("minus", "plus")
-        assert d.notices().count("speed: 5 steps per second") == 1
+        assert d.notices().count("speed: 5 events per second") == 1
 
 
 @on_screen

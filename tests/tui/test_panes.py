@@ -104,7 +104,7 @@ async def test_a_maximised_pane_keeps_updating() -> None:
         assert "space-time" in text and "in flight" not in text and "p1 proposer" not in text
         await d.press("s")
         assert d.step == 8 and "8 of 8" in d.text()
-        assert "─ step 8 ─" in d.text() and "deliver m7" in d.pane("effect")
+        assert "─ event 8 ─" in d.text() and "deliver m7" in d.pane("effect")
         await d.press("5")  # another pane takes its place
         assert "quorum" in d.text() and "space-time" not in d.text()
         await d.press("s")
@@ -121,7 +121,7 @@ async def test_help_begins_with_the_focused_pane() -> None:
     async with playing() as d:
         await d.press("3", "question_mark")
         text = d.text()
-        assert "The steps of the current branch" in text and "back in time" in text
+        assert "The events of the current branch" in text and "back in time" in text
         await d.press("escape", "1", "question_mark")
         text = d.text()
         assert "A card for each node" in text and "select to the left" in text

@@ -91,9 +91,9 @@ async def test_a_delivery_is_previewed() -> None:
 async def test_the_preview_shows_where_its_message_comes_from() -> None:
     async with playing(details=True) as d:
         await d.press("space", "space", "d", "end")
-        assert "copy of m7 · sent at step 9" in d.text()
+        assert "copy of m7 · sent at event 9" in d.text()
         await d.press("home")
-        assert "sent at step 6" in d.text() and "copy of m7 · " not in d.text()
+        assert "sent at event 6" in d.text() and "copy of m7 · " not in d.text()
 
 
 @on_screen
@@ -104,7 +104,7 @@ async def test_an_undeliverable_message_stays_with_its_reason() -> None:
         await d.press("end")
         text = d.text()
         assert re.search(r"Accept \(1,p1\) A +✖ a1 is down", text)
-        assert "cannot be delivered: a1 is down since step 8" in d.prose("effect")
+        assert "cannot be delivered: a1 is down since event 8" in d.prose("effect")
         assert "a1 ✖ crashed" in text
         await d.press("tab")
         assert "⊘ Accept (1,p1) A" in d.text() and "It cannot arrive: a1 is down." in d.text()
@@ -241,15 +241,15 @@ async def test_it_runs_until_it_is_paused() -> None:
     async with playing("consensus/paxos") as d:
         await d.press("plus", "plus", "r")
         await d.until(lambda: d.step > 2)
-        assert "steps/s" in d.text()
+        assert "events/s" in d.text()
         await d.press("r")
         step = d.step
         assert step > 2
         await d.pilot.pause(0.2)
-        assert d.step == step and "steps/s" not in d.text()
+        assert d.step == step and "events/s" not in d.text()
         for key in ("u", "space"):  # both keys pause the run
             await d.press("r", key)
-            assert "steps/s" not in d.text()
+            assert "events/s" not in d.text()
 
 
 @on_screen
@@ -272,7 +272,7 @@ async def test_a_bug_is_called_a_bug() -> None:
         while d.play.opened.scripted:
             d.play.action_next()
         await d.pilot.pause()
-        assert "Agreement is violated since step" in d.text()
+        assert "Agreement is violated at event" in d.text()
         assert "BUG: the property's assumptions held" in d.text()
         agreement = next(b.step for b in d.session.state.broken if b.property == "agreement")
         await d.press("o", "enter")  # go to the first violation
@@ -304,7 +304,7 @@ async def test_the_diagram_travels() -> None:
     async with playing() as d:
         await d.press("space", "3", "up", "up", "enter")
         assert d.step == 5
-        assert "step 5 of 7" in d.text()
+        assert "event 5 of 7" in d.text()
         assert d.log()[-1] == "goto 5"
 
 
@@ -312,7 +312,7 @@ async def test_the_diagram_travels() -> None:
 async def test_everything_about_a_node_is_a_key_away() -> None:
     async with playing() as d:
         await d.press("1", "right", "right", "enter")
-        assert "a1 at step 0" in d.text() and "(a1,a2,a3)" in d.text()
+        assert "a1 at event 0" in d.text() and "(a1,a2,a3)" in d.text()
 
 
 @on_screen

@@ -36,7 +36,7 @@ async def test_on_80x24_the_narration_comes_first_and_the_verdict_is_always_visi
             ("4", "p2's Prepares arrive first"),
         ):
             await d.press(key)
-            assert all(part in d.text() for part in (sight, "✓ safe so far", "step 14", "? help"))
+            assert all(part in d.text() for part in (sight, "✓ safe so far", "event 14", "? help"))
 
 
 @on_screen
@@ -194,7 +194,7 @@ async def test_a_question_is_read_with_all_its_choices_beside_the_preview() -> N
         )
         assert "space shows the answer" in d.text() and "what m1 would do" in d.text()
         await d.press("space", "3", "up")
-        assert "─ step 9 ─" in d.text()
+        assert "─ event 9 ─" in d.text()
 
 
 @on_screen

@@ -49,7 +49,7 @@ async def test_a_program_plays_on_the_stage_and_in_the_details() -> None:
         await d.press("right", "enter")
         assert d.session.last().dst == "n2"
         await d.click("n2", nth=1, times=2)
-        assert "n2 at step 3" in d.text() and "log, newest first" in d.text()
+        assert "n2 at event 3" in d.text() and "log, newest first" in d.text()
         await d.press("escape", "tab")
         assert "n0 > n1" in d.pane("queue")
 

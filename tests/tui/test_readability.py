@@ -113,4 +113,4 @@ def test_only_sources_that_readers_can_find_are_shown() -> None:
 @on_screen
 async def test_a_violated_property_is_shown_by_its_label() -> None:
     async with playing("ring_deadlock", until=3) as d:
-        assert "Deadlock freedom is violated" in d.text()
+        assert '"Deadlock freedom" is violated' in d.text()

@@ -43,7 +43,7 @@ def test_esc_stops_resuming_at_the_steps_replayed_so_far(left: Path) -> None:
             await begun(d)
             await d.press("escape")
             await d.until(lambda: d.where == "Play")
-            assert f"stopped at step {d.step:,}" in d.notices() and 1 < d.step < 100_001
+            assert f"stopped at event {d.step:,}" in d.notices() and 1 < d.step < 100_001
             assert str(left) in d.notices()
             await d.press("s")
 

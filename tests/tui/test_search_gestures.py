@@ -43,15 +43,15 @@ async def test_a_violation_is_found_and_walked_step_by_step() -> None:
         assert d.where == "FormScreen" and "look for" in d.text()
         await d.press("enter")
         await answered(d)
-        assert "learned (only_chosen) is violated: a1" in d.text()
+        assert 'learned" (only_chosen) is violated: a1' in d.text()
         assert "BUG: the property's assumptions held" in d.text()
-        assert "Shortest counterexample: 6 steps" in d.text()
+        assert "Shortest counterexample: 6 events" in d.text()
         await d.press("enter")
         assert d.step == 0 and "breaks-only_chosen · 0 of 6" in d.text()
         for done in range(1, 7):
             await d.press("space")
             assert d.step == done
-        assert f"{LABEL} is violated since step 6" in d.text()
+        assert f'"{LABEL}" is violated at event 6' in d.text()
         assert "breaks-only_chosen" in d.session.history.bookmarks
         assert "ask p1 Propose value=A" in d.log()
         await d.press("u")
@@ -68,7 +68,7 @@ async def test_a_trace_can_be_stepped_through_in_a_lecture() -> None:
         for done in range(1, 7):
             await d.press("space")
             assert d.step == done and f"{done} of 6" in d.text()
-        assert f"{LABEL} is violated since step 6" in d.text()
+        assert f'"{LABEL}" is violated at event 6' in d.text()
         await d.press("pageup")
         assert d.step == 5 and "5 of 6" in d.text()
         await d.press("escape")
@@ -83,7 +83,7 @@ async def test_any_step_of_a_trace_can_be_chosen_and_the_trace_undone() -> None:
         picks = d.app.screen.query_one(PickList)
         picks.cursor = picks._of.index(len(picks.items) - 1)
         await d.press("enter")
-        assert d.step == 6 and f"{LABEL} is violated" in d.text()
+        assert d.step == 6 and f'"{LABEL}" is violated' in d.text()
         await d.press("U")
         assert d.step == 0
 
@@ -101,7 +101,7 @@ async def test_a_trace_is_a_branch_from_where_the_search_began() -> None:
         assert d.step == began + 2
         tip = d.session.history.branch
         await d.press("S")
-        assert "Reachable in 2 steps" in d.text()
+        assert "Reachable in 2 events" in d.text()
         await d.press("enter")
         assert d.step == began and d.session.history.branch is not tip
         await d.press("space", "space")

@@ -43,6 +43,8 @@ async def test_a_small_diagram_describes_the_selected_step_below_it() -> None:
     async with playing(size=SMALL) as d:
         await d.press("space", "space", "space", "space", "3", "end", "up", "up")
         text = d.text()
-        assert "─ step 6 ─" in text and "deliver m5" in text and "p1.phase prepare → accept" in text
+        assert (
+            "─ event 6 ─" in text and "deliver m5" in text and "p1.phase prepare → accept" in text
+        )
         await d.press("left_parenthesis")
-        assert "─ steps 1 to 8 ─" in d.text() and "6 delivered" in d.pane("effect")
+        assert "─ events 1 to 8 ─" in d.text() and "6 delivered" in d.pane("effect")

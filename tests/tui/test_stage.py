@@ -79,7 +79,7 @@ async def test_the_arrows_reach_a_node_and_its_timer_and_enter_inspects_or_fires
         assert caption(d) == "a1 acceptor 1 message is on the way to it."
         assert "enter inspect" in d.pane("keys")
         await d.press("enter")
-        assert "a1 at step 7" in d.text() and d.step == 7
+        assert "a1 at event 7" in d.text() and d.step == 7
         await d.press("escape", "left", "left", "down")
         assert caption(d).startswith("p1 ◷ Retry") and "p1 would" in caption(d)
         assert "enter fire" in d.pane("keys") and "◷ Retry ▰" in d.pane("stage")
@@ -117,7 +117,7 @@ async def test_a_click_selects_and_a_double_click_delivers_inspects_or_fires(siz
         await click_chip(d, "Prepare", "a3", times=2)
         assert d.log()[-1] == "deliver m12"
         await d.click("a3 acceptor", times=2)
-        assert "a3 at step 9" in d.text()
+        assert "a3 at event 9" in d.text()
         await d.press("escape")
         await d.click("◷ Retry")
         assert caption(d).startswith("p1 ◷ Retry") and d.step == 9
@@ -149,7 +149,7 @@ async def test_the_arrows_select_in_the_layout_with_a_line_for_each_node():
         await d.press("enter")
         assert d.log()[-1] == "fire p4 ElectionTimeout"
         await d.press("escape", "1", "down", "enter")
-        assert "p5 at step" in d.text()
+        assert "p5 at event" in d.text()
         await d.press("escape", "right", "right", "enter")
         assert d.log()[-1] == "deliver m4" and d.session.last().dst == "p5"
 
@@ -162,7 +162,7 @@ async def test_clicks_select_in_the_layout_with_a_line_for_each_node():
         await d.click("p9 follower")
         assert caption(d).startswith("p9 ")
         await d.click("p9 follower", times=2)
-        assert "p9 at step" in d.text()
+        assert "p9 at event" in d.text()
 
 
 # ---- the details
@@ -239,7 +239,7 @@ async def test_a_violation_is_announced_and_then_shown(size):
         assert "outside the model: forged Decide" in d.pane("verdicts")
         assert "✗ Violates" in caption(d)
         await d.press("enter")
-        assert "violated" in d.pane("title") and "is violated since step 3" in d.pane("verdicts")
+        assert "violated" in d.pane("title") and "is violated at event 3" in d.pane("verdicts")
         await d.press("u", "u")
         assert "✓ safe so far" in d.pane("title") and not d.pane("verdicts")
 
@@ -265,7 +265,7 @@ async def test_requests_stay_visible_in_a_live_run(size):
         step = d.step
         await d.until(lambda: d.step > step + 10)
         assert re.search(r"p1 Submit X +pending", d.pane("requests"))
-        assert "committed" in d.pane("requests") and "steps/s" in d.pane("title")
+        assert "committed" in d.pane("requests") and "events/s" in d.pane("title")
 
 
 # ---- motion

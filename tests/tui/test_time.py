@@ -36,7 +36,7 @@ async def test_the_history_shows_branches_and_what_changed_since_a_bookmark() ->
         for line in ("bookmark asked", "run fifo 3", "undo 2", "drop m2"):
             assert d.play.gestures.execute(line) is None
         await d.press("T")
-        assert "from step 2 of branch 1: drop m2" in d.text() and "asked" in d.text()
+        assert "from event 2 of branch 1: drop m2" in d.text() and "asked" in d.text()
         await d.press("down", "enter")  # the first branch
         assert d.step == 4
         await d.press("T", "end", "up", "enter")
@@ -57,9 +57,11 @@ async def test_the_history_shows_each_branchs_first_command_and_the_current_step
         ):
             assert d.play.gestures.execute(line) is None
         await d.press("T")
-        rows = [row for row in d.text().splitlines() if "  step" in row and "branch" in row][:3]
-        assert "⚑──" in rows[0] and "step 3, from step 2 of branch 1: drop m2" in rows[1]
-        assert "steps 3 to 6, from step 2 of branch 1: fire p1 Retry" in rows[2] and "●" in rows[2]
+        rows = [row for row in d.text().splitlines() if "  event" in row and "branch" in row][:3]
+        assert "⚑──" in rows[0] and "event 3, from event 2 of branch 1: drop m2" in rows[1]
+        assert (
+            "events 3 to 6, from event 2 of branch 1: fire p1 Retry" in rows[2] and "●" in rows[2]
+        )
         assert "●" not in rows[0] + rows[1]
 
 
@@ -83,7 +85,7 @@ async def test_a_long_run_shows_its_progress_and_esc_stops_it() -> None:
         await d.press("x", "u", "escape")  # only esc has an effect
         await d.until(lambda: d.where == "Play")
         assert d.log()[-1] == f"seed 7 random {d.step}" and 0 < d.step < 1_000_000
-        assert f"stopped after {d.step:,} steps" in d.notices()
+        assert f"stopped after {d.step:,} events" in d.notices()
         await d.press("U")
         assert d.step == 0
 
@@ -93,7 +95,7 @@ async def test_a_long_run_ends_when_nothing_more_can_happen() -> None:
     async with playing("commit/two_phase_commit") as d:
         await d.command("run fifo 5000")
         await d.until(lambda: d.where == "Play" and d.log()[-1] == "run fifo 5000")
-        assert f"nothing more can happen after {d.step - 1} steps" in d.notices()
+        assert f"nothing more can happen after {d.step - 1} events" in d.notices()
 
 
 @on_screen
@@ -106,7 +108,7 @@ async def test_any_two_steps_can_be_compared_across_branches() -> None:
         await d.type("b1.4")
         await d.press("tab")
         await d.type("lots")
-        assert "lots is neither a step" in d.text()
+        assert "lots is neither an event" in d.text()
         await d.type("lost")
         await d.press("enter")
         text = d.text()

@@ -199,7 +199,7 @@ def test_a_refusal_names_the_condition_even_if_that_asks_a_method_of_the_node() 
 def test_what_cannot_arrive_is_previewed_with_its_reason() -> None:
     session = paxos("ask p1 Propose value=A", "crash a1")
     [m1, *_] = session.state.in_flight()
-    assert preview(session, m1).alarms == ("cannot be delivered: a1 is down since step 2",)
+    assert preview(session, m1).alarms == ("cannot be delivered: a1 is down since event 2",)
 
 
 def test_the_preview_of_a_message_for_a_layer_is_that_of_its_handler_there() -> None:
@@ -270,7 +270,7 @@ def test_a_crash_during_a_step_is_drawn_where_it_happens() -> None:
 
 def test_a_step_that_is_cut_short_afterwards_is_not_reported_twice() -> None:
     *_, crash = paxos("ask p1 Propose value=A", "crash p1 after=2").past()
-    assert crash.note == "step 1 was cut short: 2 of its messages were never sent"
+    assert crash.note == "event 1 was cut short: 2 of its messages were never sent"
     assert crash.what is None
     *_, tick, crash = played("synchronous/om", "tick", "crash c after=3").past()
     assert tick.told and not crash.told

@@ -81,7 +81,7 @@ def test_a_split_decision_is_marked_on_the_cards_and_the_request():
 
 def test_the_headline_of_many_steps_is_about_the_violating_one():
     session = played("three_phase_commit", *SPLIT_COMMIT, "run live 1")
-    assert headline(session, since=9) == "step 18: p2 decided abort as a new round began."
+    assert headline(session, since=9) == "event 18: p2 decided abort as a new round began."
     assert headline(session) == "p3 received Decision abort from p2 and decided abort."
 
 

@@ -143,7 +143,7 @@ def test_a_link_opens_only_what_is_on_offer(browser: Browser, suffix: str, why: 
 @pytest.mark.parametrize(
     ("command", "why"),
     [
-        ("run+live+1000000", "at most 5,000 steps"),
+        ("run+live+1000000", "at most 5,000 events"),
         ("run+bivalent+5", "may not ask"),
         ("save+x.toml", "command 2 of 3"),
         ("import+os", "command 2 of 3"),

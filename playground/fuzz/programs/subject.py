@@ -17,7 +17,7 @@ class Subject:
         assert isinstance(session.protocol, ProgramFile)
         if session.state.broken:
             name = session.state.broken[0].property
-            raise BadInput(f"{name} is already violated; go back to an earlier step")
+            raise BadInput(f"{name} is already violated; go back to an earlier event")
         self.session, self.start, self.scope, self.seed = session, start, scope, scope.seed
         module = session.protocol.module
         self.program, self.workload = module.program, module.requests

@@ -237,8 +237,8 @@ def _replay_lines(
         problem = f"{len(lines) - at} of {len(lines)} lines can't be replayed: {error}"
     except Cancelled:
         problem = (
-            f"stopped at step {session.state.step:,}; the rest stays in {path}, and if "
-            "you quit without taking a step, you can resume all of it later"
+            f"stopped at event {session.state.step:,}; the rest stays in {path}, and if "
+            "you quit without a new event, you can resume all of it later"
         )
     session.listeners.remove(replayed.append)
     return ResumedSession(path, session, playback, replayed, problem)

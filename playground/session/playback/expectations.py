@@ -35,7 +35,7 @@ from playground.session.state import cost
 from playground.session.verdicts import Status, bugs
 from playground.text.errors import BadInput, describe_unknown, nearest_name, suggest_choice
 from playground.text.grammar import parse
-from playground.text.property_names import find_property, full_title, full_titles
+from playground.text.property_names import find_property, full_title, name_in_sentence
 from playground.values import Record, text
 
 COUNT_KEYS = ("in_flight", "messages")
@@ -144,9 +144,10 @@ def further_violations(session: Session, tables: Iterable[Mapping[str, Any]]) ->
 
     These are not failures: a fault often violates several properties, and protocols gain new ones.
     """
-    expected, titles = _expected_violations(session, tables), full_titles(session.properties)
+    expected = _expected_violations(session, tables)
+    titles = {p.name: name_in_sentence(p) for p in session.properties}
     return [
-        f'{titles[name]} is violated, too; to expect that, add {name} = "violated"'
+        f'the {titles[name]} is violated, too; to expect that, add {name} = "violated"'
         for name in (bug.property for bug in bugs(session.state, session.properties))
         if expected and name not in expected
     ]

@@ -271,7 +271,7 @@ class Playback:
         step = find_proof_step(self.session, asked.proof, self._marks[number - 1].step)
         if step is None:
             place = self.file.place("step", number - 1, "ask", "proof")
-            raise BadInput(f"the proof {asked.proof!r} matches no step so far", place)
+            raise BadInput(f"the proof {asked.proof!r} matches no event so far", place)
         return step
 
     @property

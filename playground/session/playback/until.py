@@ -34,7 +34,7 @@ def look_ahead(session: Session, wanted: str) -> Generator[int, None, c.RunComma
         if action is None:
             repeats = isinstance(run, FairRun) and run.period
             over = "the run only repeats itself" if repeats else "nothing can happen"
-            raise BadInput(f"{wanted} never holds: after {steps - 1} steps {over}")
+            raise BadInput(f"{wanted} never holds: after {steps - 1} events {over}")
         try:
             state = advance(state, action, session.monitor).state
         except CannotStep as error:
@@ -42,4 +42,4 @@ def look_ahead(session: Session, wanted: str) -> Generator[int, None, c.RunComma
         if condition.holds(state):
             return c.RunCommand("fifo", steps)
         yield steps
-    raise BadInput(f"{wanted} does not hold within {MAX_STEPS:,} steps of the fair schedule")
+    raise BadInput(f"{wanted} does not hold within {MAX_STEPS:,} events of the fair schedule")

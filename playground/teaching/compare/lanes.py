@@ -24,7 +24,7 @@ from playground.text.property_names import caption, full_title
 from playground.values import Map, text
 from playground.views.view import event_text
 
-GOAL_PHRASES = {"open": "not reached yet", "livelock": "stuck in a livelock"}
+GOAL_PHRASES = {"open": "not reached yet"}
 """The verdicts on a goal that are unclear as a single word."""
 
 HISTORY_COMMANDS = frozenset({"undo", "redo", "goto", "bookmark"})

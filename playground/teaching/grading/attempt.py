@@ -96,4 +96,4 @@ class Attempt:
         try:
             return task.grade(lines, MAX_SAVED_STEPS).wrong
         except BadInput:
-            return f"the goal is not reached within {MAX_SAVED_STEPS:,} steps"
+            return f"the goal is not reached within {MAX_SAVED_STEPS:,} events"

@@ -36,7 +36,7 @@ from playground.text.commands import RunCommand
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.notation import name_text
-from playground.text.property_names import short_titles
+from playground.text.property_names import quote_title, short_titles
 from playground.values import Map, replace
 
 MOVE_VERBS = ("deliver", "fire", "tick", "crash", "recover", "choose", "ask")
@@ -118,7 +118,7 @@ class Task:
         if request.verb not in ("search", "reach"):
             return request.what
         found = [self._property(name) for name in request.what.split()]
-        titles = short_titles(found)
+        titles = {name: quote_title(title) for name, title in short_titles(found).items()}
         if request.verb == "reach":
             return titles[request.what]
         ends = {
@@ -313,7 +313,7 @@ class Task:
         for left in session.state.outside:
             if self.start.step < left.step <= last and left.breach.assumption not in allowed:
                 rule = f"breaks the assumption '{left.breach.assumption}'"
-                yield f"step {left.step} {rule}, so it is outside the model: {left.breach.what}"
+                yield f"event {left.step} {rule}, so it is outside the model: {left.breach.what}"
 
 
 def _open_session(file: ScenarioFile, script: bool = True) -> Session:

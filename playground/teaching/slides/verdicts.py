@@ -7,16 +7,12 @@ from collections.abc import Iterator, Sequence
 from playground.teaching.slides.prose import Row, abridge, measure, shorten, space_out
 from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, Text
 from playground.teaching.slides.snapshots import Snapshot
+from playground.text.property_names import quote_title
 from playground.text.styled_text import Line, line
 
 SIZE, REMARK_SIZE, ALARM_SIZE = 26, 22, 26
 
 FOOTER_HEIGHT = 38
-
-
-def quote_caption(caption: str) -> str:
-    """Quote a property's name where needed: "No deadlock is violated" would read as good news."""
-    return f'"{caption}"' if caption.lower().startswith("no") else caption
 
 
 def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Row]:
@@ -26,7 +22,7 @@ def describe_alarms(run: Snapshot | None, unmet: Sequence[str]) -> list[Row]:
         alarms.append(line(("✗ This run contradicts its script: ", "bad"), "; ".join(unmet)))
     if run and (first := run.violation):
         verdict = "was violated earlier" if first in run.known else "is violated"
-        headline = f"✗ {quote_caption(first.caption)} {verdict}"
+        headline = f"✗ {quote_title(first.caption)} {verdict}"
         alarms.append(line((headline, "bad"), f": {first.why}"))
     return [row._replace(gap=0) for alarm in alarms for row in abridge(alarm, ALARM_SIZE, 2)]
 

@@ -16,8 +16,7 @@ from playground.teaching.slides.layout import MAX_LIFELINES, Panel, Shot, draw_p
 from playground.teaching.slides.prose import Row, measure_height, wrap_paragraphs
 from playground.teaching.slides.slide import TEXT_WIDTH, Slide
 from playground.teaching.slides.snapshots import Snapshot
-from playground.teaching.slides.verdicts import quote_caption
-from playground.text.property_names import caption
+from playground.text.property_names import name_in_sentence
 from playground.text.styled_text import line, plain_text
 from playground.views.node_rows import VariableRow
 from playground.views.view import node_view
@@ -28,7 +27,7 @@ from playground.why.facts import list_changes
 SIZE, TEXT_HEIGHT, CROWDED_TEXT_HEIGHT, LAST_ROW = 26, 345, 280, 36
 """The text leaves a diagram of many nodes more room."""
 
-STEP_INDENT, CODE_INDENT = 130, 250
+STEP_INDENT, CODE_INDENT = 145, 265
 
 
 def draw_why(title: str, run: Snapshot, found: Explanation) -> Iterator[Slide]:
@@ -68,8 +67,8 @@ def _choose_style(found: Explanation, run: Snapshot) -> why_rows.Style:
             if not variable.path and (row := _find_row(variable.pid, variable.name, right, wrong)):
                 now, was = spell_none(row.now), spell_none(row.was or "")
                 contrasts[variable] = f"is {now} instead of {was}"
-    title = quote_caption(caption(found.failed.name, found.failed.label))
-    return why_rows.Style(title, "Up to there, the run has no faults", values, contrasts)
+    title = name_in_sentence(found.failed, short=True)
+    return why_rows.Style(title, "Up to there, the run has no faults", values, contrasts, "event")
 
 
 def _find_row(pid: Pid, name: str, before: State, after: State) -> VariableRow | None:
@@ -88,7 +87,7 @@ def _wrap(rows: Sequence[why_rows.Row], run: Snapshot) -> list[Row]:
             (text, tag), cells = cells[0], cells[1:]
             indent = CODE_INDENT if row.indent > why_rows.MARGIN else STEP_INDENT
             text = text.strip()
-            mark = line((f"step {text}" if text.isdecimal() else text, tag))
+            mark = line((f"event {text}" if text.isdecimal() else text, tag))
         cells = cells if indent == CODE_INDENT else run.track.hues.paint(cells, prose=True)
         lines = wrap_paragraphs([cells], SIZE, TEXT_WIDTH - indent)
         wrapped += [Row(r.cells, SIZE, indent, mark=() if n else mark) for n, r in enumerate(lines)]
@@ -115,5 +114,5 @@ def _shoot(run: Snapshot, found: Explanation, rows: Sequence[why_rows.Row]) -> S
 
     page = max(diagram.pages[0], key=lambda page: count_cited(page.steps))
     if last < run.state.step:
-        page = page._replace(remarks=(f"the run up to step {last}", *page.remarks))
+        page = page._replace(remarks=(f"the run up to event {last}", *page.remarks))
     return Shot(partial(diagram.draw, page, focus=Focus(alone=True, decisive=decisive)), bare)

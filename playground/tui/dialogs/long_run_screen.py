@@ -110,7 +110,7 @@ class LongRunScreen(Modal[str]):
         done, total = self._work.done, self._work.total
         new = done - self._first
         left = (perf_counter() - self._begun) * (total - done) / new if new else 0
-        text = f"{done:,} of {total:,} steps"
+        text = f"{done:,} of {total:,} events"
         text += f", {left:.0f} s left" if left >= 1 else ""
         full = min(done * COLUMNS // max(total, 1), COLUMNS)
         bar: Line = line(("━" * full, "now"), ("─" * (COLUMNS - full), "frame"))

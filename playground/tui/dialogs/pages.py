@@ -56,13 +56,13 @@ SYMBOL_HELP = (
     ("‶", "a duplicated or replayed message"),
     ("! ~", "in the table and the diagram: a forgery, an edit"),
     ("‖", "a held message"),
-    ("◆ ↑ ↓ ·", "in the diagram: the selected step, its causes, its effects, concurrent steps"),
-    ("»", "a step that `why` cites, or that proves the answer to a question"),
+    ("◆ ↑ ↓ ·", "in the diagram: the selected event, its causes, its effects, concurrent events"),
+    ("»", "an event that `why` cites, or that proves the answer to a question"),
     ("═ ─ ║", "links are cut; links are healed; a partition is in effect"),
     ("◌", "a failure detector's output, or a clock change"),
-    ("━ ● ◇", "below the diagram: the run, the current step, the selected step"),
+    ("━ ● ◇", "below the diagram: the run, the current event, the selected event"),
     ("⚑ ┴", "a bookmark; another branch forks here"),
-    ("█▌", "in the zoomed-out diagram: how many steps the node took"),
+    ("█▌", "in the zoomed-out diagram: how many events the node had"),
     ("┄", "a round has ended, or time has passed"),
     ("✓ ✗", "decided, answered, holds or reached; refused, lost, violated, or a result at fault"),
     ("⊘", "a message that cannot arrive; a goal that not even a fair run reaches"),
@@ -88,20 +88,20 @@ PANE_HELP = {
     "Message keys act on the blue message, and node keys on its receiver or on the selected card. "
     "Click to select a message, node or timer, double-click to deliver, inspect or fire it, "
     "ctrl-click to mark, or right-click for other actions. Click a row of the history to go to "
-    "its step, or scroll it with the wheel.",
+    "its event, or scroll it with the wheel.",
     "picture": "The protocol as a lecturer would draw it, such as ballots against acceptors, or "
     "operations over time. Recent changes are marked.",
     "queue": "The messages in flight, with the reason if one cannot be delivered. Ages are in "
-    "steps, and ‶ m7 marks a duplicate of m7. Message keys act on the selected message. "
+    "events, and ‶ m7 marks a duplicate of m7. Message keys act on the selected message. "
     "Double-click to deliver, ctrl-click to mark, or right-click for other actions.",
     "effect": "A preview of delivering the selected message: its effects and the handler's "
     "code. ▸ marks the lines that would run.",
     "story": "The script's narration, questions and commands. Click an underlined term for its "
     "definition, or double-click elsewhere to continue.",
-    "diagram": "The steps of the current branch, including undone ones. The selected step is "
-    "marked with its causes and effects. Double-click to go to a step, drag along the lower edge "
+    "diagram": "The events of the current branch, including undone ones. The selected event is "
+    "marked with its causes and effects. Double-click to go to an event, drag along the lower edge "
     "to move through the run, or zoom with ctrl and the wheel. Forge and replay start from the "
-    "selected step's message.",
+    "selected event's message.",
     "log": "The commands so far, ready to be typed again or copied into a scenario.",
 }
 
@@ -195,7 +195,7 @@ def verdict_page(session: Session, rows: Sequence[PropertyRow]) -> list[Item]:
             items.append(Item(line("    ", (verdict, tag))))
         if row.word == "violated":
             items.append(Item(line("    ", (make_visible(row.why), "bad")), value))
-            verdict = f"    {row.blame.clause()}; enter goes to step {row.step}"
+            verdict = f"    {row.blame.clause()}; enter goes to event {row.step}"
             items.append(Item(line((verdict, "dim")), value))
         items.append(Item(line("    ", *style_prose(row.doc)), value))
     if requests := request_lines(session.state, REQUEST_COLUMNS, MAX_REQUESTS):
@@ -258,7 +258,7 @@ def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
     last = session.state.told.get(pid)
     if last is not None:
         items.append(
-            Item(line(("last output ", "dim"), f"{event_text(last.output)} at step {last.step}"))
+            Item(line(("last output ", "dim"), f"{event_text(last.output)} at event {last.step}"))
         )
     command = f"crash {pid}" if view.up else f"recover {pid}"
     items.append(Item(line(("enter: ", "key"), command), f":{command}"))
@@ -275,13 +275,13 @@ def history_page(session: Session) -> list[Item]:
     items += [Item(cells, f":goto {where}", 16) for cells, where in branch_lines(history)]
     items += [Item(()), Item(line(("Bookmarks; enter goes to one, b adds one", "strong")))]
     for name, (branch, step) in history.bookmarks.items():
-        text = line((f"  {name:<14}", "name"), (f" step {step} of branch {branch.number}", "dim"))
+        text = line((f"  {name:<14}", "name"), (f" event {step} of branch {branch.number}", "dim"))
         items.append(Item(text, f":goto {name}"))
     items += [Item(()), Item(line(("What changed", "strong")))]
     for name in ("0", *history.bookmarks):
         since = "the start" if name == "0" else name
         items.append(Item(line(f"  since {since}"), f":changed {name}"))
-    items.append(Item(line("  between any two steps"), "changed"))
+    items.append(Item(line("  between any two events"), "changed"))
     return items
 
 

@@ -156,12 +156,12 @@ def heal_form(session: Session, values: Values) -> Form:
 def random_form(session: Session, values: Values) -> Form:
     """Build the form for random steps. It shows the seed, so that the run can be reproduced."""
     seed = text_field("seed", "seed", values.get("seed", "1"), "an integer", _check_integer)
-    steps = text_field("steps", "steps", values.get("steps", "20"), "a number", _check_integer)
+    steps = text_field("steps", "events", values.get("steps", "20"), "a number", _check_integer)
 
     def spell(v: Values) -> str:
         return f"seed {v.get('seed', '').strip()} random {v.get('steps', '').strip()}"
 
-    return Form("random steps", (seed, steps), spell)
+    return Form("random events", (seed, steps), spell)
 
 
 def until_form(session: Session, values: Values) -> Form:
@@ -176,23 +176,23 @@ def until_form(session: Session, values: Values) -> Form:
 
 
 def bookmark_form(session: Session, values: Values) -> Form:
-    name = values.get("name", f"step{session.state.step}")
+    name = values.get("name", f"event{session.state.step}")
     field = text_field("name", "name", name, "a word", _check_name)
-    return Form("bookmark this step", (field,), lambda v: f"bookmark {v.get('name', '').strip()}")
+    return Form("bookmark this event", (field,), lambda v: f"bookmark {v.get('name', '').strip()}")
 
 
 def goto_form(session: Session, values: Values) -> Form:
     history = session.history
     marks = ", ".join(history.bookmarks)
-    hint = f"a step, 0 to {history.branch.tip}" + (f", or a bookmark: {marks}" if marks else "")
-    hint += ", or b1.7: a branch and a step" if len(history.branches) > 1 else ""
+    hint = f"an event, 0 to {history.branch.tip}" + (f", or a bookmark: {marks}" if marks else "")
+    hint += ", or b1.7: a branch and an event" if len(history.branches) > 1 else ""
     check = partial(_check_moment, session)
     field = text_field("where", "go to", values.get("where", "0"), hint, check)
-    return Form("go to a step", (field,), lambda v: f"goto {v.get('where', '').strip()}")
+    return Form("go to an event", (field,), lambda v: f"goto {v.get('where', '').strip()}")
 
 
 def changes_form(session: Session, values: Values) -> Form:
-    hint = "a step, a bookmark, b2 or b2.7"
+    hint = "an event, a bookmark, b2 or b2.7"
     check = partial(_check_moment, session)
     since = text_field("since", "since", values.get("since", "0"), hint, check)
     now = str(session.history.step)
@@ -201,7 +201,7 @@ def changes_form(session: Session, values: Values) -> Form:
     def spell(v: Values) -> str:
         return f"changed {v.get('since', '').strip()} {v.get('until', '').strip()}"
 
-    return Form("compare two steps", (since, until), spell)
+    return Form("compare two events", (since, until), spell)
 
 
 def _check_moment(session: Session, where: str) -> None:

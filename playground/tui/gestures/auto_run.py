@@ -58,7 +58,7 @@ class AutoRun(GesturePart):
         """The speed indicator, such as "▶ 5 steps/s", or "" while paused."""
         if not self._ticking:
             return ""
-        return f"▶ {format_count(SPEEDS[self._speed], 'step')}/s" if self.moving else "▶ idle"
+        return f"▶ {format_count(SPEEDS[self._speed], 'event')}/s" if self.moving else "▶ idle"
 
     @property
     def moving(self) -> bool:
@@ -120,7 +120,7 @@ class AutoRun(GesturePart):
             self._start()
             self.play.sync()
         else:
-            self.play.notice(f"speed: {SPEEDS[self._speed]} steps per second", wrong=False)
+            self.play.notice(f"speed: {SPEEDS[self._speed]} events per second", wrong=False)
 
     def _start(self) -> None:
         rate = min(SPEEDS[self._speed], MAX_FRAME_RATE)

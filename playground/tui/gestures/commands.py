@@ -100,13 +100,13 @@ class Commands(GesturePart):
             if taken < command.steps:
                 ended = "stopped" if run.stopped else "nothing more can happen"
                 why = "" if run.stopped else f"; {self._why_ended(command)}"
-                self.play.notice(f"{ended} after {taken:,} steps{why}", wrong=False)
+                self.play.notice(f"{ended} after {taken:,} events{why}", wrong=False)
 
         self.screen.app.push_screen(long_run_screen.LongRunScreen(run), over)
 
     def _why_ended(self, command: c.RunCommand) -> str:
         if command.policy == "bivalent":
-            return "found no step that keeps two decisions possible"
+            return "found no event that keeps two decisions possible"
         return self.opened.why_idle()
 
     def explain_idle(self) -> None:

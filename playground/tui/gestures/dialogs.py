@@ -66,7 +66,7 @@ class Dialogs(GesturePart):
     def inspect(self, pid: Pid) -> None:
         """Open the page with a node's full state and its actions."""
         page = pages.node_page(self.session, pid, self.play.since)
-        self.open_page(f"{pid} at step {self.session.state.step}", page)
+        self.open_page(f"{pid} at event {self.session.state.step}", page)
 
     def open_menu(self, group: str) -> None:
         actions = [a for a in PLAY_ACTIONS if a.group == group]

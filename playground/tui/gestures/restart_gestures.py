@@ -154,13 +154,13 @@ class RestartGestures(GesturePart):
             details = [
                 f"{what} no longer replays in full:",
                 replay.stopped or replay.problems[0],
-                f"Until you take a new step, {key_of('reload')} retries the whole run.{kept}",
+                f"Until the run has a new event, {key_of('reload')} retries the whole run.{kept}",
             ]
         details += [
             f"The script expects {e.subject} = {e.expected}, but it is {e.got}."
             for e in replay.unmet
         ]
-        notice = f"reloaded and replayed to step {replay.session.state.step:,}"
+        notice = f"reloaded and replayed to event {replay.session.state.step:,}"
         self.screen.post_message(Restarted(old.make_successor(replay, moves), notice, details))
 
     def _pause(self) -> None:

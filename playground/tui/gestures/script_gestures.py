@@ -105,7 +105,7 @@ class ScriptGestures(GesturePart):
         except BadInput as error:
             wrong, played = error.brief, None
         if played is None:
-            steps = f"{self.session.state.step - first:,} steps"
+            steps = f"{self.session.state.step - first:,} events"
             stopped = f"stopped after {steps}; this step of the script is incomplete"
             self._report_failed_step(first, wrong or stopped)
             return

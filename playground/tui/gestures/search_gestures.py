@@ -218,7 +218,7 @@ def answer_page(answer: SearchReport) -> list[pick_screen.Item]:
             ("enter ", "key"),
             "goes to the start of the trace, and ",
             (f"{key_of('next')} ", "key"),
-            "steps through it. Or choose a step:",
+            "plays it. Or choose an event:",
         )
         items += [pick_screen.Item(()), pick_screen.Item(how, "0", 2)]
     for number, (command, text) in enumerate(zip(answer.lines, answer.sentences, strict=True), 1):

@@ -41,9 +41,9 @@ class CommandLog:
         step = self._opened.session.state.step
         lines = [_draw_command(command)]
         if command.split()[0] in ("undo", "redo", "goto"):
-            lines.append(line((f"  back at step {step}", "dim")))
+            lines.append(line((f"  back at event {step}", "dim")))
         elif step - self._logged > MAX_LISTED_STEPS:
-            lines.append(line((f"  {step - self._logged} steps", "dim")))
+            lines.append(line((f"  {step - self._logged} events", "dim")))
         else:
             for number in range(self._logged + 1, step + 1):
                 event = self._steps[number].event

@@ -248,7 +248,7 @@ class Compare(QuizScreen, CommandScreen):
                 self.warn(error.sentence)
                 return
             if self.side_by_side.turns[-1].cut_short:
-                self.warn("stopped; all running lanes took the same number of steps")
+                self.warn("stopped; all running lanes ran the same number of events")
 
         esc = long_run_screen.stop_hint(key_of("back", COMPARE_ACTIONS), "undoes the whole command")
         self.app.push_screen(long_run_screen.LongRunScreen(turning, esc), over)

@@ -102,7 +102,7 @@ class LectureView(Presenter):
         """Show the heading, the narration and the notes, and lay out the panes."""
         script, state = self.opened.playback, self.opened.session.state
         noted = script.scenario.step[script.done - 1].notes if script and script.done else ""
-        place = self.narrator.add_wave(self.narrator.place) or f"step {state.step}"
+        place = self.narrator.add_wave(self.narrator.place) or f"event {state.step}"
         rest = self.show_heading(self.opened.title, place, noted)
         rest -= self.query_one(PropertyBar).count()
         if self.has_class("-small"):

@@ -290,7 +290,7 @@ class Play(QuizScreen, CommandScreen):
             return line(make_visible(self.opened.session.protocol.title))
         log, steps = self.stage_panes.diagram.step_log, state.step - self.since
         reached, command = self.gestures.commands.done
-        count = f" ({steps} steps)" if steps > 1 and not self.gestures.auto.running else ""
+        count = f" ({steps} events)" if steps > 1 and not self.gestures.auto.running else ""
         named = count and reached is state
         head = line((make_visible(command), "now"), f"{count} · ") if named else ()
         if not self.panes.details:

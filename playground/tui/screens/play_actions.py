@@ -128,13 +128,13 @@ class ViewActions:
         if not diagram.has_focus:
             self.action_panel("diagram")
         if not diagram.follow_arrow(by):
-            end = "sent by an earlier step" if by < 0 else "that arrives later"
-            self.play.notice(f"step {diagram.step} has no message {end}")
+            end = "sent by an earlier event" if by < 0 else "that arrives later"
+            self.play.notice(f"event {diagram.step} has no message {end}")
 
     def action_zoom(self, by: int) -> None:
         if not self._diagram.zoom(by):
             self.play.notice(
-                "each row is already one step" if by < 0 else "the whole run is visible"
+                "each row is already one event" if by < 0 else "the whole run is visible"
             )
         self._show_diagram()
 
@@ -151,7 +151,7 @@ class ViewActions:
             self.action_panel("diagram")
         if diagram.go_to_landmark(by) is None:
             where = "after" if by > 0 else "before"
-            self.play.notice(f"no fault, violation or bookmark {where} step {diagram.step}")
+            self.play.notice(f"no fault, violation or bookmark {where} event {diagram.step}")
 
     def action_code(self) -> None:
         """Open the code trace of the selected message, or of the diagram's selected step."""
@@ -166,7 +166,7 @@ class ViewActions:
         elif diagram.step:
             title, lines = diagram.describe(columns)
         else:
-            self.play.notice("there is no step to trace yet")
+            self.play.notice("there is no event to trace yet")
             return
         items = [pick_screen.Item(each) for each in lines]
         self.play.app.push_screen(pick_screen.PickScreen(title, items, columns + 2))
@@ -177,9 +177,9 @@ class ViewActions:
         diagram.sync()
         self._show_diagram()
         if diagram.clocks and diagram.size_of_row > 1:
-            self.play.notice("vector clocks need one step per row; ) zooms in", wrong=False)
+            self.play.notice("vector clocks need one event per row; ) zooms in", wrong=False)
         elif diagram.clocks and diagram.step > MAX_CLOCKED_STEPS:
-            self.play.notice(f"only the first {MAX_CLOCKED_STEPS:,} steps have vector clocks")
+            self.play.notice(f"only the first {MAX_CLOCKED_STEPS:,} events have vector clocks")
 
     def action_log(self) -> None:
         self.action_panel("diagram" if "log" in self.play.panes.plan else "log")

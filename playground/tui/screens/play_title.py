@@ -44,7 +44,7 @@ def title_ends(
     world, step, tip = state.world, state.step, session.history.branch.tip
     left = line((f" {make_visible(title)}", "strong"))
     position = line((f" · {place}" if place else "", "dim"))
-    count = f"step {step} of {tip} " if tip > step else f"step {step} "
+    count = f"event {step} of {tip} " if tip > step else f"event {step} "
     summaries = fault_summaries(world)
     models = [describe_assumptions(world, state.rebooted)] if detailed else []
     models += [" · ".join(status_texts(world)), ""]

@@ -122,7 +122,7 @@ def trace_lines(answer: SearchReport, done: int) -> list[Line]:
         following = (make_visible(answer.lines[done]), "code"), (f", {done + 1} of {total}", "dim")
         return [*lines, (), line((f"{key_of('next')} ", "key"), *following)]
     grounds = [line((make_visible(each.text), "dim")) for each in answer.grounds]
-    back = line((f"{key_of('undo')} ", "key"), "goes back, step by step.")
+    back = line((f"{key_of('undo')} ", "key"), "goes back, event by event.")
     return [*lines, (), head, *grounds, back]
 
 

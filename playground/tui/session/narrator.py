@@ -243,7 +243,7 @@ class ScriptNarrator(Questions):
         """Return the text that replaces a challenge's task once it has a grade."""
         if grade.wrong:
             wrong = line((f"✗ This does not count: {make_visible(grade.wrong)}.", "bad"))
-            again = line((f"{key_of('undo')} ", "key"), "undoes a step.")
+            again = line((f"{key_of('undo')} ", "key"), "undoes an event.")
             return [wrong, again, *self._rule_lines()]
         par = f"Par is {grade.par}: can you find a shorter solution?"
         return [
@@ -346,7 +346,7 @@ class ScriptNarrator(Questions):
         lines = [line((make_visible(protocol.title), "strong")), *docstring_lines(protocol)]
         hint = line(
             (f"{key_of('next')} ", "key"),
-            "takes a step, ",
+            "runs an event, ",
             (f"{key_of('deliver')} ", "key"),
             "delivers, ",
             (f"{key_of('help')} ", "key"),

@@ -270,7 +270,7 @@ class OpenSession:
     def begin(self) -> LongTask[ExecutedCommands]:
         """Start the next step of the script, as a task to complete before calling `finish`."""
         if self.playback is None:
-            raise BadInput("there is no script; s takes a step of the schedule")
+            raise BadInput("there is no script; s runs an event of the schedule")
         self.left = self.playback.left
         return self.playback.begin()
 

@@ -32,7 +32,7 @@ INSTRUCTIONS = {
     "forge": "forge a message",
     "crash": "crash a node",
     "cut": "partition the network",
-    "undo": "undo the last step",
+    "undo": "undo the last event",
     "ask": "submit a request",
     "run": "run the protocol",
     "heal": "heal the partition",

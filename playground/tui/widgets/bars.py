@@ -13,6 +13,7 @@ from textual.screen import Screen
 
 from playground.text.elision import elide_line
 from playground.text.english import capitalise
+from playground.text.property_names import quote_title
 from playground.text.styled_text import (
     Cell,
     Line,
@@ -298,10 +299,8 @@ class PropertyBar(Bar):
 
     def _draw_violation(self, columns: int) -> list[Line]:
         first = self.violated[0]
-        name = make_visible(first.caption)
-        if name.lower().startswith("no"):  # No deadlock is violated would read as good news
-            name = f'"{name}"'
-        head = f" ✗ {name} is violated since step {first.step}: {make_visible(first.why)}"
+        name = quote_title(make_visible(first.caption))
+        head = f" ✗ {name} is violated at event {first.step}: {make_visible(first.why)}"
         others = len(self.violated) - 1
         more = f"{others} more: press {key_of('properties')} " if others else ""
         verdict = capitalise(first.blame.clause())

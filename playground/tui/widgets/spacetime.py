@@ -49,7 +49,7 @@ class SpaceTime(CursorLines):
 
     HEADED: ClassVar[bool] = True
     BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("enter", "travel", "go to this step", show=False),
+        Binding("enter", "travel", "go to this event", show=False),
         Binding("left", "slide(-1)", "back in time", show=False),
         Binding("right", "slide(1)", "forward in time", show=False),
         Binding("ctrl+left,shift+left", "scroll_left", "lanes to the left", show=False),
@@ -161,9 +161,9 @@ class SpaceTime(CursorLines):
         if self.size_of_row == 1:
             event, before = self.step_log[self.step].event, self.step_log.state(self.step - 1)
             action = self._session.history.action(self.step)
-            return f"step {self.step}", past_lines(event, before, action, columns)
+            return f"event {self.step}", past_lines(event, before, action, columns)
         span = self._span(self.cursor)
-        return f"steps {span.first} to {span.last}", span_lines(span, self.lanes.pids)
+        return f"events {span.first} to {span.last}", span_lines(span, self.lanes.pids)
 
     def _span(self, index: int) -> Span:
         first = index * self.size_of_row + 1

@@ -45,7 +45,7 @@ ORACLE_VERBS = {Accuse: "suspect", Clear: "trust", Appoint: "follow"}
 def draw_headline(log: StepLog, state: State, since: int, columns: int) -> Line:
     """Sum up the steps after `since` by the one that violated a property, or else by the last."""
     step = find_headline_step(state, since)
-    place = line((f"step {step}: ", "dim")) if step < state.step else ()
+    place = line((f"event {step}: ", "dim")) if step < state.step else ()
     return place + _fit_step(log[step].event, find_violation(state), columns - line_width(place))
 
 
@@ -138,7 +138,7 @@ def describe_selection(
     if selection.node:
         view = node_view(selection.node, None, state)
         since = None if view.up else crash_step(session.history, view.pid)
-        down = "" if view.up else f"down since step {since}" if since else "down"
+        down = "" if view.up else f"down since event {since}" if since else "down"
         facts = view.full_role, *view.status.split(SEPARATOR), down, view.cut
         inbox = sum(each.envelope.dst == view.pid for each in state.flights.values())
         about = line(

@@ -137,5 +137,5 @@ def _draw_names(lifelines: Lifelines, tags: tuple[str, ...], is_now: bool) -> Li
 
 def draw_gap(lifelines: Lifelines, steps: int) -> Line:
     """Draw the line that stands for the newest steps while earlier ones are in view."""
-    text = f"{'↓':>{lifelines.margin - 1}} {format_count(steps, 'later step')}"
+    text = f"{'↓':>{lifelines.margin - 1}} {format_count(steps, 'later event')}"
     return line((pad(text, lifelines.columns), "dim"))

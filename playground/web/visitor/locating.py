@@ -74,7 +74,7 @@ def link_to_run(opened: OpenSession, host: VisitorHost) -> Link:
             done, first = done + 1, taken.stop - 1
         link = replace(link, until=playback.numbering.until(done))
     if session.state.step - first > MAX_COMMANDS:
-        raise BadInput(f"a link holds at most {MAX_COMMANDS:,} steps; save the run instead")
+        raise BadInput(f"a link holds at most {MAX_COMMANDS:,} events; save the run instead")
     return replace(link, do=tuple(script_lines(session)[first:]))
 
 

@@ -285,9 +285,9 @@ def _check_length(lines: str, step: int) -> None:
         except BadInput:  # a lane's own word, or an error that running it reports
             continue
         if isinstance(command, c.RunCommand) and command.policy == "bivalent":
-            raise BadInput("run bivalent searches at every step, which a link may not ask for")
+            raise BadInput("run bivalent searches at every event, which a link may not ask for")
         if (step := step + estimate_steps(command)) > MAX_STEPS:
-            raise BadInput(f"a link replays at most {MAX_STEPS:,} steps")
+            raise BadInput(f"a link replays at most {MAX_STEPS:,} events")
 
 
 def _finish(task: LongTask[Any], deadline: float) -> None:

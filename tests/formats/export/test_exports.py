@@ -38,7 +38,7 @@ def test_mermaid_has_an_arrow_for_each_message_and_notes_for_all_else() -> None:
 
 def test_exported_diagrams_mention_messages_that_a_crash_prevented() -> None:
     session = played("consensus/paxos", "ask p1 Propose value=A", "crash p1 after=2")
-    cut_short = "crash p1 after=2 · step 1 was cut short: 2 of its messages were never sent\n"
+    cut_short = "crash p1 after=2 · event 1 was cut short: 2 of its messages were never sent\n"
     assert cut_short in as_mermaid(session, "") and cut_short in as_shiviz(session)
 
 

@@ -48,8 +48,8 @@ def test_the_last_step_that_did_it_is_meant(proof: str, step: int) -> None:
 @pytest.mark.parametrize(
     ("proof", "why"),
     [
-        ("deliver Prepare p1>a3", "matches no step so far"),
-        ("drop Prepare p1>a1", "matches no step so far"),
+        ("deliver Prepare p1>a3", "matches no event so far"),
+        ("drop Prepare p1>a1", "matches no event so far"),
         ("deliver Prepare p1>a9", "unknown node"),
         ("deliwer Prepare", "deliver"),
     ],

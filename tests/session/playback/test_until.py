@@ -71,7 +71,7 @@ def test_what_makes_no_sense_or_never_comes_is_refused_and_nothing_is_done(
 
 def test_a_branch_of_one_step_is_reported_as_such() -> None:
     session = paxos("ask p1 Propose value=A", "run fifo 5", "undo 4", "drop m2")
-    assert "step 3, from step 2 of branch 1: drop m2" in plain_text(
+    assert "event 3, from event 2 of branch 1: drop m2" in plain_text(
         branch_lines(session.history)[1][0]
     )
 
@@ -79,8 +79,8 @@ def test_a_branch_of_one_step_is_reported_as_such() -> None:
 def test_branches_are_reported_and_goto_takes_to_the_end_of_one() -> None:
     session = paxos("ask p1 Propose value=A", "run fifo 5", "undo 4", "drop m2", "step")
     told = [(plain_text(cells), where) for cells, where in branch_lines(session.history)]
-    assert "steps 1 to 6" in told[0][0] and told[0][1] == "b1"
-    assert "steps 3 to 4, from step 2 of branch 1" in told[1][0] and told[1][0].startswith("▸")
+    assert "events 1 to 6" in told[0][0] and told[0][1] == "b1"
+    assert "events 3 to 4, from event 2 of branch 1" in told[1][0] and told[1][0].startswith("▸")
     session.say("goto b1")
     assert session.state.step == 6
     session.say("goto b2.3")

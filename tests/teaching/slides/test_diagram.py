@@ -288,4 +288,4 @@ def test_a_retry_leaves_after_the_loss_of_the_reply(tmp_path):
 
 def test_why_numbers_a_cited_line_and_not_the_losses_at_it():
     shown = read_figure(make_deck(scenarios.find("flood_short")).slides[-2])
-    assert "step 9 end of round 1" in shown and "step 9 lost" not in shown
+    assert "event 9 end of round 1" in shown and "event 9 lost" not in shown

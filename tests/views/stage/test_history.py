@@ -149,7 +149,7 @@ def test_the_now_line_descends_until_four_rows_remain_and_more_sends_lift_it():
 def test_a_proof_that_has_scrolled_away_is_brought_into_view():
     session = play("raft", "run live 90")
     shown = "\n".join(text(draw(session, proof=5)))
-    assert "»  5" in shown and re.search(r"↓ \d+ later steps", shown)
+    assert "»  5" in shown and re.search(r"↓ \d+ later events", shown)
 
 
 @pytest.mark.parametrize("nodes", [9, 60])

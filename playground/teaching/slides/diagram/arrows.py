@@ -100,7 +100,7 @@ def label_arrows(arrows: Iterable[Arrow], near: float, cited: Collection[int]) -
         message, _, fate, emphasised = batch[0]
         rows = [*message.label]
         if fate != "delivered":
-            number = f"step {message.end} " if message.end in cited else ""
+            number = f"event {message.end} " if message.end in cited else ""
             rows.append(line((number, "now"), (fate, "bad" if fate == "lost" else "dim")))
         segments = [(arrow.points[-2], arrow.points[-1]) for arrow in batch]
         spots = [

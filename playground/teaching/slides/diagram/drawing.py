@@ -230,7 +230,7 @@ class _Drawing:
         if step.x is not None and (x := self._window.to_x(step.x)) > left:
             yield Shape("moment", trace_line((x, top + 32), (x, bottom)), "wire", "", 2, "4 7")
             spots = [Anchor(abs(across), x, top, across, 1) for across in (0, 0.8, -0.8)]
-            number = f"step {step.n} " if step.n in self._page.beat.cited else ""
+            number = f"event {step.n} " if step.n in self._page.beat.cited else ""
             name = line((number, "now"), *name_moment(step))
             self._labels.append(Label(step, [name], spots, step.n >= self._first, 1))
 
@@ -239,7 +239,7 @@ class _Drawing:
         events = [
             e for e in step.events.values() if e.shown and window.to_x(e.x) > window.area.left
         ]
-        rings = [line(("decisive step", "now"))] if step.n == self._focus.decisive else []
+        rings = [line(("decisive event", "now"))] if step.n == self._focus.decisive else []
         if step.violates and step.n <= self._focus.judged:
             rings.append(line(("✗ violation", "bad")))
         blamed = list_words(" ".join(why for _, why in step.record.broken) if step.record else "")

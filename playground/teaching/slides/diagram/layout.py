@@ -137,7 +137,7 @@ class Layout:
         for event in events:
             self._wording.annotate(event, beat.fields, 2 if len(self._lanes) < 5 else 1)
             if event.n in beat.cited and (event.received or event.action or event.outputs):
-                number = line((f"step {event.n}", "now"))
+                number = line((f"event {event.n}", "now"))
                 first = line(*number, " ", *event.heading[0]) if event.heading else number
                 event.heading[:1] = [first]
         groups, busy = rank_arrows(steps, beat)
