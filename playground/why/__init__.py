@@ -7,9 +7,11 @@ ranked by suspicion. A statement that something is needed holds for the given sc
 from playground.why.analysis import explain, explain_in_slices
 from playground.why.explanation import Explanation
 from playground.why.replay import MAX_REPLAYED_STEPS
+from playground.why.rows import EVENT_STYLE
 from playground.why.wording import describe_no_failure
 
 __all__ = [
+    "EVENT_STYLE",
     "MAX_REPLAYED_STEPS",
     "Explanation",
     "describe_no_failure",

@@ -67,7 +67,9 @@ def _explain(session: Session, name: str | None) -> Generator[int | None, None, 
     broken = next((b for b in session.state.broken if b.property == chosen), None)
     last = broken.step if broken else session.state.step
     if last > MAX_STEPS:
-        raise BadInput(f"why explains runs of up to {MAX_STEPS:,} steps, and this one has {last:,}")
+        raise BadInput(
+            f"why explains runs of up to {MAX_STEPS:,} events, and this one has {last:,}"
+        )
     run = yield from read_run(session, last)
     found = Explanation(failed, failures.pop(chosen), last, run, others=tuple(failures))
     found.faults = list_faults(run)
@@ -86,12 +88,12 @@ def _explain(session: Session, name: str | None) -> Generator[int | None, None, 
         found.suspects = causes.find_suspects(steps, failed.name)
         texts = {n: causes.describe_stale_answer(world, action) for n, world, action in steps}
         found.stale = {step: text for step, text in texts.items() if text}
-        found.limit = "The steps of a real program are not replayed with changes."
+        found.limit = "A real program is not replayed with changes."
         return found
     try:
         yield from _replay(session, found, failed, Replayer(run, failed, not broken))
     except OutOfSteps:
-        found.limit = f"The replays stopped at their limit of {MAX_REPLAYED_STEPS:,} steps."
+        found.limit = f"The replays stopped at their limit of {MAX_REPLAYED_STEPS:,} events."
     return found
 
 

@@ -61,7 +61,6 @@ def to_json(found: Explanation) -> dict[str, Any]:
         "suspects": [{"step": step, "text": line} for step, line in found.suspects.items()],
         "also_failed": found.others,
         "limit": found.limit or None,
-        "lines": found.lines,
     }
 
 

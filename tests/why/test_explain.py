@@ -162,7 +162,7 @@ def test_a_bug_is_not_blamed_for_a_forgery():
     forgeries = ["forge Decide p1>a1 value=A", "deliver Decide p1>a1"]
     found = explain(played("paxos", *forgeries, setup={"bug": "pick_frequent"}))
     assert found.bug.steps == () and needed(found) == [(1, "forge")]
-    assert "the correct code violates it too" in "\n".join(found.lines)
+    assert "the correct code violates the property too" in "\n".join(found.lines)
 
 
 def test_a_change_that_is_the_violation_shows_the_value_before_and_after():
@@ -245,7 +245,10 @@ def test_a_users_missing_stable_field_is_found_without_a_correct_twin(tmp_path):
     found = explain(session)
     assert needed(found) == [(3, "crash")] and found.decisive == (3,)
     assert found.lost[0].fields == (("vote", "A"),)
-    assert found.lines[0] == "one_vote is violated at step 5. It requires: A voter votes once."
+    assert (
+        found.lines[0]
+        == "The property one_vote is violated at step 5. It requires: A voter votes once."
+    )
     assert "\x1b" not in "".join(found.lines)
 
 
@@ -258,7 +261,7 @@ def test_the_answer_says_when_the_replays_ran_out(monkeypatch):
 
 def test_a_run_that_is_too_long_is_refused(monkeypatch):
     monkeypatch.setattr(analysis, "MAX_STEPS", 30)
-    with pytest.raises(BadInput, match="up to 30 steps, and this one has 34"):
+    with pytest.raises(BadInput, match="up to 30 events, and this one has 34"):
         explain(lesson("rf_figure8"))
 
 

@@ -103,7 +103,7 @@ class Why(GesturePart):
     def _open(self, found: why.Explanation) -> None:
         items = [
             pick_screen.Item(row.text, "" if row.step is None else f":goto {row.step}", row.indent)
-            for row in found.rows()
+            for row in found.rows(style=why.EVENT_STYLE)
         ]
         titles = short_titles(self.session.properties)
         here = self.session.state.step >= found.step
