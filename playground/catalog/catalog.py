@@ -363,7 +363,8 @@ class ProtocolFile:
     def over(self, nodes: Nodes) -> ProtocolFile:
         """Return this protocol extended with the roles of the layers in these nodes."""
         parts = {type(part): None for node in nodes for part in kinds(node)}
-        return replace(self, below=tuple(r for r in parts if r not in self.roles))
+        own = {*self.roles} - {*self.below}
+        return replace(self, below=tuple(role for role in parts if role not in own))
 
     def _with_bug(self, nodes: Nodes, arguments: Mapping[str, Any]) -> Nodes:
         if (name := str(arguments["bug"])) not in self.bugs:

@@ -96,6 +96,7 @@ def _race_json(race: Race) -> dict[str, Any]:
         "node": difference.pid,
         "would": [*map(_effect_json, difference.gained)],
         "would_not": [*map(_effect_json, difference.spared)],
+        "would_in_order": [*map(_effect_json, difference.order)],
         "fields": [
             {"step": difference.step, "field": variable.dotted}
             | {"would_be": text(other), "is": text(actual)}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from copy import copy
-from itertools import takewhile
+from itertools import product, takewhile
 from typing import Any, NamedTuple
 
 from playground.core import Crash, Elapse, Envelope, Fire, Tick
@@ -38,6 +38,7 @@ class Difference(NamedTuple):
     gained  effects that it has there, and never in the run
     spared  effects that it has in the run, and never there
     fields  failing those, how its variables differ once the schedule has come to `step`
+    order   or else two effects that it has in this order, and in the run in the opposite one
     """
 
     pid: Pid
@@ -45,6 +46,7 @@ class Difference(NamedTuple):
     spared: tuple[Effect, ...] = ()
     fields: tuple[Contrast, ...] = ()
     step: int | None = None
+    order: tuple[Effect, ...] = ()
 
 
 class Script(NamedTuple):
@@ -93,6 +95,8 @@ class OtherOrder(NamedTuple):
             if arrival is not None and arrival < end:
                 yield sides.compare_move(arrival)
                 yield sides.compare_fields(arrival)
+            if arrival is not None:
+                yield sides.compare_order(arrival)
             yield from map(sides.compare_move, range(rival + 1, end))
             yield sides.compare_fields(rival)
             yield from (sides.compare_effects([], [taken]) for taken in sides.shown)
@@ -147,6 +151,16 @@ class _Sides:
     def compare_move(self, index: int) -> Difference | None:
         return self.compare_effects([self._moves[index]], self._list_repeats(index))
 
+    def compare_order(self, arrival: int) -> Difference | None:
+        """Find what a node that merely passes the two messages on does in another order."""
+        actual = [*_list_effects(self._moves[self._rival :], self._pid)]
+        other = [*_list_effects(self.shown, self._pid)]
+        racing = ([self._moves[index]] for index in (arrival, self._rival))
+        for pair in product(*(_list_effects(moves, self._pid) for moves in racing)):
+            if _is_ordered(other, *pair) and _is_ordered(actual, *reversed(pair)):
+                return Difference(self._pid, order=pair)
+        return None
+
     def _list_repeats(self, index: int) -> list[Taken]:
         return [self._repeated[index]] if index in self._repeated else []
 
@@ -170,6 +184,10 @@ def _list_effects(steps: Sequence[Move | Taken], pid: Pid) -> Iterator[Effect]:
             yield Effect(effect.output)
         elif isinstance(effect, Send) and effect.to != pid:
             yield Effect(effect.message, effect.to)
+
+
+def _is_ordered(effects: list[Effect], first: Effect, second: Effect) -> bool:
+    return first in effects and second in effects and effects.index(first) < effects.index(second)
 
 
 def _spell_steps(steps: Sequence[Taken]) -> Iterator[str]:

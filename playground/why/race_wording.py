@@ -89,6 +89,9 @@ def describe_difference(difference: Difference) -> str:
     pid, gained, spared = difference.pid, difference.gained, difference.spared
     if difference.fields:
         return f"then {join_words([*map(_contrast, difference.fields[:MAX_DIFFERENCES])])}"
+    if difference.order:
+        first, second = (_name_effects([effect])[0] for effect in difference.order)
+        return f"then {pid} would first {first}, and only later {second}"
     if _is_one_replacement(gained, spared):
         return f"then {pid} would {_describe_replacement(gained, spared[0])}"
     parts = [f"would {join_words(_name_effects(gained))}"] if gained else []

@@ -83,7 +83,8 @@ class _RaceSearch:
         """Check that the run fails as it is, but not if every message arrives at once."""
         if self._blocked and not (yield from self._replayer.replay(Change())).fails:
             return False
-        prompt = yield from self._replayer.replay(Change(prompt=self._rivals.start))
+        drops = frozenset(() if self._blocked else self._order.loss.values())
+        prompt = yield from self._replayer.replay(Change(drops, prompt=self._rivals.start))
         return not prompt.fails
 
     def confirm(self, candidate: Candidate) -> Slices[OtherOrder | None]:

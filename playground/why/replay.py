@@ -286,7 +286,8 @@ class _Replay:
         """Deliver the messages after the first `known` ones, and those that follow from them."""
         last = len(self.steps) + MAX_CHAIN
         while known < len(self._sent) and len(self.steps) < last:
-            if self._replayer.last_fault.get(self._sent[known], START) < index:
+            fault = self._replayer.last_fault.get(self._sent[known], START)
+            if fault < index or fault in self._change.omitted:
                 self._deliver_now(index, self._sent[known])
             known += 1
 

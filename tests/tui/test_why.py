@@ -63,3 +63,20 @@ async def test_why_is_off_in_an_unsolved_challenge():
         assert d.play.gestures.execute("why mutual_exclusion") == SOLVERS_OFF
         await d.press(WHY)
         assert SOLVERS_OFF in d.notices() and d.where == "Play"
+
+
+@on_screen
+async def test_one_key_plays_the_other_order_of_a_race_and_why_leads_back():
+    async with playing("lease_old_release", size=(80, 24), until=99) as d:
+        history = d.play.opened.session.history
+        failing = history.branch
+        await d.press(WHY)
+        await d.until(lambda: "o other order" in d.text())
+        await d.press("o")
+        assert history.branch is not failing and not history.state.broken
+        assert d.notices() == "The other order is branch b2; ! returns to the failure."
+        await d.press(WHY)
+        await d.until(lambda: d.where == "PickScreen")
+        assert history.branch is failing and history.state.broken
+        await d.press("o")
+        assert len(history.branches) == 2 and history.branch is not failing
