@@ -85,3 +85,8 @@ def make_stand_in(method):
 
     stand_in.__signature__ = signature(method)
     return stand_in
+
+
+def find_foreign_steps(text: str, steps: int) -> list[str]:
+    """Return each "step N" in a text whose N is beyond a lesson's `steps`."""
+    return [m[0] for m in re.finditer(r"\b[Ss]teps?\s+(\d+)", text) if int(m[1]) > steps]

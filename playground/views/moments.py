@@ -45,7 +45,7 @@ def _describe_span(first: int, last: int) -> str:
     return f"events {first} to {last}"
 
 
-def _draw_branch(history: History, branch: Branch, longest: int, columns: int = 24) -> str:
+def _draw_branch(history: History, branch: Branch, longest: int, columns: int = 21) -> str:
     """Draw a branch to scale, with its bookmarks and the current step."""
 
     def scale(step: int) -> int:

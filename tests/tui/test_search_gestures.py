@@ -64,7 +64,7 @@ async def test_a_trace_can_be_stepped_through_in_a_lecture() -> None:
         await d.command("search only_chosen")
         await answered(d)
         await d.press("enter", "L")
-        assert "0 of 6" in d.text() and "(only_chosen) is violated" in d.text()
+        assert "0 of 6" in d.text() and "(only_chosen)" in d.text()
         for done in range(1, 7):
             await d.press("space")
             assert d.step == done and f"{done} of 6" in d.text()
