@@ -99,7 +99,7 @@ def test_figure_8_has_its_question_its_violation_its_cause_and_its_conclusion() 
     assert '✗ "Leader Completeness" is violated' in read_prose(find(slides, "5b", "question"))
     assert "LEADER · term 4" in read_figure(find(slides, "(5d"))
     title, *_, decisive, conclusion = slides
-    assert "decisive event\nevent 30" in read_figure(decisive)
+    assert "decisive\nevent 30" in read_figure(decisive)
     assert re.search(r"bug if .*\(index\): correct if .* == self.term:", read_prose(decisive))
     assert "still be overwritten" in read_prose(conclusion) and "p3 leads" in read_figure(
         conclusion

@@ -239,7 +239,7 @@ class _Drawing:
         events = [
             e for e in step.events.values() if e.shown and window.to_x(e.x) > window.area.left
         ]
-        rings = [line(("decisive event", "now"))] if step.n == self._focus.decisive else []
+        rings = [line(("decisive", "now"))] if step.n == self._focus.decisive else []
         if step.violates and step.n <= self._focus.judged:
             rings.append(line(("✗ violation", "bad")))
         blamed = list_words(" ".join(why for _, why in step.record.broken) if step.record else "")
