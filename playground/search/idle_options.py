@@ -21,7 +21,7 @@ def list_idle_options(session: Session, options: SearchOptions, result: Result) 
     no_timers = options.timers and result.complete and not sets_timers(result)
     all_stay_up = crashes and not crashable_nodes(world, options.crashes)
     reasons = [
-        ("timers", timed, "with clocks, timers fire when they are due"),
+        ("timers", timed, "with clocks, any timer may fire once it is due"),
         ("timers", only_goals, "for a goal, timers may fire any number of times"),
         ("timers", no_timers, "no timer is set"),
         ("reports", only_goals, "for a goal, a failure detector always reports"),

@@ -94,7 +94,7 @@ BUDGETS = (
     ),
     Option(
         "timers", "N|any", "1",
-        "Maximum timeouts per run. With clocks, timers fire when they are due.",
+        "Maximum timeouts per run. With clocks, any timer may fire once it is due.",
         "Faults.timers", "timeouts per run", parse=_parse_count, lifts=True,
     ),
     Option(
