@@ -15,7 +15,7 @@ from tests.cli.conftest import Cli
         (["explain"], "- **Validity** (`right`), always: "),
         (["search"], "right is violated (Validity): "),
         (["fuzz", "--steps", "500", "--jobs", "1"], "right is violated (Validity): "),
-        (["simulate"], "Validity (right) was violated."),
+        (["simulate"], "The property Validity (right) was violated."),
         (["simulate"], "Termination (answered)  reached"),
         (["simulate", "--vary", "clients=1,2"], "Termination (answered)  reached"),
     ],

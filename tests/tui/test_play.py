@@ -166,7 +166,7 @@ async def test_undo_goes_back_one_step_and_backspace_one_command() -> None:
         (("p", "enter"), "cut {a1} | {p1,p2,a2,a3}"),
         (("y", "enter"), "replay m6"),
         (("z", "enter"), "seed 1 random 20"),
-        (("b", "enter"), "bookmark step7"),
+        (("b", "enter"), "bookmark event7"),
         (("g", "enter"), "goto 0"),
     ],
     ids=lambda x: x[0] if isinstance(x, tuple) else None,
