@@ -47,7 +47,7 @@ def distinct_label(name: str, label: str) -> str:
 
 
 def verdict_phrase(p: Property, verdict: str, *, name_first: bool) -> str:
-    """Return 'The property "Leader Completeness" (leaders_have_it_all) is violated'.
+    """Return "The property Leader Completeness (leaders_have_it_all) is violated".
 
     The headlines of `playground search` and `fuzz` have the name first, as in "leaders_have_it_all
     is violated (Leader Completeness)", because users' scripts match "NAME is violated".
@@ -59,12 +59,13 @@ def verdict_phrase(p: Property, verdict: str, *, name_first: bool) -> str:
 
 
 def quote_title(title: str) -> str:
-    """Quote a negative title or one of several words, so that a sentence can treat it as a name.
+    """Quote a title that a sentence cannot treat as a name, unlike "Leader Completeness".
 
     A title may be a clause, a plural or a negation. Without quotes, "Promises are kept is violated"
     is no sentence, and "No deadlock is violated" reads as good news.
     """
-    return f'"{title}"' if " " in title or title.lower().startswith("no") else title
+    is_name = not any(word[0].islower() for word in title.split()[1:])
+    return title if is_name and not title.lower().startswith("no") else f'"{title}"'
 
 
 def quote_full_title(name: str, label: str) -> str:

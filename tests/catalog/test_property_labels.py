@@ -49,7 +49,7 @@ def test_a_protocols_page_and_verdicts_lead_with_labels(name, monkeypatch):
         noun = "goal" if p.kind == "eventually" else "property"
         sentence = verdict_phrase(p, "is violated", name_first=False)
         assert sentence.replace('"', "").startswith(f"The {noun} {lead}")
-        assert " " not in lead or f'"{lead}"' in sentence
+        assert not re.search(" [a-z]", lead) or f'"{lead}"' in sentence
 
 
 @pytest.mark.parametrize("name", names())

@@ -58,7 +58,7 @@ def test_met_expectations_are_counted_and_unmet_ones_spelled_out(cli: Cli, tmp_p
 def test_a_violation_is_marked_at_its_event(cli: Cli) -> None:
     printed = cli("play", "rf_figure8").out
     assert "\n✗ 34 p3 ← p1 m28 Vote term 4 · granted\n" in printed
-    assert '        ✗ violates "Leader Completeness": p3 leads in term 4 without' in printed
+    assert "        ✗ violates Leader Completeness: p3 leads in term 4 without" in printed
 
 
 def test_the_trace_is_much_shorter_than_the_sentences(cli: Cli) -> None:

@@ -42,7 +42,7 @@ async def test_the_key_explains_the_banner_and_the_command_the_first_violation()
     async with playing("three_phase_commit") as d:
         for line in ("run fifo 7", "cut {c,p1} | {p2,p3}", "run live 9"):
             await d.command(line)
-        assert '"Uniform Agreement" is violated at event 18' in d.text()
+        assert "Uniform Agreement is violated at event 18" in d.text()
         assert "✗ Decided commit" in d.text() and "✗ Decided abort" in d.text()
         await d.command("why")
         await d.until(lambda: d.where == "PickScreen")

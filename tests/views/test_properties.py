@@ -42,7 +42,7 @@ def test_the_verdict_bar_gives_a_property_one_name_at_every_size() -> None:
 
 def test_a_violation_gives_the_label() -> None:
     violated = replace(COMPLETE, word="violated", step=3, why="p1 lacks slot 1")
-    assert '"Leader Completeness" is violated at event 3' in bar(80, violated)
+    assert "Leader Completeness is violated at event 3" in bar(80, violated)
 
 
 def test_a_negative_title_is_quoted_in_a_violation() -> None:

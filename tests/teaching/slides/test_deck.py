@@ -96,7 +96,7 @@ def test_figure_8_has_its_question_its_violation_its_cause_and_its_conclusion() 
     assert "✓" not in asked and "outranks" not in asked
     assert "✓ p1 as well as p2" in answered and "outranks" in answered
     assert "violat" not in read_prose(find(slides, "(4 of")) + read_figure(find(slides, "(5a"))
-    assert '✗ "Leader Completeness" is violated' in read_prose(find(slides, "5b", "question"))
+    assert "✗ Leader Completeness is violated" in read_prose(find(slides, "5b", "question"))
     assert "LEADER · term 4" in read_figure(find(slides, "(5d"))
     title, *_, decisive, conclusion = slides
     assert "decisive\nevent 30" in read_figure(decisive)
@@ -234,8 +234,8 @@ def test_why_has_the_names_and_values_of_the_other_slides() -> None:
 
 def test_a_new_violation_is_announced_and_the_first_is_explained() -> None:
     *_, last, why, _ = map(read_prose, make_deck(scenarios.find("fb_causal_violation")).slides)
-    assert '"Total Order" is violated' in last and "Causal Order: violated" in last
-    assert '"Causal Order" is violated' in why
+    assert "Total Order is violated" in last and "Causal Order: violated" in last
+    assert "Causal Order is violated" in why
 
 
 @pytest.mark.parametrize(("name", "outcome"), [("pbft_vs_paxos", "Committed"), ("elections", "p4")])
@@ -291,7 +291,7 @@ def test_a_lane_gets_a_slide_if_it_is_named_or_chosen(tmp_path: Path) -> None:
 
 def test_a_challenge_states_its_rules_without_its_lesson_or_an_early_hint() -> None:
     title, task, hint = map(read_prose, make_deck(scenarios.find("one_forged_yes")).slides)
-    assert '"Mutual Exclusion" is violated' in task and "forgeries 1" in task
+    assert "Mutual Exclusion is violated" in task and "forgeries 1" in task
     assert "Hint" in hint and "Hint" not in task
     assert "Without authentication" not in title + task + hint
 
