@@ -189,10 +189,13 @@ class Property:
     def why(self, verdict: Verdict) -> str:
         """Explain a false verdict by its Clash, or else by the first line of the docstring. The
         result is a plain string, which unlike a Clash is truthy.
+
+        A docstring says what should hold, so on its own it would state the opposite of the facts.
         """
         if isinstance(verdict, Clash):
             return str(verdict)
-        return self.doc.split("\n")[0].removesuffix(".") or self.name
+        requirement = self.doc.split("\n")[0].removesuffix(".")
+        return f'it requires "{requirement}"' if requirement else self.name
 
 
 class _MakesLayers(ABC):  # noqa: B024 - a virtual base class

@@ -49,10 +49,8 @@ def describe_no_failure(name: str | None) -> str:
 
 def describe_verdict(found: Explanation, style: Style) -> Iterator[Row]:
     phrase = _state_failure(found, style)
-    # A check that only returns False is described by its docstring, which says the opposite.
-    link = ". It requires: " if found.message == found.failed.why(False) else ": "
     telling = found.message not in ("", found.failed.name)
-    message = add_full_stop(f"{link}{found.message}") if telling else "."
+    message = add_full_stop(f": {found.message}") if telling else "."
     yield make_row((phrase, "bad"), message, step=found.step)
     if found.blame and (not found.blame.bug or found.blame.lost):
         yield make_row((found.blame.sentence(), "dim"))

@@ -247,7 +247,7 @@ def test_a_users_missing_stable_field_is_found_without_a_correct_twin(tmp_path):
     assert found.lost[0].fields == (("vote", "A"),)
     assert (
         found.lines[0]
-        == "The property one_vote is violated at step 5. It requires: A voter votes once."
+        == 'The property one_vote is violated at step 5: it requires "A voter votes once".'
     )
     assert "\x1b" not in "".join(found.lines)
 
