@@ -122,20 +122,34 @@ def _reached_with_inputs(
 
     These are `requests` and the inputs that users must eventually give, such as releasing a lock.
     """
-    monitor, names = Monitor(goals, state.world.rules.observed), {p.name for p in goals}
+    names = {p.name for p in goals}
     reached: set[str] = set()
     last = state.step + FAIR_STEPS
-    while (
-        reached < names and state.step < last and (asks := requests or required_inputs(state.world))
-    ):
-        try:
-            for ask in asks:
-                state = advance(state, ask, monitor).state
-        except CannotStep:
+    while reached < names and state.step < last:
+        future = yield from look_past_inputs(state, requests or required_inputs(state.world), goals)
+        if future is None:
             break
-        state, requests = (yield from look_ahead(state, goals)).state, []
+        state, requests = future.state, []
         reached |= names & set(state.goals)
     return reached
+
+
+def look_past_inputs(
+    state: State, asks: Sequence[Ask], goals: tuple[Property, ...], watch: Watcher | None = None
+) -> Computation[Continuation | None]:
+    """Submit inputs and continue fairly. Return None if there are none, or one is refused."""
+    if not asks:
+        return None
+    monitor = Monitor(goals, state.world.rules.observed)
+    for ask in asks:
+        try:
+            result = advance(state, ask, monitor)
+        except CannotStep:
+            return None
+        if watch:
+            watch(state, ask, result)
+        state = result.state
+    return (yield from look_ahead(state, goals, watch))
 
 
 def bugs(state: State, properties: tuple[Property, ...]) -> list[BrokenProperty]:

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator
+from collections.abc import Generator, Sequence
 from copy import copy
 from dataclasses import replace
 
+from playground import protocol
 from playground.core import Ask, Heal, Recover
 from playground.protocol import Clash, Property
 from playground.session.long_run import Slices
@@ -21,7 +22,7 @@ from playground.why.lost_state import find_lost_state
 from playground.why.replay import MAX_REPLAYED_STEPS, Change, OutOfSteps, Replayer
 from playground.why.replies import find_replies
 from playground.why.run import read_run
-from playground.why.waits import find_enough, find_stuck, find_waits
+from playground.why.stall import explain_stall
 
 MAX_STEPS = 10_000
 """The length of the longest run that is explained. All of its states are kept in memory."""
@@ -135,7 +136,7 @@ def _replay(
     if replayer.blocked:
         stalled = yield from replayer.replay(Change())
         if not stalled.fails:  # the run has cycled so far, but only because of its schedule
-            found.escapes = stalled.last.step - replayer.run.last.step
+            found.escapes = stalled.last.goals[failed.name] - replayer.run.last.step
             if found.cycle:
                 found.preemptions = yield from find_preemptions(replayer, found.cycle)
             return
@@ -148,8 +149,7 @@ def _replay(
     found.bug = yield from find_decisive(session, replayer)
     needed = found.needed = yield from find_needed(replayer, found.faults)
     if stalled:
-        found.waits = yield from find_waits(replayer, stalled, found.faults, needed)
-        found.stuck = [] if found.waits else (yield from find_stuck(failed, stalled.last))
+        yield from explain_stall(found, replayer, stalled, needed, _read_workload(session))
     needed_indices = {fault.position for fault in needed}
     decisive = found.bug.steps if found.bug else ()
     for fault in found.faults:
@@ -157,8 +157,10 @@ def _replay(
         loses = matters and fault.kind in ("crash", "amnesia")
         if loses and (lost := (yield from find_lost_state(replayer, fault))):
             found.lost.append(lost)
-    for index, wait in enumerate(found.waits):
-        assert stalled is not None
-        found.waits[index] = yield from find_enough(
-            replayer, wait, stalled.last.world, found.faults, needed
-        )
+
+
+def _read_workload(session: Session) -> Sequence[protocol.Ask]:
+    try:
+        return session.protocol.workload(session.nodes)
+    except BadInput:  # a script runs even if the workload does not fit its set-up
+        return ()

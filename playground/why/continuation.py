@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import NamedTuple
 
+from playground.core.client_programs import required_inputs
 from playground.protocol import Property
+from playground.session import verdicts
 from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition
-from playground.session.verdicts import look_ahead
 from playground.why.run import Taken
 
 
@@ -22,21 +23,38 @@ class Continuation(NamedTuple):
 
 
 def continue_fairly(
-    state: State, goal: Property, move: int, spend: Callable[[], int]
+    state: State, goal: Property, move: int, spend: Callable[[], int], limit: int | None = None
 ) -> Slices[Continuation]:
-    """Run until the goal is reached or out of reach. The steps get `move` as their index."""
+    """Run until the goal is reached or out of reach, or for `limit` steps. The steps get `move` as
+    their index.
+    """
     more: dict[int, Taken] = {}  # by step, because a second schedule may replace the first
 
     def record(before: State, action: SessionAction, result: Transition) -> None:
         more[before.step] = Taken(move, before, action, result)
 
-    looking = look_ahead(state, (goal,), record)
-    while True:
+    looking = _look_ahead_with_owed_inputs(state, goal, record)
+    while limit is None or len(more) < limit:
         try:
             next(looking)
         except StopIteration as stop:
             period, last = stop.value
-            break
+            steps = [taken for step, taken in more.items() if step < last.step]
+            return Continuation(steps, last, period != 0)
         yield spend()
-    steps = [taken for step, taken in more.items() if step < last.step]
-    return Continuation(steps, last, period != 0)
+    return Continuation([*more.values()], more[max(more)].result.state, repeats=True)
+
+
+def _look_ahead_with_owed_inputs(
+    state: State, goal: Property, watch: verdicts.Watcher
+) -> verdicts.Computation[verdicts.Continuation]:
+    """Whenever the run stalls, supply the inputs that users owe, as the goal's verdict does."""
+    future = yield from verdicts.look_ahead(state, (goal,), watch)
+    last_step = future.state.step + verdicts.FAIR_STEPS
+    while goal.name not in future.goals and future.state.step < last_step:
+        owed = required_inputs(future.state.world)
+        further = yield from verdicts.look_past_inputs(future.state, owed, (goal,), watch)
+        if further is None:
+            break
+        future = further
+    return future

@@ -3,28 +3,23 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from math import comb
 from typing import TYPE_CHECKING
 
+from playground.core import Ask
+from playground.core.client_programs import is_answered
 from playground.protocol.labels import SEPARATOR
+from playground.session.requests import can_be_answered
 from playground.session.state import State
-from playground.session.verdicts import FAIR_STEPS
 from playground.text.elision import elide
 from playground.text.english import join_words
 from playground.values import naturally
 from playground.views.view import node_view
-from playground.why import phrases
+from playground.why.deadlock import Deadlock
 from playground.why.phrases import format_value, name_nodes
-from playground.why.replay import Rerun
-from playground.why.rows import (
-    MAX_FACTS,
-    MAX_NODES,
-    Row,
-    cite,
-    limit_rows,
-    make_heading,
-)
+from playground.why.rows import MAX_FACTS, MAX_NODES, Row, cite, limit_rows, make_heading
+from playground.why.standstill import Standstill
 from playground.why.waits import Wait
 
 if TYPE_CHECKING:
@@ -33,12 +28,40 @@ if TYPE_CHECKING:
 STATE_COLUMNS = 72
 
 
-def describe_stall(found: Explanation, stalled: Rerun) -> Iterator[Row]:
-    last, waiting = stalled.last, defaultdict[str, set[str]](set)
-    for wait in found.waits:
-        waiting[wait.kind + _describe_senders(wait)].update(wait.pids)
-    for request in last.requests:
-        if request.pending and request.pid not in last.world.down:
+def describe_stall(found: Explanation) -> Iterator[Row]:
+    standstill = found.standstill
+    if standstill is None:  # the replays ran out before
+        return
+    if found.deadlock:
+        yield from _describe_deadlock(found.deadlock)
+        yield from _describe_nodes(standstill.state, found.deadlock.cycle)
+    yield from _describe_waits(found.waits, standstill)
+    if not (found.waits or found.deadlock):
+        yield from _describe_standstill(found, standstill)
+    yield from _describe_forgotten(standstill)
+    if found.missing_inputs and not found.ended:
+        yield make_heading("The goal is reached after further inputs:")
+        yield from limit_rows([*map(_describe_input, found.missing_inputs)], MAX_NODES)
+
+
+def _describe_standstill(found: Explanation, standstill: Standstill) -> Iterator[Row]:
+    """Show the nodes' states where no missing message explains the block."""
+    shown = naturally(standstill.clients)
+    if found.stuck and not shown:
+        shown = found.stuck
+        yield make_heading(f"The goal would hold without {name_nodes(shown)}:")
+    yield from _describe_nodes(standstill.state, shown)
+    kinds = join_words(sorted({route.kind for route in standstill.sending}))
+    traffic = f"keep sending {kinds}" if standstill.sending else "fall silent"
+    yield make_heading(f"In a fair continuation, the nodes {traffic}.")
+
+
+def _describe_waits(waits: list[Wait], standstill: Standstill) -> Iterator[Row]:
+    waiting = defaultdict[str, set[str]](set)
+    for wait in waits:
+        waiting[join_words(wait.kinds) + _describe_senders(wait)].update(wait.pids)
+    for request in standstill.awaited:
+        if can_be_answered(request, standstill.state.world):
             waiting[f"the result of {format_value(request.input)}"].add(request.pid)
     rows = [
         cite(None, f"{name_nodes(pids)} {'wait' if len(pids) > 1 else 'waits'} for {what}")
@@ -47,42 +70,59 @@ def describe_stall(found: Explanation, stalled: Rerun) -> Iterator[Row]:
     if rows:
         yield make_heading("Who waits for what:")
         yield from limit_rows(rows, MAX_FACTS)
-    if found.waits:
-        return
-    clients = naturally({pid for pids in waiting.values() for pid in pids})
-    shown = clients or found.stuck
-    if found.stuck and not clients:
-        yield make_heading(f"The goal would hold without {name_nodes(shown)}:")
-    yield from limit_rows([_describe_node(last, pid) for pid in shown], MAX_NODES)
-    yield make_heading(_describe_standstill(stalled))
+
+
+def _describe_forgotten(standstill: Standstill) -> Iterator[Row]:
+    """Name the requests that have no answer, and whose clients have restarted since."""
+    state = standstill.state
+    rows = [
+        cite(request.step, f"{request.pid} gets the request {format_value(request.input)}")
+        for request in state.requests
+        if request.crashed and request.reply is None and request.pid not in state.world.down
+        if is_answered(request.input) and can_be_answered(request, state.world)
+    ]
+    if rows:
+        yield make_heading("Unanswered when its client crashed:")
+        yield from limit_rows(rows, MAX_NODES)
+
+
+def _describe_deadlock(deadlock: Deadlock) -> Iterator[Row]:
+    cycle = deadlock.cycle
+    pairs = zip(cycle, (*cycle[1:], cycle[0]), strict=True)
+    edges = [f"{pid} waits for {other}" for pid, other in pairs]
+    yield make_heading(f"This is a deadlock: {join_words(edges)}.")
+    if not deadlock.repairs:
+        proof = "Each has to send on its link to the next, which is full."
+    else:
+        others = f" and of {name_nodes(deadlock.bystanders)}" if deadlock.bystanders else ""
+        proof = (
+            f"Without the requests of the next{others}, each receives an answer that it now lacks."
+        )
+    yield cite(None, (proof, "dim"))
+
+
+def _describe_input(ask: Ask) -> Row:
+    inputs = ", then ".join(map(format_value, (ask.input, *ask.then)))
+    return cite(None, f"{inputs} at {ask.pid}")
 
 
 def _describe_senders(wait: Wait) -> str:
     """Say which senders would do. If that is unknown, name none, since "and" could be false."""
-    enough = wait.enough or ([wait.senders] if len(wait.senders) == 1 else [])
-    senders, sizes = naturally({pid for each in enough for pid in each}), {*map(len, enough)}
-    if len(enough) > 1 and [comb(len(senders), size) for size in sizes] == [len(enough)]:
+    enough, sizes = wait.enough, {*map(len, wait.enough)}
+    if len(enough) > 1 and [comb(len(wait.senders), size) for size in sizes] == [len(enough)]:
         if sizes == {1}:
-            return f" from {join_words(senders, 'or')}"
-        return f" from any {min(sizes)} of {join_words(senders)}"
+            return f" from {join_words(wait.senders, 'or')}"
+        return f" from any {min(sizes)} of {join_words(wait.senders)}"
     return ", or".join(f" from {join_words(each)}" for each in enough)
 
 
-def _describe_standstill(stalled: Rerun) -> str:
-    """Say what the nodes still do in the fair continuation."""
-    steps = stalled.steps
-    changes = (
-        n for n, t in enumerate(steps, 1) if t.before.world.nodes != t.result.state.world.nodes
-    )
-    late = steps[max(len(steps) // 2, *changes, 0) :] or steps[len(steps) // 2 :]
-    kinds = phrases.name_sent(steps[-FAIR_STEPS // 2 :] if len(steps) >= FAIR_STEPS else late)
-    if stalled.repeats and kinds:
-        return f"In a fair continuation, the nodes keep sending {kinds}."
-    return "In a fair continuation, the nodes fall silent."
+def _describe_nodes(state: State, pids: Iterable[str]) -> list[Row]:
+    summaries = {pid: _summarize_node(state, pid) for pid in pids}
+    rows = [cite(None, (f"{pid}: ", "name"), text) for pid, text in summaries.items() if text]
+    return limit_rows(rows, MAX_NODES)
 
 
-def _describe_node(state: State, pid: str) -> Row:
+def _summarize_node(state: State, pid: str) -> str:
     view = node_view(pid, None, state)
     parts = ["" if view.up else "down", view.status, *(f"{r.name} {r.now}" for r in view.rows)]
-    summary = elide(SEPARATOR.join(filter(None, parts)), STATE_COLUMNS)
-    return cite(None, (f"{pid}: ", "name"), summary)
+    return elide(SEPARATOR.join(filter(None, parts)), STATE_COLUMNS)

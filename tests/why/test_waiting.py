@@ -2,11 +2,18 @@
 
 from __future__ import annotations
 
+from random import Random
+
 import pytest
 
-from playground.why import explain
+from playground.catalog.catalog import load
+from playground.session.session import Session
+from playground.session.verdicts import run_to_end
+from playground.text.styled_text import plain_text
+from playground.why import explain, explain_unanswered, replay
 from tests.helpers import played
 from tests.why.test_explain import lesson, text
+from tests.why.test_wait_claims import assert_claims_are_true, reaches
 
 PROPOSE = "ask p1 Propose value=A"
 FIVE = {"acceptors": 5}
@@ -31,10 +38,10 @@ FIVE = {"acceptors": 5}
         ("coordination/ricart_agrawala", {"n": 3}, "crash p2; crash p3; ask p1 Enter",
          "p1 waits for Reply from p2 and p3"),
         ("byzantine/pbft", {}, "crash r2; crash r3; ask c1 Call f=write value=A",
-         "r0 and r1 wait for ViewChange from r2 or r3"),
+         "r1 waits for ViewChange from r2 or r3"),
         ("registers/abd_atomic", {}, "crash S1; crash S2; ask w1 Write value=A; ask r1 Read",
          "r1 waits for Present from S1 or S2"),
-        ("replication/raft", {}, "cut {p1} | {p2,p3}; crash p3", "p2 waits for Vote from p1 or p3"),
+        ("replication/raft", {}, "cut {p1} | {p2,p3}; crash p3", "p1 and p2 wait for Vote from p3"),
     ],
 )  # fmt: skip
 def test_a_wait_says_which_senders_would_do(protocol, setup, lines, sentence):
@@ -51,11 +58,217 @@ def test_a_wait_says_which_senders_would_do(protocol, setup, lines, sentence):
         ("3pc_quorum", {"p1"}),
         ("cap_paxos_trick", {"p1", "p2"}),
         ("rf_rejoin", {"p3"}),
-        ("dy_strict", {"n1"}),
+        ("dy_strict", {"n1", "n4", "n5", "w1"}),
     ],
 )
 def test_all_nodes_that_wait_are_named_and_none_that_is_done(name, waiting):
     assert {pid for wait in explain(lesson(name)).waits for pid in wait.pids} == waiting
+
+
+def play(protocol, lines, **setup):
+    return played(protocol, *lines.split("; "), setup=setup)
+
+
+def list_waits(found):
+    return {pid: (wait.kind, wait.senders) for wait in found.waits for pid in wait.pids}
+
+
+HOLDER_CRASHES = "ask p1 Enter; run fifo 6; ask p2 Enter; run fifo 6; crash p1; finish"
+
+
+@pytest.mark.parametrize(
+    ("protocol", "lines", "waits"),
+    [
+        ("ricart_agrawala", HOLDER_CRASHES, {"p2": ("Reply", ("p1",))}),
+        ("lamport_mutex", HOLDER_CRASHES, {"p2": ("Release", ("p1",))}),
+        ("token_mutex", HOLDER_CRASHES, {"p2": ("Token", ("p1",))}),
+        ("central_mutex", HOLDER_CRASHES.replace(" p", " c"), {"c2": ("Grant", ("s",))}),
+        ("two_phase_locking", "ask t1 Write key=x value=1; run fifo 6; ask t2 Read key=x; "
+         "run fifo 6; crash t1", {"t2": ("ReadOk", ("db",))}),
+    ],
+)  # fmt: skip
+def test_the_crash_of_a_locks_holder_is_needed_because_it_would_have_left(protocol, lines, waits):
+    session = play(protocol, lines)
+    found = explain(session)
+    assert [fault.kind for fault in found.needed] == ["crash"] and list_waits(found) == waits
+    assert_claims_are_true(session, found)
+
+
+def test_both_participants_in_doubt_wait():
+    lines = "ask c Begin; deliver Prepare c>*; deliver Vote *>c; deliver Decision c>p1; "
+    found = explain(play("two_phase_commit", f"{lines}drop Decision c>*; crash c; crash p1"))
+    assert list_waits(found).keys() == {"p2", "p3"}
+
+
+def test_a_restarted_client_does_not_wait_for_the_answer_that_it_has_forgotten():
+    lines = "crash S1; crash S2; ask w1 Write value=A; ask r1 Read; crash w1; recover w1"
+    found = explain(play("abd_atomic", lines))
+    assert list_waits(found).keys() == {"r1"}
+    assert not any("w1 wait" in line for line in found.lines)
+    assert "Unanswered when its client crashed:" in found.lines
+
+
+def test_a_goal_that_lacks_a_request_or_a_report_says_which():
+    assert "       Propose A at p1" in explain(play("paxos", "crash a1")).lines
+    session = play("group_membership", "crash p1")
+    found = explain(session)
+    assert {ask.input.who for ask in found.missing_inputs} == {"p1"}
+    assert_claims_are_true(session, found)
+
+
+def test_a_fair_schedule_reaches_the_goal_at_the_stated_step():
+    session = lesson("px_duel")
+    found = explain(session)
+    session.say(f"run fifo {found.escapes - 1}")
+    assert "chosen" not in session.state.goals
+    session.say("step")
+    assert "chosen" in session.state.goals
+
+
+@pytest.mark.parametrize(
+    ("name", "goal", "cycle"),
+    [
+        ("mk_deadlock", "served", ("p1", "p2", "p3")),
+        ("2pl_no_detection", "answered", ("t1", "t2")),
+        ("ring_deadlock", "delivered", ("p1", "p2", "p3", "p4")),
+    ],
+)
+def test_a_deadlock_is_given_as_its_cycle(name, goal, cycle):
+    session = lesson(name)
+    found = explain(session, goal)
+    assert found.to_json()["deadlock"] == cycle
+    assert found.lines[1].startswith(f"This is a deadlock: {cycle[0]} waits for {cycle[1]}")
+    assert_claims_are_true(session, found)
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_each_process_in_maekawas_cycle_needs_a_vote_that_the_next_holds(seed):
+    asks = "; ".join(f"ask p{n} Enter then Leave" for n in range(1, 8))
+    found = explain(play("maekawa_mutex", f"{asks}; seed {seed} random 60", n=7, yields=False))
+    nodes, cycle = found.stalled.last.world.nodes, found.deadlock.cycle
+    for pid, blocker in zip(cycle, (*cycle[1:], cycle[0]), strict=True):
+        assert blocker in {nodes[voter].chosen[1] for voter in nodes[pid].committee}
+
+
+def test_the_cycle_of_transactions_is_one_of_the_lock_managers_wait_for_graph():
+    sizes = set()
+    for seed in range(30):
+        random, asks = Random(seed), []
+        for n in range(1, 5):
+            operations = [f"{kind} key={key}" for kind in ("Read", "Write value=1") for key in "xy"]
+            asks.append(f"ask t{n} {' then '.join(random.sample(operations, 2))} then Commit")
+        lines = "; ".join([*asks, f"seed {seed} random 80"])
+        if found := explain(
+            play("two_phase_locking", lines, clients=4, bug="no_deadlock_detection")
+        ):
+            cycle, database = found.deadlock.cycle, found.stalled.last.world.nodes["db"]
+            assert {*zip(cycle, (*cycle[1:], cycle[0]), strict=True)} <= {
+                *database.wait_for_graph()
+            }
+            sizes.add(len(found.deadlock.bystanders))
+    assert sizes >= {0, 1}
+
+
+def test_processes_that_wait_because_a_message_is_lost_are_in_no_deadlock():
+    lines = "ask p1 Enter; ask p2 Enter; deliver Request *>*; drop Reply p2>p1"
+    found = explain(play("ricart_agrawala", lines))
+    assert list_waits(found) == {"p1": ("Reply", ("p2",)), "p2": ("Reply", ("p1",))}
+    assert found.deadlock is None
+
+
+PHILOSOPHERS = """
+from playground.protocol import *
+
+class Hungry(Input): pass
+class Take(Message): pass
+class Granted(Message): pass
+class PutDown(Message): pass
+
+class Fork(Role):
+    queue: tuple[Pid, ...] = ()
+
+    @upon(Take)
+    def take(self, src):
+        self.queue += (src,)
+        if len(self.queue) == 1:
+            self.send(Granted(), to=src)
+
+    @upon(PutDown)
+    def put_down(self, src):
+        self.queue = self.queue[1:]
+        self.send(Granted(), to=self.queue[:1])
+
+class Philosopher(Role):
+    forks: tuple[Pid, Pid]
+    hungry: bool = False
+
+    @upon(Hungry)
+    def begin(self):
+        self.hungry = True
+        self.send(Take(), to=self.forks[0])
+
+    @upon(Granted)
+    def go_on(self, src):
+        if src == self.forks[0]:
+            self.send(Take(), to=self.forks[1])
+        else:
+            self.hungry = False
+            self.send(PutDown(), to=self.forks)
+
+@eventually(lasting=False)
+def fed(system): return not any(each.hungry for each in system.up(Philosopher))
+
+def setup(n: int = 3):
+    forks = pids("f", n)
+    table = [Philosopher(p, (forks[i], forks[(i + 1) % n])) for i, p in enumerate(pids("p", n))]
+    return [*table, *map(Fork, forks)]
+def model(nodes): return Model()
+def workload(nodes): return [("p1", Hungry())]
+"""
+
+
+@pytest.mark.parametrize("n", [2, 3, 5])
+def test_a_users_deadlock_is_found_without_a_wait_for_graph(tmp_path, n):
+    (tmp_path / "table.py").write_text(PHILOSOPHERS)
+    table, pids = load(str(tmp_path / "table.py")), [f"p{i + 1}" for i in range(n)]
+
+    def seat(hungry):
+        session = Session(table, {"n": n})
+        for pid in hungry:
+            session.say(f"ask {pid} Hungry")
+        return session
+
+    found = explain(seat(pids))
+    assert found.deadlock.cycle == tuple(pids)
+    # Each holds its first fork, so the Granted that it has received is none that it waits for.
+    second_forks = {pid: ("Granted", (f"f{(i + 1) % n + 1}",)) for i, pid in enumerate(pids)}
+    assert list_waits(found) == second_forks
+    assert all(reaches(seat(pid for pid in pids if pid != absent), "fed") for absent in pids)
+
+
+@pytest.mark.parametrize(
+    ("protocol", "lines", "sentence"),
+    [
+        ("paxos", "ask p1 Propose value=A", "A fair continuation answers the pending requests."),
+        ("abd_atomic", "ask w1 Write value=A; crash w1; recover w1; finish", "2  w1 crashes"),
+        ("register_channel", "crash p2; ask p1 Transmit to=p2 body=a", "1  p2 crashes"),
+    ],
+)
+def test_an_unanswered_request_is_explained_although_nothing_has_failed(protocol, lines, sentence):
+    session = play(protocol, lines)
+    said = [plain_text(row.text).strip() for row in run_to_end(explain_unanswered(session))]
+    assert explain(session) is None and "has no answer" in said[1] and sentence in said
+
+
+def test_a_run_whose_requests_are_answered_has_none_to_explain():
+    assert run_to_end(explain_unanswered(play("paxos", "ask p1 Propose value=A; finish"))) == []
+
+
+@pytest.mark.parametrize("limit", [0, 5, 30, 60])
+def test_replays_that_run_out_leave_no_false_claim(monkeypatch, limit):
+    monkeypatch.setattr(replay, "MAX_REPLAYED_STEPS", limit)
+    found = explain(play("paxos", f"crash a1; crash a3; {PROPOSE}"))
+    assert found.limit and not any("fall silent" in line for line in found.lines)
 
 
 def test_a_quorum_is_enough_although_the_goal_also_needs_the_nodes_that_stay_cut_off():

@@ -1,0 +1,66 @@
+"""Runs the analyses of a run that a fair continuation does not bring to its goal."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from playground import protocol
+from playground.core import Ask
+from playground.core.perfect_detector import oracle_corrections
+from playground.protocol.detector import Oracle
+from playground.session.long_run import Slices
+from playground.why.deadlock import find_deadlock
+from playground.why.explanation import Explanation
+from playground.why.faults import Fault
+from playground.why.repairs import continue_after, list_repairs
+from playground.why.replay import Replayer, Rerun
+from playground.why.standstill import observe_standstill
+from playground.why.subsets import shrink
+from playground.why.waits import find_waits
+
+
+def explain_stall(
+    found: Explanation,
+    replayer: Replayer,
+    stalled: Rerun,
+    needed: list[Fault],
+    workload: Sequence[protocol.Ask] = (),
+) -> Slices[None]:
+    """Add who waits for what, and which inputs the goal lacks. Raises OutOfSteps."""
+    standstill = found.standstill = yield from observe_standstill(replayer, stalled)
+    if found.verdict == "blocked" and not needed:
+        found.deadlock = yield from find_deadlock(replayer, standstill)
+    repairs = yield from list_repairs(replayer, stalled.last, found.faults, needed)
+    if found.deadlock:
+        repairs = [*found.deadlock.repairs, *repairs]
+    found.waits = yield from find_waits(replayer, standstill, repairs)
+    if not (found.waits or found.deadlock):
+        found.stuck = standstill.stuck
+    found.missing_inputs = yield from _find_missing_inputs(replayer, stalled, workload)
+
+
+def _find_missing_inputs(
+    replayer: Replayer, stalled: Rerun, workload: Sequence[protocol.Ask]
+) -> Slices[list[Ask]]:
+    """Return a minimal list of inputs after which the goal is reached, or [].
+
+    They are reports of a perfect failure detector, and the workload's requests of a kind that the
+    run has not made.
+    """
+    world = stalled.last.world
+    made = {type(m.action.input) for m in replayer.run.moves if isinstance(m.action, Ask)}
+    asks = [*oracle_corrections(world)]
+    asks += [
+        Ask(pid, first, tuple(then))
+        for pid, first, *then in workload
+        if type(first) not in made and not isinstance(first, Oracle)
+    ]
+    asks = [ask for ask in asks if ask.pid not in world.down | world.corrupt]
+
+    def suffices(indices: list[int]) -> Slices[bool]:
+        end = yield from continue_after(replayer, stalled.last, [asks[index] for index in indices])
+        return end is not None and replayer.property.name in end.last.goals
+
+    if not (yield from suffices([*range(len(asks))])):
+        return []
+    return [asks[index] for index in (yield from shrink(len(asks), suffices))]

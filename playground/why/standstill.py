@@ -1,0 +1,124 @@
+"""The standstill of a blocked run: the state in which its fair continuation ends."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
+
+from playground.core import Deliver, Envelope, Step, World
+from playground.core.client_programs import is_answered
+from playground.protocol import Output, Pid, Property
+from playground.protocol.events import Emit
+from playground.session.long_run import Slices
+from playground.session.requests import ClientRequest
+from playground.session.state import State
+from playground.session.transitions import Transition
+from playground.session.verdicts import FairRun, run_schedule
+from playground.values import naturally, replace
+from playground.why.replay import Replayer, Rerun
+from playground.why.run import UNWATCHED, Route, route_of
+from playground.why.subsets import shrink
+
+MAX_OBSERVED_STEPS = 300
+"""How long the nodes are watched after the fair continuation has ended."""
+
+
+class Standstill(NamedTuple):
+    """The last state of a blocked run, with what the nodes have done and what they keep doing.
+
+    sent      every message so far
+    received  every delivery so far, by step
+    outputs   every output so far, with its node
+    sending   the routes on which messages are still sent
+    arriving  the routes on which they still arrive
+    stuck     a minimal set of nodes without which the goal would hold; [] if only all will do
+    accepted  the other nodes, unless the goal would also hold without one of them alone
+    """
+
+    state: State
+    sent: frozenset[Envelope]
+    received: dict[int, Envelope]
+    outputs: frozenset[tuple[Pid, Output]]
+    sending: frozenset[Route]
+    arriving: frozenset[Route]
+    stuck: list[Pid]
+    accepted: frozenset[Pid]
+
+    @property
+    def awaited(self) -> list[ClientRequest]:
+        """The requests whose clients still wait. A client that has crashed since does not."""
+        world = self.state.world
+        return [
+            request
+            for request in self.state.requests
+            if request.pending and is_answered(request.input) and not request.crashed
+            if request.pid not in world.down | world.corrupt
+        ]
+
+    @property
+    def clients(self) -> set[Pid]:
+        return {request.pid for request in self.awaited}
+
+
+def observe_standstill(replayer: Replayer, stalled: Rerun) -> Slices[Standstill]:
+    """Continue a stalled run until it repeats itself once more. Raises OutOfSteps."""
+    run, goal, world = replayer.run, replayer.property, stalled.last.world
+    later: list[Transition] = []
+    watching = run_schedule(
+        FairRun(), stalled.last, UNWATCHED, MAX_OBSERVED_STEPS, lambda *step: later.append(step[2])
+    )
+    for _ in watching:
+        yield replayer.spend()
+    past = [*(move.result for move in run.moves), *(taken.result for taken in stalled.steps)]
+    steps = [result.step for result in past + later]
+    stuck = yield from _find_stuck(goal, stalled.last)
+    others = {*world.rules.pids} - {*stuck} if stuck else ()
+    return Standstill(
+        stalled.last,
+        sent=frozenset([*run.first.world.network, *(e for step in steps for e in step.sent)]),
+        received=_index_deliveries(past),
+        outputs=frozenset(list_outputs(steps)),
+        sending=frozenset(route_of(e) for result in later for e in result.step.sent),
+        arriving=frozenset(map(route_of, _index_deliveries(later).values())),
+        stuck=stuck,
+        # Of two replicas that differ, either could be left out, so neither is accepted.
+        accepted=frozenset(pid for pid in others if not _holds_without(goal, world, {pid})),
+    )
+
+
+def _index_deliveries(results: list[Transition]) -> dict[int, Envelope]:
+    return {r.state.step: r.action.envelope for r in results if isinstance(r.action, Deliver)}
+
+
+def list_outputs(steps: Iterable[Step]) -> Iterator[tuple[Pid, Output]]:
+    for handled in (each for step in steps for each in step.node_steps):
+        yield from ((handled.pid, e.output) for e in handled.effects if type(e) is Emit)
+
+
+def _find_stuck(goal: Property, state: State) -> Slices[list[Pid]]:
+    """Nodes that have output something are spared first: they have more likely done their part."""
+    world = state.world
+    pids = sorted(world.rules.pids, key=lambda pid: pid not in state.told)
+
+    def suffices(indices: list[int]) -> Slices[bool]:
+        yield 0
+        return _holds_without(goal, world, {pids[index] for index in indices})
+
+    for index in reversed(range(len(pids))):
+        if len(pids) > 1 and (yield from suffices([index])):
+            return [pids[index]]
+    stuck = yield from shrink(len(pids), suffices)
+    return naturally(pids[index] for index in stuck) if len(stuck) < len(pids) else []
+
+
+def _holds_without(goal: Property, world: World, pids: set[Pid]) -> bool:
+    rest = tuple(pid for pid in world.rules.pids if pid not in pids)
+    return holds_in(goal, replace(world, rules=replace(world.rules, pids=rest)))
+
+
+def holds_in(goal: Property, world: World) -> bool:
+    """Check a goal in a world that no run leads to."""
+    try:
+        return bool(goal(world))
+    except Exception:  # noqa: BLE001 - a check may rely on what every reachable state has
+        return False

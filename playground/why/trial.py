@@ -1,0 +1,179 @@
+"""Tries whether the messages of a repaired run let a node go on at the standstill of a blocked one.
+
+A node is *unfinished* if it lacks an answer or an output that it has in the repaired run, or is in
+the goal's way: that run would not end in the goal with this node left as it is.
+
+Messages let a node *go on* if it
+
+- finishes: it makes a new output, or is no longer in the goal's way; or
+- is unfinished or has asked for them, and sends a kind of message that it does not keep sending; or
+- is unfinished and starts a timer, or stops one because it has its answer.
+
+Serving others is neither of the last two. An acceptor that would reply to a Prepare is not waiting
+for one, nor is a server that would pass on a client's request.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from playground.core import CannotStep, Deliver, Envelope, Step, World
+from playground.core.network import find_reachable
+from playground.core.step import perform
+from playground.protocol import Pid, Role
+from playground.session.long_run import Slices
+from playground.session.requests import OutputRecord, record_output
+from playground.values import replace
+from playground.why.repairs import Repair
+from playground.why.replay import Replayer
+from playground.why.run import route_of
+from playground.why.standstill import Standstill, holds_in, list_outputs
+
+MAX_MESSAGES = 8
+"""The number of messages of one kind and sender that are tried."""
+
+
+class Trial:
+    """Delivers messages to one node. Each delivery counts as a replayed step."""
+
+    def __init__(
+        self, replayer: Replayer, standstill: Standstill, repair: Repair, pid: Pid
+    ) -> None:
+        self._replayer, self._standstill, self._repair = replayer, standstill, repair
+        self._pid, self._clients = pid, standstill.clients
+        self._world = replace(standstill.state.world, cuts=frozenset())
+        self._blocks_goal = self._is_in_goals_way()
+        self._is_unfinished = self._blocks_goal or self._lacks_result()
+        self._asked_for = {route_of(answer).kind for answer in self._list_answers()}
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether the node would only work for a client on the other side of a partition: it has
+        never heard of the request, or the goal accepts it as it is.
+        """
+        pid, standstill = self._pid, self._standstill
+        if self._blocks_goal or pid in self._clients:
+            return False
+        world = standstill.state.world
+        sides = (find_reachable(client, world.rules.pids, world.cuts) for client in self._clients)
+        if pid in standstill.accepted and any(pid not in side for side in sides):
+            return True
+        return any(pid in request.apart for request in standstill.awaited)
+
+    def has_asked_for(self, messages: Iterable[Envelope]) -> bool:
+        return all(route_of(envelope).kind in self._asked_for for envelope in messages)
+
+    def rank(self, kind: str) -> int:
+        """Put the answers to a client before what other clients would have it do."""
+        return 0 if self._pid in self._clients and kind in self._asked_for else 1
+
+    def goes_on(self, messages: Sequence[Envelope]) -> Slices[bool]:
+        """Check whether messages of one kind let the node go on. Raises OutOfSteps."""
+        steps = yield from self._deliver(messages)
+        return self._has_finished(steps) or self._has_taken_next_step(messages, steps)
+
+    def lacks(self, envelope: Envelope) -> Slices[bool]:
+        """Check whether a message is an answer with an effect, or lets the node go on."""
+        if self.has_asked_for([envelope]):
+            return bool((yield from self.drop_ignored([envelope])))
+        return (yield from self.goes_on([envelope]))
+
+    def finishes(self, messages: Sequence[Envelope]) -> Slices[bool]:
+        """Check whether these messages let the node finish. Raises OutOfSteps."""
+        return self._has_finished((yield from self._deliver(messages)))
+
+    def drop_ignored(self, messages: Sequence[Envelope]) -> Slices[list[Envelope]]:
+        """Keep the first few messages of each kind and sender that have an effect, such as the
+        answer to the current ballot among those to all earlier ones. Raises OutOfSteps.
+        """
+        heeded: set[Envelope] = set()
+        for route in dict.fromkeys(map(route_of, messages)):
+            world, count = self._world, 0
+            for envelope in (e for e in messages if route_of(e) == route):
+                yield self._replayer.spend()
+                step = _inject(world, envelope)
+                if step.has_effect(world, self._pid):
+                    heeded.add(envelope)
+                    world, count = step.world, count + 1
+                if count == MAX_MESSAGES:
+                    break
+        return [envelope for envelope in messages if envelope in heeded]
+
+    def _deliver(self, messages: Sequence[Envelope]) -> Slices[list[Step]]:
+        steps: list[Step] = []
+        for envelope in messages:
+            yield self._replayer.spend()
+            steps.append(_inject(steps[-1].world if steps else self._world, envelope))
+        return steps
+
+    def _has_finished(self, steps: list[Step]) -> bool:
+        if steps and self._blocks_goal and self._suits_goal(steps[-1].world.nodes[self._pid]):
+            return True
+        return self._has_new_output(steps)
+
+    def _has_taken_next_step(self, messages: Sequence[Envelope], steps: list[Step]) -> bool:
+        is_client = self._pid in self._clients
+        is_answer = self.has_asked_for(messages)
+        is_request = not is_client and all(e.src in self._clients for e in messages)
+        if not is_answer and (is_request or not self._is_unfinished):
+            return False
+        before, after = self._world.timers, steps[-1].world.timers
+        if self._is_unfinished and (after - before or (is_answer and before - after)):
+            return True
+        may_reply = is_client and is_answer  # the client's next phase, with the same server
+        usual = {route.kind for route in self._standstill.sending if route.src == self._pid}
+        return any(
+            route_of(sent).kind not in usual and (may_reply or sent.dst != message.src)
+            for message, step in zip(messages, steps, strict=True)
+            for sent in step.sent
+        )
+
+    def _has_new_output(self, steps: Iterable[Step]) -> bool:
+        """Check for an output that the node has never made, or that answers a waiting client."""
+        awaited = tuple(self._standstill.awaited)
+        return any(
+            (pid, output) not in self._standstill.outputs
+            or record_output(awaited, pid, OutputRecord(output, 0, 0, 0)) != awaited
+            for pid, output in list_outputs(steps)
+            if pid == self._pid
+        )
+
+    def _lacks_result(self) -> bool:
+        """Check whether the repaired run answers a request of the node that is pending, or gives
+        it a new output.
+        """
+        standstill, repair = self._standstill, self._repair
+        pending = [r for r in standstill.state.requests if r.pending and not r.crashed]
+        answered = [(r.pid, r.input) for r in repair.last.requests if r.reply is not None]
+        if any(r.pid == self._pid and (r.pid, r.input) in answered for r in pending):
+            return True
+        return self._has_new_output(taken.result.step for taken in repair.steps)
+
+    def _is_in_goals_way(self) -> bool:
+        """A node that the goal accepts at the standstill is not, even if the repaired run has moved
+        on to a later term.
+        """
+        is_reached = self._replayer.property.name in self._repair.last.goals
+        if not is_reached or self._pid in self._standstill.accepted:
+            return False
+        return not self._suits_goal(self._world.nodes[self._pid])
+
+    def _suits_goal(self, node: Role) -> bool:
+        world = self._repair.last.world
+        changed = replace(world, nodes=world.nodes | {self._pid: node})
+        return holds_in(self._replayer.property, changed)
+
+    def _list_answers(self) -> Iterator[Envelope]:
+        """Yield the repaired run's answers to what the node has sent in the blocked one."""
+        for taken in self._repair.steps:
+            request = taken.delivered
+            if request and request.src == self._pid and request in self._standstill.sent:
+                yield from (e for e in taken.result.step.sent if e.dst == self._pid)
+
+
+def _inject(world: World, envelope: Envelope) -> Step:
+    """Deliver a message that need not be in flight. One that the node cannot take has no effect."""
+    try:
+        return perform(replace(world, network=world.network.put(envelope)), Deliver(envelope))
+    except CannotStep:
+        return Step(world)

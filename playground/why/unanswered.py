@@ -1,0 +1,90 @@
+"""Explains the requests without an answer in a run in which no property has failed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from playground.protocol import Input, Pid, System, eventually
+from playground.session.long_run import Slices
+from playground.session.requests import ClientRequest, can_be_answered
+from playground.session.session import Session
+from playground.session.waiting import list_unanswered, summarize_unanswered
+from playground.why.analysis import MAX_STEPS
+from playground.why.continuation import continue_fairly
+from playground.why.explanation import Explanation
+from playground.why.faults import find_needed, list_faults
+from playground.why.repairs import MAX_LATE_STEPS
+from playground.why.replay import MAX_REPLAYED_STEPS, Change, OutOfSteps, Replayer, Rerun
+from playground.why.rows import Row, cite, make_heading
+from playground.why.run import RecordedRun, read_run
+from playground.why.stall import explain_stall
+
+
+@eventually()
+def _never(system: System) -> bool:
+    """A goal cannot see requests, so this one only stands in for their answers."""
+    return False
+
+
+class _RequestReplayer(Replayer):
+    """A replay fails if it leaves one of the given requests without an answer.
+
+    No goal ends its fair continuation, so that has a limit.
+    """
+
+    def __init__(self, run: RecordedRun, requests: set[tuple[Pid, Input]]) -> None:
+        super().__init__(run, _never, blocked=False)
+        self._requests = requests
+
+    def replay(self, change: Change) -> Slices[Rerun]:
+        rerun = yield from super().replay(change)
+        move = len(self.run.moves)
+        end = yield from continue_fairly(rerun.last, _never, move, self.spend, MAX_LATE_STEPS)
+        fails = not self._requests.isdisjoint(_list_open(end.last.requests))
+        steps = rerun.steps + end.steps
+        return rerun._replace(fails=fails, steps=steps, last=end.last, repeats=end.repeats)
+
+
+def explain_unanswered(session: Session) -> Slices[list[Row]]:
+    """Explain the inputs that `play` reports as unanswered. Return [] if there are none."""
+    state = session.state
+    sentences = summarize_unanswered((each, "") for each in list_unanswered(state))
+    if not sentences:
+        return []
+    rows = [make_heading("No property is violated and no goal is blocked, but:")]
+    rows += [cite(None, (sentence, "warn")) for sentence in sentences]
+    requests = _list_open(r for r in state.requests if can_be_answered(r, state.world))
+    is_program = any(session.protocol.hosts_program(state.world, pid) for pid in state.world.nodes)
+    if not requests or is_program or state.step > MAX_STEPS:
+        return rows
+    run = yield from read_run(session, state.step)
+    return rows + (yield from _replay(_RequestReplayer(run, requests)))
+
+
+def _replay(replayer: Replayer) -> Slices[list[Row]]:
+    run = replayer.run
+    found = Explanation(_never, "blocked", run.last.step, run, faults=list_faults(run))
+    try:
+        stalled = yield from replayer.replay(Change())
+        if not stalled.fails:
+            return [make_heading("A fair continuation answers the pending requests.")]
+        found.stalled = stalled
+        if _keeps_changing(stalled):
+            found.verdict = "livelock"
+        needed = yield from find_needed(replayer, found.faults)
+        found.needed = needed or None  # the sentence for no needed fault speaks of a goal
+        if any(request.pending and not request.crashed for request in stalled.last.requests):
+            yield from explain_stall(found, replayer, stalled, needed)
+    except OutOfSteps:
+        found.limit = f"The replays stopped at their limit of {MAX_REPLAYED_STEPS:,} steps."
+    return found.rows(verdict=False)
+
+
+def _keeps_changing(stalled: Rerun) -> bool:
+    late = stalled.steps[len(stalled.steps) // 2 :] if stalled.repeats else []
+    return any(taken.before.world.nodes != taken.result.state.world.nodes for taken in late)
+
+
+def _list_open(requests: Iterable[ClientRequest]) -> set[tuple[Pid, Input]]:
+    """Return the requests that are pending, or were when their client crashed."""
+    return {(r.pid, r.input) for r in requests if r.pending or (r.crashed and r.reply is None)}
