@@ -27,19 +27,27 @@ def command(
     Names the facts that clash, the faults that the schedule needs and, for a known bug, the step at
     which the correct code behaves differently. Steps are numbered as the events of playground play.
     """
-    from playground.cli.why_text import print_explanation
-    from playground.why import describe_no_failure, explain
+    from playground.cli.why_text import print_explanation, print_rows
+    from playground.session.verdicts import run_to_end
+    from playground.session.waiting import list_unanswered
+    from playground.why import describe_no_failure, explain, explain_unanswered
 
     playback = open_playback(scenario, seed)
     playback.numbering.check(until, scenario)
     for _ in playback.play(until):
         pass
-    found = explain(playback.session, prop)
+    session = playback.session
+    found = explain(session, prop)
     if as_json:
         why = found.to_json() if found else None
-        print_json({"scenario": scenario, "why": why, **playback.session.mask.report()})
+        unanswered = [each._asdict() for each in list_unanswered(session.state)]
+        report = {"scenario": scenario, "why": why, "unanswered": unanswered}
+        print_json(report | session.mask.report())
     elif found is None:
-        print_text(describe_no_failure(prop))
+        if not prop and (rows := run_to_end(explain_unanswered(session))):
+            print_rows(rows)
+        else:
+            print_text(describe_no_failure(prop))
     else:
         print_explanation(found)
         if found.others and not prop:

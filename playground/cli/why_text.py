@@ -4,11 +4,16 @@ from __future__ import annotations
 
 from playground.cli.styled_out import StyledPrinter
 from playground.why import Explanation
+from playground.why.rows import Row
 
 
 def print_explanation(found: Explanation, verdict: bool = True) -> None:
     """Print an explanation, without its first lines if the `verdict` has been printed already."""
+    print_rows(found.rows(verdict))
+
+
+def print_rows(rows: list[Row]) -> None:
     out = StyledPrinter()
-    for row in found.rows(verdict):
+    for row in rows:
         cells = tuple((text, "bold" if tag == "strong" else tag) for text, tag in row.text)
         out.print_line(cells, row.indent)

@@ -7,6 +7,7 @@ ranked by suspicion. A statement that something is needed holds for the given sc
 from playground.why.analysis import explain, explain_in_slices
 from playground.why.explanation import Explanation
 from playground.why.replay import MAX_REPLAYED_STEPS
+from playground.why.unanswered import explain_unanswered
 from playground.why.wording import describe_no_failure
 
 __all__ = [
@@ -15,4 +16,5 @@ __all__ = [
     "describe_no_failure",
     "explain",
     "explain_in_slices",
+    "explain_unanswered",
 ]

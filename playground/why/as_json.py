@@ -46,9 +46,10 @@ def to_json(found: Explanation) -> dict[str, Any]:
         ],
         "waits": [
             {"nodes": w.pids, "message": w.kind, "from": w.senders, "faults": w.steps}
-            | {"enough": w.enough}
+            | {"enough": w.enough, "together_with": w.kinds[1:]}
             for w in found.waits
         ],
+        "deadlock": found.deadlock.cycle if found.deadlock else None,
         "cycle": [found.cycle[0].step, found.cycle[-1].step] if found.cycle else None,
         "preemptions": [
             {"step": p.move.step, "node": p.pid, "victim": p.victim} for p in found.preemptions
@@ -56,6 +57,7 @@ def to_json(found: Explanation) -> dict[str, Any]:
         "replies": [{"step": r.step, "messages": [*map(str, r.messages)]} for r in found.replies],
         "ended": found.ended.step if found.ended else None,
         "stuck": found.stuck,
+        "missing_inputs": [{"node": a.pid, "input": text(a.input)} for a in found.missing_inputs],
         "unanswered": [{"node": r.pid, "request": text(r.input)} for r in requests if r.pending],
         "stale_answers": [{"step": step, "text": line} for step, line in found.stale.items()],
         "suspects": [{"step": step, "text": line} for step, line in found.suspects.items()],

@@ -5,11 +5,13 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
+from playground.core import Ask
 from playground.protocol import Pid, Property
 from playground.session.verdicts import Blame, Status
 from playground.text.styled_text import plain_text
 from playground.why.as_json import to_json
 from playground.why.cycles import Preemption
+from playground.why.deadlock import Deadlock
 from playground.why.facts import Fact
 from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
@@ -18,6 +20,7 @@ from playground.why.replay import Rerun
 from playground.why.replies import Replies
 from playground.why.rows import USUAL_STYLE, Row, Style
 from playground.why.run import Move, RecordedRun
+from playground.why.standstill import Standstill
 from playground.why.waits import Wait
 from playground.why.wording import describe_causes, describe_verdict
 
@@ -34,8 +37,10 @@ class Explanation:
     faults   all faults up to `step`
     needed   a minimal set of them with which the schedule still fails; None if not examined
     bug      where the correct code matters, if the run has a known bug
-    stuck    nodes without which the goal would hold; only sought if there are no `waits`
+    stuck    nodes without which the goal would hold; only given without `waits` and `deadlock`
     stalled  the fair continuation that does not reach the goal
+    standstill  what the nodes still do at its end
+    missing_inputs  inputs after which it would reach the goal
     escapes  the length of a fair continuation that does reach it
     cycle    the last moves of a livelock that lead back to their first state
     ended    for a goal that failed only for a while: a later step at which it no longer does
@@ -59,6 +64,9 @@ class Explanation:
     waits: list[Wait] = field(default_factory=list)
     stuck: list[Pid] = field(default_factory=list)
     stalled: Rerun | None = None
+    standstill: Standstill | None = None
+    deadlock: Deadlock | None = None
+    missing_inputs: list[Ask] = field(default_factory=list)
     escapes: int | None = None
     cycle: list[Move] = field(default_factory=list)
     preemptions: list[Preemption] = field(default_factory=list)

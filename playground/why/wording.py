@@ -82,7 +82,7 @@ def describe_causes(found: Explanation, style: Style) -> Iterator[Row]:
 
 def _describe_replays(found: Explanation, moves: dict[int, Move], style: Style) -> Iterator[Row]:
     if found.stalled:
-        yield from describe_stall(found, found.stalled)
+        yield from describe_stall(found)
     if found.bug:
         yield from _describe_bug(found, found.bug, moves, style)
     for heading, texts in (

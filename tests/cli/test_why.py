@@ -14,6 +14,8 @@ def test_the_cited_steps_are_the_events_of_play(cli):
 
 def test_before_the_failure_there_is_nothing_to_explain(cli):
     ran = cli("why", "rf_figure8", "--until", "4")
+    assert ran.status == 0 and ran.out.startswith("No property is violated")
+    ran = cli("why", "px_happy")
     assert ran.status == 0 and ran.out.startswith("Nothing to explain")
     assert cli("why", "rf_figure8", "--until", "4", "--json").json["why"] is None
 
@@ -26,3 +28,10 @@ def test_bad_input_names_its_cause(cli):
     ):
         ran = cli("why", *arguments)
         assert ran.status == 2 and cause in ran.err
+
+
+def test_a_request_that_play_reports_as_unanswered_is_explained(cli):
+    ran = cli("why", "abd_writer_crash_atomic")
+    assert "Write value=B at w1 has no answer: w1 crashed." in ran.out and "w1 crashes" in ran.out
+    played, explained = (cli(verb, "abd_writer_crash_atomic", "--json") for verb in ("play", "why"))
+    assert explained.json["unanswered"] == played.json["unanswered"] != []

@@ -26,7 +26,15 @@ async def test_enter_goes_to_the_decisive_step_which_the_diagram_marks():
         assert d.step == 34
         d.play.gestures.commands.act_on_all(["goto 30", "crash p3"])  # another branch
         await d.press(WHY)
-        assert "decisive" not in d.text() and "Nothing to explain" in "".join(d.notices())
+        await d.until(lambda: "No property is violated" in d.text())
+        assert "decisive" not in d.text()
+
+
+@on_screen
+async def test_a_run_without_a_failure_has_nothing_to_explain():
+    async with playing("px_happy", until=99) as d:
+        await d.press(WHY)
+        assert "Nothing to explain" in "".join(d.notices())
 
 
 @on_screen
@@ -63,3 +71,11 @@ async def test_why_is_off_in_an_unsolved_challenge():
         assert d.play.gestures.execute("why mutual_exclusion") == SOLVERS_OFF
         await d.press(WHY)
         assert SOLVERS_OFF in d.notices() and d.where == "Play"
+
+
+@on_screen
+async def test_an_unanswered_request_is_explained_although_nothing_has_failed():
+    async with playing("abd_writer_crash_atomic", until=99) as d:
+        await d.press(WHY)
+        await d.until(lambda: d.where == "PickScreen")
+        assert "at w1 has no answer: w1 crashed" in d.text()

@@ -191,11 +191,11 @@ def test_a_forgery_needs_the_traitor_that_keeps_it_inside_the_model():
     [
         ("ra_crash", "p1 waits for Reply from p3"),
         ("of_minority", "p1 waits for Gather from p2 or p3"),
-        ("pbft_left_out", "r3 waits for PrePrepare from r0"),
-        ("pb_lease", "p1 waits for Updated from p2"),
+        ("pbft_left_out", "c1 waits for Early from r0 or r3"),
+        ("pb_lease", "p1 waits for Heartbeat from p2"),
         ("mk_deadlock", "p1, p2 and p3 wait for the result of Enter"),
         ("gossip_rumor", "The goal would hold without p3"),
-        ("px_duel", "a fair one reaches the goal in 15 steps"),
+        ("px_duel", "a fair one reaches the goal in 5 steps"),
     ],
 )
 def test_a_goal_out_of_reach_says_who_waits_for_what(name, sentence):

@@ -9,6 +9,7 @@ from playground.session.branch import Branch
 from playground.session.history import History
 from playground.session.long_run import LongTask
 from playground.session.verdicts import FAILURES
+from playground.session.waiting import list_unanswered
 from playground.text.property_names import short_titles
 from playground.text.styled_text import Cell, line, make_visible
 from playground.tui.gestures.commands import Commands
@@ -22,6 +23,7 @@ from playground.views.violation import Violation, find_violation
 if TYPE_CHECKING:
     from playground import why
     from playground.tui.dialogs import pick_screen
+    from playground.why.rows import Row
 else:
     why = lazy_import("playground.why")
     pick_screen = lazy_import("playground.tui.dialogs.pick_screen")
@@ -93,26 +95,44 @@ class Why(GesturePart):
 
     def _show(self, found: why.Explanation | None, name: str) -> None:
         if found is None:
-            self.play.notice(why.describe_no_failure(name), wrong=False)
+            self._show_no_failure(name)
             return
         owner = self.session.history.branch.owner(found.step)
         self._answer = _Answer(found, owner, _mark_steps(found))
         self.play.sync(self.play.since)
         self._open(found)
 
+    def _show_no_failure(self, name: str) -> None:
+        if name or not list_unanswered(self.session.state):
+            self.play.notice(why.describe_no_failure(name), wrong=False)
+            return
+        work = LongTask("why", why.MAX_REPLAYED_STEPS, why.explain_unanswered(self.session))
+
+        def show() -> None:
+            if not work.stopped:
+                self._push(_list_items(work.result or []))
+
+        self.report(self._commands.wait_for(work, show))
+
     def _open(self, found: why.Explanation) -> None:
-        items = [
-            pick_screen.Item(row.text, "" if row.step is None else f":goto {row.step}", row.indent)
-            for row in found.rows()
-        ]
+        items = _list_items(found.rows())
         titles = short_titles(self.session.properties)
         here = self.session.state.step >= found.step
         for other in found.others if here else ():  # they may not have failed at an earlier step
             text = line((f"Also failed: {make_visible(titles[other])}", "dim"))
             items.append(pick_screen.Item(text, f":why {other}"))
-        first = f":goto {found.decisive[0]}" if found.decisive else ""
+        self._push(items, f":goto {found.decisive[0]}" if found.decisive else "")
+
+    def _push(self, items: list[pick_screen.Item], first: str = "") -> None:
         page = pick_screen.PickScreen("why", items, WIDEST_COLUMNS, enter="go there", at=first)
         self.screen.call_later(self.screen.app.push_screen, page, self._dialogs.run_choice)
+
+
+def _list_items(rows: Iterable[Row]) -> list[pick_screen.Item]:
+    return [
+        pick_screen.Item(row.text, "" if row.step is None else f":goto {row.step}", row.indent)
+        for row in rows
+    ]
 
 
 def _mark_steps(found: why.Explanation) -> dict[int, Cell]:
