@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from itertools import combinations, product
 from random import Random
 
 import pytest
@@ -112,22 +113,47 @@ def reaches(session, goal):
     return is_reached(session.state)
 
 
+def is_noticed_by_goal(stalled, goal, pid):
+    """Check whether the goal could object to a node: it fails for some group that has the node,
+    and holds for the rest of that group, or it holds for no group at all.
+    """
+    rules = stalled.world.rules
+
+    def holds(pids):
+        with suppress(Exception):  # a goal may rely on a node being there
+            return bool(goal(replace(stalled.world, rules=replace(rules, pids=pids))))
+        return False
+
+    others = [other for other in rules.pids if other != pid]
+    groups = [each for size in range(len(rules.pids)) for each in combinations(others, size)]
+    holding = [group for group in groups if holds(group)]
+    return not any(holding) or any(not holds((*group, pid)) for group in holding)
+
+
+def goes_on(stalled, goal, pid, envelopes):
+    """Check whether a node does more with some messages than to note them or reply to them."""
+    _, _, old_timers, old_node = react(stalled, pid, [])
+    outputs, sent, timers, node = react(stalled, pid, envelopes)
+    if outputs or timers != old_timers:
+        return True
+    is_client = pid in list_waiting_clients(stalled.state)
+    if any(is_client or {e.src for e in envelopes} != {each.dst} for each in sent):
+        return True
+    return node != old_node and is_noticed_by_goal(stalled, goal, pid)
+
+
 def assert_waits_are_true(stalled, found):
     world, later = stalled.world, watch(stalled)
     routes = {*map(route_of, list_arrivals(later))}
     for wait in found.waits:
         assert not {*wait.pids} & (world.down | world.corrupt)
         assert routes.isdisjoint(map(route_of, wait.messages))
-        for pid in wait.pids:
-            idle = react(stalled, pid, [])
-            for senders in wait.enough or [wait.senders]:
-                own = [e for e in wait.messages if e.dst == pid and e.src in senders]
-                outputs, sent, timers, node = react(stalled, pid, own)
-                assert (outputs, sent, timers, node) != idle, (pid, senders)
-                for fewer in ([e for e in own if e.src != absent] for absent in senders):
-                    gained = {*react(stalled, pid, fewer)[0]}
-                    needless = gained - {*list_outputs([*list_steps(stalled), *later], pid)}
-                    assert not (wait.enough and needless), (pid, senders)
+        for pid, senders in product(wait.pids, wait.enough or [wait.senders]):
+            own = [e for e in wait.messages if e.dst == pid and e.src in senders]
+            assert goes_on(stalled, found.failed, pid, own), (pid, senders)
+            known = {*list_outputs([*list_steps(stalled), *later], pid)}
+            for absent in senders if wait.enough else ():  # each sender of a set is needed
+                assert {*react(stalled, pid, [e for e in own if e.src != absent])[0]} <= known
 
 
 def list_waiting_clients(state):
