@@ -9,6 +9,7 @@ from playground.why.analysis import explain, explain_in_slices
 from playground.why.explanation import Explanation
 from playground.why.replay import MAX_REPLAYED_STEPS
 from playground.why.rows import EVENT_STYLE
+from playground.why.unanswered import explain_unanswered
 from playground.why.wording import describe_no_failure
 
 __all__ = [
@@ -18,4 +19,5 @@ __all__ = [
     "describe_no_failure",
     "explain",
     "explain_in_slices",
+    "explain_unanswered",
 ]
