@@ -21,6 +21,7 @@ from playground.core import (
     SetClock,
     Tick,
 )
+from playground.core.assumptions import name_breaches
 from playground.protocol import Event, Input, Message, Output
 from playground.protocol.detector import Accuse, Oracle
 from playground.protocol.events import Crashed, Emit, Send
@@ -232,8 +233,9 @@ def describe_faults(faults: Sequence[Fault]) -> str:
         return f"{describe_move(move)}, which the model excludes"
     _, _, arguments = spell(move.before, move.action).partition(" ")
     pid, _, strategy = arguments.partition(" ")
-    breaches = join_words([breach.noun for breach in move.breaches])
+    breaches = join_words(name_breaches(move.breaches))
     return {
+        "crash point": f"{pid} is set to crash the next time that it acts",
         "corrupt": f"{pid} turns traitor ({strategy})" if strategy else f"{pid} turns traitor",
         "partition": f"the network is cut: {arguments}",
         "timing": f"the run has {breaches}",
