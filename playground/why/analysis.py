@@ -11,11 +11,12 @@ from playground.protocol import Clash, Property
 from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.session.verdicts import CYCLE_SEARCH_STEPS, FAILURES, Status, blame, run_to_end
+from playground.text.english import add_full_stop
 from playground.text.errors import BadInput
 from playground.why.cycles import find_cycle, find_preemptions
 from playground.why.explanation import Explanation
 from playground.why.facts import find_facts
-from playground.why.faults import find_needed, list_faults
+from playground.why.faults import ReplayRaised, find_needed, list_faults
 from playground.why.known_bug import find_decisive
 from playground.why.lost_state import find_lost_state
 from playground.why.replay import MAX_REPLAYED_STEPS, Change, OutOfSteps, Replayer
@@ -90,6 +91,8 @@ def _explain(session: Session, name: str | None) -> Generator[int | None, None, 
         return found
     try:
         yield from _replay(session, found, failed, Replayer(run, failed, not broken))
+    except ReplayRaised as error:
+        found.limit = add_full_stop(f"The needed faults are unknown: without one of them, {error}")
     except OutOfSteps:
         found.limit = f"The replays stopped at their limit of {MAX_REPLAYED_STEPS:,} steps."
     return found
@@ -135,7 +138,7 @@ def _replay(
     if replayer.blocked:
         stalled = yield from replayer.replay(Change())
         if not stalled.fails:  # the run has cycled so far, but only because of its schedule
-            found.escapes = stalled.last.step - replayer.run.last.step
+            found.escapes = stalled.last.goals[failed.name] - replayer.run.last.step
             if found.cycle:
                 found.preemptions = yield from find_preemptions(replayer, found.cycle)
             return
