@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
+from itertools import pairwise
 from typing import Any, Literal, NamedTuple
 
 from playground.core import Envelope, World
@@ -20,8 +21,9 @@ from playground.protocol.observations import InFlight, Observation
 from playground.protocol.properties import Unchecked
 from playground.protocol.roles import stack
 from playground.session.long_run import Slices
+from playground.session.transitions import advance
 from playground.values import replace
-from playground.why.run import RecordedRun
+from playground.why.run import UNWATCHED, RecordedRun
 from playground.why.subsets import shrink
 
 Kind = Literal["field", "observation", "message", "down", "clock"]
@@ -89,7 +91,39 @@ def find_facts(run: RecordedRun, violated: Property) -> Slices[list[Fact]]:
     facts += _find_crashes(run, probe)
     facts += _find_clocks(run, probe)
     facts += yield from _find_fields(run, probe)
-    return sorted(facts, key=lambda fact: fact.step)
+    return sorted(_date_crash_effects(run, facts), key=lambda fact: fact.step)
+
+
+def _date_crash_effects(run: RecordedRun, facts: list[Fact]) -> Iterator[Fact]:
+    """Move the facts that a crash in the middle of a step has established to that crash.
+
+    A run holds both as one move. A session shows the whole step, and then the crash as the next.
+    """
+    pairs = pairwise(run.moves)
+    interrupted = {move.step: (crash, move) for crash, move in pairs if crash.step > move.step}
+    for fact in facts:
+        if fact.step not in interrupted:
+            yield fact
+            continue
+        crash, move = interrupted[fact.step]
+        whole = advance(crash.before, move.action, UNWATCHED).state.world
+        is_shown = _is_established(fact, crash.before.world, whole)
+        yield fact if is_shown else fact._replace(step=crash.step)
+
+
+def _is_established(fact: Fact, before: World, after: World) -> bool:
+    """Check whether a fact has become true between two worlds."""
+    if fact.kind == "field":
+        changes = list_changes(before, after)
+        return (fact.pid, fact.name, fact.value) in ((v.pid, v.dotted, x) for v, _, x in changes)
+    if fact.kind == "observation":
+        return _count_entries(after, fact) > _count_entries(before, fact)
+    return fact.kind != "down"
+
+
+def _count_entries(world: World, fact: Fact) -> int:
+    recorded = (each for each in world.ghosts if isinstance(each, tuple | frozenset))
+    return sum(entry == (fact.pid, fact.value) for entries in recorded for entry in entries)
 
 
 class _Probe:

@@ -6,7 +6,8 @@ the messages that a loss, crash or partition kept from arriving are delivered as
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import partial
 from typing import Literal, NamedTuple, assert_never
 
 from playground.core import (
@@ -14,7 +15,9 @@ from playground.core import (
     Corrupt,
     Crash,
     Cut,
+    Deliver,
     Elapse,
+    Envelope,
     Fire,
     Forge,
     Heal,
@@ -24,10 +27,11 @@ from playground.core import (
     SetClock,
     Tick,
 )
-from playground.protocol import Input
+from playground.protocol import Message, Pid
 from playground.protocol.detector import Accuse
 from playground.protocol.membership import NewView
 from playground.session.long_run import Slices
+from playground.session.state import State
 from playground.session.transitions import (
     CrashInStep,
     EditInFlight,
@@ -35,8 +39,9 @@ from playground.session.transitions import (
     ReplayMessage,
     advance,
 )
-from playground.why.replay import Change, Owed, Replayer, combine
-from playground.why.run import Move, Origin, RecordedRun
+from playground.why.good_order import ORDER_ASSUMPTIONS, step_in_order
+from playground.why.replay import Change, Owed, Replayer, Rerun, combine
+from playground.why.run import Move, Origin, RecordedRun, Taken
 from playground.why.subsets import shrink
 
 Kind = Literal[
@@ -46,6 +51,7 @@ Kind = Literal[
     "forge",
     "edit",
     "crash",
+    "crash point",
     "amnesia",
     "corrupt",
     "partition",
@@ -55,12 +61,17 @@ Kind = Literal[
     "detector",
 ]
 
-ORDER_ASSUMPTIONS = frozenset({"synchrony", "fifo"})
-"""The assumptions that a schedule can violate by the order of ordinary steps alone."""
+
+class ReplayRaised(Exception):
+    """Raised if it is unknown whether a fault is needed, because the code raises without it."""
 
 
 class Fault(NamedTuple):
-    """A faulty move with its position in the run, and the change that undoes it."""
+    """A faulty move with its position in the run, and the change that undoes it.
+
+    A "crash point" is a crash in the middle of a step that the run does not get to. A replay or a
+    continuation may get there, so it must be possible to leave it out.
+    """
 
     kind: Kind
     position: int
@@ -80,18 +91,67 @@ def list_faults(run: RecordedRun) -> list[Fault]:
 
 
 def find_needed(replayer: Replayer, faults: list[Fault]) -> Slices[list[Fault]]:
-    """Return faults with which alone the schedule still fails, but not without any one of them."""
-    tolerated = {each.breach.assumption for each in replayer.run.last.outside} - ORDER_ASSUMPTIONS
+    """Return faults with which alone the schedule still fails, but not without any one of them.
+
+    Raises ReplayRaised.
+    """
+    run, errors = replayer.run, dict[frozenset[int], str]()
 
     def suffices(indices: list[int]) -> Slices[bool]:
         kept = [faults[index] for index in indices]
-        outcome = yield from replayer.replay(undo_others(faults, kept))
-        # A replay must not trade one fault for another: a message that is late instead of lost, or
-        # a forgery whose sender is no longer a traitor.
-        allowed = tolerated | {breach.assumption for f in kept for breach in f.move.breaches}
-        return outcome.fails and all(each.breach.assumption in allowed for each in outcome.outside)
+        change = combine([undo_others(faults, kept), _keep_order(replayer, faults, kept)])
+        outcome = yield from replayer.replay(change)
+        if outcome.error and not outcome.fails:
+            errors[frozenset(indices)] = outcome.error
+        return outcome.fails and not _has_other_fault(run, outcome, kept)
 
-    return [faults[index] for index in (yield from shrink(len(faults), suffices))]
+    needed = frozenset((yield from shrink(len(faults), suffices)))
+    for index in sorted(needed):
+        if error := errors.get(needed - {index}):
+            raise ReplayRaised(error)
+    return [faults[index] for index in sorted(needed)]
+
+
+def _keep_order(replayer: Replayer, faults: list[Fault], kept: list[Fault]) -> Change:
+    """From the first fault that is left out, let only the kept ones be late or out of order."""
+    moves, positions = replayer.run.moves, {fault.position for fault in kept}
+    first = min({fault.position for fault in faults} - positions, default=len(moves))
+    others = (index for index in range(first, len(moves)) if index not in positions)
+    ordered = (i for i in others if isinstance(moves[i].result.action, Deliver | Tick | Elapse))
+    return Change(steppers=dict.fromkeys(ordered, partial(step_in_order, replayer.spend)))
+
+
+def _has_other_fault(run: RecordedRun, outcome: Rerun, kept: list[Fault]) -> bool:
+    """Check whether a replay has traded one fault for another, such as a late message for a lost
+    one, or a forgery from outside for that of a traitor.
+    """
+    tolerated = {each.breach.assumption for each in run.last.outside} - ORDER_ASSUMPTIONS
+    allowed = tolerated | {breach.assumption for f in kept for breach in f.move.breaches}
+    if any(each.breach.assumption not in allowed for each in outcome.outside):
+        return True
+    positions = {fault.position for fault in kept}
+    steps = [taken for taken in outcome.steps if taken.move < len(run.moves)]
+    if any(_name_misstep(taken) and taken.move not in positions for taken in steps):
+        return True
+    shared = run.moves[: steps[0].before.step] if steps else []
+    return _replays_unsent(run.first, [*shared, *steps])
+
+
+def _replays_unsent(first: State, steps: Sequence[Move | Taken]) -> bool:
+    """Check whether a step sends a message again that has never been sent, which is a forgery."""
+    sent = set[tuple[Pid, Pid | None, Message]]()  # the receiver None stands for any
+
+    def note(envelopes: Iterable[Envelope]) -> None:
+        sent.update((e.src, dst, e.message) for e in envelopes for dst in (e.dst, None))
+
+    note(first.world.network)
+    for step in steps:
+        if isinstance(again := step.action, ReplayMessage):
+            e = again.envelope
+            if (e.src, None if again.to else e.dst, e.message) not in sent:
+                return True
+        note(step.result.step.sent)
+    return False
 
 
 def undo_others(faults: list[Fault], kept: list[Fault]) -> Change:
@@ -109,8 +169,7 @@ def undo_for(fault: Fault, pids: tuple[str, ...]) -> Change:
 
 
 def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, Change]]:
-    omit = Change(frozenset({index}))
-    mistimed = any(breach.assumption in ORDER_ASSUMPTIONS for breach in move.breaches)
+    omit, misstep = Change(frozenset({index})), _name_misstep(move)
     match move.action:
         case MessageAction("drop"):
             yield "drop", Change(omit.omitted, owed=(Owed(index, lambda o: o == move.message),))
@@ -123,34 +182,50 @@ def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, 
         case EditInFlight():
             yield "edit", omit
         case Crash(pid):
-            yield from _undo_crash(run, index, pid)
+            down = find_crash(run, index, pid)
+            yield ("crash point", omit) if down is None else _undo_crash(run, index, down, pid)
         case Recover(pid, amnesia=True):
             keep_disk = {index: lambda state, _, monitor: advance(state, Recover(pid), monitor)}
             yield "amnesia", Change(steppers=keep_disk)
         case Corrupt(pid):
             withheld = _is_new(run, lambda origin: origin.route.src == pid)
             yield "corrupt", Change(omit.omitted, owed=(Owed(index, withheld),))
-        case Cut(links) if links - move.before.world.cuts:
-            yield "partition", _undo_cut(run, index, links - move.before.world.cuts)
+        case Cut(links):  # even of links that are cut, since a replay may lack the earlier cut
+            yield "partition", _undo_cut(run, index, links)
         case SetClock():
             yield "clock", omit
-        case Ask(_, asked) if move.breaches or _is_false_suspicion(asked, move):
-            yield "detector", omit
-        case Tick() | Elapse() if mistimed:
+        case Ask() | Fire() if misstep:
+            yield misstep, omit
+        case Tick() | Elapse() if misstep:
             late = frozenset(run.origins[key] for key in move.before.flights)
-            yield "timing", Change(overdue={index: late})
-        case Fire() if any(breach.assumption == "drift" for breach in move.breaches):
-            yield "timing", omit
-        case MessageAction("deliver") if mistimed:
-            yield "reorder", Change(overdue={index: _list_overtaken(run, move)})
-        case MessageAction() | Cut() | CrashInStep():
-            pass  # nothing is lost or newly cut; a run holds a `CrashInStep` as a `Crash`
+            yield misstep, Change(overdue={index: late})
+        case MessageAction("deliver") if misstep:
+            yield misstep, Change(overdue={index: _list_overtaken(run, move)})
+        case MessageAction() | CrashInStep():
+            pass  # nothing is lost; a run holds a `CrashInStep` as a `Crash`
         case other if not isinstance(other, OrdinaryAction | RepairAction):
             assert_never(other)  # every `FaultAction` needs a way to undo it
 
 
-def _is_false_suspicion(asked: Input, move: Move) -> bool:
-    return isinstance(asked, Accuse) and asked.who not in move.before.world.down
+def _name_misstep(step: Move | Taken) -> Kind | None:
+    """Return the kind of fault that an ordinary step is in its state, or None.
+
+    Not every breach makes it one: a request may also reach a crash point, or send into a partition.
+    """
+    world, outside = step.before.world, step.result.state.outside[len(step.before.outside) :]
+    breached = {each.breach.assumption for each in outside}
+    match step.action:
+        case Ask(_, Accuse(who=who)) if who not in world.down:
+            return "detector"
+        case Ask(_, asked) if asked.leaves_while([p for p in world.nodes if p not in world.down]):
+            return "detector"
+        case Tick() | Elapse() if "synchrony" in breached:
+            return "timing"
+        case Fire() if "drift" in breached:
+            return "timing"
+        case MessageAction("deliver") if "fifo" in breached:
+            return "reorder"
+    return None
 
 
 def _list_overtaken(run: RecordedRun, move: Move) -> frozenset[Origin]:
@@ -160,10 +235,19 @@ def _list_overtaken(run: RecordedRun, move: Move) -> frozenset[Origin]:
     return frozenset(origin for origin in ahead if origin.route[:2] == move.message.route[:2])
 
 
-def _undo_crash(run: RecordedRun, index: int, pid: str) -> Iterator[tuple[Kind, Change]]:
-    down = _find_move(run, index, lambda move: pid in move.after.world.down)
-    if down == len(run.moves):  # a crash point that was never reached
-        return
+def find_crash(run: RecordedRun, index: int, pid: Pid) -> int | None:
+    """Return the move in which the crash of move `index` takes effect. Return None for a crash
+    point that the run never reaches, or that another crash of the node replaces.
+    """
+    for later, move in enumerate(run.moves[index:], index):
+        if later > index and isinstance(move.action, Crash) and move.action.pid == pid:
+            return None
+        if pid in move.after.world.down:
+            return later
+    return None
+
+
+def _undo_crash(run: RecordedRun, index: int, down: int, pid: Pid) -> tuple[Kind, Change]:
     up = _find_move(run, down, lambda move: pid not in move.after.world.down)
     unsent = _is_new(run, lambda origin: origin.route.src == pid and origin.move == down)
 
@@ -173,7 +257,7 @@ def _undo_crash(run: RecordedRun, index: int, pid: str) -> Iterator[tuple[Kind, 
     early = run.first.world.rules.model.timing != "async"  # else any delay is allowed
     reports = (i for i in range(down, up) if _is_report_about(pid, run.moves[i]))
     omitted = frozenset({index, up, *reports}.intersection(range(len(run.moves))))
-    yield "crash", Change(omitted, owed=(Owed(down, is_missed, early),))
+    return "crash", Change(omitted, owed=(Owed(down, is_missed, early),))
 
 
 def _is_report_about(pid: str, move: Move) -> bool:

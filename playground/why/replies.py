@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from playground.core import Ask, Envelope, Fire, Forge, Replay
-from playground.protocol import Output
+from playground.core import Ask, Envelope, Fire, Forge
+from playground.protocol import Output, Pid
+from playground.session.transitions import ReplayMessage
 from playground.why.facts import Fact
-from playground.why.run import RecordedRun, trace_causes
+from playground.why.run import Move, RecordedRun, trace_causes
 
 
 class Replies(NamedTuple):
@@ -22,28 +23,41 @@ def find_replies(run: RecordedRun, facts: list[Fact]) -> list[Replies]:
     """Return the messages of each operation whose request is among the facts."""
     moves, found = run.moves, []
     causes = trace_causes(moves)
+    cited = {(fact.step, fact.pid) for fact in facts}
+    outputs = {(fact.step, fact.pid) for fact in facts if isinstance(fact.value, Output)}
     for first, move in enumerate(moves):
-        ask = move.action
-        own = [fact for fact in facts if isinstance(ask, Ask) and fact.pid == ask.pid]
-        if not (isinstance(ask, Ask) and any(f.step == move.step for f in own)):
+        if not (isinstance(ask := move.action, Ask) and (move.step, ask.pid) in cited):
             continue
-        ends = [f.step for f in own if f.step >= move.step and isinstance(f.value, Output)]
-        last = next((i for i, m in enumerate(moves) if m.step in ends[:1]), len(moves) - 1)
-        heard: list[Envelope] = []
-        for cause, each in zip(causes[first : last + 1], moves[first:], strict=False):
-            origin, envelope = moves[cause].action, each.delivered
-            involved = {ask.pid, *(e.dst for e in heard if e.src == ask.pid)}
-            is_retry = cause > first and isinstance(origin, Fire) and origin.pid in involved
-            is_fake = isinstance(origin, Forge | Replay) and envelope and envelope.dst == ask.pid
-            is_part = cause == first or is_retry or is_fake
-            step, before = each.result.step, each.before.world
-            if envelope and is_part and step.has_effect(before, envelope.dst):
-                heard.append(envelope)
-        if ends:
-            found.append(Replies(ends[0], _list_answers(heard, ask.pid), True))
-        elif any(r.pending and (r.pid, r.input) == (ask.pid, ask.input) for r in run.last.requests):
+        ends = (i for i, m in enumerate(moves) if (m.step, ask.pid) in outputs)
+        last = next((i for i in ends if _is_answered_in(moves[i], move)), None)
+        if last is not None:
+            heard = _list_heard(moves[: last + 1], causes, first, ask.pid)
+            found.append(Replies(moves[last].step, _list_answers(heard, ask.pid), True))
+        elif any(r.pending and r.step == move.after.step for r in run.last.requests):
+            heard = _list_heard(moves, causes, first, ask.pid)
             found.append(Replies(move.step, [e for e in heard if e.src == ask.pid], False))
     return [each for each in found if each.messages]
+
+
+def _is_answered_in(move: Move, asking: Move) -> bool:
+    """Check whether a move outputs the answer to the request of another move."""
+    requests = (r for r in move.after.requests if r.step == asking.after.step)
+    answers = (request.replies.get(request.pid) for request in requests)
+    return any(answer and answer.step == move.after.step for answer in answers)
+
+
+def _list_heard(moves: list[Move], causes: list[int], first: int, pid: Pid) -> list[Envelope]:
+    """Return the messages that follow from the request of move `first`, and have an effect."""
+    heard: list[Envelope] = []
+    for cause, each in zip(causes[first:], moves[first:], strict=False):
+        origin, envelope = moves[cause].action, each.delivered
+        involved = {pid, *(e.dst for e in heard if e.src == pid)}
+        is_retry = cause > first and isinstance(origin, Fire) and origin.pid in involved
+        is_fake = isinstance(origin, Forge | ReplayMessage) and envelope and envelope.dst == pid
+        is_part = cause == first or is_retry or is_fake
+        if envelope and is_part and each.result.step.has_effect(each.before.world, envelope.dst):
+            heard.append(envelope)
+    return heard
 
 
 def _list_answers(heard: list[Envelope], pid: str) -> list[Envelope]:
