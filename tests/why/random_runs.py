@@ -17,6 +17,7 @@ from playground.core.enabled import next_inputs
 from playground.core.perfect_detector import detector_inputs
 from playground.protocol import Model
 from playground.session.schedule import (
+    FairSchedule,
     enabled_timers,
     idle_action,
     pick_option,
@@ -70,6 +71,20 @@ def make_run(protocol: ProtocolFile, seed: int, bug: str = "") -> Session:
         if session.state.broken and driver.random.random() < 0.5:
             break
         driver.take_step()
+    return session
+
+
+def make_duel(protocol: ProtocolFile, seed: int) -> Session:
+    """Return a run whose timers fire in turn at a fixed pace, which often ends in a livelock."""
+    session, random = Session(protocol), Random(f"{protocol.name} {seed}")
+    pace = random.randint(2, 9)
+    for ask in protocol.workload(session.nodes):
+        session.history.do(start_client(*ask))
+    for step in range(1, 90):
+        timeout = idle_action(session.state) if step % pace == 0 else None
+        is_due = isinstance(timeout, Fire) and not session.world.choosing
+        if action := timeout if is_due else FairSchedule(seed).next(session.state):
+            session.history.do(action)
     return session
 
 

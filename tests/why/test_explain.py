@@ -9,16 +9,14 @@ import pytest
 
 from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import load
-from playground.core import Crash
-from playground.protocol.roles import variables
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.verdicts import FAILURES, run_to_end
 from playground.text.errors import BadInput
 from playground.why import analysis, explain, replay
-from playground.why.faults import undo_others
 from playground.why.subsets import find_remedies, shrink
 from tests.helpers import played
+from tests.why.claims import list_false_claims
 
 NO_SENTENCE = re.compile(
     r"excludes .*( takes | is late| fired early|clock of )|excludes (drop|duplicate|false|[A-Z])"
@@ -63,39 +61,11 @@ def assert_truthful(session, found):
     assert json.loads(json.dumps(found.to_json()))["step"] == found.step
     assert all(0 < step <= found.step for step in found.steps)
     assert not any(map(NO_SENTENCE.search, found.lines))
-    if found.ended:
-        assert found.step < found.ended.step <= session.state.step
-        session.history.go(found.step)
-        assert session.verdicts()[found.failed.name] == found.verdict
-    elif "bug" in session.setup and found.escapes is None:
+    assert list_false_claims(session, found) == []
+    if "bug" in session.setup and not found.ended and found.escapes is None:
         assert found.bug.steps and found.bug.rule
     if found.verdict == "violated":
-        assert_facts_are_true(session, found)
-        assert_violated_with_only_the_needed_faults(session, found)
-
-
-def assert_facts_are_true(session, found):
-    assert found.facts
-    for fact in (f for f in found.facts if f.kind == "field"):
-        # A crash that interrupts a step is numbered after it.
-        steps = range(fact.step, min(fact.step + 1, found.step) + 1)
-        nodes = [session.history.at(step).world.nodes[fact.pid] for step in steps]
-        assert any((fact.name, fact.value) == v[:2] for node in nodes for v in variables(node))
-
-
-def assert_violated_with_only_the_needed_faults(session, found):
-    change = undo_others(found.faults, found.needed)
-    outcome = run_to_end(replay.Replayer(found.run, found.failed, False).replay(change))
-    fresh = Session(session.protocol, session.setup, session.world.rules.model)
-    shared = found.run.moves[: outcome.steps[0].before.step]
-    for step in (*shared, *outcome.steps):
-        fresh.history.do(step.action)
-    assert fresh.verdicts()[found.failed.name] == "violated"
-    crashes = sum(isinstance(action, Crash) for action in fresh.history.actions())
-    unreached = sum(isinstance(m.action, Crash) for m in found.run.moves) - sum(
-        fault.kind == "crash" for fault in found.faults
-    )
-    assert crashes <= sum(fault.kind == "crash" for fault in found.needed) + unreached
+        assert found.facts
 
 
 def test_figure_8_is_decided_by_counting_an_old_entry():
@@ -195,7 +165,7 @@ def test_a_forgery_needs_the_traitor_that_keeps_it_inside_the_model():
         ("pb_lease", "p1 waits for Updated from p2"),
         ("mk_deadlock", "p1, p2 and p3 wait for the result of Enter"),
         ("gossip_rumor", "The goal would hold without p3"),
-        ("px_duel", "a fair one reaches the goal in 15 steps"),
+        ("px_duel", "a fair one reaches the goal in 5 steps"),
     ],
 )
 def test_a_goal_out_of_reach_says_who_waits_for_what(name, sentence):

@@ -1,0 +1,279 @@
+"""Checks each claim of an explanation against its session, or by carrying it out in a fresh one.
+
+Only the result of `why` is read here. None of its code takes part in a check.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator
+from typing import Any
+
+from playground.core import Ask, Deliver, Fire, World
+from playground.core.faults import why_unreachable
+from playground.protocol.events import Crashed
+from playground.session.schedule import FairSchedule
+from playground.session.session import Session
+from playground.session.transitions import MessageAction
+from playground.session.verdicts import FAILURES
+from playground.values import replace, text
+from playground.why import Explanation
+from tests.why.checker import Checker, Claim, assign_fields, read_fields
+from tests.why.fresh_run import Event, Run
+from tests.why.reenactment import Reenactment
+from tests.why.remedy_claims import RemedyChecker
+
+
+def check_claims(session: Session, found: Explanation) -> list[Claim]:
+    """Return the claims that `found` makes about the session's run, and whether each is true."""
+    run, remedy = _RunChecker(session, found), RemedyChecker(session, found)
+    parts = (
+        *(run.verdict, run.ending, run.facts, run.clash, run.step_texts, run.replies),
+        *(run.fault_list, run.needed_faults, run.cycle, run.preemptions),
+        *(remedy.known_bug, remedy.lost_state),
+    )
+    return [claim for part in parts for claim in part()]
+
+
+def list_false_claims(session: Session, found: Explanation) -> list[Claim]:
+    return [claim for claim in check_claims(session, found) if not claim.is_true]
+
+
+class _RunChecker(Checker):
+    def verdict(self) -> Iterator[Claim]:
+        found, name = self.found, self.failed.name
+        yield Claim("verdict", self.judge_at(found.step)[name] == found.verdict)
+        now = self.session.verdicts()
+        yield from (Claim("other failure", now[other] in FAILURES, other) for other in found.others)
+        if not self.is_goal:
+            reported = [s.n for s in self.session.past() if name in dict(s.broken)] or [0]
+            yield Claim("step", found.step in reported, reported)
+            said = [b.why for b in self.session.state.broken if b.property == name]
+            yield Claim("message", [found.message] == said)
+            count = self.script.find_violation(self.failed)
+            yield Claim("first violation", count == len(self.script.events), count)
+        if found.escapes is not None:
+            reached = [s.step for s in self.continue_fairly(self.script) if name in s.goals][:1]
+            yield Claim("fair schedule", reached == [found.step + found.escapes], reached)
+        elif found.stalled:
+            yield Claim("fair schedule", self.fails(self.script))
+
+    def ending(self) -> Iterator[Claim]:
+        if ended := self.found.ended:
+            is_over = self.judge_at(ended.step)[self.failed.name] not in FAILURES
+            yield Claim("ended", is_over and self.found.step < ended.step, ended.step)
+
+    def facts(self) -> Iterator[Claim]:
+        for fact in self.found.facts:
+            yield Claim(f"{fact.kind} fact", self._is_established(fact), fact)
+
+    def clash(self) -> Iterator[Claim]:
+        """Undo every change of a field that is no fact, and see that the violation stays."""
+        if self.is_goal or self.failed.kind != "always":
+            return
+        first, world = self.script.first.world, self.script.session.world
+        kept = {(fact.pid, fact.name) for fact in self.found.facts if fact.kind == "field"}
+        for pid in first.nodes:
+            initial = read_fields(first, pid).items()
+            values = {name: value for name, value in initial if (pid, name) not in kept}
+            world = replace(
+                world, nodes=world.nodes | {pid: assign_fields(world.nodes[pid], values)}
+            )
+        try:
+            verdict = self.failed(replace(world, tampered=False))
+        except Exception:  # noqa: BLE001 - no run reaches this state, so it proves nothing
+            return
+        yield Claim("facts suffice", not verdict, self.found.facts)
+
+    def step_texts(self) -> Iterator[Claim]:
+        """Compare the deliveries and timeouts that the rows name with the steps that they cite."""
+        for row, line in zip(self.found.rows(), self.found.lines, strict=True):
+            if not (event := self.events.get(row.step)):
+                continue
+            action = event.result.action
+            if cause := re.search(r"\(on (\w+)(?: from (\w+))?", line):
+                named = _name_parts(event)
+                yield Claim("step text", {*filter(None, cause.groups())} <= named, line)
+            elif arrival := re.search(r"^ *\d+  (\w+) receives .* from (\w+)", line):
+                is_true = _is_delivery(action) and arrival[1] == action.envelope.dst
+                yield Claim("step text", is_true and f"from {action.envelope.src}" in line, line)
+
+    def _is_established(self, fact: Any) -> bool:
+        """Check a fact against the states that `play` shows before and after its step."""
+        history = self.session.history
+        after = history.at(fact.step)
+        before = history.at(fact.step - 1) if fact.step else None
+        last = history.at(self.found.step).world
+        if fact.kind == "down" or isinstance(fact.value, Crashed):
+            lasts = fact.kind != "down" or fact.pid in last.down
+            return lasts and fact.pid in after.world.down - before.world.down
+        if fact.kind == "clock":
+            was, now = (state.world.local_time(fact.pid) for state in (before, after))
+            return was != now == fact.value
+        if fact.kind == "message":
+            new = (f for f in after.in_flight() if not before or f.key >= before.keys)
+            return fact.value in [f.envelope for f in new] and fact.value in [*last.network]
+        if fact.kind == "observation":
+            counts = [self._count_entry(s.world, fact) if s else Counter() for s in (before, after)]
+            return bool(counts[1] - counts[0])
+        now = read_fields(after.world, fact.pid)
+        was = read_fields(before.world, fact.pid) if before else {}
+        if fact.name not in now:  # the initial value in a layer that is created later
+            return fact.step == 0
+        return now[fact.name] == fact.value and was.get(fact.name, self) != fact.value
+
+    def _count_entry(self, world: World, fact: Any) -> Counter[Any]:
+        seen = ((o, world.recorded(o)) for o in self.failed.sees)
+        return Counter(o for o, entries in seen for e in entries if e == (fact.pid, fact.value))
+
+    def replies(self) -> Iterator[Claim]:
+        for replies in self.found.replies:
+            request = self._find_request(replies)
+            yield Claim("operation", request is not None, replies)
+            if request is not None:
+                last = replies.step if replies.finished else self.found.step
+                chains = zip(self.script.events, self.script.trace_chains(), strict=True)
+                arrived = Counter(
+                    event.result.action.envelope
+                    for event, start in chains
+                    if request.step <= event.step <= last and _is_delivery(event.result.action)
+                    if start.step == request.step or not isinstance(start.action, Ask)
+                )
+                yield Claim("replies", not Counter(replies.messages) - arrived, replies)
+
+    def _find_request(self, replies: Any) -> Any:
+        """Return the request that an output answers, or that is still unanswered."""
+        requests = self.script.session.state.requests
+        numbers = {event.after.step: event.step for event in self.script.events}
+        for request in requests:
+            answered = [numbers[each.step] for each in request.replies.values()]
+            is_open = request.pending and numbers[request.step] == replies.step
+            if replies.step in answered if replies.finished else is_open:
+                return replace(request, step=numbers[request.step])
+        return None
+
+    def fault_list(self) -> Iterator[Claim]:
+        actual = self._list_faults(self.script)
+        listed = {fault["step"]: fault["kind"] for fault in self.json["faults"]}
+        yield Claim("faults" if listed else "no faults", listed == actual, (listed, actual))
+        for fault in self.json["faults"]:
+            named = {*re.findall(r"\w+", fault["text"])}
+            event = self.events[fault["step"]]
+            unnamed = {type(event.action.input).__name__} if fault["kind"] == "detector" else set()
+            yield Claim("fault text", _name_parts(event) - unnamed <= named, fault)
+
+    def _list_faults(self, run: Run) -> dict[int, str]:
+        """Return the faults up to the failure."""
+        return run.list_faults(None if self.is_goal else run.find_violation(self.failed))
+
+    def needed_faults(self) -> Iterator[Claim]:
+        if self.found.needed is None or not self.found.faults:
+            return
+        needed = {fault.move.step for fault in self.found.needed}
+        run = self._keep_only(needed)
+        kind = "needed faults suffice" if needed else "needs no fault"
+        yield Claim(kind, self.fails(run), needed)
+        yield Claim("no other fault", not self._list_extra(run, needed), self._list_faults(run))
+        for step in needed:
+            run = self._keep_only(needed - {step})
+            if self.fails(run) and self._is_traded(run, needed - {step}):
+                # The fault itself may only remain if it is a delay that a partition forces.
+                is_forced = any(e.before.world.cuts for e in run.events if e.step == step)
+                is_gone = step not in self._list_faults(run)
+                yield Claim("fault is traded", is_gone or is_forced, step)
+            else:
+                yield Claim("fault is needed", self.avoids(run), step)
+
+    def _list_extra(self, run: Run, kept: set[int]) -> list[int]:
+        """Return the steps that are faults of a reenactment and should not be."""
+        original = self._list_faults(self.script)
+        faults = self._list_faults(run).items()
+        return [n for n, kind in faults if n not in kept or kind == "forge" != original[n]]
+
+    def _is_traded(self, run: Run, kept: set[int]) -> bool:
+        """Check whether a reenactment has another fault, or leaves the model in another way."""
+        left = [{o.breach.assumption for o in r.session.state.outside} for r in (run, self.script)]
+        return bool(self._list_extra(run, kept) or left[0] - left[1])
+
+    def _keep_only(self, kept: set[int]) -> Run:
+        return Reenactment(self.script, without=self.script.list_faults().keys() - kept).play()
+
+    def cycle(self) -> Iterator[Claim]:
+        if not (span := self.json["cycle"]):
+            return
+        before, after = (self.session.history.at(n).world for n in (span[0] - 1, span[1]))
+        changed = [
+            (read_fields(before, pid).get(name), value)
+            for pid in after.nodes
+            for name, value in read_fields(after, pid).items()
+        ]
+        yield Claim("cycle", all(_is_same_but_higher(*pair) for pair in changed), span)
+        arriving = [
+            {(e.src, e.dst, type(e.message)) for e in w.network if not why_unreachable(w, e)}
+            for w in (before, after)
+        ]
+        yield Claim("cycle's messages", arriving[0] == arriving[1], span)
+        faults = [n for n in self.script.list_faults() if span[0] <= n <= span[1]]
+        kinds = {self.script.list_faults()[n] for n in faults} - {"detector", "timing", "reorder"}
+        yield Claim("cycle has no fault", not kinds, faults)
+        worlds = (self.session.history.at(n).world for n in range(span[0], span[1] + 1))
+        yield Claim("cycle misses the goal", not any(map(self.failed, worlds)), span)
+
+    def preemptions(self) -> Iterator[Claim]:
+        attempts = [e.step for e in self.script.events if isinstance(e.action, Fire | Ask)]
+        for each in self.found.preemptions:
+            step = each.move.step
+            yield Claim("preempting node", self.events[step].action.pid == each.pid != each.victim)
+            gains = [
+                self._gains(each, [n for n in attempts if n >= first]) for first in (step, step + 1)
+            ]
+            yield Claim("preemption", gains == [True, False], (step, each.gain, gains))
+
+    def _gains(self, preemption: Any, omitted: list[int]) -> bool:
+        """Check whether the victim gets as far as is claimed, before the next timeout."""
+        run = Reenactment(self.script, omitted=omitted).play()
+        session = run.session
+        for flight in session.state.in_flight():
+            if flight.held:
+                run.take(-1, MessageAction("release", flight.key))
+        while (action := FairSchedule().pending(session.state)) and len(run.events) < 2000:
+            if isinstance(action, Fire | Ask):
+                break
+            run.take(-1, action)
+        starts = zip(run.events, run.trace_chains(), strict=True)
+        own = [
+            event
+            for event, start in starts
+            if isinstance(start.action, Fire | Ask) and start.action.pid == preemption.victim
+            if not 0 <= event.step < preemption.move.step
+        ]
+        if "goal" in preemption.gain:
+            return any(self.failed(e.after.world) and not self.failed(e.before.world) for e in own)
+        sent = (m for e in own for m in e.result.step.sent if m.src == preemption.victim)
+        return preemption.gain.split()[-1] in {type(m.message).__name__ for m in sent}
+
+
+def _is_delivery(action: Any) -> bool:
+    return isinstance(action, Deliver)
+
+
+def _name_parts(event: Event) -> set[str]:
+    """Return the nodes and the message that a description of a fault must name."""
+    action = event.result.action
+    if envelope := getattr(action, "envelope", None):
+        return {envelope.src, envelope.dst, type(envelope.message).__name__}
+    if isinstance(action, Fire):
+        return {action.pid, type(action.timer.bare).__name__}
+    if isinstance(action, Ask):
+        return {action.pid, getattr(action.input, "who", action.pid), type(action.input).__name__}
+    links = getattr(action, "links", None) or ()
+    return {action.pid} if hasattr(action, "pid") else {pid for link in links for pid in link}
+
+
+def _is_same_but_higher(old: Any, new: Any) -> bool:
+    """Check whether two values differ only in numbers, none of which has fallen."""
+    parts = [re.split(r"(\d+(?:\.\d+)?)", text(value)) for value in (old, new)]
+    if parts[0][::2] != parts[1][::2]:
+        return False
+    return all(float(a) <= float(b) for a, b in zip(parts[0][1::2], parts[1][1::2], strict=True))

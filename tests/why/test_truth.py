@@ -1,0 +1,87 @@
+"""Each claim of `why` about a random run comes true when it is carried out in a fresh session."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from playground.catalog.catalog import load, names
+from playground.session.verdicts import FAILURES
+from playground.why import explain
+from tests.why.claims import list_false_claims
+from tests.why.random_runs import list_runs, make_duel
+from tests.why.test_explain import lesson
+
+# With a client down, the verdicts of the lock service alone take minutes.
+PROTOCOLS = [name for name in names() if name != "coordination/lock_service"]
+
+
+def assert_explained_truthfully(label, session):
+    found, verdicts = explain(session), session.verdicts()
+    failed = [name for name, verdict in verdicts.items() if verdict in FAILURES]
+    assert bool(failed) == bool(found and not found.ended), label
+    if session.state.broken:
+        assert found.step == min(broken.step for broken in session.state.broken), label
+    elif failed:
+        assert found.failed.name == failed[0], label
+    if found:
+        assert list_false_claims(session, found) == [], label
+
+
+@pytest.mark.sampled
+@pytest.mark.parametrize("name", PROTOCOLS)
+def test_claims_about_a_few_random_runs_are_true(name):
+    for label, session in list_runs(name, range(2)):
+        assert_explained_truthfully(label, session)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", PROTOCOLS)
+def test_claims_about_many_random_runs_are_true(name):
+    for label, session in list_runs(name, range(2, 20)):
+        assert_explained_truthfully(label, session)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", PROTOCOLS)
+def test_claims_about_runs_with_steady_timeouts_are_true(name):
+    for seed in range(4):
+        assert_explained_truthfully(seed, make_duel(load(name), seed))
+
+
+def shift_first_fact(found):
+    return {"facts": [found.facts[0]._replace(step=found.facts[0].step + 1), *found.facts[1:]]}
+
+
+def name_another_victim(found):
+    first, second = found.preemptions
+    return {"preemptions": [first._replace(victim="a1"), second]}
+
+
+@pytest.mark.parametrize(
+    ("name", "falsify", "kind"),
+    [
+        ("rf_figure8", shift_first_fact, "field fact"),
+        ("rf_figure8", lambda found: {"needed": found.needed[1:]}, "needed faults suffice"),
+        ("rf_figure8", lambda found: {"needed": found.faults}, "fault is needed"),
+        ("rf_figure8", lambda found: {"needed": []}, "needs no fault"),
+        ("rf_figure8", lambda found: {"faults": [], "needed": []}, "no faults"),
+        ("rf_figure8", lambda found: {"bug": found.bug._replace(steps=(29,))}, "decisive step"),
+        ("rf_figure8", lambda f: {"bug": f.bug._replace(steps=())}, "correct code fails too"),
+        ("rf_figure8", lambda found: {"step": found.step - 1, "facts": []}, "verdict"),
+        (
+            "of_forgotten_ballot",
+            lambda found: {"lost": [found.lost[0]._replace(fields=(("ballot", 0),))]},
+            "state must survive",
+        ),
+        ("px_duel", lambda found: {"cycle": found.cycle[5:]}, "cycle"),
+        ("px_duel", lambda found: {"escapes": found.escapes + 1}, "fair schedule"),
+        ("px_duel", name_another_victim, "preemption"),
+    ],
+)
+def test_the_checker_notices_a_false_claim(name, falsify, kind):
+    session = lesson(name)
+    found = explain(session)
+    falsified = replace(found, **falsify(found))
+    assert kind in {claim.kind for claim in list_false_claims(session, falsified)}

@@ -1,0 +1,115 @@
+"""What `why` says about the counterexamples that `search` and `fuzz` print is true of the run that
+they save, and its numbers are those of the printed trace and of `play`.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+
+import pytest
+
+from playground.catalog import scenario
+from playground.catalog.catalog import load, names
+from playground.cli.run import run
+from playground.session.playback.playback import Playback
+from playground.why import explain
+from tests.why.claims import list_false_claims
+
+BUGS = [(name, bug) for name in names() for bug in load(name).bugs]
+
+
+@pytest.fixture
+def call(capfd):
+    def call_command(*words):
+        run([str(word) for word in words])
+        return capfd.readouterr().out
+
+    return call_command
+
+
+def check_report(call, path, *command):
+    """Check the counterexample of a command. Return whether there is one to explain."""
+    printed = call(*command, "--save", path)
+    if not path.exists():
+        return False
+    playback = Playback(scenario.load(path))
+    for _ in playback.play():
+        pass
+    session = playback.session
+    name = command[command.index("--property") + 1]
+    if not (found := explain(session, name)):
+        assert "This schedule" not in printed and "no faults" not in printed
+        return False
+    assert list_false_claims(session, found) == []
+    saved = json.loads(call("why", path, "--property", name, "--json"))["why"]
+    assert saved == json.loads(json.dumps(found.to_json()))
+    causes = found.lines[len(found.rows()) - len(found.rows(verdict=False)) :]
+    assert squeeze("".join(causes)) in squeeze(printed)
+    events = json.loads(call("play", path, "--json"))["events"]
+    for step in found.steps:
+        assert_same_event(printed, events[step - 1], next(session.past(range(step, step + 1))))
+    return True
+
+
+def squeeze(text):
+    """Remove the white space, since lines are wrapped for the terminal."""
+    return "".join(text.split())
+
+
+def assert_same_event(printed, played, record):
+    """Assert that `play` and the printed trace give a step the number that it has in a session."""
+    assert (played["n"], played["action"], played["id"]) == (record.n, record.action, record.id)
+    numbered = (re.match(r"[ !✗✓]([ \d]{3}) (.*)", line) for line in printed.splitlines())
+    rows = {int(each[1]): each[2] for each in numbered if each and each[1].strip()}
+    if rows and record.n >= min(rows):  # else the search began after it
+        assert {record.id, record.pid} - {None} <= {*re.findall(r"[\w']+", rows[record.n])}
+
+
+def spell_search(name, bug):
+    protocol = load(name)
+    known = protocol.bugs[bug]
+    return shlex.split(known.command(name, protocol.property(known.breaks[0]).name))[1:]
+
+
+def spell_fuzz(name, bug):
+    protocol = load(name)
+    settings = shlex.split(f"--set bug={bug} {protocol.find_mask({'bug': bug}).spell()}")
+    broken = protocol.property(protocol.bugs[bug].breaks[0]).name
+    budget = "--steps", "3000", "--time", "150", "--seed", "1", "--jobs", "1"
+    return ["fuzz", name, *settings, "--property", broken, *budget]
+
+
+@pytest.mark.parametrize(
+    ("name", "bug"),
+    [
+        ("consensus/paxos", "reply_before_log"),  # a crash in the middle of a step
+        ("consensus/synod_ofcons", "forgotten_ballot"),  # lost state
+        ("registers/abd_regular", "memory_only"),  # replies
+        ("synchronous/sm", "counts_again"),  # forgeries, in rounds
+        ("timing/cristian", "ignores_drift"),  # clocks
+        ("replication/chain_replication", "no_resend"),  # FIFO links
+    ],
+)
+def test_search_explains_its_counterexample_truthfully(call, tmp_path, name, bug):
+    assert check_report(call, tmp_path / "run.toml", *spell_search(name, bug), "--time", "150")
+
+
+@pytest.mark.parametrize(
+    ("name", "bug"), [("consensus/paxos", "count_twice"), ("broadcast/cbcast", "takes_newer")]
+)
+def test_fuzz_explains_its_counterexample_truthfully(call, tmp_path, name, bug):
+    assert check_report(call, tmp_path / "run.toml", *spell_fuzz(name, bug))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "bug"), BUGS)
+def test_each_known_bug_is_explained_truthfully_wherever_it_is_found(call, tmp_path, name, bug):
+    search = *spell_search(name, bug), "--states", "3000", "--time", "150"
+    found = [
+        check_report(call, tmp_path / "search.toml", *search),
+        check_report(call, tmp_path / "fuzz.toml", *spell_fuzz(name, bug)),
+    ]
+    if not any(found):
+        pytest.skip("neither finds the bug within this budget")
