@@ -51,7 +51,8 @@ class Checker:
     def continue_fairly(self, run: Run) -> list[Any]:
         """Return the states of a fair continuation in which users give the inputs that they owe."""
         state, name = run.session.state, self.failed.name
-        holds = self.failed(state.world)
+        worlds = [world for _, world in run.list_worlds()] if self.failed.lasting else [state.world]
+        holds = any(map(self.failed, worlds))
         goals = state.goals.set(name, state.step) if holds else type(state.goals)()
         states = {state.step: replace(state, goals=goals)}
 

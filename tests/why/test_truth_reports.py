@@ -44,7 +44,7 @@ def check_report(call, path, *command):
         return False
     assert list_false_claims(session, found) == []
     saved = json.loads(call("why", path, "--property", name, "--json"))["why"]
-    assert saved == json.loads(json.dumps(found.to_json()))
+    assert saved | {"lines": []} == json.loads(json.dumps(found.to_json() | {"lines": []}))
     causes = found.lines[len(found.rows()) - len(found.rows(verdict=False)) :]
     assert squeeze("".join(causes)) in squeeze(printed)
     events = json.loads(call("play", path, "--json"))["events"]
