@@ -139,6 +139,7 @@ class _Probe:
         # After tampering, a check that raises counts as violated, which would hide a useless undo.
         if not isinstance(verdict, Unchecked):
             self.worlds = [replace(world, tampered=False) for world in self.worlds]
+        self._real = self.worlds[-1]
 
     def _check(self, worlds: Sequence[World]) -> Verdict:
         p = self._property
@@ -156,6 +157,17 @@ class _Probe:
             return self._explain(self._check([*earlier, undo(self.worlds[-1])])) != self._message
         except Exception:  # noqa: BLE001 - a check may rely on what every reachable state has
             return None
+
+    def cures(self, undo: Undo) -> bool:
+        """Check whether an invariant holds if only this is undone in the real state.
+
+        Other undoing may have hidden that: it can create a second violation with the same message,
+        as when it returns a token to its first holder.
+        """
+        try:
+            return not self.paired and bool(self._check([undo(self._real)]))
+        except Exception:  # noqa: BLE001 - as in `matters`
+            return False
 
     def apply(self, undo: Undo) -> None:
         self.worlds = [undo(world) for world in self.worlds]
@@ -272,7 +284,7 @@ def _find_assignments(
         return lambda world: variable.set_in(world, history[index].old)
 
     last = len(history) - 1
-    if probe.matters(back_to(last), last_only=just_changed):
+    if probe.matters(back_to(last), last_only=just_changed) or probe.cures(back_to(last)):
         earlier = history[-2] if last else Assignment(0, None, history[0].old)
         return [earlier, history[last]] if just_changed else [history[last]]
     matters = probe.matters(back_to(0))

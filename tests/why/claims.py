@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any
 
 from playground.core import Ask, Deliver, Fire, World
@@ -74,6 +75,7 @@ class _RunChecker(Checker):
             return
         first, world = self.script.first.world, self.script.session.world
         kept = {(fact.pid, fact.name) for fact in self.found.facts if fact.kind == "field"}
+        yield Claim("no fact is missing", not (missing := {*self._list_vital()} - kept), missing)
         for pid in first.nodes:
             initial = read_fields(first, pid).items()
             values = {name: value for name, value in initial if (pid, name) not in kept}
@@ -86,6 +88,20 @@ class _RunChecker(Checker):
             return
         yield Claim("facts suffice", not verdict, self.found.facts)
 
+    def _list_vital(self) -> Iterator[tuple[str, str]]:
+        """Yield the fields without whose latest change the property would hold in the end."""
+        last, earlier = self.script.session.world, {}
+        for event in self.script.events:
+            for pid, node in event.before.world.nodes.items():
+                if event.after.world.nodes[pid] is not node:
+                    was, now = (read_fields(s.world, pid) for s in (event.before, event.after))
+                    earlier |= {(pid, n): was[n] for n in was if was[n] != now.get(n, was[n])}
+        for (pid, name), value in earlier.items():
+            nodes = last.nodes | {pid: assign_fields(last.nodes[pid], {name: value})}
+            with suppress(Exception):  # no run reaches this state, so it proves nothing
+                if self.failed(replace(last, nodes=nodes, tampered=False)):
+                    yield pid, name
+
     def step_texts(self) -> Iterator[Claim]:
         """Compare the deliveries and timeouts that the rows name with the steps that they cite."""
         for row, line in zip(self.found.rows(), self.found.lines, strict=True):
@@ -93,8 +109,10 @@ class _RunChecker(Checker):
                 continue
             action = event.result.action
             if cause := re.search(r"\(on (\w+)(?: from (\w+))?", line):
-                named = _name_parts(event)
-                yield Claim("step text", {*filter(None, cause.groups())} <= named, line)
+                sender = action.envelope.src if _is_delivery(action) else None
+                yield Claim(
+                    "step text", cause[1] in _name_parts(event) and cause[2] == sender, line
+                )
             elif arrival := re.search(r"^ *\d+  (\w+) receives .* from (\w+)", line):
                 is_true = _is_delivery(action) and arrival[1] == action.envelope.dst
                 yield Claim("step text", is_true and f"from {action.envelope.src}" in line, line)

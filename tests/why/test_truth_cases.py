@@ -7,6 +7,7 @@ from playground.session.session import Session
 from playground.why import explain
 from tests.helpers import played
 from tests.why.claims import list_false_claims
+from tests.why.random_runs import make_run
 from tests.why.test_explain import lesson, needed
 
 
@@ -37,6 +38,11 @@ def test_a_repeated_partition_does_not_stay_in_a_run_without_faults():
     assert [fault.kind for fault in found.needed] == ["partition"]
 
 
+def test_a_message_is_not_replayed_in_a_run_that_never_sends_it():
+    found = explain_truthfully(make_run(load("chandy_lamport"), 5))
+    assert "replay" in {fault.kind for fault in found.faults}
+
+
 def test_a_request_that_reaches_a_crash_point_is_no_fault():
     session = played("ricart_agrawala", "ask p2 Enter", "crash p1 after=0", "ask p1 Enter")
     assert session.state.outside[0].step == 3
@@ -64,6 +70,13 @@ def test_what_a_crash_in_the_middle_of_a_step_erases_is_dated_to_the_crash():
     session = played("anonymous_ring", *draws, "run fifo 10", "crash p2 after=3")
     last = explain_truthfully(session).facts[-1]
     assert (last.step, last.pid, last.value) == (session.state.step, "p2", None)
+
+
+def test_both_holders_of_a_token_are_facts_although_the_first_holder_would_clash_too():
+    lines = ["fire p1 Pass", "duplicate m1", "deliver m1", "fire p2 Pass"]
+    lines += ["deliver m1'", "deliver m2"]
+    found = explain_truthfully(played("token_ring_order", *lines, setup={"bug": "no_hop"}))
+    assert [(fact.step, fact.pid) for fact in found.facts] == [(5, "p2"), (6, "p3")]
 
 
 def test_a_suspicion_is_not_the_request_that_a_later_output_answers():
