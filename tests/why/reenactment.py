@@ -139,17 +139,12 @@ class Reenactment:
 
     def _clear_link(self, key: int) -> None:
         """On a FIFO link, deliver whatever a message would overtake, even if it is held."""
-        state = self.run.session.state
-        own = state.flights[key]
-        if (
-            not state.world.rules.model.fifo
-            or own.held
-            or state.world.network.is_next(own.envelope)
-        ):
-            return
-        for flight in state.in_flight():
-            is_same_link = self.run.names[flight.key][1:3] == self.run.names[key][1:3]
-            if is_same_link and flight.order < own.order:
+        session, names = self.run.session, self.run.names
+        own = session.state.flights[key]
+        for flight in session.state.in_flight():
+            if own.held or session.world.network.is_next(own.envelope):  # or an equal message is
+                return
+            if names[flight.key][1:3] == names[key][1:3] and flight.order < own.order:
                 for verb in ["release", "deliver"] if flight.held else ["deliver"]:
                     self.run.take(ADDED, MessageAction(verb, flight.key))
 
