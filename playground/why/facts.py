@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
+from itertools import pairwise
 from typing import Any, Literal, NamedTuple
 
 from playground.core import Envelope, World
@@ -20,8 +21,9 @@ from playground.protocol.observations import InFlight, Observation
 from playground.protocol.properties import Unchecked
 from playground.protocol.roles import stack
 from playground.session.long_run import Slices
+from playground.session.transitions import advance
 from playground.values import replace
-from playground.why.run import RecordedRun
+from playground.why.run import UNWATCHED, RecordedRun
 from playground.why.subsets import shrink
 
 Kind = Literal["field", "observation", "message", "down", "clock"]
@@ -89,7 +91,39 @@ def find_facts(run: RecordedRun, violated: Property) -> Slices[list[Fact]]:
     facts += _find_crashes(run, probe)
     facts += _find_clocks(run, probe)
     facts += yield from _find_fields(run, probe)
-    return sorted(facts, key=lambda fact: fact.step)
+    return sorted(_date_crash_effects(run, facts), key=lambda fact: fact.step)
+
+
+def _date_crash_effects(run: RecordedRun, facts: list[Fact]) -> Iterator[Fact]:
+    """Move the facts that a crash in the middle of a step has established to that crash.
+
+    A run holds both as one move. A session shows the whole step, and then the crash as the next.
+    """
+    pairs = pairwise(run.moves)
+    interrupted = {move.step: (crash, move) for crash, move in pairs if crash.step > move.step}
+    for fact in facts:
+        if fact.step not in interrupted:
+            yield fact
+            continue
+        crash, move = interrupted[fact.step]
+        whole = advance(crash.before, move.action, UNWATCHED).state.world
+        is_shown = _is_established(fact, crash.before.world, whole)
+        yield fact if is_shown else fact._replace(step=crash.step)
+
+
+def _is_established(fact: Fact, before: World, after: World) -> bool:
+    """Check whether a fact has become true between two worlds."""
+    if fact.kind == "field":
+        changes = list_changes(before, after)
+        return (fact.pid, fact.name, fact.value) in ((v.pid, v.dotted, x) for v, _, x in changes)
+    if fact.kind == "observation":
+        return _count_entries(after, fact) > _count_entries(before, fact)
+    return fact.kind != "down"
+
+
+def _count_entries(world: World, fact: Fact) -> int:
+    recorded = (each for each in world.ghosts if isinstance(each, tuple | frozenset))
+    return sum(entry == (fact.pid, fact.value) for entries in recorded for entry in entries)
 
 
 class _Probe:
@@ -105,6 +139,7 @@ class _Probe:
         # After tampering, a check that raises counts as violated, which would hide a useless undo.
         if not isinstance(verdict, Unchecked):
             self.worlds = [replace(world, tampered=False) for world in self.worlds]
+        self._real = self.worlds[-1]
 
     def _check(self, worlds: Sequence[World]) -> Verdict:
         p = self._property
@@ -122,6 +157,17 @@ class _Probe:
             return self._explain(self._check([*earlier, undo(self.worlds[-1])])) != self._message
         except Exception:  # noqa: BLE001 - a check may rely on what every reachable state has
             return None
+
+    def cures(self, undo: Undo) -> bool:
+        """Check whether an invariant holds if only this is undone in the real state.
+
+        Other undoing may have hidden that: it can create a second violation with the same message,
+        as when it returns a token to its first holder.
+        """
+        try:
+            return not self.paired and bool(self._check([undo(self._real)]))
+        except Exception:  # noqa: BLE001 - as in `matters`
+            return False
 
     def apply(self, undo: Undo) -> None:
         self.worlds = [undo(world) for world in self.worlds]
@@ -238,7 +284,7 @@ def _find_assignments(
         return lambda world: variable.set_in(world, history[index].old)
 
     last = len(history) - 1
-    if probe.matters(back_to(last), last_only=just_changed):
+    if probe.matters(back_to(last), last_only=just_changed) or probe.cures(back_to(last)):
         earlier = history[-2] if last else Assignment(0, None, history[0].old)
         return [earlier, history[last]] if just_changed else [history[last]]
     matters = probe.matters(back_to(0))
