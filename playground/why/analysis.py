@@ -20,8 +20,8 @@ from playground.why.facts import find_facts
 from playground.why.faults import ReplayRaised, find_needed, list_faults
 from playground.why.known_bug import find_decisive
 from playground.why.lost_state import find_lost_state
-from playground.why.race_ranking import Clues
-from playground.why.races import find_race
+from playground.why.races.ranking import Clues
+from playground.why.races.search import find_race
 from playground.why.replay import MAX_REPLAYED_STEPS, Change, OutOfSteps, Replayer
 from playground.why.replies import find_replies
 from playground.why.run import read_run

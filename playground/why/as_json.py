@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any
 from playground.values import text
 from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
-from playground.why.other_order import Effect
 from playground.why.phrases import describe_fact, describe_faults
-from playground.why.race import LateMessage, Race
+from playground.why.races.other_order import Effect
+from playground.why.races.race import LateMessage, Race
 
 if TYPE_CHECKING:
     from playground.why.explanation import Explanation

@@ -11,18 +11,18 @@ from playground.session.verdicts import Blame, Status
 from playground.text.styled_text import plain_text
 from playground.why.as_json import to_json
 from playground.why.cycles import Preemption
-from playground.why.deadlock import Deadlock
 from playground.why.facts import Fact
 from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
 from playground.why.lost_state import LostState
-from playground.why.race import Race
+from playground.why.races.race import Race
 from playground.why.replay import Rerun
 from playground.why.replies import Replies
 from playground.why.rows import USUAL_STYLE, Row, Style
 from playground.why.run import Move, RecordedRun
-from playground.why.standstill import Standstill
-from playground.why.waits import Wait
+from playground.why.waiting.deadlock import Deadlock
+from playground.why.waiting.standstill import Standstill
+from playground.why.waiting.waits import Wait
 from playground.why.wording import describe_causes, describe_verdict
 
 

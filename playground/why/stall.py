@@ -9,14 +9,14 @@ from playground.core import Ask
 from playground.core.perfect_detector import oracle_corrections
 from playground.protocol.detector import Oracle
 from playground.session.long_run import Slices
-from playground.why.deadlock import find_deadlock
 from playground.why.explanation import Explanation
 from playground.why.faults import Fault
-from playground.why.repairs import continue_after, list_repairs
 from playground.why.replay import Replayer, Rerun
-from playground.why.standstill import observe_standstill
 from playground.why.subsets import shrink
-from playground.why.waits import find_waits
+from playground.why.waiting.deadlock import find_deadlock
+from playground.why.waiting.repairs import continue_after, list_repairs
+from playground.why.waiting.standstill import observe_standstill
+from playground.why.waiting.waits import find_waits
 
 
 def explain_stall(

@@ -13,11 +13,11 @@ from playground.why.analysis import MAX_STEPS
 from playground.why.continuation import continue_fairly
 from playground.why.explanation import Explanation
 from playground.why.faults import find_needed, list_faults
-from playground.why.repairs import MAX_LATE_STEPS
 from playground.why.replay import MAX_REPLAYED_STEPS, Change, OutOfSteps, Replayer, Rerun
 from playground.why.rows import EVENT_STYLE, Row, cite, make_heading
 from playground.why.run import RecordedRun, read_run
 from playground.why.stall import explain_stall
+from playground.why.waiting.repairs import MAX_LATE_STEPS
 
 
 @eventually()

@@ -16,7 +16,7 @@ from playground.why.faults import Fault
 from playground.why.known_bug import Decisive
 from playground.why.lost_state import LostState
 from playground.why.phrases import format_value, name_nodes, name_steps
-from playground.why.race_wording import describe_race
+from playground.why.races.wording import describe_race
 from playground.why.replies import Replies
 from playground.why.rows import (
     MARGIN,
@@ -34,7 +34,7 @@ from playground.why.rows import (
 )
 from playground.why.rules import Rule
 from playground.why.run import Move
-from playground.why.wait_wording import describe_stall
+from playground.why.waiting.wording import describe_stall
 
 if TYPE_CHECKING:
     from playground.why.explanation import Explanation

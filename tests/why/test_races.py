@@ -8,7 +8,8 @@ from playground.catalog import catalog, scenarios
 from playground.catalog.catalog import load
 from playground.search.folding import fold_run
 from playground.session.session import Session
-from playground.why import explain, races
+from playground.why import explain
+from playground.why.races import search
 from tests.helpers import played
 from tests.why.race_claims import assert_race_is_true
 from tests.why.random_runs import list_failing_runs
@@ -161,7 +162,7 @@ def test_no_race_is_named_where_it_would_distract(name):
 
 
 def test_no_race_is_named_once_its_replays_have_run_out(monkeypatch):
-    monkeypatch.setattr(races, "MAX_RACE_STEPS", 0)
+    monkeypatch.setattr(search, "MAX_RACE_STEPS", 0)
     found = explain(lesson("lease_old_release"))
     assert found.race is None and found.decisive
 
@@ -170,7 +171,7 @@ def test_a_race_is_found_at_the_end_of_a_long_run():
     session = played("fixed_timeout", "run fifo 600")
     while not session.state.broken:
         session.say("drop *" if session.state.flights else "step")
-    assert session.state.step > 3 * races.MAX_RIVALS
+    assert session.state.step > 3 * search.MAX_RIVALS
     assert "Heartbeat" in race_lines(session)[0]
 
 

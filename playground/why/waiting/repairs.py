@@ -16,7 +16,7 @@ from playground.why.continuation import continue_fairly
 from playground.why.faults import Fault, undo_others
 from playground.why.replay import Replayer
 from playground.why.run import Taken, route_of
-from playground.why.standstill import Standstill
+from playground.why.waiting.standstill import Standstill
 
 MAX_LATE_STEPS = 1_000
 """The length of the run after a late repair."""

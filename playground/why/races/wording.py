@@ -7,10 +7,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from playground.core import Envelope, Fire
 from playground.text.english import join_words
 from playground.why import phrases
-from playground.why.other_order import Contrast, Difference, Effect
 from playground.why.phrases import format_value, name_nodes
-from playground.why.race import LateMessage, Race
-from playground.why.race_ranking import is_timeout
+from playground.why.races.other_order import Contrast, Difference, Effect
+from playground.why.races.race import LateMessage, Race
+from playground.why.races.ranking import is_timeout
 from playground.why.rows import MAX_DIFFERENCES, Row, cite, make_heading
 from playground.why.run import Move
 

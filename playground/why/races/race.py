@@ -7,9 +7,9 @@ from typing import NamedTuple
 from playground.core import Crash, Envelope
 from playground.session.session import Session
 from playground.session.transitions import MessageAction
-from playground.why.causal_order import CausalOrder, find_node
-from playground.why.other_order import Difference, OtherOrder, Script
-from playground.why.race_ranking import find_suspect, is_timeout
+from playground.why.races.causal_order import CausalOrder, find_node
+from playground.why.races.other_order import Difference, OtherOrder, Script
+from playground.why.races.ranking import find_suspect, is_timeout
 from playground.why.run import START, Move, Origin
 
 

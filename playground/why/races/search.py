@@ -1,7 +1,7 @@
 """Finds a race that a failing schedule needs: a message that came late or never, and the step that
 it had to precede.
 
-The candidates are tried in the order of `race_ranking`. One is confirmed if the replay in the other
+The candidates are tried in the order of `ranking`. One is confirmed if the replay in the other
 order keeps the assumptions that the run keeps, avoids the failure, and causes no other.
 """
 
@@ -12,10 +12,10 @@ from collections.abc import Iterator
 from playground.core import Crash
 from playground.session.long_run import Slices
 from playground.session.session import Session
-from playground.why.causal_order import CausalOrder, find_node
-from playground.why.other_order import OtherOrder
-from playground.why.race import Race, read_race
-from playground.why.race_ranking import Candidate, Clues, could_precede, list_candidates
+from playground.why.races.causal_order import CausalOrder, find_node
+from playground.why.races.other_order import OtherOrder
+from playground.why.races.race import Race, read_race
+from playground.why.races.ranking import Candidate, Clues, could_precede, list_candidates
 from playground.why.replay import Change, Flip, Replayer
 from playground.why.run import Origin, add_deliveries
 

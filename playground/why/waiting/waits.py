@@ -23,12 +23,12 @@ from playground.core import Envelope
 from playground.protocol import Pid
 from playground.session.long_run import Slices
 from playground.values import naturally
-from playground.why.repairs import Repair, list_missing
 from playground.why.replay import Replayer
 from playground.why.run import route_of
-from playground.why.standstill import Standstill
 from playground.why.subsets import shrink
-from playground.why.trial import Trial
+from playground.why.waiting.repairs import Repair, list_missing
+from playground.why.waiting.standstill import Standstill
+from playground.why.waiting.trial import Trial
 
 MAX_TRIES = 64
 """The number of sets of senders that are tried for one node."""

@@ -14,8 +14,8 @@ from playground.core import Ask, Crash, Elapse, Fire, Recover
 from playground.protocol import Pid
 from playground.protocol.detector import Accuse
 from playground.session.transitions import is_choice
-from playground.why.causal_order import CausalOrder, find_node
 from playground.why.faults import Fault
+from playground.why.races.causal_order import CausalOrder, find_node
 from playground.why.run import Move, Origin
 
 DELAYS = frozenset({"drop", "duplicate", "reorder", "timing"})

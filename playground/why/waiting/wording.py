@@ -16,11 +16,11 @@ from playground.text.elision import elide
 from playground.text.english import join_words
 from playground.values import naturally
 from playground.views.view import node_view
-from playground.why.deadlock import Deadlock
 from playground.why.phrases import format_value, name_nodes
 from playground.why.rows import MAX_FACTS, MAX_NODES, Row, cite, limit_rows, make_heading
-from playground.why.standstill import Standstill
-from playground.why.waits import Wait
+from playground.why.waiting.deadlock import Deadlock
+from playground.why.waiting.standstill import Standstill
+from playground.why.waiting.waits import Wait
 
 if TYPE_CHECKING:
     from playground.why.explanation import Explanation

@@ -20,11 +20,11 @@ from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.session.long_run import Slices
 from playground.values import naturally, replace
-from playground.why.repairs import Repair, list_missing
 from playground.why.replay import Change, Replayer
 from playground.why.run import RecordedRun, route_of
-from playground.why.standstill import Standstill
-from playground.why.trial import Trial
+from playground.why.waiting.repairs import Repair, list_missing
+from playground.why.waiting.standstill import Standstill
+from playground.why.waiting.trial import Trial
 
 T = TypeVar("T")
 

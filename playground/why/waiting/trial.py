@@ -24,10 +24,10 @@ from playground.protocol import Pid, Role
 from playground.session.long_run import Slices
 from playground.session.requests import OutputRecord, record_output
 from playground.values import replace
-from playground.why.repairs import Repair
 from playground.why.replay import Replayer
 from playground.why.run import route_of
-from playground.why.standstill import Standstill, holds_in, list_outputs
+from playground.why.waiting.repairs import Repair
+from playground.why.waiting.standstill import Standstill, holds_in, list_outputs
 
 MAX_MESSAGES = 8
 """The number of messages of one kind and sender that are tried."""

@@ -1,0 +1,1 @@
+"""Names a race that a failing schedule needs. `search` finds it, and `wording` describes it."""

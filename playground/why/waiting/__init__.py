@@ -1,0 +1,1 @@
+"""Finds who waits for what in a blocked run. `waits` has the definition."""
