@@ -19,6 +19,7 @@ from itertools import pairwise
 from typing import Annotated, Any, get_args, get_origin
 
 from playground.core.faults import why_unreachable
+from playground.core.network import Bag, Envelope
 from playground.core.world import World
 from playground.protocol import Instant, Pid, Role, Timer, ranked
 from playground.protocol.events import deadline, moment
@@ -34,7 +35,7 @@ Rename = Callable[[Any, Any], Any]
 @lru_cache(maxsize=4096)  # a run is scanned again after each step
 def canonical_key(world: World) -> tuple[Any, ...]:
     """Return a key that ignores ballot numbers beyond their rank, and undeliverable messages."""
-    messages = {e for e in world.network.heads() if why_unreachable(world, e) is None}
+    messages = _list_reachable(world)
     rank = {n: i for i, n in enumerate(_numbers_in_use(world), start=1)}
 
     def rename(part: Any, pid: Pid) -> Any:
@@ -83,10 +84,17 @@ def is_overtaking(before: World, after: World) -> bool:
     return any(high - low > above - below for (low, high), (below, above) in pairs)
 
 
+def _list_reachable(world: World) -> list[Envelope]:
+    """Return the messages that may arrive next, unsorted: those for a crashed node pile up."""
+    network = world.network
+    heads = network.counts if isinstance(network, Bag) else network.heads()
+    return [envelope for envelope in heads if why_unreachable(world, envelope) is None]
+
+
 @lru_cache(maxsize=4096)
 def _numbers_in_use(world: World) -> tuple[int, ...]:
     """Return the distinct ranked numbers in the world, in ascending order."""
-    messages = (e.message for e in world.network.heads() if why_unreachable(world, e) is None)
+    messages = (envelope.message for envelope in _list_reachable(world))
     parts = [*world.nodes.values(), *messages, *(timer for _, timer in world.timers)]
     return tuple(sorted({n for part in parts for n in _ranked_numbers(part)}))
 

@@ -184,6 +184,8 @@ class _Ever(Observation[F]):
             (node_step.pid, look(now))
             for was, now in pair_layers(node_step.before, node_step.after)
             if isinstance(now, self.kind) and look(now) != look(was)
+            # A crash leaves new values on disk beside old ones in memory, which never met.
+            if not node_step.interrupted or set(self.fields).issubset(now.stable_fields)
         ]
 
 

@@ -154,6 +154,8 @@ def describe_move(move: Move) -> str:
     match move.result.action:
         case Deliver(envelope):
             return f"{envelope.dst} receives {format_value(envelope.message)} from {envelope.src}"
+        case Ask(pid, Accuse(who=who)):
+            return f"{pid} suspects {who}"
         case Ask(pid, asked):
             return f"{pid} {_describe_event(asked)}"
         case Fire(pid, timer):

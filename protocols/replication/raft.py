@@ -121,9 +121,8 @@ fresh = logs.fresh.known_as("RF.S5")
 def one_leader_per_term(system: System) -> Verdict:
     """At most one leader is elected in a term."""
     leaders: dict[Term, Pid] = {}
-    for pid, (state, term, vote) in sorted(system.seen(terms), key=repr):
-        # A leader that crashes as it steps down has the new term on disk, but not its own vote.
-        if (state, vote) == ("leader", pid) and leaders.setdefault(term, pid) != pid:
+    for pid, (state, term, _) in sorted(system.seen(terms), key=repr):
+        if state == "leader" and leaders.setdefault(term, pid) != pid:
             return Clash(f"{leaders[term]} and {pid} are both leaders in term {term}")
     return True
 

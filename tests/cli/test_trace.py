@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -126,7 +127,7 @@ def test_a_comparison_stops_at_a_step_and_pauses_between_steps(
     cli: Cli, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     pauses: list[float] = []
-    monkeypatch.setattr("time.sleep", pauses.append)
+    monkeypatch.setattr("playground.cli.trace_text.time", SimpleNamespace(sleep=pauses.append))
     ran = cli("compare", "cap_tour", "--until", "2", "--speed", "4")
     assert "Step 2 of 8." in ran.out and "Step 3" not in ran.out
     assert (ran.status, pauses) == (0, [0.25, 0.25])

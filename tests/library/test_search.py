@@ -58,7 +58,7 @@ def test_a_failure_shows_the_trace() -> None:
     with pytest.raises(AssertionError) as failed:
         search(models.paxos(bug=True), [models.agreement], ANY).check()
     told = str(failed.value).splitlines()
-    assert told[0].startswith("agreement is violated: No two proposers succeed")
+    assert told[0].startswith('agreement is violated: it requires "No two proposers succeed')
     assert told[1] == "Shortest counterexample:"
     assert told[2] == "  1. fire p1 Retry()" and len(told) == 20
 

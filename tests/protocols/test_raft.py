@@ -252,3 +252,11 @@ def test_without_a_no_op_an_old_entry_waits_for_the_next_command() -> None:
     run.say("ask p1 Submit command=B")
     run.say("run live 100")
     assert run.verdicts()["committed"] == "reached"
+
+
+def test_a_leader_that_crashes_as_it_steps_down_has_not_led_the_new_term() -> None:
+    election = "fire p1 ElectionTimeout", "run fifo 8", "fire p2 ElectionTimeout"
+    deposing = "deliver RequestVote p2>p1", "crash p1 after=2", "deliver Vote p1>p2"
+    run = played("raft", *election, *deposing, setup={"bug": "forget_vote"})
+    assert run.world.nodes["p2"].state == "leader" and run.world.nodes["p1"].term == 2
+    assert not run.state.broken

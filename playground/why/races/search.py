@@ -75,9 +75,12 @@ class _RaceSearch:
         return [each for each in candidates if not self._only_escapes_a_fault(each)]
 
     def _only_escapes_a_fault(self, candidate: Candidate) -> bool:
-        """It is no news that a goal is reached if a message is not lost, or before a crash."""
-        is_crash = isinstance(self._order.moves[candidate.rival].action, Crash)
-        return self._blocked and (is_crash or candidate.message in self._order.loss)
+        """It is no news that a goal is reached without a loss, or that all goes well if the nodes
+        get further before a crash.
+        """
+        if isinstance(self._order.moves[candidate.rival].action, Crash):
+            return self._blocked or candidate.message.move > candidate.rival
+        return self._blocked and candidate.message in self._order.loss
 
     def needs_a_delay(self) -> Slices[bool]:
         """Check that the run fails as it is, but not if every message arrives at once."""

@@ -233,7 +233,7 @@ def test_why_has_the_names_and_values_of_the_other_slides() -> None:
 
 
 def test_a_new_violation_is_announced_and_the_first_is_explained() -> None:
-    *_, last, why, _ = map(read_prose, make_deck(scenarios.find("fb_causal_violation")).slides)
+    *_, last, why, _, _ = map(read_prose, make_deck(scenarios.find("fb_causal_violation")).slides)
     assert "Total Order is violated" in last and "Causal Order: violated" in last
     assert "Causal Order is violated" in why
 

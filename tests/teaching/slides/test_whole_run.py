@@ -62,6 +62,13 @@ def test_a_counterexample_is_drawn_with_its_violation(tmp_path):
     assert any("Agreement is violated" in text for text in list_texts(root))
 
 
+def test_the_late_message_of_a_race_is_highlighted_once_the_run_has_failed():
+    root, _ = draw("cl_non_fifo")
+    texts = list_texts(root)
+    assert count(root, "late") == 1 and texts[texts.index("late") + 1].startswith("Transfer")
+    assert not count(draw("cl_non_fifo", until=1)[0], "late")
+
+
 def test_a_comparison_has_each_lane_below_its_name():
     root, _ = draw("cap_tour", until=2)
     assert {"ABD (CP)", "Paxos (CP)"} < {*list_texts(root)} and count(root, "partition") == 4
