@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import NamedTuple
 
+from playground.core import Fire
 from playground.core.client_programs import required_inputs
 from playground.protocol import Property
 from playground.session import verdicts
@@ -12,6 +13,8 @@ from playground.session.long_run import Slices
 from playground.session.state import State
 from playground.session.transitions import SessionAction, Transition
 from playground.why.run import Taken
+
+MAX_TIMEOUTS = 150
 
 
 class Continuation(NamedTuple):
@@ -27,14 +30,20 @@ def continue_fairly(
 ) -> Slices[Continuation]:
     """Run until the goal is reached or out of reach, or for `limit` steps. The steps get `move` as
     their index.
+
+    A limit also bounds the timeouts, because a state that keeps growing is compared after each.
     """
     more: dict[int, Taken] = {}  # by step, because a second schedule may replace the first
 
+    timeouts = 0
+
     def record(before: State, action: SessionAction, result: Transition) -> None:
+        nonlocal timeouts
+        timeouts += isinstance(action, Fire)
         more[before.step] = Taken(move, before, action, result)
 
     looking = _look_ahead_with_owed_inputs(state, goal, record)
-    while limit is None or len(more) < limit:
+    while limit is None or (len(more) < limit and timeouts < MAX_TIMEOUTS):
         try:
             next(looking)
         except StopIteration as stop:

@@ -118,6 +118,7 @@ def assert_failure_is_avoided(session, other, found):
     assert list_breached(other.state) <= list_breached(failing)
     if found.verdict == "violated":
         others = {broken.property for broken in failing.broken} - {found.failed.name}
-        assert {broken.property for broken in other.state.broken} <= others
+        assert {broken.property for broken in other.state.broken if broken.bug} <= others
+        assert found.failed.name not in {broken.property for broken in other.state.broken}
     else:
         assert found.failed.name in other.state.goals

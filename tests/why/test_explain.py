@@ -161,7 +161,7 @@ def test_a_forgery_needs_the_traitor_that_keeps_it_inside_the_model():
     [
         ("ra_crash", "p1 waits for Reply from p3"),
         ("of_minority", "p1 waits for Gather from p2 or p3"),
-        ("pbft_left_out", "c1 waits for Early from r0 or r3"),
+        ("pbft_left_out", "c1 waits for Reply from r3"),
         ("pb_lease", "p1 waits for Heartbeat from p2"),
         ("mk_deadlock", "p1, p2 and p3 wait for the result of Enter"),
         ("gossip_rumor", "the goal would hold without p3"),

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 import pytest
 
 from playground.catalog import catalog, scenarios
-from playground.catalog.catalog import load
 from playground.search.folding import fold_run
-from playground.session.session import Session
 from playground.why import explain
 from playground.why.races import search
+from playground.why.races.other_order import Difference, Effect
+from playground.why.races.wording import describe_difference
+from protocols.consensus.paxos import Decide
 from tests.helpers import played
 from tests.why.race_claims import assert_race_is_true
 from tests.why.random_runs import list_failing_runs
@@ -71,18 +74,60 @@ def workload(nodes): return [("c", Book()), ("c", Abandon())]
 ABANDONED = "ask c Book", "deliver Prepare *", "ask c Abandon", "deliver Free *"
 
 
+JOB = """
+from playground.protocol import *
+
+class Launch(Input): pass
+class Setup(Message): pass
+class Fetch(Message): pass
+class Code(Message): pass
+class Notify(Message): pass
+class Go(Message): pass
+
+class Boss(Role):
+    @upon(Launch)
+    def launch(self):
+        self.send(Setup(), to="worker")
+        self.send(Notify(), to="store")
+
+class Store(Role):
+    @upon(Notify)
+    def notify(self, src): self.send(Go(), to="worker")
+
+    @upon(Fetch)
+    def fetch(self, src): self.send(Code(), to=src)
+
+class Worker(Role):
+    phase: str = "new"
+
+    @upon(Setup)
+    def set_up(self, src): self.send(Fetch(), to="store")
+
+    @upon(Code)
+    def load(self, src): self.phase = "ready"
+
+    @upon(Go)
+    def go(self, src): self.phase = "done" if self.phase == "ready" else self.phase
+
+@eventually()
+def done(system): return any(worker.phase == "done" for worker in system.all(Worker))
+
+def setup(): return [Boss("boss"), Store("store"), Worker("worker")]
+def model(nodes): return Model()
+def workload(nodes): return [("boss", Launch())]
+"""
+
+
 @pytest.fixture
 def booking(tmp_path):
     (tmp_path / "booking.py").write_text(BOOKING)
-    protocol = load(str(tmp_path / "booking.py"))
+    return partial(played, str(tmp_path / "booking.py"))
 
-    def play(*lines):
-        session = Session(protocol)
-        for line in lines:
-            session.say(line)
-        return session
 
-    return play
+@pytest.fixture
+def job(tmp_path):
+    (tmp_path / "job.py").write_text(JOB)
+    return partial(played, str(tmp_path / "job.py"))
 
 
 def race_lines(session, name=None):
@@ -116,6 +161,39 @@ def test_a_held_message_is_released_in_the_other_order(booking):
 def test_no_race_is_named_if_the_run_also_fails_without_delays(booking):
     found = explain(booking("ask c Abandon", "ask c Book", "run fifo 5"))
     assert found.verdict == "violated" and found.race is None
+
+
+def test_two_paths_from_one_step_race_even_if_nothing_is_delayed(job):
+    late, rival, _ = race_lines(job("ask boss Launch", "run fifo 5"))
+    assert "Code from store to worker" in late and "worker receives Go from store" in rival
+
+
+def test_a_round_trip_may_have_to_finish_before_the_rival(job):
+    _, rival, _ = race_lines(job("ask boss Launch", "deliver Notify *", "deliver Go *"))
+    assert "it and the messages that follow (Code to worker) arrive just before worker" in rival
+
+
+def test_the_other_order_may_violate_what_the_protocol_does_not_promise():
+    lines = (
+        "ask p1 Broadcast m=a",
+        "deliver m1",
+        "ask p1 Broadcast m=b",
+        "ask p2 Broadcast m=c",
+        "deliver m3",
+        "deliver m4",
+        "deliver m6",
+    )
+    session = played("fbcast", *lines)
+    assert race_lines(session, "causal_order")[0].startswith("1 FB a")
+
+
+def test_messages_that_change_receivers_are_no_replacement_of_one_by_another():
+    gained = Effect(Decide("A"), "p1"), Effect(Decide("B"), "p2")
+    spared = Effect(Decide("B"), "p1"), Effect(Decide("A"), "p2")
+    assert describe_difference(Difference("c", gained, spared)) == (
+        "then c would send Decide A to p1 and send Decide B to p2, "
+        "and would not send Decide B to p1 or send Decide A to p2"
+    )
 
 
 def test_the_steps_of_a_race_are_not_folded_away(booking):

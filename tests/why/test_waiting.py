@@ -365,3 +365,68 @@ def test_a_forged_reply_is_among_those_that_a_read_saw():
 
 def test_a_clock_that_is_set_jumps():
     assert explain(lesson("pc_skew")).lines[-1].endswith("p1's clock jumps by 5")
+
+
+FORGETFUL = """
+from playground.protocol import *
+
+class Call(Input): pass
+class Query(Message): pass
+class Answer(Message): pass
+class Work(Timer): pass
+
+class Caller(Role):
+    waiting: bool = False
+
+    @upon(Call)
+    def call(self):
+        self.waiting = True
+        self.send(Query(), to="s")
+
+    @upon(Answer)
+    def finish(self, src):
+        self.waiting = False
+        self.output(Served())
+
+class Served(Decision): pass
+
+class Server(Role):
+    callers: tuple[Pid, ...] = ()
+
+    @upon(Query)
+    def accept(self, src):
+        self.callers += (src,)
+        self.set_timer(Work())
+
+    @upon(Work)
+    def answer(self):
+        if len(self.callers) == 1:
+            self.send(Answer(), to=self.callers[0])
+        self.callers = ()
+
+@eventually(lasting=False)
+def served(system): return not any(caller.waiting for caller in system.all(Caller))
+
+def setup(): return [Caller("c1"), Caller("c2"), Server("s")]
+def model(nodes): return Model()
+def workload(nodes): return [("c1", Call()), ("c2", Call())]
+"""
+
+
+def test_requests_that_only_spoil_each_other_are_no_deadlock(tmp_path):
+    (tmp_path / "forgetful.py").write_text(FORGETFUL)
+    lines = "ask c1 Call", "ask c2 Call", "run fifo 3"
+    found = explain(played(str(tmp_path / "forgetful.py"), *lines))
+    assert found.verdict == "blocked" and found.deadlock is None
+
+
+def test_a_leader_in_a_minority_waits_for_its_followers_and_not_for_its_successor():
+    lines = "fire p1 ElectionTimeout", "run fifo 8", "cut {p1} | {p2,p3}", "ask p1 Submit command=A"
+    found = explain(played("raft", *lines))
+    assert "p1 waits for Appended from p2 or p3" in map(str.strip, found.lines)
+
+
+def test_the_continuations_for_an_unanswered_request_end_although_the_state_keeps_growing():
+    lines = [f"leader {pid} p1" for pid in ("p1", "p2", "p3")]
+    lines += ["ask c1 Lock", "run fifo 60", "crash p2", "crash p3", "ask c2 Lock"]
+    assert max(explain_unanswered(played("lock_service", *lines))) < 5_000

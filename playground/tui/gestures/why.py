@@ -176,8 +176,8 @@ def _mark_steps(found: why.Explanation) -> dict[int, Cell]:
     marks: dict[int, Cell] = {fact.step: ("fact", "warn") for fact in found.facts}
     marks |= {fault.move.step: ("fault", "warn") for fault in found.needed or ()}
     if race := found.race:
-        late = (each.arrives or each.lost or each.sent for each in race.late)
-        marks |= {step: ("late", "warn") for step in late if step}
+        marks |= {late.sent: ("race", "warn") for late in race.late if late.sent}
+        marks |= {late.arrives: ("late", "warn") for late in race.late if late.arrives}
         marks[race.rival.step] = ("early", "warn")
     marks |= dict.fromkeys(found.stale, ("stale", "warn"))
     return marks | dict.fromkeys(found.decisive, ("decisive", "bad"))

@@ -74,6 +74,12 @@ class OtherOrder(NamedTuple):
     def arrived(self) -> list[Envelope]:
         return [taken.delivered for taken in self.hastened if taken.delivered]
 
+    @property
+    def followed(self) -> list[Envelope]:
+        """The messages that follow from the late ones, and arrive ahead of the rival too."""
+        sent = {envelope for taken in self.hastened for envelope in taken.result.step.sent}
+        return [envelope for envelope in self.arrived if self.flip.relayed and envelope in sent]
+
     def has_arrived(self, sent: Envelope) -> bool:
         """Check that a message is ahead of the rival, with the contents that it has in the run."""
         wanted = sent.src, sent.dst, sent.message

@@ -30,7 +30,7 @@ class Race(NamedTuple):
     """The failure is avoided if the `late` messages arrive just before the `rival`.
 
     late        the message that is named, and any others that must arrive with it
-    answers     those that follow from them and reach the rival's node, if the first is not for it
+    answers     those that follow from them and must reach the rival's node before it too
     overtaker   the delivery of a younger message on the same link
     meanwhile   a timeout, crash or suspicion between the sending and the rival that bears on them
     difference  what the node does differently in the other order
@@ -70,7 +70,7 @@ def read_race(session: Session, order: CausalOrder, other: OtherOrder, end: int)
     return Race(
         tuple(_read_late(order, each, end) for each in flip.messages),
         rival,
-        tuple(e for e in other.arrived if flip.relayed and e.dst == node),
+        tuple(e for e in other.followed if e.dst == node),
         None if overtaker is None else order.moves[overtaker],
         _find_meanwhile(order, message, flip.before),
         difference,

@@ -46,9 +46,12 @@ class Rank(NamedTuple):
 
 
 class Candidate(NamedTuple):
+    """`relayed` is set if the messages that follow from this one must precede the rival too."""
+
     rank: Rank
     message: Origin
     rival: int
+    relayed: bool
 
 
 class Clues(NamedTuple):
@@ -64,11 +67,11 @@ class Clues(NamedTuple):
 
 def list_candidates(order: CausalOrder, rivals: range, clues: Clues) -> list[Candidate]:
     ranker = _Ranker(order, rivals, clues)
-    candidates = [
-        Candidate(ranker.rank(message, rival), message, rival)
-        for rival in rivals
-        for message in _list_racing(order, rival)
-    ]
+    candidates = []
+    for rival in rivals:
+        for message in _list_racing(order, rival):
+            rank = ranker.rank(message, rival)
+            candidates.append(Candidate(rank, message, rival, relayed=not rank.direct))
     telling = (each for each in candidates if ranker.adds_to_clues(each.rank))
     return sorted(telling, key=lambda each: (each.rank, each.rival), reverse=True)
 

@@ -2,7 +2,7 @@
 it had to precede.
 
 The candidates are tried in the order of `ranking`. One is confirmed if the replay in the other
-order keeps the assumptions that the run keeps, avoids the failure, and causes no other.
+order keeps the assumptions that the run keeps, avoids the failure, and breaks no other promise.
 """
 
 from __future__ import annotations
@@ -41,19 +41,29 @@ def find_race(session: Session, replayer: Replayer, clues: Clues) -> Slices[Race
         return None
     search = _RaceSearch(session, replayer)
     candidates = search.list_candidates(clues)
-    if not candidates or not (yield from search.needs_a_delay()):
+    if not candidates or not (yield from search.fails_unchanged()):
         return None
-    # A race that is not clear is named only if no other of its class is.
-    for is_overtaken in (True, False):
-        unclear = None
-        for candidate in (each for each in candidates if each.rank.overtaken == is_overtaken):
-            if other := (yield from search.confirm(candidate)):
-                if search.is_clear(other) and (race := search.read(other)):
-                    return race
-                unclear = unclear or search.read(other)
-        if unclear:
-            return unclear
+    if (yield from search.fails_promptly()):
+        candidates = [each for each in candidates if search.is_triangle(each)]
+    overtaken = [each for each in candidates if each.rank.overtaken]
+    others = [each for each in candidates if not each.rank.overtaken]
+    round_trips = [each._replace(relayed=True) for each in candidates if not each.relayed]
+    round_trips = [each for each in round_trips if not search.only_escapes_a_fault(each)]
+    for group in (overtaken, others, round_trips):
+        if race := (yield from _find_best(search, group)):
+            return race
     return None
+
+
+def _find_best(search: _RaceSearch, candidates: list[Candidate]) -> Slices[Race | None]:
+    """Return the first race that is clear, or else the first."""
+    unclear = None
+    for candidate in candidates:
+        if other := (yield from search.confirm(candidate)):
+            if search.is_clear(other) and (race := search.read(other)):
+                return race
+            unclear = unclear or search.read(other)
+    return unclear
 
 
 class _RaceSearch:
@@ -72,23 +82,34 @@ class _RaceSearch:
 
     def list_candidates(self, clues: Clues) -> list[Candidate]:
         candidates = list_candidates(self._order, self._rivals, clues)
-        return [each for each in candidates if not self._only_escapes_a_fault(each)]
+        return [each for each in candidates if not self.only_escapes_a_fault(each)]
 
-    def _only_escapes_a_fault(self, candidate: Candidate) -> bool:
+    def only_escapes_a_fault(self, candidate: Candidate) -> bool:
         """It is no news that a goal is reached without a loss, or that all goes well if the nodes
         get further before a crash.
         """
         if isinstance(self._order.moves[candidate.rival].action, Crash):
-            return self._blocked or candidate.message.move > candidate.rival
+            return self._blocked or candidate.relayed or candidate.message.move > candidate.rival
         return self._blocked and candidate.message in self._order.loss
 
-    def needs_a_delay(self) -> Slices[bool]:
-        """Check that the run fails as it is, but not if every message arrives at once."""
-        if self._blocked and not (yield from self._replayer.replay(Change())).fails:
-            return False
+    def fails_unchanged(self) -> Slices[bool]:
+        """Check that the added deliveries have not reached a blocked goal."""
+        return not self._blocked or (yield from self._replayer.replay(Change())).fails
+
+    def fails_promptly(self) -> Slices[bool]:
+        """Check whether the run also fails if every message arrives at once, the oldest first."""
         drops = frozenset(() if self._blocked else self._order.loss.values())
-        prompt = yield from self._replayer.replay(Change(drops, prompt=self._rivals.start))
-        return not prompt.fails
+        return (yield from self._replayer.replay(Change(drops, prompt=self._rivals.start))).fails
+
+    def is_triangle(self, candidate: Candidate) -> bool:
+        """Check whether two messages to one node follow from one move, by different paths.
+
+        They race even if neither is delayed, since the one with the shorter path then wins.
+        """
+        late, rival = candidate.message, self._order.moves[candidate.rival].message
+        if rival is None or candidate.relayed or rival.move == late.move:
+            return False
+        return not {*self._order.trace_back(late)}.isdisjoint(self._order.trace_back(rival))
 
     def confirm(self, candidate: Candidate) -> Slices[OtherOrder | None]:
         """Flip a message alone or, failing that, with as few others as will do."""
@@ -124,7 +145,7 @@ class _RaceSearch:
     def _try(self, candidate: Candidate, messages: tuple[Origin, ...]) -> Slices[OtherOrder | None]:
         order, rival = self._order, candidate.rival
         causes = {index for m in messages for index in order.past(m.move) if index > rival}
-        flip = Flip(rival, messages, tuple(sorted(causes)), relayed=not candidate.rank.direct)
+        flip = Flip(rival, messages, tuple(sorted(causes)), candidate.relayed)
         if flip not in self._tried:
             drops = frozenset(order.loss[m] for m in messages if m in order.loss)
             outcome = yield from self._replayer.replay(Change(drops, flip=flip))
@@ -138,7 +159,7 @@ class _RaceSearch:
             return False
         return (
             all(other.has_arrived(self._order.sent[message]) for message in other.flip.messages)
-            and all(broken.property in self._broken for broken in outcome.last.broken)
+            and all(b.property in self._broken for b in outcome.last.broken if b.bug)
             and all(each.breach.assumption in self._breached for each in outcome.last.outside)
         )
 
@@ -151,7 +172,7 @@ class _RaceSearch:
         steps = [t for t in other.hastened if t.delivered and t.delivered.dst == node]
         if not steps:
             return False
-        is_stale = candidate.rank.direct and (candidate.rank.overtaken or candidate.rank.older)
+        is_stale = not candidate.relayed and (candidate.rank.overtaken or candidate.rank.older)
         return is_stale or steps[-1].result.step.has_effect(steps[-1].before.world, node)
 
     def is_clear(self, other: OtherOrder) -> bool:

@@ -106,9 +106,9 @@ def _contrast(field: Contrast) -> str:
 
 def _is_one_replacement(gained: Sequence[Effect], spared: Sequence[Effect]) -> bool:
     """Check whether one event takes the place of another of its type, for the same receivers."""
-    events = {effect.event for effect in (*gained, *spared)}
+    new, old = ({effect.event for effect in side} for side in (gained, spared))
     same_receivers = {effect.to for effect in gained} == {effect.to for effect in spared}
-    return same_receivers and len(events) == 2 and len({*map(type, events)}) == 1
+    return same_receivers and len(new) == len(old) == len({*map(type, new | old)}) == 1
 
 
 def _describe_replacement(gained: Sequence[Effect], spared: Effect) -> str:

@@ -1,7 +1,9 @@
 """Finds the cycle of a deadlock, without a wait-for graph from the protocol.
 
 A client waits for another if, in a replay without that one's requests, it is the first to receive
-an answer that it lacks. That need not let it go on, since it may wait for several others.
+an answer that it lacks. That need not let it go on, since it may wait for several others. Requests
+that merely spoil each other pass this test too, so another node must also have each client on
+record, as the holder of a lock or in a queue.
 
 On links with a capacity, a node also waits for the receiver of the full link on which it has to
 send. A deadlock is a cycle of either kind.
@@ -10,6 +12,7 @@ send. A deadlock is a cycle of either kind.
 from __future__ import annotations
 
 import dataclasses
+import re
 from collections import Counter
 from collections.abc import Mapping
 from typing import NamedTuple, TypeVar
@@ -19,7 +22,8 @@ from playground.core.step import perform
 from playground.protocol import Pid
 from playground.protocol.detector import Oracle
 from playground.session.long_run import Slices
-from playground.values import naturally, replace
+from playground.values import naturally, replace, text
+from playground.why.facts import list_changes
 from playground.why.replay import Change, Replayer
 from playground.why.run import RecordedRun, route_of
 from playground.why.waiting.repairs import Repair, list_missing
@@ -66,6 +70,8 @@ def _find_cycle_of_clients(replayer: Replayer, standstill: Standstill) -> Slices
                 freed[blocker] = pid
         if blockers := _find_cycle(freed):
             cycle = (blockers[0], *reversed(blockers[1:]))
+            if not all(_is_on_record(pid, replayer.run, standstill) for pid in cycle):
+                return None
             return Deadlock(cycle, (*map(repairs.__getitem__, reversed(blockers)),), (*bystanders,))
         # A client that is queued behind the cycle, or shares a lock, hides an edge. It can be left
         # out if that changes nothing for the others.
@@ -76,6 +82,13 @@ def _find_cycle_of_clients(replayer: Replayer, standstill: Standstill) -> Slices
         bystanders.append(unnoticed[0])
         clients.remove(unnoticed[0])
     return None
+
+
+def _is_on_record(pid: Pid, run: RecordedRun, standstill: Standstill) -> bool:
+    """Check whether a variable of another node names this one, and has changed since the start."""
+    name = re.compile(rf"(?<!\w){re.escape(pid)}(?!\w)")
+    changes = list_changes(run.first.world, standstill.state.world)
+    return any(variable.pid != pid and name.search(text(now)) for variable, _, now in changes)
 
 
 def _omit_requests(run: RecordedRun, clients: list[Pid]) -> Change:

@@ -9,8 +9,8 @@ A correct node that is up *waits* for some messages if
 A set of senders is *enough* if its messages alone let the node go on. Each claim is thus a few
 deliveries to one node, which a test can repeat on any run.
 
-One wait is reported for each node that is not idle: the first for an answer after a late repair, or
-else the first of all.
+One wait is reported for each node that is not idle: the first for an answer, or else the first of
+all.
 """
 
 from __future__ import annotations
@@ -75,16 +75,27 @@ def find_waits(
     pids = {*world.nodes} - world.down - world.corrupt - world.rules.memory
     waits: dict[Pid, Wait] = {}
     for repair in repairs:
-        unsettled = pids - {
-            pid for pid, wait in waits.items() if wait.is_answer or not repair.is_late
-        }
+        # A client looks for an answer in every repair, and any other node in the late ones.
+        looking = pids if repair.is_late else standstill.clients
+        unsettled = pids - {pid for pid, w in waits.items() if w.is_answer or pid not in looking}
         found = yield from _find_waits_in(replayer, standstill, repair, unsettled)
-        waits |= {pid: wait for pid, wait in found.items() if wait.is_answer or pid not in waits}
+        waits |= {p: w for p, w in found.items() if p not in waits or _is_preferred(w, repair)}
     joined: dict[object, Wait] = {}
     for wait in (_prefer_sources(each, waits) for each in waits.values()):
         key = wait.kinds, wait.senders, wait.enough
         joined[key] = _join(joined[key], wait) if key in joined else wait
     return [*joined.values()]
+
+
+def _is_preferred(wait: Wait, repair: Repair) -> bool:
+    """Check for an answer. In a replay, which is further from the standstill, it must also be for
+    this node alone: a peer's broadcast only happens to follow the node's own.
+    """
+    if not wait.is_answer or repair.is_late:
+        return wait.is_answer
+    sent = (envelope for taken in repair.steps for envelope in taken.result.step.sent)
+    to_others = {(e.src, e.message) for e in sent if e.dst not in wait.pids}
+    return to_others.isdisjoint((e.src, e.message) for e in wait.messages)
 
 
 def _find_waits_in(

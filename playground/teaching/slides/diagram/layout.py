@@ -219,7 +219,8 @@ class Layout:
             waited = STUB if step.action == "heal" and step.state.flights else 0
             step.x = max(cursor.reach + ORDER_GAP + waited, cursor.orders["moment"] + room)
             cursor.floor = step.x
-        anew = shown and self._begins_exchange(step)
+        is_late = any(message.late for message in step.ended)  # so it must not be drawn sooner
+        anew = shown and (is_late or self._begins_exchange(step))
         cursor.floor = max(cursor.floor, cursor.reach + (EVENT_GAP if anew else -LAG))
         for event in step.events.values():
             event.x = self._find_position(event, cursor)
