@@ -159,15 +159,6 @@ def undo_others(faults: list[Fault], kept: list[Fault]) -> Change:
     return combine(fault.undo for fault in faults if fault.position not in indices)
 
 
-def undo_for(fault: Fault, pids: tuple[str, ...]) -> Change:
-    """Undo a fault. Of a partition, restore only the links of these nodes."""
-    if not isinstance(cut := fault.move.action, Cut):
-        return fault.undo
-    rest = Cut(frozenset(link for link in cut.links if {*link}.isdisjoint(pids)))
-    smaller = {fault.position: lambda state, _, monitor: advance(state, rest, monitor)}
-    return Change(steppers=smaller, owed=fault.undo.owed)
-
-
 def _classify(run: RecordedRun, index: int, move: Move) -> Iterator[tuple[Kind, Change]]:
     omit, misstep = Change(frozenset({index})), _name_misstep(move)
     match move.action:

@@ -34,9 +34,9 @@ CRASH = Faults(timers=1, crashes=1, recoveries=1, crash_points=9)
     ("asks", "options", "faults", "states"),
     [
         pytest.param([A], {}, Faults(timers=1), 2834, id="one leader"),
-        pytest.param([A], {"n": 2}, replace(CRASH, timers=2), 7_937, id="two terms and a crash"),
+        pytest.param([A], {"n": 2}, replace(CRASH, timers=2), 8_677, id="two terms and a crash"),
         pytest.param([A], {"n": 2, "prevote": True}, Faults(timers=2), 914, id="pre-vote"),
-        pytest.param([A], {"n": 2, "prevote": True}, replace(CRASH, timers=2), 11_034,
+        pytest.param([A], {"n": 2, "prevote": True}, replace(CRASH, timers=2), 11_848,
                      id="pre-vote and a crash", marks=pytest.mark.slow),
         pytest.param([("p1", Confirm(1)), ("p2", Submit("A"))], {"n": 2}, Faults(timers=2), 2406,
                      id="a read"),
@@ -56,7 +56,7 @@ def test_no_run_breaks_a_property(
 def test_no_run_of_three_servers_breaks_a_property_if_one_crashes() -> None:
     found = search(raft, None, CRASH, asks=[A])
     found.check()
-    assert found.states == 32_739
+    assert found.states == 39_722
 
 
 def test_a_service_that_reads_without_writing_is_linearizable() -> None:
@@ -199,7 +199,7 @@ def test_the_basic_server_alone_elects_replicates_and_fails_over(figure_2):
 def test_the_basic_server_alone_is_safe_in_two_terms_with_a_crash(figure_2):
     found = search(figure_2.module, None, replace(CRASH, timers=2), setup={"n": 2}, asks=[A])
     found.check()
-    assert found.states == 7_937  # as many as with the extensions, which these runs do not use
+    assert found.states == 8_677  # as many as with the extensions, which these runs do not use
     assert not found.never_reached
 
 
