@@ -16,6 +16,7 @@ from warnings import warn_explicit
 from playground.catalog import comparisons, courses, scenarios
 from playground.catalog.adopted_pictures import adopt_pictures
 from playground.catalog.arguments import convert_argument
+from playground.catalog.given_settings import give_states, split_setup
 from playground.catalog.injection import describe_foreign_base, inject_bug
 from playground.catalog.lost_messages import warn_of_lost_messages
 from playground.catalog.masks import Mask, find_mask
@@ -53,6 +54,7 @@ from playground.protocol import (
 )
 from playground.protocol.accidents.calls import supervise
 from playground.protocol.containment import location
+from playground.protocol.given import GivenStates
 from playground.protocol.measures import Measure
 from playground.protocol.pictures import Picture
 from playground.protocol.roles import Needs, kinds
@@ -211,6 +213,12 @@ class ProtocolFile:
         return {x.name: x for x in vars(self.module).values() if isinstance(x, Measure)}
 
     @cached_property
+    def given_states(self) -> GivenStates | None:
+        """The rules by which a set-up may state the nodes' variables, if the protocol has any."""
+        found = [x for x in vars(self.module).values() if isinstance(x, GivenStates)]
+        return found[-1] if found else None
+
+    @cached_property
     def pictures(self) -> tuple[Picture, ...]:
         """The protocol's own pictures, or those of the problem module that defines its events."""
         places = dict.fromkeys(event.__module__ for event in self.events.values())
@@ -294,8 +302,11 @@ class ProtocolFile:
         return dict(inspect.signature(self.module.setup).parameters)
 
     def convert(self, arguments: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the arguments without `bug`, as the types of setup(). Raises BadInput."""
-        given = {name: value for name, value in arguments.items() if name != "bug"}
+        """Return the arguments of setup() in its types, without `bug` and given states. Raises
+        BadInput.
+        """
+        settings, _ = split_setup(self, arguments)
+        given = {name: value for name, value in settings.items() if name != "bug"}
         with report_errors(self.module, "setup"):
             hints = get_type_hints(self.module.setup, include_extras=True)
         for name, argument in given.items():
@@ -319,7 +330,8 @@ class ProtocolFile:
             raise self.locate_problem("setup", f"setup() returned {nodes!r}, not a list of nodes")
         if not nodes:
             raise BadInput(f"{self.name} can't be set up: setup() returned no nodes")
-        return self._with_bug(nodes, arguments) if arguments.get("bug") else nodes
+        nodes = self._with_bug(nodes, arguments) if arguments.get("bug") else nodes
+        return give_states(self, nodes, arguments)
 
     def setup_to_start(self, arguments: Mapping[str, Any]) -> Nodes:
         """Create the nodes of a session. For a real program, this already starts processes."""

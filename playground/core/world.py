@@ -41,6 +41,7 @@ class Rules(Record, cache_hash=True):
     traitors: frozenset[Pid] = frozenset()  # the nodes whose code models a Byzantine node
     grouped: bool = False  # whether the model's `groups` decide how many nodes may be down
     groups: tuple[FixedGroup, ...] = ()  # if the model's `groups` are a mapping
+    given: bool = False  # the run starts from a given state, which may be unreachable
 
     def accesses(self, envelope: Envelope) -> bool:
         """Return whether the envelope is a shared memory access rather than a message."""

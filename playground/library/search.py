@@ -41,6 +41,7 @@ from playground.search.outcome import SearchOutcome
 from playground.search.save_run import check_destination, save_counterexample
 from playground.search.second_pass import search_in_two_passes
 from playground.search.traitors import select_forgeries
+from playground.session.given import add_past, read_given
 from playground.session.session import Session
 from playground.session.verdicts import Blame, bugs, is_guaranteed
 from playground.text.errors import BadInput
@@ -196,6 +197,7 @@ def _search_protocol(
     liveness = named and (goals_only or any(p not in protocol.properties for p in checked))
     nodes = protocol.setup(setup)
     world = begin(nodes, protocol.model(nodes), (o for p in checked for o in p.sees))
+    world = add_past(world, nodes, read_given(protocol, nodes, setup))
     faults = _add_inputs(faults, _choose_inputs(asks, protocol, nodes, world))
     forging = None
     if faults.forgeries != 0 and not faults.forgeable:

@@ -34,6 +34,7 @@ class Blame(NamedTuple):
     lost     the property is a goal that was reached and then became false again
     despite  for a bug, noun phrases for the breaches of assumptions that it does not need
     nouns    noun phrases for `left`
+    given    the run starts from a given state, which may be at fault instead
     """
 
     bug: bool
@@ -42,6 +43,7 @@ class Blame(NamedTuple):
     lost: bool = False
     despite: tuple[str, ...] = ()
     nouns: tuple[str, ...] = ()
+    given: bool = False
 
     @classmethod
     def of(cls, guaranteed: bool, breaches: Sequence[Breach]) -> Blame:
@@ -53,6 +55,8 @@ class Blame(NamedTuple):
         """Say whether the violation is a bug, and why. Every report uses these words."""
         if self.bug and self.lost:
             return LOST_GOAL_HINT
+        if self.bug and self.given:
+            return "BUG, or the given state is unreachable: the property's assumptions held"
         if self.bug:
             return "BUG: the property's assumptions held"
         if self.left:
@@ -90,4 +94,5 @@ def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
         missing=tuple(a for a in sorted(p.needs) if not model.makes(a)),
         lost=p.kind == "eventually",
         despite=name_breaches(breaches) if found.bug else (),
+        given=state.world.rules.given,
     )

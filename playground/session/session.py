@@ -9,6 +9,7 @@ from contextlib import suppress
 from typing import Any, assert_never
 
 from playground.catalog.catalog import ProtocolFile
+from playground.catalog.given_settings import flatten_setup
 from playground.catalog.program_names import is_program
 from playground.core import (
     Action,
@@ -32,6 +33,7 @@ from playground.protocol import Map, Model, Property
 from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
 from playground.session.events import StepRecord, step_record
+from playground.session.given import add_past, read_given, refuse_violations
 from playground.session.history import History
 from playground.session.live import LiveSchedule, SettlingSchedule
 from playground.session.resolve import Resolver
@@ -74,9 +76,10 @@ class Session:
         setup: Mapping[str, Any] = Map(),
         model: Model | None = None,
     ) -> None:
-        self.setup = dict(setup)
+        self.setup = flatten_setup(protocol, setup)
         self.nodes = protocol.setup_to_start(setup)
         self.protocol = protocol.over(self.nodes)
+        self.given = read_given(protocol, self.nodes, setup)
         self.mask = protocol.find_mask(setup)
         self.properties: tuple[Property, ...] = protocol.properties
         sees = [p.sees for p in self.properties] + [m.sees for m in protocol.measures.values()]
@@ -84,11 +87,13 @@ class Session:
         observed = dict.fromkeys(o for each in sees for o in each)
         try:
             first = start_nodes(self.nodes, model or protocol.model(self.nodes), observed)
-            world = first.world
+            world = add_past(first.world, self.nodes, self.given)
             self.monitor = Monitor(self.properties, world.rules.observed)
             self.history = History(start(world, self.monitor, first.node_steps), self.monitor)
         except CannotStep as error:
             raise BadInput(f"{protocol.name} can't be set up: {error}") from error
+        if self.given:
+            refuse_violations(protocol, setup, self.state, self.properties)
         self._resolver = Resolver(self.protocol, world)
         self.seed = 0  # for the choices that the fair schedule makes for nodes
         self._verdicts: tuple[State, dict[str, Status]] | None = None

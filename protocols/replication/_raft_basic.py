@@ -313,8 +313,15 @@ class BasicServer(Role):
         )
 
 
+def _given_command(term: Term) -> Command:
+    """Return the command of an entry that a given log states only by its term."""
+    return f"t{term}"
+
+
 def _entry_label(entry: Entry) -> str:
     term, command = entry
+    if command == _given_command(term):
+        return str(term)
     return logs.command_label(command) + subscript(term)
 
 

@@ -63,6 +63,7 @@ from protocols.replication._raft_basic import _append_label, _entry_label  # noq
 from protocols.replication._raft_extensions import *  # noqa: F403  # likewise
 from protocols.replication._raft_extensions import LeadershipTransfer, MembershipChanges
 from protocols.replication._raft_extensions import PreVoting, ReadIndex
+from protocols.replication._raft_given import given_states as given_states
 
 
 class Server(MembershipChanges, LeadershipTransfer, ReadIndex):

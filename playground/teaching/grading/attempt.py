@@ -8,6 +8,7 @@ from functools import cached_property
 from pathlib import Path
 
 from playground.catalog import protocol_index, scenario, scenarios
+from playground.catalog.given_settings import flatten_setup
 from playground.catalog.scenario import Scenario, ScenarioFile
 from playground.session.branch import Branch
 from playground.session.session import Session
@@ -48,7 +49,8 @@ class Attempt:
         """Check that opening a challenge runs no Python file that this session does not run."""
         name, session = challenge.scenario.protocol, self._session
         own = str((challenge.path.parent / name).resolve()) == session.protocol.place
-        return (own or protocol_index.is_known(name)) and challenge.scenario.setup == session.setup
+        setup = flatten_setup(session.protocol, challenge.scenario.setup)
+        return (own or protocol_index.is_known(name)) and setup == session.setup
 
     def find_correction(self) -> ScenarioFile | None:
         """Return the challenge's file if it has changed since this session read it."""

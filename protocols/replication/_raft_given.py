@@ -1,0 +1,190 @@
+"""Given states of Raft: logs as rows of terms, as in figures 7 and 8 of the paper.
+
+The checks are necessary conditions. A state that passes them may still be unreachable.
+"""
+
+import re
+from dataclasses import replace
+from itertools import combinations, pairwise
+
+from playground.protocol import Map, Nodes, Pid, majority
+from playground.protocol.given import GivenStates, Past, ShortForm, Stated, Unreachable
+from playground.protocol.logs import Committed, Slot, Submit
+from protocols.replication._raft_basic import BasicServer, Beat, Entry, Term, _given_command
+
+Servers = list[BasicServer]
+
+MAX_SLOTS = 100
+
+
+def read_log(typed: str) -> Map[Slot, Entry]:
+    """Read a row of terms. Entries with the same slot and term are equal, as Log Matching says."""
+    words = [] if typed == "empty" else re.findall(r"[^\s,|\[\]]+", typed)
+    for word in words:
+        if not re.fullmatch(r"[1-9][0-9]{0,5}", word):
+            raise ValueError(f"{word!r} is not a term: terms start at 1, and a log has no gaps")
+    if len(words) > MAX_SLOTS:
+        raise ValueError(f"a given log has at most {MAX_SLOTS} entries")
+    terms = map(int, words)
+    return Map((slot, (term, _given_command(term))) for slot, term in enumerate(terms, start=1))
+
+
+def write_log(log: Map[Slot, Entry]) -> str:
+    return " ".join(str(log[slot][0]) for slot in sorted(log)) or "empty"
+
+
+def complete(nodes: Nodes, stated: Stated) -> Nodes:
+    """Fill in terms, votes and the state of leaders, and refuse a state that contradicts itself."""
+    servers = [node for node in nodes if isinstance(node, BasicServer)]
+    for server in servers:
+        check_values(server, servers)
+    # With a lower term, the next election would reuse a term that has had a leader.
+    highest = max(max(server.term, server.last()[0]) for server in servers)
+    servers = [s if (s.pid, "term") in stated else replace(s, term=highest) for s in servers]
+    for server in servers:
+        check_log(server)
+        check_commit_index(server, servers)
+    for one, other in combinations(servers, 2):
+        check_first_slots(one, other)
+    for term in list_led_terms(servers):
+        servers = fill_votes(servers, term, stated)
+    done = {s.pid: fill_leader(s) if s.state == "leader" else s for s in servers}
+    return [done.get(node.pid, node) for node in nodes]
+
+
+def check_values(server: BasicServer, servers: Servers) -> None:
+    pid = server.pid
+    if server.state not in ("follower", "leader"):
+        raise ValueError(f"{pid} would have requests in flight; use fire {pid} ElectionTimeout")
+    if server.voted_for not in (None, *(each.pid for each in servers)):
+        raise ValueError(f"{pid} has voted for {server.voted_for}, which is not a server")
+    if min(server.term, server.commit_index) < 0:
+        raise ValueError(f"the term and commit index of {pid} must not be negative")
+    if sorted(server.log) != list(range(1, len(server.log) + 1)):
+        raise Unreachable(f"the log of {pid} has a gap, but entries are stored only in order")
+
+
+def list_terms(server: BasicServer) -> list[Term]:
+    return [server.term_at(slot) for slot in sorted(server.log)]
+
+
+def check_log(server: BasicServer) -> None:
+    for slot, (earlier, later) in enumerate(pairwise(list_terms(server)), start=2):
+        if later < earlier:
+            raise Unreachable(
+                f"{server.pid} has term {later} in slot {slot}, after term {earlier}, but a leader "
+                "appends only entries of its own term, which is the highest in its log"
+            )
+    if (newest := server.last()[0]) > server.term:
+        raise Unreachable(
+            f"{server.pid} is in term {server.term} and has an entry of term {newest}, but a "
+            "server adopts the term of the leader whose entries it stores"
+        )
+
+
+def check_commit_index(server: BasicServer, servers: Servers) -> None:
+    slot = server.commit_index
+    if slot > len(server.log):
+        raise Unreachable(f"{server.pid} has committed slot {slot}, which is beyond its log")
+    holders = [each.pid for each in servers if each.log.get(slot) == server.log.get(slot)]
+    if len(holders) < majority([*server.founders]):
+        raise Unreachable(
+            f"{server.pid} has committed slot {slot}, but no majority stores that entry; "
+            "give the logs of the other servers too"
+        )
+
+
+def check_first_slots(one: BasicServer, other: BasicServer) -> None:
+    """All entries of a term come from one leader's log, so they begin in one slot everywhere."""
+    mine = list_terms(one)
+    theirs = list_terms(other)
+    # Where two logs have the same term in a slot, Log Matching gives the better explanation.
+    matching = {a for a, b in zip(mine, theirs, strict=False) if a == b}
+    for term in sorted((set(mine) & set(theirs)) - matching):
+        raise Unreachable(
+            f"term {term} begins in slot {mine.index(term) + 1} at {one.pid} and in slot "
+            f"{theirs.index(term) + 1} at {other.pid}, but both must have copied its one leader"
+        )
+
+
+def list_led_terms(servers: Servers) -> list[Term]:
+    """Return the terms that are known to have had a leader."""
+    written = {term for server in servers for term in list_terms(server)}
+    return sorted(written | {server.term for server in servers if server.state == "leader"})
+
+
+def fill_votes(servers: Servers, term: Term, stated: Stated) -> Servers:
+    """Let the servers that are still in a term have voted for its leader. Otherwise a server with
+    an older term could win that term a second time.
+    """
+    for leader in list_possible_leaders(servers, term):
+        voters = [s.pid for s in servers if may_have_voted(s, leader, term, servers, stated)]
+        if leader.pid in voters and len(voters) >= majority([*leader.founders]):
+            is_filled = {s.pid for s in servers if s.pid in voters and s.term == term}
+            return [replace(s, voted_for=leader.pid) if s.pid in is_filled else s for s in servers]
+    raise Unreachable(
+        f"term {term} has had a leader, but no majority can have voted for it: a voter adopts the "
+        "term, votes once in it, and refuses a log that is less up to date than its own"
+    )
+
+
+def list_possible_leaders(servers: Servers, term: Term) -> Servers:
+    """Return the servers that may have led a term, beginning with the most likely."""
+    holders = sorted(servers, key=lambda server: -list_terms(server).count(term))
+    written = list_terms(holders[0]).count(term)
+    given = [server for server in servers if server.state == "leader" and server.term == term]
+    if given and not term:
+        raise ValueError(f"give the term of the leader, as in {given[0].pid}.term = 1")
+    if len(given) > 1:
+        raise Unreachable(f"{given[0].pid} and {given[1].pid} are both leaders in term {term}")
+    if given and list_terms(given[0]).count(term) < written:
+        raise Unreachable(
+            f"{given[0].pid} leads term {term} and lacks an entry of that term that "
+            f"{holders[0].pid} has, but a leader never deletes its entries"
+        )
+    # Only a later leader can have deleted what this one wrote.
+    return given or [s for s in holders if s.term > term or list_terms(s).count(term) == written]
+
+
+def may_have_voted(
+    voter: BasicServer, leader: BasicServer, term: Term, servers: Servers, stated: Stated
+) -> bool:
+    if voter.pid not in voter.founders:
+        return False
+    if voter.term != term:
+        return voter.term > term
+    if (voter.pid, "voted_for") in stated and voter.voted_for != leader.pid:
+        return False
+    # The logs show who refused the vote only if no later leader can have changed them.
+    is_newest = leader.state == "leader" and all(each.term <= term for each in servers)
+    if not is_newest or term in list_terms(voter):
+        return True
+    elected_with = [each for each in list_terms(leader) if each < term]
+    return voter.last() <= (max(elected_with, default=0), len(elected_with))
+
+
+def fill_leader(server: BasicServer) -> BasicServer:
+    """A given leader knows nothing about its followers' logs yet, as after its election."""
+    next_index: Map[Pid, Slot] = Map(dict.fromkeys(server.others(), len(server.log) + 1))
+    return replace(server, leader=server.pid, next_index=next_index)
+
+
+def past(nodes: Nodes) -> Past:
+    """Clients have submitted the commands, servers have output their commits, and a leader's
+    heartbeat timer is set.
+    """
+    for server in (node for node in nodes if isinstance(node, BasicServer)):
+        for slot in sorted(server.log):
+            yield server.pid, Submit(server.command_at(slot))
+        for slot in range(1, server.commit_index + 1):
+            yield server.pid, Committed(slot, server.command_at(slot))
+        if server.state == "leader":
+            yield server.pid, Beat()
+
+
+given_states = GivenStates(
+    ("log", "term", "voted_for", "state", "commit_index"),
+    complete,
+    past,
+    Map({"log": ShortForm(read_log, write_log, "1 1 4")}),
+)
