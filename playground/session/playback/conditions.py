@@ -8,6 +8,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
+from fractions import Fraction
+from operator import ge, gt, le, lt
 from typing import Any, NamedTuple
 
 from playground.protocol import Decision, Message, Pid, Property, System, Verdict, outputs, sent
@@ -34,6 +36,10 @@ from playground.text.property_names import find_property
 from playground.text.styled_text import format_short
 
 UNSEARCHABLE_REASON = "it sees when a message is sent, not how long it stays in flight"
+
+ORDERS: dict[str, Callable[[Any, Any], bool]] = {"<=": le, ">=": ge, "<": lt, ">": gt}
+
+SIGNS = "|".join(["==?", "!=", *ORDERS])
 
 
 class Condition(NamedTuple):
@@ -68,14 +74,17 @@ class FutureObservation(Observation[Any]):
 
 
 def read(session: Session, wanted: str) -> Condition:
-    """Parse a condition, or several joined by "and". Raises BadInput."""
+    """Parse a condition, or several joined by "and" and "or". Raises BadInput."""
     wanted = wanted.strip()
-    parts = [_read(session, part) for part in split_at_word(wanted, "and")]
-    return parts[0] if len(parts) == 1 else _conjoin(wanted, parts)
+    return _join(wanted, [_read_all(session, each) for each in split_at_word(wanted, "or")], any)
+
+
+def _read_all(session: Session, wanted: str) -> Condition:
+    return _join(wanted, [_read(session, each) for each in split_at_word(wanted, "and")], all)
 
 
 def _read(session: Session, wanted: str) -> Condition:
-    if match := re.fullmatch(rf'((?:{QUOTED_PATTERN}|[^\s=!"])+)\s*(==?|!=)\s*(\S.*)', wanted):
+    if match := re.fullmatch(rf'((?:{QUOTED_PATTERN}|[^\s=!"])+?)\s*({SIGNS})\s*(\S.*)', wanted):
         return _field_condition(session, wanted, *match.groups())
     if match := re.fullmatch(r"(no\s+)?(\S+)\s+in\s+flight", wanted):
         return _in_flight_condition(session, wanted, match.group(2), none=bool(match.group(1)))
@@ -100,11 +109,15 @@ def example_conditions(session: Session) -> str:
     return ", ".join(each for each in found if each)
 
 
-def _conjoin(wanted: str, parts: list[Condition]) -> Condition:
+def _join(
+    wanted: str, parts: list[Condition], combine: Callable[[Iterable[object]], bool]
+) -> Condition:
+    if len(parts) == 1:
+        return parts[0]
     checks = [part.true for part in parts if part.true is not None]
 
     def true(system: System) -> Verdict:
-        return all(check(system) for check in checks)
+        return combine(check(system) for check in checks)
 
     sees = tuple(dict.fromkeys(o for part in parts for o in part.sees))
     unseen = [part.why_not for part in parts if part.true is None]
@@ -112,7 +125,7 @@ def _conjoin(wanted: str, parts: list[Condition]) -> Condition:
         unseen.append(UNSEARCHABLE_REASON)
     return Condition(
         wanted,
-        lambda state: all(part.holds(state) for part in parts),
+        lambda state: combine(part.holds(state) for part in parts),
         None if unseen else true,
         sees,
         next(iter(unseen), ""),
@@ -125,17 +138,25 @@ def _field_condition(session: Session, words: str, what: str, sign: str, value: 
     comparison = parse_comparison(session, pid, field, value)
     check_node_names(session, comparison)
     check_output_name(session, comparison)
-    equal = sign != "!="
+    if sign in ORDERS and not isinstance(comparison.wanted, int | Fraction):
+        raise BadInput(f"{sign} compares only numbers; use == or != for {what}")
+
+    def fits(value: Any) -> bool:
+        if sign in ORDERS:
+            return isinstance(value, int | Fraction) and ORDERS[sign](value, comparison.wanted)
+        return bool(value == comparison.wanted) == (sign != "!=")
 
     def holds(state: State) -> bool:
-        return comparison.holds(state) == equal
+        if sign in ORDERS:
+            return fits(comparison.current_value(state))
+        return comparison.holds(state) == (sign != "!=")
 
     if not comparison.of_node:
         return Condition(words, holds, None, why_not="it sees only the fields of nodes")
 
     def true(system: System) -> Verdict:
         nodes = (node for node in system.all(kind) if node.pid == pid)
-        return any(bool(comparison.of(node) == comparison.wanted) == equal for node in nodes)
+        return any(fits(comparison.of(node)) for node in nodes)
 
     return Condition(words, holds, true)
 

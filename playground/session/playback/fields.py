@@ -1,23 +1,33 @@
-"""Comparisons of a node's field with a value: `p1.phase == done`, `"p1.n" = "(1, p1)"`."""
+"""Comparisons of a node's field with a value: `p1.phase == done`, `"p1.n" = "(1, p1)"`.
+
+A comparison can also select one entry of a map, as in `p1.log[3]`, and can use the short form that
+a protocol declares for given states, in which `*` stands for any word.
+"""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
+from functools import partial
+from itertools import chain, repeat
 from string import digits
 from types import NoneType, UnionType
 from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
 
+from playground.catalog.given_settings import NO_VALUE, read_short_form
 from playground.protocol import Instant, Map, Output, Pid
 from playground.protocol.events import Path, dotted
 from playground.protocol.execution import layer_at, part_of
+from playground.protocol.given import ShortForm
 from playground.protocol.roles import Role, stack
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.errors import BadInput, describe_unknown, nearest_name
 from playground.text.notation import NAME_PATTERN, TypeMismatch, fields_of, parse_name, parse_value
 from playground.values import text
+
+ANY_WORD = "*"
 
 
 class FieldCondition(NamedTuple):
@@ -34,6 +44,7 @@ class FieldCondition(NamedTuple):
     kind: Any = str
     of_node: bool = True
     printed: str | None = None  # the expected output in canonical form
+    view: Callable[[Any], Any] | None = None  # returns what of the field's value is compared
 
     def current_value(self, state: State) -> Any:
         """Return the field's current value, or None if its layer does not exist."""
@@ -51,7 +62,10 @@ class FieldCondition(NamedTuple):
     def of(self, node: Role) -> Any:
         """Return the field's value in this node. Valid only if `of_node` is set."""
         layer = layer_at(node, self.path)
-        return None if layer is None else getattr(layer, self.name)
+        if layer is None:
+            return None
+        value = getattr(layer, self.name)
+        return self.view(value) if self.view else value
 
 
 def split_field_name(session: Session, what: str) -> tuple[Pid, str] | None:
@@ -71,19 +85,105 @@ def parse_comparison(session: Session, pid: Pid, field: str, line: str) -> Field
     """
     node = session.world.nodes[pid]
     found = _locate_field(node, field)
+    if found is None and (entry := re.fullmatch(r"(.+)\[(.+)\]", field)):
+        return _parse_entry(session, _locate_comparison(node, entry[1]), entry[2], line)
     if found is None and field == "output":
         printed = _normalise_output(session, line)
         return FieldCondition(pid, (), field, line, of_node=False, printed=printed)
     if found is None and field == "clock" and session.world.time:
         local_time = _parse_value(f"{pid}.clock", line, Instant, session)
         return FieldCondition(pid, (), field, local_time, Instant, of_node=False)
+    return _parse_whole(session, _locate_comparison(node, field), f"{pid}.{field}", line)
+
+
+def _parse_whole(session: Session, whole: FieldCondition, what: str, line: str) -> FieldCondition:
+    try:
+        wanted = _parse_value(what, line, whole.kind, session)
+    except BadInput:
+        if (form := _find_short_form(session, whole)) is None:
+            raise
+        words = _parse_pattern(what, form, line)
+        view = partial(_write_like, form, words)
+        return whole._replace(wanted=" ".join(words), kind=str, view=view)
+    if wanted == NO_VALUE:  # the notation reads it as a name, but people mean no value by it
+        return whole._replace(
+            wanted=wanted, view=lambda value: NO_VALUE if value is None else value
+        )
+    return whole._replace(wanted=wanted)
+
+
+def _locate_comparison(node: Role, field: str) -> FieldCondition:
+    """Return a comparison of a field that has no expected value yet. Raises BadInput."""
+    found = _locate_field(node, field)
     if found is None:
         known = [dotted((*path, name)) for path, part in stack(node) for name in part.names()]
-        raise BadInput(describe_unknown(f"field of {pid}", field, [*known, "output"]))
+        raise BadInput(describe_unknown(f"field of {node.pid}", field, [*known, "output"]))
     path, name = found
     kind = fields_of(type(part_of(node, path)))[name]
-    wanted = _parse_value(f"{pid}.{field}", line, kind, session)
-    return FieldCondition(pid, path, name, wanted, kind)
+    return FieldCondition(node.pid, path, name, None, kind)
+
+
+def _parse_entry(session: Session, whole: FieldCondition, typed: str, line: str) -> FieldCondition:
+    """Parse a comparison of one entry of a map. A missing entry equals `none`."""
+    what = f"{whole.pid}.{whole.name}[{typed}]"
+    if get_origin(whole.kind) is not Map:
+        raise BadInput(f"{what}: {whole.name} is not a map; compare it as a whole")
+    key_kind, kind = get_args(whole.kind)
+    key = _parse_value(what, typed, key_kind, session)
+    check_node_names(session, whole._replace(wanted=key, kind=key_kind))
+    if line.strip() == NO_VALUE:
+        view = partial(_get_entry, key, NO_VALUE)
+        return whole._replace(wanted=NO_VALUE, kind=str, view=view)
+    try:
+        wanted = _parse_value(what, line, kind, session)
+    except BadInput:
+        if (form := _find_short_form(session, whole)) is None:
+            raise
+        word, *more = _parse_pattern(what, form, line)
+        if more:
+            raise BadInput(f"{what}: an entry is one word, not {line}") from None
+        return whole._replace(wanted=word, kind=str, view=partial(_write_entry, form, key, word))
+    return whole._replace(wanted=wanted, kind=kind, view=partial(_get_entry, key, None))
+
+
+def _get_entry(key: Any, missing: Any, entries: Map[Any, Any]) -> Any:
+    entry = entries.get(key)
+    return missing if entry is None else entry
+
+
+def _find_short_form(session: Session, field: FieldCondition) -> ShortForm | None:
+    declared = session.protocol.given_states
+    return declared.short_forms.get(field.name) if declared and not field.path else None
+
+
+def _parse_pattern(what: str, form: ShortForm, line: str) -> list[str]:
+    """Return the words of a short form as the protocol writes them, keeping each `*`."""
+    typed = line.strip().strip("\"'").split()
+    example = form.example.split()
+    # The example's words stand in for the wildcards, so that the other words are checked.
+    stand_ins = chain(example, repeat(example[-1]))
+    valid = [a if a != ANY_WORD else b for a, b in zip(typed, stand_ins, strict=False)]
+    try:
+        words = form.write(read_short_form(form, " ".join(valid))).split()
+    except BadInput as error:
+        raise BadInput(f"{what}: {error.sentence}") from None
+    return _mask(words, typed)
+
+
+def _mask(words: list[str], pattern: list[str]) -> list[str]:
+    """Replace the words at the positions of a pattern's wildcards, if the lengths are equal."""
+    if len(words) != len(pattern):
+        return words
+    return [ANY_WORD if b == ANY_WORD else a for a, b in zip(words, pattern, strict=True)]
+
+
+def _write_like(form: ShortForm, pattern: list[str], value: Any) -> str:
+    written = form.write(value)
+    return " ".join(_mask(written.split(), pattern)) if value else written
+
+
+def _write_entry(form: ShortForm, key: Any, word: str, entries: Map[Any, Any]) -> str | None:
+    return _write_like(form, [word], Map({key: entries[key]})) if key in entries else None
 
 
 def _normalise_output(session: Session, line: str) -> str | None:
