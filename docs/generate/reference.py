@@ -64,6 +64,7 @@ and a test compares it with the program.
 
 CONDITIONS = (
     "p1.phase == done", "Promise in flight", "a1 down", "p1 decided", "agreement violated",
+    "p1.round >= 2", "a1.accepted == * X",
 )  # fmt: skip
 
 CONFIG = """\
@@ -140,7 +141,10 @@ def reference() -> str:
         "### On the screen only\n",
         "These commands, and the action names in the tables below, can also be typed after `:`.\n",
         format_table(("Line", "What happens"), ((f"`{line}`", told) for line, told in SCREEN_HELP)),
-        f"Examples of conditions: {', '.join(f'`{condition}`' for condition in CONDITIONS)}.\n",
+        f"Examples of conditions: {', '.join(f'`{condition}`' for condition in CONDITIONS)}.",
+        "`and` and `or` join conditions. `p1.log[3]` is one entry of a map, or `none`.",
+        "Logs and votes can be compared in their [short forms](scenarios.md#given-states), with",
+        "`*` for any word.\n",
         "Searches may end with [options](#search-options), as in `search crashes=2 time=any`.\n",
         "## Search options\n",
         SEARCH_OPTIONS,

@@ -32,6 +32,7 @@ and about {hours} hours. Each week goes from the normal case to a failure, its f
 It assumes programming, and no knowledge of distributed systems. `playground tutorial` teaches the
 keys that the exercises need. `N` opens the next lesson, and the
 [menu](screen.md#choose-something-to-play) remembers what you have finished.
+To test an answer of your own, see [Check an exam question](exam_questions.md).
 
 The path, the lessons and their questions are model-written; no lecturer or student has checked
 them. The minutes are estimates, not measured with a class: the text at {words} words a minute,

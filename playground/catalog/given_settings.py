@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from types import NoneType
+from typing import TYPE_CHECKING, Any, get_args
 
 from playground.catalog.arguments import as_notation
 from playground.catalog.modules import report_errors
@@ -13,11 +14,13 @@ from playground.protocol import Nodes, Role
 from playground.protocol.accidents.calls import supervise
 from playground.protocol.execution import with_fields
 from playground.protocol.given import GivenStates, ShortForm, Stated, Unreachable
-from playground.text.errors import BadInput, describe_unknown
+from playground.text.errors import BadInput, describe_unknown, suggest_choice
 from playground.text.notation import fields_of, parse_value
 
 if TYPE_CHECKING:
     from playground.catalog.catalog import ProtocolFile
+
+NO_VALUE = "none"
 
 
 def flatten_setup(protocol: ProtocolFile, setup: Mapping[str, Any]) -> dict[str, Any]:
@@ -101,21 +104,26 @@ def _read_variable(protocol: ProtocolFile, nodes: Mapping[str, Role], name: str,
         raise BadInput(describe_unknown("node", pid, nodes))
     allowed = [each for each in declared.variables if each in nodes[pid].variables()]
     if variable not in allowed:
-        raise BadInput(describe_unknown(f"variable that can be given to {pid}:", variable, allowed))
+        fix = suggest_choice(variable, allowed) if allowed else f"no variable of {pid} can"
+        raise BadInput(f"{name} can't be given; {fix}")
     form = declared.short_forms.get(variable)
     try:
         typed = _spell_value(value, form)
-        notation = partial(parse_value, typed, fields_of(type(nodes[pid]))[variable])
-        if form is None:
-            return notation(protocol.classes)
-        try:
-            return read_short_form(form, typed)
-        except BadInput as error:
-            with suppress(BadInput):
-                return notation(protocol.classes)
-            raise error from None
+        return _parse_text(protocol, typed, fields_of(type(nodes[pid]))[variable], form)
     except BadInput as error:
         raise BadInput(f"{name}: {error.sentence}") from None
+
+
+def _parse_text(protocol: ProtocolFile, typed: str, kind: Any, form: ShortForm | None) -> Any:
+    """Parse a value in the notation, or else in its short form."""
+    if typed.strip() == NO_VALUE and NoneType in get_args(kind):
+        return None
+    try:
+        return parse_value(typed, kind, protocol.classes)
+    except BadInput:
+        if form is None:
+            raise
+        return read_short_form(form, typed)
 
 
 def _spell_value(value: Any, form: ShortForm | None) -> str:

@@ -143,6 +143,7 @@ def command(
         print_json(result.report())
     else:
         _print_result(result, save if saved else None, verbose)
+        shared.print_given(session, not result.violation)
         shared.print_mask(session, target)
     if result.stopped == "interrupt":
         return 130

@@ -99,6 +99,7 @@ def _print_json(names: list[str], until: Until | None, seed: int | None) -> int:
 def scenario_json(name: str, until: Until | None = None, seed: int | None = None) -> dict[str, Any]:
     """Return the run of a scenario as one JSON object. Raises BadInput."""
     from playground.formats.export.playback_json import report
+    from playground.session.given import report_given
 
     playback = open_playback(name, seed)
     compared: list[Expectation] = []
@@ -109,7 +110,8 @@ def scenario_json(name: str, until: Until | None = None, seed: int | None = None
     except KeyboardInterrupt:
         sentence = f"Interrupted at step {playback.place}."
         raise PartialResult(sentence, report(name, playback, compared)) from None
-    return report(name, playback, compared) | playback.session.mask.report()
+    session = playback.session
+    return report(name, playback, compared) | session.mask.report() | report_given(session.given)
 
 
 def print_playback(

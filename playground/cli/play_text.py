@@ -16,7 +16,6 @@ from playground.cli.narrate import (
 from playground.cli.out import describe_cost, terminal_width
 from playground.cli.styled_out import PIPE_COLUMNS, StyledPrinter
 from playground.cli.trace_text import TracePrinter
-from playground.session.given import NOT_PROVED_REACHABLE
 from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback, PlayedStep
 from playground.session.state import cost
@@ -81,7 +80,7 @@ class PlaybackPrinter:
         title = f"{add_full_stop(scenario.title)} A scenario of {scenario.protocol}."
         self._out.print_line(line((title, "bold")))
         if given := self._playback.session.given:
-            for sentence in (*given.describe(), NOT_PROVED_REACHABLE):
+            for sentence in (*given.describe(), given.describe_reachability()):
                 self._out.print_sentence(sentence, "dim")
 
     def _print_step(self, played: PlayedStep) -> None:

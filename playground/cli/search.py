@@ -13,6 +13,7 @@ import typer
 
 from playground.cli import search_options as flags
 from playground.cli import search_shared as shared
+from playground.cli import search_way
 from playground.cli.options import JSON, Asks, SetOptions, Target, Verbose
 from playground.cli.out import print_json, print_text
 from playground.search.option_table import OPTIONS
@@ -20,7 +21,6 @@ from playground.text.errors import BadInput
 from playground.text.shell import quote
 
 if TYPE_CHECKING:
-    from playground.model_checker.result import Progress
     from playground.portfolio.outcome import PortfolioOutcome
 
 
@@ -32,6 +32,8 @@ def command(
     ask: Asks = None,
     until: flags.Until = 0,
     property_: flags.Properties = None,
+    way: flags.Way = None,
+    do: flags.Commands = None,
     auth: flags.Auth = "",
     save: flags.Save = None,
     force: flags.Force = False,
@@ -45,6 +47,7 @@ def command(
     --auto is the most thorough check: it also raises the bounds, and checks the goals.
     If --property names a goal, look for states from which it is unreachable, and for livelocks.
     Exits with 0 if no violation is found, with 1 if one is, and with 2 on bad input.
+    With --way, it exits with 0 if the condition is possible, 1 if impossible, and 3 if unknown.
     """
     from playground.portfolio.check import check_protocol
     from playground.search.failing_run import FailingRun
@@ -56,26 +59,40 @@ def command(
     if ask:
         typed |= {GIVEN_INPUTS}
     options = SearchOptions.of(values, properties=tuple(property_ or ()), given=typed)
+    if do and way is None:
+        raise BadInput("--do needs --way; otherwise put the commands in a scenario")
+    start = until if way is None or _is_typed(ctx, "until") else None
     session, asked, spent = shared.starting_point(
-        target, set_ or [], ask or [], until, auth, options.bounds
+        target, set_ or [], ask or [], start, auth, options.bounds
     )
     options = replace(options, asks=asked)
     if session.world.time is None and (given["grain"] or given["horizon"]):
         raise BadInput(f"{target}: this model has no clocks; leave out --horizon and --grain")
     try:
+        if way is not None:
+            question = search_way.Question(target, way, tuple(do or ()), options.deduct_time(spent))
+            return search_way.answer(session, question, save, verbose, as_json)
         # The redirection keeps a protocol's print() calls out of the report.
-        with shared.progress_line(_format_progress) as progress, redirect_stdout(sys.stderr):
+        with shared.progress_line(shared.format_progress) as progress, redirect_stdout(sys.stderr):
             found = check_protocol(session, options, progress, spent)
     except FailingRun as failing:
         return shared.print_exception(failing, save, verbose, as_json)
+    return _report(ctx, found, save, verbose, as_json)
+
+
+def _report(
+    ctx: typer.Context, found: PortfolioOutcome, save: Path | None, verbose: bool, as_json: bool
+) -> int:
+    """Save and print the outcome, and return the exit status."""
+    session = found.search.session
     saved = not found.result.violation or shared.try_saving(found.save, save)
-    shared.warn_if_unsaved(save, force, found.result.violation is not None)
+    shared.warn_if_unsaved(save, ctx.params["force"], found.result.violation is not None)
     again = _spell_command(ctx, found)
     if as_json:
         report = found.report()
         if again:
             report["auto"]["command"] = again
-        if given["fast"]:  # scripts that pass it may read this key
+        if ctx.params["fast"]:  # scripts that pass it may read this key
             report["odds_of_a_miss"] = 0.0
         print_json(report)
     else:
@@ -84,7 +101,8 @@ def command(
             print_text()
             print_text("To repeat this search:")
             print(f"  {again}")  # unwrapped, so that it can be pasted
-        shared.print_mask(session, target)
+        shared.print_given(session, not found.result.violation)
+        shared.print_mask(session, ctx.params["target"])
     if found.is_interrupted:
         return 130
     if found.result.stopped == "cluster":
@@ -137,14 +155,6 @@ def _spell_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:
     for ask in found.options.asks if has_own_inputs else ():
         words += ["--ask", spell_action(found.session, ask).removeprefix("ask ")]
     return " ".join(map(quote, words))
-
-
-def _format_progress(p: Progress) -> str:
-    from playground.model_checker.result import FuzzingProgress
-
-    if isinstance(p, FuzzingProgress):
-        return f"random runs, {p.transitions:,} steps"
-    return f"{p.states:,} states, {p.rate:,.0f} a second, depth {p.depth}, {p.frontier:,} queued"
 
 
 def _print_result(outcome: PortfolioOutcome, save: Path | None, fuzz: str, verbose: bool) -> None:

@@ -40,6 +40,17 @@ Until = Annotated[Any, until_option("Play the scenario up to step N, and search 
 Properties = Annotated[
     list[str] | None, option("--property P", "Check only this property. Repeatable.")
 ]
+Way = Annotated[
+    str | None,
+    option(
+        "--way CONDITION",
+        "Instead, ask whether a condition such as 'p2.state == leader' can follow the script.",
+    ),
+]
+Commands = Annotated[
+    list[str] | None,
+    option("--do COMMAND", "With --way: first run a command such as 'crash p1'. Repeatable."),
+]
 Auth = Annotated[
     str, option("--auth none|channel|mac|sig", "Override the protocol's message authentication.")
 ]

@@ -22,7 +22,7 @@ from playground.text.writing import refuse_overwrite
 
 if TYPE_CHECKING:
     from playground.core import Ask
-    from playground.model_checker.result import Bounds
+    from playground.model_checker.result import Bounds, Progress
     from playground.protocol import Model
     from playground.search.failing_run import FailingRun
     from playground.search.sentences import Sentence
@@ -50,10 +50,11 @@ def check_options(time: float, save: Path | None, force: bool) -> None:
 
 
 def starting_point(
-    target: str, sets: list[str], lines: list[str], until: Until, auth: str, bounds: Bounds
+    target: str, sets: list[str], lines: list[str], until: Until | None, auth: str, bounds: Bounds
 ) -> tuple[Session, tuple[Ask, ...], float]:
     """Return the session to search from, the inputs that the search may submit, and the seconds
-    of the time limit that setting up a large cluster has used.
+    of the time limit that setting up a large cluster has used. If `until` is None, it starts at
+    the end of a scenario's script.
     """
     from playground.catalog import catalog, scenario
     from playground.catalog.program_names import is_program
@@ -78,7 +79,8 @@ def starting_point(
     if sets:
         raise BadInput(f"{target} is a scenario and has its own setup; leave out --set")
     playback = Playback(scenario.load(scenarios.find(target)))
-    playback.numbering.check(until, target)
+    if until is not None:
+        playback.numbering.check(until, target)
     for _ in playback.play(until):
         pass
     asked = parse_inputs(playback.session, lines) if lines else remaining_inputs(playback)
@@ -138,6 +140,14 @@ def progress_line(describe: Callable[[P], str]) -> Iterator[Callable[[P], None]]
         yield lambda p: bar.update(task, description=describe(p))
 
 
+def format_progress(p: Progress) -> str:
+    from playground.model_checker.result import FuzzingProgress
+
+    if isinstance(p, FuzzingProgress):
+        return f"random runs, {p.transitions:,} steps"
+    return f"{p.states:,} states, {p.rate:,.0f} a second, depth {p.depth}, {p.frontier:,} queued"
+
+
 def print_sentences(sentences: Iterable[Sentence]) -> None:
     for text, tone, indent in sentences:
         print_text(text, tone, indent, hang=2)
@@ -149,10 +159,25 @@ def print_mask(session: Session, target: str) -> None:
         print_text(session.mask.describe("file" if scenarios.exists(target) else "shell"), "warn")
 
 
+def print_given(session: Session, is_clean: bool) -> None:
+    """End a report with the given state that it is about, and what a clean result assumes."""
+    from playground.session.given import NO_OLD_MESSAGES
+
+    if session.given is None:
+        return
+    print_text()
+    for sentence in session.given.describe():
+        print_text(sentence, hang=2)
+    print_text(session.given.describe_reachability(), hang=2)
+    if is_clean:
+        print_text(NO_OLD_MESSAGES, "warn", hang=2)
+
+
 def print_exception(failing: FailingRun, save: Path | None, verbose: bool, as_json: bool) -> int:
     """Report a handler's exception with the run that leads to it, and return the exit status."""
     from playground.cli.counterexample_text import print_trace
     from playground.search.save_run import save_failing_run
+    from playground.session.given import MAYBE_UNREACHABLE
 
     status = print_error(str(failing), 2)
     if as_json:
@@ -161,6 +186,8 @@ def print_exception(failing: FailingRun, save: Path | None, verbose: bool, as_js
         print_text("The run that leads to the exception:")
         print_trace(failing.run, verbose)
         print_text(f"Step {failing.run.steps.stop} raises it: {failing.trace[-1]}")
+        if failing.run.session.given:
+            print_text(MAYBE_UNREACHABLE, "warn")
         if save is not None and try_saving(lambda path: save_failing_run(failing, path), save):
             print_text(
                 f"Saved as {save}, without the last step; playground {quote(str(save))} opens it."

@@ -295,7 +295,7 @@ def _build_stall_finding(session: Session, stall: Stall, minimal: bool) -> Findi
         "dead_end" if dead_end else "no_progress",
         goal,
         add_complaint(goal, session.world, DEAD_END if dead_end else why),
-        Blame.of(is_guaranteed(world.rules.model, goal), left),
+        Blame.of(is_guaranteed(world.rules.model, goal), left, world.rules.given),
         steps.start - 1,
         minimal,
         session,

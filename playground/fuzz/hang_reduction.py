@@ -97,7 +97,8 @@ def _build_finding(session: Session, goal: Property, trace: tuple[Action, ...]) 
     replay_actions(session, trace)
     why = add_complaint(goal, session.world, DEAD_END)
     left = [each.breach for each in session.state.outside if each.breach.assumption in goal.needs]
-    found = Finding("dead_end", goal, why, Blame.of(True, left), first, False, session)
+    blamed = Blame.of(True, left, session.world.rules.given)
+    found = Finding("dead_end", goal, why, blamed, first, False, session)
     found = replace(found, actions=trace)
     if not any(isinstance(action, Drop) for action in trace):
         return found

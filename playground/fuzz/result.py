@@ -25,6 +25,7 @@ from playground.search.save_run import (
 )
 from playground.search.saved_scenario import build_scenario
 from playground.search.syntax import SHELL, Syntax
+from playground.session.given import report_given
 from playground.session.playback.save import write
 from playground.session.session import Session
 from playground.text.english import format_count, join_words
@@ -212,6 +213,7 @@ class FuzzResult:
             "not_checked": self.unchecked,
             "workload_goals": list(self.workload_goals),
             **self.session.mask.report(),
+            **report_given(self.session.given),
             **({"cluster_problems": [*self.cluster_problems]} if self.cluster_problems else {}),
             **({"complaints": list(self.complaints)} if self.complaints else {}),
             **(self._report_checks() if is_program(self.session.protocol.name) else {}),

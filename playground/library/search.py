@@ -289,7 +289,8 @@ def _save(
         end = copy_session(session)
         replay_actions(end, broken.trace)
         is_bug = any(b.property == broken.property.name for b in bugs(end.state, end.properties))
-        found = SearchOutcome(session, result, broken.trace, blame=Blame(is_bug))
+        blamed = Blame(is_bug, given=session.world.rules.given)
+        found = SearchOutcome(session, result, broken.trace, blame=blamed)
         save_counterexample(found, check_destination(path, found.counterexample))
 
 

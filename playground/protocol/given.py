@@ -40,6 +40,11 @@ class ShortForm(Record):
     example: str
 
 
+def is_ordinal(word: str) -> bool:
+    """Return whether a word is a number from 1 to 999,999, as terms and rounds are."""
+    return word.isascii() and word.isdecimal() and len(word) <= 6 and int(word) > 0
+
+
 class GivenStates(Record):
     """Declares that a scenario's `[setup]` may state variables of the protocol's nodes.
 
@@ -47,6 +52,7 @@ class GivenStates(Record):
     complete     returns the nodes with the variables that the stated ones imply
     past         returns the events and earlier states that the complete nodes imply
     short_forms  the variables that have a notation of their own
+    is_exact     returns whether, for these nodes, every unreachable state is refused
 
     `complete` and `past` raise Unreachable for a state that contradicts itself, and ValueError for
     one that can't be given.
@@ -56,3 +62,4 @@ class GivenStates(Record):
     complete: Callable[[Nodes, Stated], Nodes]
     past: Callable[[Nodes], Past]
     short_forms: Map[str, ShortForm] = Map()
+    is_exact: Callable[[Nodes], bool] | None = None

@@ -75,7 +75,7 @@ def find_violation(
         found = _shrink_traitors(session.world, found)
     outcome, behaviour = _build_outcome(session, options, found), found.result.behaviour
     if (missed := found.result.violation) and _is_owed_dead_end(outcome, missed):
-        outcome = replace(outcome, blame=Blame(True))
+        outcome = replace(outcome, blame=Blame(True, given=session.world.rules.given))
     unforged = find_unforged_kinds(behaviour) if outcome.forging and behaviour else ()
     return replace(outcome, unforged=unforged)
 
@@ -130,7 +130,7 @@ def find_path(
         doc=f"{goal.name} is reached",
     )
     with _open_driver(session, (never,), options, progress) as driver:
-        found = _search_within_limits(session, driver, lambda d: d.check_safety((never,)))
+        found = _search_within_limits(session, driver, lambda d: d.verify((never,), False))
     return _build_outcome(session, options, found)
 
 

@@ -18,6 +18,7 @@ from playground.search.folding import Counterexample, fold_run
 from playground.search.idle_options import list_idle_options
 from playground.search.options import SearchOptions
 from playground.search.saved_scenario import build_scenario
+from playground.session.given import report_given
 from playground.session.session import Session
 from playground.session.verdicts import Blame
 from playground.text.errors import BadInput
@@ -137,6 +138,7 @@ class SearchOutcome:
             "untried": list(result.untried),
             "assumed": list(result.assumed),
             **self.session.mask.report(),
+            **report_given(self.session.given),
             **({"no_effect": idle} if idle else {}),
             **({"auto": self.auto.to_json()} if self.auto else {}),
             **({"cluster_problems": [*result.cluster_problems]} if result.cluster_problems else {}),

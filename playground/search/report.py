@@ -20,6 +20,7 @@ from playground.search.request import SearchRequest, default_limits, format_limi
 from playground.search.sentences import Sentence
 from playground.search.syntax import SCREEN
 from playground.session.branch import Branch
+from playground.session.given import NO_OLD_MESSAGES
 from playground.session.session import Session
 from playground.text.english import format_count, join_words
 from playground.text.errors import BadInput
@@ -105,6 +106,8 @@ def _assemble(
     if found.result.violation is None:
         bounds = sentences.describe_scope(found) if found.auto else _list_limits(session, request)
         grounds.insert(0, Sentence(f"Bounds: {bounds}."))
+        if session.given:
+            grounds.insert(0, Sentence(NO_OLD_MESSAGES, "warn"))
     grounds = [*list_warnings(session, request), *grounds, *sentences.describe_effort(found)]
     first = session.state.step
     return SearchReport(

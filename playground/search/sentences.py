@@ -285,7 +285,7 @@ def _describe_completeness(found: SearchOutcome, syntax: Syntax) -> Iterator[Sen
         yield Sentence(f"{verdict}: no violation {describe_bounds(found)}.", "good")
         if result.proof:
             sets = f"{result.proof:,} sets of states"
-            yield Sentence(f"Proved for {_name_inputs(found)}, by {sets} that cover these runs.")
+            yield Sentence(f"Proved for {name_inputs(found)}, by {sets} that cover these runs.")
         if result.shifted:
             states = f"{result.shifted:,} states"
             yield Sentence(f"{states} were merged with others up to a shift of ballots.")
@@ -309,7 +309,7 @@ def _describe_completeness(found: SearchOutcome, syntax: Syntax) -> Iterator[Sen
             yield Sentence(f"No proof for the remaining states: {result.no_proof}.")
 
 
-def _name_inputs(found: SearchOutcome) -> str:
+def name_inputs(found: SearchOutcome) -> str:
     asks = found.options.asks
     if not asks:
         return "runs without further inputs" if _has_past(found) else "runs without inputs"

@@ -46,10 +46,10 @@ class Blame(NamedTuple):
     given: bool = False
 
     @classmethod
-    def of(cls, guaranteed: bool, breaches: Sequence[Breach]) -> Blame:
+    def of(cls, guaranteed: bool, breaches: Sequence[Breach], given: bool = False) -> Blame:
         """Blame these breaches, or else the protocol if the model guarantees the property."""
         left = tuple(describe_breaches(breaches))
-        return cls(guaranteed and not left, left, nouns=name_breaches(breaches))
+        return cls(guaranteed and not left, left, nouns=name_breaches(breaches), given=given)
 
     def clause(self) -> str:
         """Say whether the violation is a bug, and why. Every report uses these words."""

@@ -26,10 +26,6 @@ NO_OLD_MESSAGES = (
 )
 """The caveat of every claim that something can't follow a given state."""
 
-NOT_PROVED_REACHABLE = (
-    "The given state violates no property. That does not prove that a run reaches it."
-)
-
 MAYBE_UNREACHABLE = "Either the protocol is at fault, or the given state is unreachable."
 
 
@@ -40,14 +36,19 @@ class GivenValue(Record):
     variable: str
     value: str
 
+    @property
+    def name(self) -> str:
+        return f"{self.pid}.{self.variable}"
+
 
 class GivenState(Record):
     """The state from which a session starts, if its set-up states any variables.
 
     stated     the variables of the set-up
     filled     the variables that they imply
-    earlier    values that variables must have had before, for a run to reach the state
+    earlier    overwritten values through which a run can reach the state
     untouched  the nodes of which nothing was stated
+    is_proved  some run is known to reach the state
     past       the events and earlier states that the state implies
     """
 
@@ -55,24 +56,35 @@ class GivenState(Record):
     filled: tuple[GivenValue, ...]
     earlier: tuple[GivenValue, ...]
     untouched: tuple[Pid, ...]
+    is_proved: bool
     past: tuple[tuple[Pid, Event | Role], ...]
 
     def describe(self) -> list[str]:
         """Return one sentence for each of: the stated values, those filled in, and the rest."""
-        groups = {"Given": self.stated, "Filled in": self.filled, "Implied earlier": self.earlier}
+        groups = {"Given": self.stated, "Filled in": self.filled, "Assumed earlier": self.earlier}
         sentences = [f"{head}: {_join_values(each)}." for head, each in groups.items() if each]
         nobody = f" Nothing was given for {', '.join(self.untouched)}." if self.untouched else ""
         rest = "All other variables are as in a new node, and no message is in flight."
         return [*sentences, rest + nobody]
 
-    def report(self) -> dict[str, Any]:
-        """Return the JSON object `given`."""
-        return {
-            "stated": {f"{v.pid}.{v.variable}": v.value for v in self.stated},
-            "filled": {f"{v.pid}.{v.variable}": v.value for v in self.filled},
-            "earlier": [{f"{v.pid}.{v.variable}": v.value} for v in self.earlier],
-            "old_messages": False,
-        }
+    def describe_reachability(self) -> str:
+        if self.is_proved:
+            return "The given state can occur: some run reaches it."
+        return "The given state violates no property. That does not prove that a run reaches it."
+
+
+def report_given(given: GivenState | None) -> dict[str, Any]:
+    """Return the JSON key `given`, or no key for a run from the initial state."""
+    if given is None:
+        return {}
+    report = {
+        "stated": {each.name: each.value for each in given.stated},
+        "filled": {each.name: each.value for each in given.filled},
+        "earlier": [{each.name: each.value} for each in given.earlier],
+        "proved_reachable": given.is_proved,
+        "assumption": NO_OLD_MESSAGES,
+    }
+    return {"given": report}
 
 
 def _join_values(values: Iterable[GivenValue]) -> str:
@@ -105,6 +117,7 @@ def read_given(protocol: ProtocolFile, nodes: Nodes, setup: Mapping[str, Any]) -
         tuple(value for value in changed if (value.pid, value.variable) not in stated),
         tuple(value for now, then in states for value in _list_changes(declared, now, then)),
         tuple(pid for pid in by_pid if pid not in dict(stated)),
+        declared.is_exact is not None and declared.is_exact(nodes),
         past,
     )
 

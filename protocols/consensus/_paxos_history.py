@@ -11,7 +11,6 @@ given vote discards the arrangements that do not permit its value. If none is le
 """
 
 from collections.abc import Iterator, Mapping
-from contextlib import suppress
 from itertools import combinations
 
 from playground.protocol import Pid, majority
@@ -28,10 +27,10 @@ Ballot numbers are left out, because P2c depends only on their order.
 """
 
 Histories = dict[Arrangement, Votes]
-"""The fewest overwritten votes that lead to each arrangement."""
+"""Overwritten votes, as few as were found, that lead to each arrangement."""
 
-MAX_ARRANGEMENTS = 300_000
-"""How many arrangements may be tried, which takes about two seconds."""
+MAX_ARRANGEMENTS = 100_000
+"""How many arrangements may be tried, which takes a few seconds."""
 
 
 class HistorySearch:
@@ -45,6 +44,7 @@ class HistorySearch:
         self.last = last
         self.promised = promised
         self.rounds = rounds
+        self.quorum = majority([*promised])
         self.tried = 0
 
     def find_overwritten(self) -> Votes:
@@ -53,8 +53,10 @@ class HistorySearch:
             if n == m:
                 raise Unreachable(f"ballot {n[0]} of {n[1]} has two values, {value} and {other}")
         for most_voters in (0, 1):  # nearly all states need none or few, which is far quicker
-            with suppress(Unreachable):
+            try:
                 return self.search(most_voters)
+            except Unreachable:
+                continue
         return self.search(len(self.last))
 
     def search(self, most_voters: int) -> Votes:
@@ -62,11 +64,13 @@ class HistorySearch:
         histories: Histories = {(): ()}
         previous: Ballot = (0, "")
         for n, value in sorted(set(self.last.values())):
+            newest = histories  # the older ones have had their turn, with no fewer acceptors
             for unseen in self.list_ballots_between(previous, n):
-                further = self.add_ballot(histories, unseen, most_voters)
-                if len(further) == len(histories):
-                    break  # the later ballots of this gap can't add anything either
-                histories = further
+                further = self.add_ballot(newest, unseen, most_voters)
+                newest = {each: votes for each, votes in further.items() if each not in histories}
+                if not newest:
+                    break
+                histories = histories | newest
             histories = self.add_given_ballot(histories, (n, value), most_voters)
             previous = n
         return min(histories.values(), key=len)
@@ -78,8 +82,8 @@ class HistorySearch:
                     yield number, pid
 
     def add_ballot(self, histories: Histories, n: Ballot, most_voters: int) -> Histories:
-        """Add the outcomes of a ballot of which no vote is left."""
-        further = dict(histories)
+        """Return the outcomes of a ballot of which no vote is left."""
+        further: Histories = {}
         values = sorted({value for later, value in self.last.values() if later > n})
         for arrangement, votes in histories.items():
             for value in values:
@@ -106,12 +110,11 @@ class HistorySearch:
         """Return whether a majority can promise the ballot, and report this value or none."""
         n, value = proposal
         able = {pid for pid, promised in self.promised.items() if promised >= n}
-        needed = majority([*self.promised])
         for voters, voted in reversed(arrangement):
-            if voted == value and able & voters and len(able) >= needed:
+            if voted == value and able & voters and len(able) >= self.quorum:
                 return True
             able -= voters  # a majority with one of them would report their value
-        return len(able) >= needed
+        return len(able) >= self.quorum
 
     def cast(
         self, found: Histories, before: Arrangement, votes: Votes, proposal: Proposal, most: int
@@ -123,8 +126,22 @@ class HistorySearch:
             for overwritten in combinations(later, size):
                 self.count_arrangement()
                 after = add_votes(before, frozenset({*keepers, *overwritten}), proposal[1])
-                history = (*votes, *((pid, proposal) for pid in overwritten))
-                found[after] = min(found.get(after, history), history, key=len)
+                if not overwritten or self.keeps_later_values(after, proposal[0]):
+                    history = (*votes, *((pid, proposal) for pid in overwritten))
+                    found[after] = min(found.get(after, history), history, key=len)
+
+    def keeps_later_values(self, arrangement: Arrangement, n: Ballot) -> bool:
+        """Return whether the values of the given votes after ballot n can still be proposed.
+
+        A value that no majority permits never returns. Each value that no acceptor holds takes a
+        further voter, and needs a majority without any vote.
+        """
+        needed = {value for later, value in self.last.values() if later > n}
+        missing = needed - {value for _, value in arrangement}
+        blank = len(self.promised) - sum(len(voters) for voters, _ in arrangement)
+        if missing:
+            return blank - (len(missing) - 1) >= self.quorum
+        return all(self.permits(arrangement, (n, value)) for value in needed)
 
     def count_arrangement(self) -> None:
         self.tried += 1

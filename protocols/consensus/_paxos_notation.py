@@ -1,9 +1,7 @@
 """Ballots as Ongaro's lectures write them: 7.1 is round 7 of proposer p1, and 7.1 X a proposal."""
 
-import re
-
 from playground.protocol import Map
-from playground.protocol.given import ShortForm
+from playground.protocol.given import ShortForm, is_ordinal
 from protocols.consensus._paxos_history import Ballot, Proposal
 
 NO_BALLOT: Ballot = (0, "none")
@@ -13,10 +11,11 @@ def read_ballot(typed: str) -> Ballot:
     """Read a ballot. A bare number, as many exams use, is a round of p1."""
     if typed in ("0", "none"):
         return NO_BALLOT
-    match = re.fullmatch(r"([1-9][0-9]{0,5})(?:\.p?([1-9][0-9]{0,3}))?", typed)
-    if match is None:
+    number, dot, proposer = typed.partition(".")
+    proposer = proposer.removeprefix("p") if dot else "1"
+    if not (is_ordinal(number) and is_ordinal(proposer)):
         raise ValueError(f"{typed!r} is not a ballot, which is a round and a proposer from 1 on")
-    return int(match[1]), f"p{match[2] or 1}"
+    return int(number), f"p{int(proposer)}"
 
 
 def write_ballot(n: Ballot) -> str:
@@ -26,10 +25,10 @@ def write_ballot(n: Ballot) -> str:
 def read_proposal(typed: str) -> Proposal | None:
     if typed == "none":
         return None
-    match = re.fullmatch(r"\(? ?([\w.]+)(?: ?, ?| )([\w-]+) ?\)?", typed)
-    if match is None or read_ballot(match[1]) == NO_BALLOT:
-        raise ValueError(f"{typed!r} is not a ballot followed by a value of one word, nor none")
-    return read_ballot(match[1]), match[2]
+    words = typed.strip("()").replace(",", " ").split()
+    if len(words) != 2 or not words[1].isalnum() or read_ballot(words[0]) == NO_BALLOT:
+        raise ValueError(f"{typed!r} is not a ballot followed by a value of letters and digits")
+    return read_ballot(words[0]), words[1]
 
 
 def write_proposal(proposal: Proposal | None) -> str:

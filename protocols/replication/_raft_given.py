@@ -3,12 +3,11 @@
 The checks are necessary conditions. A state that passes them may still be unreachable.
 """
 
-import re
 from dataclasses import replace
 from itertools import combinations, pairwise
 
 from playground.protocol import Map, Nodes, Pid, majority
-from playground.protocol.given import GivenStates, Past, ShortForm, Stated, Unreachable
+from playground.protocol.given import GivenStates, Past, ShortForm, Stated, Unreachable, is_ordinal
 from playground.protocol.logs import Committed, Slot, Submit
 from protocols.replication._raft_basic import BasicServer, Beat, Entry, Term, _given_command
 
@@ -19,9 +18,11 @@ MAX_SLOTS = 100
 
 def read_log(typed: str) -> Map[Slot, Entry]:
     """Read a row of terms. Entries with the same slot and term are equal, as Log Matching says."""
-    words = [] if typed == "empty" else re.findall(r"[^\s,|\[\]]+", typed)
+    words = (
+        [] if typed == "empty" else typed.strip("[]").replace(",", " ").replace("|", " ").split()
+    )
     for word in words:
-        if not re.fullmatch(r"[1-9][0-9]{0,5}", word):
+        if not is_ordinal(word):
             raise ValueError(f"{word!r} is not a term: terms start at 1, and a log has no gaps")
     if len(words) > MAX_SLOTS:
         raise ValueError(f"a given log has at most {MAX_SLOTS} entries")
@@ -90,7 +91,7 @@ def check_commit_index(server: BasicServer, servers: Servers) -> None:
     if len(holders) < majority([*server.founders]):
         raise Unreachable(
             f"{server.pid} has committed slot {slot}, but no majority stores that entry; "
-            "give the logs of the other servers too"
+            "a log that is not given is empty"
         )
 
 
@@ -120,11 +121,12 @@ def fill_votes(servers: Servers, term: Term, stated: Stated) -> Servers:
     for leader in list_possible_leaders(servers, term):
         voters = [s.pid for s in servers if may_have_voted(s, leader, term, servers, stated)]
         if leader.pid in voters and len(voters) >= majority([*leader.founders]):
-            is_filled = {s.pid for s in servers if s.pid in voters and s.term == term}
-            return [replace(s, voted_for=leader.pid) if s.pid in is_filled else s for s in servers]
+            current = {s.pid for s in servers if s.pid in voters and s.term == term}
+            return [replace(s, voted_for=leader.pid) if s.pid in current else s for s in servers]
     raise Unreachable(
         f"term {term} has had a leader, but no majority can have voted for it: a voter adopts the "
-        "term, votes once in it, and refuses a log that is less up to date than its own"
+        "term, votes once in it, and refuses a log that is less up to date than its own (a server "
+        "whose term is not given has the highest given term)"
     )
 
 

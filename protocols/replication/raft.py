@@ -75,7 +75,9 @@ class Careful(PreVoting, Server):
 
 
 def setup(n: int = 3, spare: int = 0, noop: bool = True, prevote: bool = False) -> Nodes:
-    """Servers p1.. pn, and `spare` non-members that can be added to the cluster."""
+    """Servers p1.. pn, and `spare` non-members that can be added to the cluster. A setting such
+    as `p1.log = "1 1 4"` gives a server's state at the start.
+    """
     if n < 1 or spare < 0:
         raise ValueError("n must be at least 1, and spare at least 0")
     p, role = pids("p", n + spare), Careful if prevote else Server

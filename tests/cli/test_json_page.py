@@ -15,7 +15,8 @@ BUG = "paxos --set proposers=1 --set bug=decide_on_accept"
 
 NAMED_BY_THE_RUN = {
     "bounds", "fields", "histograms", "lanes", "measures", "messages", "per_decision",
-    "properties", "setups", "stable_writes_by_node", "state", "value", "verdicts",
+    "properties", "setups", "stable_writes_by_node", "state", "value", "verdicts", "stated",
+    "filled",
 }  # fmt: skip
 """Objects whose keys come from the protocol or the script."""
 
@@ -37,6 +38,7 @@ def list_keys(value: Any) -> Iterator[str]:
         "simulate paxos --runs 2 --histogram messages",
         "simulate paxos --vary acceptors=3,5",
         f"search {BUG} --auto",
+        "search raft --set p1.log=1 --way p1.term>1",
         f"fuzz {BUG} --jobs 1",
         "fuzz paxos --steps 100 --jobs 1",
         "compare cap_tour --until 1",

@@ -1,0 +1,126 @@
+"""Answers whether a condition can follow a session's state: possible, impossible or unknown."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any, Literal
+
+from playground.catalog.scenario import Scenario
+from playground.model_checker.result import Progress
+from playground.search import sentences
+from playground.search.counterexample import copy_session, replay_actions
+from playground.search.find import find_path
+from playground.search.folding import Counterexample, fold_run
+from playground.search.options import SearchOptions
+from playground.search.outcome import SearchOutcome
+from playground.search.saved_scenario import build_scenario
+from playground.search.sentences import Sentence
+from playground.search.syntax import SHELL
+from playground.session.blame import blame
+from playground.session.given import report_given
+from playground.session.playback.conditions import read
+from playground.session.session import Session
+from playground.text.english import join_words
+from playground.text.errors import BadInput
+from playground.text.property_names import name_in_sentence
+
+Answer = Literal["possible", "impossible", "unknown"]
+
+
+@dataclass(frozen=True)
+class Possibility:
+    """The result of a search for a run to a condition."""
+
+    condition: str
+    found: SearchOutcome
+
+    @property
+    def answer(self) -> Answer:
+        if self.found.result.violation:  # of the property that the condition never holds
+            return "possible"
+        return "impossible" if self.found.result.complete else "unknown"
+
+    @cached_property
+    def run(self) -> Counterexample:
+        """The run to the condition, if that is possible."""
+        session = copy_session(self.found.session)
+        first = session.state.step
+        replay_actions(session, self.found.actions)
+        return fold_run(session, first, None, may_reorder=False)  # which might miss the condition
+
+    def scenario(self) -> Scenario:
+        title = f"How {self.found.session.protocol.name} reaches a condition"
+        return build_scenario(self.run, title, f"Found by a search: {self.condition}.")
+
+    def describe(self) -> list[Sentence]:
+        """Return the answer in sentences, beginning with the verdict."""
+        match self.answer:
+            case "possible":
+                return [*self._describe_run()]
+            case "impossible":
+                unless = ", if there are no old messages" if self.found.session.given else ""
+                head = Sentence(f"Impossible within bounds{unless}: {self.condition}.", "good")
+                return [head, *self._describe_bounds()]
+            case "unknown":
+                head = Sentence(f"Unknown: no run to {self.condition} was found.", "warn")
+                return [head, self._describe_stop(), *self._describe_bounds()]
+
+    def _describe_run(self) -> Iterator[Sentence]:
+        already = "" if self.found.actions else " This already holds where the search starts."
+        yield Sentence(f"Possible: {self.condition}.{already}", "good")
+        end = self.run.session
+        if breaches := end.outside():
+            yield Sentence(f"The run is outside the model: {join_words(breaches)}.", "warn")
+        for broken in end.state.broken:
+            violated = end.protocol.property(broken.property)
+            cause = blame(end.state, violated, broken).sentence()
+            name = name_in_sentence(violated, short=True)
+            yield Sentence(f"The run violates the {name}: {broken.why}. {cause}", "warn")
+
+    def _describe_stop(self) -> Sentence:
+        if self.found.options.walks:
+            return Sentence("Random walks do not cover every run.")
+        advice = "Raise that limit, or fire the timers that matter with --do and add --timers 0."
+        return Sentence(f"{sentences.describe_stop(self.found, SHELL)}. {advice}")
+
+    def _describe_bounds(self) -> Iterator[Sentence]:
+        yield Sentence(f"Bounds: runs {sentences.describe_bounds(self.found)}.")
+        yield Sentence(f"It tried {sentences.name_inputs(self.found)}; --ask chooses the inputs.")
+        yield from sentences.describe_caveats(self.found)
+
+    def report(self) -> dict[str, Any]:
+        """Return the output of `playground search --way CONDITION --json`."""
+        result = self.found.result
+        is_possible = self.answer == "possible"
+        return {
+            "verdict": self.answer,
+            "condition": self.condition,
+            "trace": list(self.run.trace) if is_possible else None,
+            "outside": self.run.session.outside() if is_possible else [],
+            "violated": [b.property for b in self.run.session.state.broken] if is_possible else [],
+            "states": result.states,
+            "stopped": result.stopped,
+            "seconds": round(result.seconds, 3),
+            "untried": list(result.untried),
+            "assumed": list(result.assumed),
+            **self.found.session.mask.report(),
+            **report_given(self.found.session.given),
+        }
+
+
+def find_way(
+    session: Session, condition: str, options: SearchOptions, progress: Callable[[Progress], None]
+) -> Possibility:
+    """Search for a shortest run to a condition. Raises BadInput, and FailingRun."""
+    unfit = {
+        "--property": options.properties,
+        "--auto": options.auto,
+        "--symmetry": options.symmetry,  # a condition names nodes, so they are not interchangeable
+        "--cluster": options.cluster,
+    }
+    for flag in (flag for flag, value in unfit.items() if value):
+        raise BadInput(f"--way can't be combined with {flag}; leave it out")
+    parsed = read(session, condition)
+    return Possibility(parsed.words, find_path(session, parsed.goal(), options, progress))
