@@ -1,4 +1,4 @@
-"""playground lincheck: check histories recorded from other systems"""
+"""playground lincheck: check histories that were recorded elsewhere, or drawn as timelines"""
 
 from __future__ import annotations
 
@@ -51,7 +51,8 @@ File = Annotated[
     Path,
     argument(
         "FILE",
-        "A Jepsen, Knossos or Porcupine history: EDN, JSON or a log. Use - for stdin.",
+        "A timeline with rows such as C1: |--Wx1--| |--Rx?--|, or a Jepsen, Knossos or Porcupine "
+        "history in EDN, JSON or a log. Use - for stdin.",
         complete_file,
     ),
 ]
@@ -107,15 +108,18 @@ def command(
     as_json: JSON = False,
     strict: StrictOption = False,
 ) -> int:
-    """Check whether a recorded history is linearizable.
+    """Check whether a recorded or drawn history is linearizable.
 
-    If it is not, the shortest failing prefix is drawn. Exits with 0 if it is linearizable, with 1
-    if not, with 2 on an invalid file, and with 3 if the time limit is reached.
+    A timeline is drawn as it was read, with an order that explains it and the possible results of
+    each ?. Of a recorded history, the shortest failing prefix is drawn. Exits with 0 if it is
+    linearizable, with 1 if not, with 2 on an invalid file, and with 3 if a limit is reached.
     """
     from playground.cli.lincheck_json import report
     from playground.cli.lincheck_text import print_result
+    from playground.formats.jepsen.decoding import open_source
     from playground.formats.jepsen.hints import find_hints
     from playground.formats.jepsen.loading import load
+    from playground.formats.timeline.reading import is_timeline, read_timeline
     from playground.protocol.consistency.errors import BadHistory
     from playground.protocol.consistency.guarantees import check_guarantee
     from playground.protocol.consistency.history import CheckResult
@@ -125,7 +129,13 @@ def command(
         raise BadInput("--time needs a number of seconds above 0")
     if guarantee not in GUARANTEES:
         raise BadInput(describe_unknown("guarantee", guarantee, GUARANTEES))
-    recording = load(file, model, init, porcupine, strict)
+    source = open_source(file)
+    if is_timeline(source.text):
+        from playground.cli.lincheck_timeline import check_timeline
+
+        timeline = read_timeline(source, model, init)
+        return EXIT_STATUS[check_timeline(timeline, guarantee, time, model is None, as_json)]
+    recording = load(source, model, init, porcupine, strict)
     result, notes = CheckResult(None, "the check was interrupted"), []
     began, seconds, interrupted = perf_counter(), 0.0, False
     try:

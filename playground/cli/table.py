@@ -64,7 +64,7 @@ COMMAND_GROUPS = {
     "Test real systems": {
         "node": CommandEntry("node:command", "Run a Maelstrom program as the nodes of a cluster."),
         "lincheck": CommandEntry(
-            "lincheck:command", "Check whether a recorded history is linearizable."
+            "lincheck:command", "Check whether a recorded or drawn history is linearizable."
         ),
     },
     "Write your own": {

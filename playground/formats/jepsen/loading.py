@@ -62,19 +62,19 @@ class Recording:
 
 
 def load(
-    path: Path,
+    file: Path | SourceText,
     model: str | None = None,
     init: str | None = None,
     porcupine: bool = False,
     strict: bool = False,
 ) -> Recording:
-    """Load a history from a file. Raises BadInput with the line and a suggestion.
+    """Load a history from a file or its text. Raises BadInput with the line and a suggestion.
 
     model      a model name, or a Python file
     porcupine  treat a failed `:cas` as a completed operation whose comparison failed
     strict     always check reads that return nil
     """
-    source = open_source(path)
+    source = file if isinstance(file, SourceText) else open_source(file)
     notation, found, skipped = parse_history(source)
     chosen = load_model(model) if model and model.lower().endswith(".py") else None
     if chosen is None:

@@ -1,0 +1,55 @@
+"""Finds the first result of a timeline that no order explains, and the results that rule it out."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass, replace
+from typing import Any
+
+from playground.formats.timeline.orders import Order, Search
+from playground.formats.timeline.timeline import Bar, Timeline
+from playground.protocol.consistency.history import UNKNOWN
+
+
+@dataclass(frozen=True)
+class Conflict:
+    """Why no order explains a timeline.
+
+    bar       the first operation to return whose result cannot be explained with the earlier ones
+    given     earlier results that rule it out; with any of them unchecked, the rest would not
+    possible  what it could have returned after all earlier results, each with an order
+    """
+
+    bar: Bar
+    given: tuple[Bar, ...]
+    possible: dict[Any, Order]
+
+
+def find_conflict(timeline: Timeline, search: Search) -> Conflict:
+    """Explain a timeline that has no outcome. Raises LimitReached."""
+
+    def is_explained(checked: Collection[Bar]) -> bool:
+        return bool(search.find_outcomes(_keep_results(timeline, checked)))
+
+    answered = [bar for bar in timeline.bars if bar.call.result is not UNKNOWN]
+    answered.sort(key=lambda bar: bar.end or 0)
+    count = next(n for n in range(len(answered)) if not is_explained(answered[: n + 1]))
+    culprit = answered[count]
+    given = answered[:count]
+    for bar in answered[:count]:
+        others = [other for other in given if other is not bar]
+        if not is_explained([*others, culprit]):
+            given = others
+    outcomes = search.find_outcomes(_keep_results(timeline, answered[:count], asked=culprit))
+    return Conflict(culprit, tuple(given), {result: order for (result,), order in outcomes.items()})
+
+
+def _keep_results(
+    timeline: Timeline, checked: Collection[Bar], asked: Bar | None = None
+) -> Timeline:
+    """Return the timeline in which the other operations may return anything."""
+    bars = []
+    for bar in timeline.bars:
+        result = bar.call.result if bar in checked else UNKNOWN
+        bars.append(replace(bar, call=replace(bar.call, result=result, asked=bar is asked)))
+    return replace(timeline, bars=tuple(bars))

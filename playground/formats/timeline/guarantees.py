@@ -1,0 +1,70 @@
+"""Checks a timeline for the guarantees that only the checkers of recorded histories know."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from playground.formats.timeline.timeline import NOTHING, Bar, Timeline
+from playground.protocol.consistency.errors import BadHistory
+from playground.protocol.consistency.guarantees import check_guarantee
+from playground.protocol.consistency.history import CheckResult, Completion, Operation
+from playground.text.errors import BadInput
+
+TIMED_GUARANTEES = ("linearizable", "regular", "safe", "convergent")
+"""The guarantees that compare the times of different clients."""
+
+
+def check_as_recorded(timeline: Timeline, guarantee: str, seconds: float) -> CheckResult:
+    """Raises BadInput if the guarantee does not apply to the timeline."""
+    for bar in timeline.bars:
+        if bar.call.asked:
+            sentence = "? needs the guarantee linearizable or sequential; write a result instead"
+            raise BadInput(sentence, bar.place)
+    if guarantee in TIMED_GUARANTEES:
+        _reject_partial_order(timeline)
+    store = timeline.make_object()
+    is_uniform = len(set(store.initial.values())) == 1
+    obj = store.at(timeline.keys[0]) if is_uniform else store
+    try:
+        return check_guarantee(guarantee, list_operations(timeline), obj, seconds)
+    except BadHistory as bad:
+        raise BadInput(f"{timeline.bars[0].place.file}: {bad}") from None
+
+
+def _list_shared_ends(timeline: Timeline) -> list[tuple[str, int]]:
+    """Return the client and column of each `|` that ends one bar and starts the next."""
+    ends = {(bar.client, bar.end) for bar in timeline.bars}
+    return [(bar.client, bar.start) for bar in timeline.bars if (bar.client, bar.start) in ends]
+
+
+def _reject_partial_order(timeline: Timeline) -> None:
+    for column, count in Counter(column for _, column in _list_shared_ends(timeline)).items():
+        if count > 1:
+            raise BadInput(
+                f"several clients end one operation and start the next in column {column}, which "
+                "this guarantee can't order; draw each bar with ends of its own"
+            )
+
+
+def list_operations(timeline: Timeline) -> list[Operation]:
+    """Return the bars as a recorded history, in order of invocation."""
+    shared = _list_shared_ends(timeline)
+
+    def locate(bar: Bar, column: int, is_start: bool) -> tuple[int, int, str, bool]:
+        """In a column, starts come before ends, and a client's shared end and start between."""
+        if (bar.client, column) in shared:
+            return column, 1, bar.client, is_start
+        return column, 0 if is_start else 2, bar.client, is_start
+
+    starts = {bar: locate(bar, bar.start, True) for bar in timeline.bars}
+    ends = {bar: locate(bar, bar.end, False) for bar in timeline.bars if bar.end is not None}
+    events = sorted([*starts.values(), *ends.values()])
+    operations = []
+    for bar in sorted(timeline.bars, key=starts.__getitem__):
+        f, value, key = timeline.make_invocation(bar.call)
+        result = None if f == "dequeue" and bar.call.result == NOTHING else bar.call.result
+        invoked = events.index(starts[bar])
+        responded = events.index(ends[bar]) if bar in ends else None
+        outcome: Completion = "info" if responded is None else "ok"
+        operations.append(Operation(bar.client, f, value, result, outcome, invoked, responded, key))
+    return operations

@@ -1,0 +1,264 @@
+"""Reads the operation inside a bar, such as `Wx1`, `Get(x) -> 1` or `q.enq(a)`, and spells it out.
+
+Every form is reduced to a verb, its arguments, and what follows them. The number of these parts
+then tells whether the first is a key. Only `R(x)` and `Rx` need the rest of the timeline, in which
+x may be a key or a value: `resolve_keys` decides that.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any, NamedTuple
+
+from playground.formats.jepsen.entries import format_briefly
+from playground.formats.timeline.timeline import NOTHING, Bar, Call
+from playground.protocol.consistency.history import UNKNOWN
+from playground.text.errors import BadInput
+
+_SPELLINGS = {
+    "read": "r g rd read get",
+    "write": "w p wr write put set",
+    "append": "a app append",
+    "cas": "cas compareandset compareandswap",
+    "enqueue": "e enq enqueue",
+    "dequeue": "d deq dequeue",
+}
+_VERBS = {word: f for f, words in _SPELLINGS.items() for word in words.split()}
+FORMS = {
+    "read": "Rx1, R(x)=1, Get(x) -> 1, R(1), R() for nothing, or R(x)=?",
+    "write": "Wx1, W(x,1), w(x)=1, Put(x, 1) or W(1)",
+    "append": 'Aa, A(ab) or Append(x,"a")',
+    "cas": "CAS(x,0,1) -> ok, CAS(x,0,1) -> fail or CAS(0,1) -> ?",
+    "enqueue": "E(a), Enq(a) or q.enq(a)",
+    "dequeue": "D(a), Deq() -> a, q.deq(a), D() for nothing, or D(?)",
+}
+ALL_FORMS = (
+    "Wx1, Rx1, R?, Put(x,1), Get(x) -> 1, Aa, Append(x,a), Enq(a), Deq() -> a or CAS(x,0,1) -> ok"
+)
+
+_EMPTY_WORDS = {"nil", "null", "none", "nothing", "empty", "undefined", "notfound", "errnokey"}
+_EMPTY_WORDS |= {"_", "⊥", "∅", "ε", "()", "[]"}
+_CAS_RESULTS = dict.fromkeys(("ok", "true", "yes", "success"), True)
+_CAS_RESULTS |= dict.fromkeys(("fail", "failed", "false", "no", "error"), False)
+
+_WORD = r"-?\d+(?:\.\d+)?(?!\w)|\w+"
+TOKEN = rf"""(?:"[^"]*"|'[^']*'|{_WORD}|[?⊥∅]|\(\)|\[\])"""
+_SEPARATOR = r"-*>|=>|:=|[=:/]"
+_LONG_FORM = re.compile(
+    rf"(?:(?P<key>\w+)\.)?(?P<verb>[A-Za-z_]+)(?![A-Za-z_])"
+    rf"(?: *\( *(?P<listed>{TOKEN}(?: *[,=] *{TOKEN})*)? *\)|(?P<spaced>(?: +{TOKEN}){{0,3}}))"
+    rf"(?: *(?P<separator>{_SEPARATOR})? *"
+    rf"(?:(?i:ok)\( *(?P<wrapped>{TOKEN}) *\)|(?P<tail>{TOKEN})))?"
+)
+_SHORT_FORM = re.compile(
+    rf"(?P<verb>[A-Za-z])(?:(?P<key>[A-Za-z])"
+    rf"(?:(?=\d+$|[?⊥∅\"'(]|(?i:nil|null|none)$)| *(?:{_SEPARATOR}) *| +))?(?!-)(?P<value>{TOKEN})"
+)
+_NEGATIVE_SHORT_FORM = re.compile(r"(?P<verb>[A-Za-z])(?P<key>[A-Za-z]) *= *(?P<value>-\d+)")
+
+
+class _Parts(NamedTuple):
+    """A label's tokens, with their quotes. `tail` follows the arguments, after `separator`."""
+
+    f: str
+    key: str | None
+    arguments: list[str]
+    separator: str = ""
+    tail: str | None = None
+
+
+def parse_label(label: str) -> Call:
+    """Read the text inside a bar. Raises BadInput, without a place."""
+    plain = re.sub(r"(?i)\bok\(\)$", "ok", label)
+    plain = re.sub(r"(?i)\bnot found$", "nothing", plain)
+    parts = _split_long_form(plain) or _split_short_form(plain)
+    if parts is None:
+        raise BadInput(f"{format_briefly(label)!r} is not an operation; write {ALL_FORMS}")
+    try:
+        return _make_call(parts)
+    except BadInput as bad:
+        sentence = f"{format_briefly(label)!r} {bad.sentence}; write {FORMS[parts.f]}"
+        raise BadInput(sentence) from None
+
+
+def _find_verb(word: str) -> str | None:
+    return _VERBS.get(word.lower().replace("_", ""))
+
+
+def _split_long_form(label: str) -> _Parts | None:
+    found = _LONG_FORM.fullmatch(label)
+    if not found or not (f := _find_verb(found["verb"])):
+        return None
+    # `Rd` may be the result d, and `Wr1` the key r.
+    if len(found["verb"]) == 2 and "(" not in label:
+        return None
+    tail = found["wrapped"] or found["tail"]
+    if found["spaced"] and not found["separator"] and tail:
+        return None
+    arguments = re.findall(TOKEN, found["listed"] or found["spaced"] or "")
+    return _Parts(f, found["key"], arguments, found["separator"] or "", tail)
+
+
+def _split_short_form(label: str) -> _Parts | None:
+    found = _SHORT_FORM.fullmatch(label) or _NEGATIVE_SHORT_FORM.fullmatch(label)
+    if not found or not (f := _find_verb(found["verb"])):
+        return None
+    value = found["value"]
+    # A read of several appends returns several letters. Otherwise the first may be a key.
+    is_word = value[0].isalpha() and len(value) > 1 and not is_empty(value)
+    if is_word and not found["key"] and f != "read":
+        verb = found["verb"]
+        raise BadInput(
+            f"{format_briefly(label)!r} is ambiguous; write {verb}({value[0]},{value[1:]}) for a "
+            f"key and a value, {verb}({value}) for a value, or one of {ALL_FORMS}"
+        )
+    return _Parts(f, found["key"], [value])
+
+
+def _make_call(parts: _Parts) -> Call:
+    if parts.f in ("read", "dequeue"):
+        return _make_query(parts)
+    return _make_cas(parts) if parts.f == "cas" else _make_update(parts)
+
+
+def _make_query(parts: _Parts) -> Call:
+    tokens = parts.arguments if parts.tail is None else [*parts.arguments, parts.tail]
+    if not tokens:
+        return Call(parts.f, parts.key, result=NOTHING)
+    key, (result,) = _split_key(parts.key, tokens, 1)
+    if result == "?":
+        return Call(parts.f, key, asked=True)
+    return Call(parts.f, key, result=parse_value(result))
+
+
+def _make_update(parts: _Parts) -> Call:
+    tokens = parts.arguments
+    if parts.tail is not None and not _is_acknowledgement(parts):
+        is_value = not tokens or (parts.f == "write" and len(tokens) == 1)
+        if not is_value or parts.separator.endswith(">"):
+            raise BadInput("has a result, but an update returns only ok")
+        tokens = [*tokens, parts.tail]
+    key, (token,) = _split_key(parts.key, tokens, 1)
+    value = parse_value(token)
+    if parts.f == "enqueue" and value == NOTHING:
+        raise BadInput("enqueues nothing")
+    return Call(parts.f, key, value)
+
+
+def _is_acknowledgement(parts: _Parts) -> bool:
+    is_assigned = parts.separator in ("=", ":=") and len(parts.arguments) < 2
+    return str(parts.tail).lower() == "ok" and not is_assigned
+
+
+def _make_cas(parts: _Parts) -> Call:
+    key, tokens = _split_key(parts.key, parts.arguments, 2)
+    call = Call("cas", key, tuple(map(parse_value, tokens)), asked=parts.tail == "?")
+    if parts.tail is None or call.asked:
+        return call
+    if parts.tail.lower() not in _CAS_RESULTS:
+        raise BadInput("must return ok or fail")
+    return replace(call, result=_CAS_RESULTS[parts.tail.lower()])
+
+
+def _split_key(key: str | None, tokens: list[str], values: int) -> tuple[str | None, list[str]]:
+    """Return the key, if there is one, and the tokens of so many values."""
+    if len(tokens) < values:
+        raise BadInput("lacks a value")
+    if len(tokens) == values:
+        return key, tokens
+    if key is not None or len(tokens) > values + 1:
+        raise BadInput("has too many arguments")
+    key = tokens[0].strip("\"'")
+    if not re.fullmatch(r"\w+", key):
+        raise BadInput("needs letters or digits as its key")
+    return key, tokens[1:]
+
+
+def is_empty(token: str) -> bool:
+    return token.lower() in _EMPTY_WORDS
+
+
+def parse_value(token: str) -> str:
+    if token == "?":
+        raise BadInput("has ? for an argument, but only a result can be asked for")
+    if token[0] in "\"'":
+        return token[1:-1]
+    return NOTHING if is_empty(token) else token
+
+
+# ---- what depends on the other bars
+
+
+def resolve_keys(bars: Sequence[Bar]) -> list[Bar]:
+    """Give each operation its key, and check that exactly those that return have a result."""
+    keys = list(dict.fromkeys(bar.call.key for bar in bars if bar.call.key is not None))
+    resolved = []
+    for bar in bars:
+        try:
+            call = _resolve_pending(bar.call, keys) if bar.end is None else _resolve(bar.call, keys)
+        except BadInput as bad:
+            raise bad.at(bar.place) from None
+        resolved.append(replace(bar, call=call))
+    return resolved
+
+
+def _resolve(call: Call, keys: Sequence[str]) -> Call:
+    names_key = call.key is None and call.result in keys
+    if names_key or (call.f == "cas" and call.result is UNKNOWN and not call.asked):
+        raise BadInput(f"this {call.f} has no result; write {FORMS[call.f]}")
+    return _add_key(call, keys)
+
+
+def _resolve_pending(call: Call, keys: Sequence[str]) -> Call:
+    if call.key is None and call.result in keys:
+        return Call(call.f, call.result)
+    if call.asked or call.result not in (UNKNOWN, NOTHING):
+        raise BadInput(
+            f"this {call.f} has a result, but its bar has no end; close the bar, or leave out "
+            "the result if it never returns"
+        )
+    return _add_key(replace(call, result=UNKNOWN), keys)
+
+
+def _add_key(call: Call, keys: Sequence[str]) -> Call:
+    """Let `R?`, `R()` and `R1` read the only key. Any other mixture is more likely a mistake."""
+    if call.key is not None or not keys:
+        return call
+    is_word = isinstance(call.result, str) and call.result[:1].isalpha()
+    if len(keys) == 1 and call.value is None and not is_word:
+        return replace(call, key=keys[0])
+    example = format_call(replace(call, key=keys[0]))
+    raise BadInput(
+        f"{format_call(call)} names no key, but other operations do; give each its key, "
+        f"as in {example}"
+    )
+
+
+# ---- the spelt-out form, which `parse_label` reads too
+
+
+def format_call(call: Call) -> str:
+    values = () if call.value is None else call.value
+    arguments = [
+        format_value(value) for value in ((values,) if isinstance(values, str) else values)
+    ]
+    if call.key is not None:
+        arguments.insert(0, call.key)
+    text = f"{call.f}({','.join(arguments)})"
+    if call.asked:
+        return f"{text}=?"
+    return text if call.result is UNKNOWN else f"{text}={format_value(call.result)}"
+
+
+def format_value(value: Any) -> str:
+    if isinstance(value, bool):
+        return "ok" if value else "fail"
+    if isinstance(value, tuple):
+        return f"[{', '.join(map(format_value, value))}]"
+    if value == NOTHING:
+        return "nothing"
+    if re.fullmatch(_WORD, value) and not is_empty(value):
+        return str(value)
+    return f"'{value}'" if '"' in value else f'"{value}"'

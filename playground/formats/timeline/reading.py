@@ -1,0 +1,196 @@
+"""Reads a timeline from a text. What is not certain is refused, or reported in a note."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field
+
+from playground.formats.jepsen.logs import is_log
+from playground.formats.jepsen.places import SourceText
+from playground.formats.timeline import initial as initial_values
+from playground.formats.timeline.characters import Line, Widths, is_wide, make_line
+from playground.formats.timeline.labels import resolve_keys
+from playground.formats.timeline.rows import (
+    EXAMPLE,
+    Row,
+    is_decoration,
+    parse_row,
+    resembles_row,
+    strip_comment,
+)
+from playground.formats.timeline.timeline import MODELS, Bar, Initial, Timeline
+from playground.text.errors import BadInput, Place
+
+MAX_OPERATIONS = 100
+MAX_LINES = 1_000
+MAX_LINE_LENGTH = 2_000
+TAB_WIDTHS = range(2, 9)
+
+_ENTRY_TYPE = re.compile(r"""(?i)[:"]invoke\b|\btype["':\s]+(?:invoke|ok|fail|info)\b""")
+
+
+def is_timeline(text: str) -> bool:
+    """Return whether a text has something like a row, and no entry of a recorded history."""
+    if _ENTRY_TYPE.search(text):
+        return False
+    beginnings = (line[:200] for line in text.split("\n", MAX_LINES)[:MAX_LINES])
+    lines = (make_line("", 0, beginning).text for beginning in beginnings if "{" not in beginning)
+    return any(map(resembles_row, lines)) and not is_log(text[:MAX_LINE_LENGTH])
+
+
+def read_timeline(
+    source: SourceText, model: str | None = None, init: str | None = None
+) -> Timeline:
+    """Read a timeline. `model` and `init` are the command's options. Raises BadInput."""
+    page = _Page()
+    for line in _split_lines(source):
+        page.add_line(line)
+    if not page.rows:
+        raise BadInput(f"no row such as {EXAMPLE} was found", Place(source.file))
+    bars = resolve_keys(_place_bars(page.rows, Widths()))
+    notes = [*page.notes, *_check_widths(page.rows)]
+    model = _choose_model(bars, model)
+    initial = page.initial if init is None else initial_values.parse_option(init)
+    initial = initial or initial_values.assume_initial(bars, model)
+    try:
+        initial = initial_values.fit_initial(initial, bars, model)
+    except BadInput as bad:
+        raise bad.at(page.initial_place if init is None else Place("--init")) from None
+    return Timeline(tuple(bars), model, initial, tuple(page.skipped), tuple(notes))
+
+
+def _split_lines(source: SourceText) -> Iterator[Line]:
+    for number, typed in enumerate(source.text.rstrip().split("\n", MAX_LINES), 1):
+        if number > MAX_LINES or len(typed) > MAX_LINE_LENGTH:
+            limit = f"{MAX_LINES:,} lines of {MAX_LINE_LENGTH:,} characters"
+            raise BadInput(f"a timeline may have up to {limit}", Place(source.file, number))
+        yield make_line(source.file, number, typed)
+
+
+@dataclass
+class _Page:
+    """The lines so far, sorted into rows, the initial values and other text."""
+
+    rows: list[Row] = field(default_factory=list)
+    initial: Initial | None = None
+    initial_place: Place = Place("")
+    skipped: list[int] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+
+    def add_line(self, line: Line) -> None:
+        text = strip_comment(line.text)
+        if re.search(r"[|\[<]-.*\w.*-", line.text[len(text) :]):
+            self.notes.append(f"The bars in the comment in line {line.number} are not read.")
+        if is_decoration(text):
+            self._note_unread_text(line)
+        elif initial_values.states_initial(text) and "|" not in text:
+            self._add_initial(line, text)
+        elif resembles_row(text):
+            self._add_row(parse_row(line))
+        else:
+            self.skipped.append(line.number)
+            self._note_unread_text(line)
+
+    def _note_unread_text(self, line: Line) -> None:
+        if "```" not in line.text and initial_values.mentions_initial(line.text):
+            self.notes.append(
+                f"Line {line.number} is not read. If it gives initial values, write them as "
+                f"{initial_values.FORMS}."
+            )
+
+    def _add_initial(self, line: Line, text: str) -> None:
+        place = line.place(len(text) - len(text.lstrip()))
+        if self.initial is not None:
+            sentence = f"line {self.initial_place.line} already gives initial values"
+            raise BadInput(f"{sentence}; give them all in one line", place)
+        try:
+            self.initial = initial_values.parse_statement(text)
+        except BadInput as bad:
+            raise bad.at(place) from None
+        self.initial_place = place
+
+    def _add_row(self, row: Row) -> None:
+        if self.rows and self.skipped and self.skipped[-1] > self.rows[-1].line.number:
+            raise BadInput(
+                f"this line is between rows, but has no bar as in {EXAMPLE}; put a # before a "
+                "remark, and each history in a file of its own",
+                Place(row.line.file, self.skipped[-1], 1),
+            )
+        row = row._replace(name=row.name or f"row {len(self.rows) + 1}")
+        for earlier in self.rows:
+            if earlier.name == row.name:
+                raise row.line.error_at(
+                    f"{row.name} already has a row in line {earlier.line.number}; give each "
+                    "client one row, and each history a file of its own",
+                    0,
+                )
+        self.rows.append(row)
+        if sum(len(each.spans) for each in self.rows) > MAX_OPERATIONS:
+            raise row.line.error_at(
+                f"a timeline may have up to {MAX_OPERATIONS} operations; "
+                "write a longer history in EDN or JSON",
+                0,
+            )
+
+
+def _place_bars(rows: Sequence[Row], widths: Widths) -> list[Bar]:
+    bars = []
+    for line, name, spans in rows:
+        columns = line.measure_columns(widths)
+        for call, start, end in spans:
+            last = None if end is None else columns[end]
+            bars.append(Bar(str(name), call, columns[start], last, line.place(start)))
+    return bars
+
+
+def _check_widths(rows: Sequence[Row]) -> Iterator[str]:
+    """Refuse tabs and wide characters if their width decides which operations overlap."""
+    drawn = _list_relations(rows, Widths())
+    if tab := _find_character(rows, lambda char: char == "\t"):
+        if any(_list_relations(rows, Widths(tab=width)) != drawn for width in TAB_WIDTHS):
+            raise BadInput(
+                "which operations overlap depends on the width of a tab, which the file does not "
+                "give; replace the tabs with spaces",
+                tab,
+            )
+        yield f"Tabs of any width from {TAB_WIDTHS[0]} to {TAB_WIDTHS[-1]} give this history."
+    wide = _find_character(rows, is_wide)
+    if wide and any(_list_relations(rows, Widths(width, wide=1)) != drawn for width in TAB_WIDTHS):
+        raise BadInput(
+            "which operations overlap depends on whether a wide character such as this one "
+            "takes one column or two; replace them with ASCII characters",
+            wide,
+        )
+
+
+def _find_character(rows: Sequence[Row], wanted: Callable[[str], bool]) -> Place | None:
+    for row in rows:
+        for at, char in enumerate(row.line.typed[: len(strip_comment(row.line.text))]):
+            if wanted(char):
+                return row.line.place(at)
+    return None
+
+
+def _list_relations(rows: Sequence[Row], widths: Widths) -> list[tuple[bool, bool]]:
+    bars = _place_bars(rows, widths)
+    return [(one.precedes(other), one.touches(other)) for one in bars for other in bars]
+
+
+def _choose_model(bars: Sequence[Bar], wanted: str | None) -> str:
+    fitting = list(MODELS)
+    for count, bar in enumerate(bars, 1):
+        fitting = [name for name in fitting if bar.call.f in MODELS[name].calls]
+        if not fitting:
+            calls = " and ".join(dict.fromkeys(each.call.f for each in bars[:count]))
+            raise BadInput(
+                f"no model has the operations {calls} together; use read and write with either "
+                "append or cas, or enqueue and dequeue",
+                bar.place,
+            )
+    if wanted is not None and wanted not in fitting:
+        raise BadInput(
+            f"the model of this timeline can be {' or '.join(fitting)}, not {wanted}; "
+            "leave out --model, or write the history in EDN or JSON"
+        )
+    return wanted or fitting[0]
