@@ -26,6 +26,7 @@ _SPELLINGS = {
     "dequeue": "d deq dequeue",
 }
 _VERBS = {word: f for f, words in _SPELLINGS.items() for word in words.split()}
+_QUERIES = ("read", "dequeue")
 FORMS = {
     "read": "Rx1, R(x)=1, Get(x) -> 1, R(1), R() for nothing, or R(x)=?",
     "write": "Wx1, W(x,1), w(x)=1, Put(x, 1) or W(1)",
@@ -54,9 +55,12 @@ _LONG_FORM = re.compile(
 )
 _SHORT_FORM = re.compile(
     rf"(?P<verb>[A-Za-z])(?:(?P<key>[A-Za-z])"
-    rf"(?:(?=\d+$|[?⊥∅\"'(]|(?i:nil|null|none)$)| *(?:{_SEPARATOR}) *| +))?(?!-)(?P<value>{TOKEN})"
+    rf"(?:(?=\d+$|[?⊥∅\"'(]|(?i:nil|null|none|_|ε)$)| *(?:{_SEPARATOR}) *| +))?"
+    rf"(?!-)(?P<value>{TOKEN})"
 )
 _NEGATIVE_SHORT_FORM = re.compile(r"(?P<verb>[A-Za-z])(?P<key>[A-Za-z]) *= *(?P<value>-\d+)")
+_SIGNED_FORM = re.compile(r"((?:E|D|Enq|Deq)\(\w+\)|[RW]\(\d+\)) +[A-Z]")
+"""Herlihy and Wing name the process after the operation, as in `E(x) A`. Here its row does."""
 
 
 class _Parts(NamedTuple):
@@ -73,6 +77,8 @@ def parse_label(label: str) -> Call:
     """Read the text inside a bar. Raises BadInput, without a place."""
     plain = re.sub(r"(?i)\bok\(\)$", "ok", label)
     plain = re.sub(r"(?i)\bnot found$", "nothing", plain)
+    if signed := _SIGNED_FORM.fullmatch(plain):
+        plain = signed[1]
     parts = _split_long_form(plain) or _split_short_form(plain)
     if parts is None:
         raise BadInput(f"{format_briefly(label)!r} is not an operation; write {ALL_FORMS}")
@@ -98,6 +104,8 @@ def _split_long_form(label: str) -> _Parts | None:
     if found["spaced"] and not found["separator"] and tail:
         return None
     arguments = re.findall(TOKEN, found["listed"] or found["spaced"] or "")
+    if not arguments and label.endswith("()") and f in _QUERIES:
+        tail = tail or "nothing"
     return _Parts(f, found["key"], arguments, found["separator"] or "", tail)
 
 
@@ -108,7 +116,8 @@ def _split_short_form(label: str) -> _Parts | None:
     value = found["value"]
     # A read of several appends returns several letters. Otherwise the first may be a key.
     is_word = value[0].isalpha() and len(value) > 1 and not is_empty(value)
-    if is_word and not found["key"] and f != "read":
+    is_string = re.fullmatch(r"[Rr](?!ead)[A-Za-z]+", label)
+    if is_word and not found["key"] and not is_string:
         verb = found["verb"]
         raise BadInput(
             f"{format_briefly(label)!r} is ambiguous; write {verb}({value[0]},{value[1:]}) for a "
@@ -118,7 +127,7 @@ def _split_short_form(label: str) -> _Parts | None:
 
 
 def _make_call(parts: _Parts) -> Call:
-    if parts.f in ("read", "dequeue"):
+    if parts.f in _QUERIES:
         return _make_query(parts)
     return _make_cas(parts) if parts.f == "cas" else _make_update(parts)
 
@@ -126,7 +135,7 @@ def _make_call(parts: _Parts) -> Call:
 def _make_query(parts: _Parts) -> Call:
     tokens = parts.arguments if parts.tail is None else [*parts.arguments, parts.tail]
     if not tokens:
-        return Call(parts.f, parts.key, result=NOTHING)
+        return Call(parts.f, parts.key)
     key, (result,) = _split_key(parts.key, tokens, 1)
     if result == "?":
         return Call(parts.f, key, asked=True)
@@ -206,7 +215,8 @@ def resolve_keys(bars: Sequence[Bar]) -> list[Bar]:
 
 def _resolve(call: Call, keys: Sequence[str]) -> Call:
     names_key = call.key is None and call.result in keys
-    if names_key or (call.f == "cas" and call.result is UNKNOWN and not call.asked):
+    lacks_result = call.f in (*_QUERIES, "cas") and call.result is UNKNOWN and not call.asked
+    if names_key or lacks_result:
         raise BadInput(f"this {call.f} has no result; write {FORMS[call.f]}")
     return _add_key(call, keys)
 
@@ -240,6 +250,8 @@ def _add_key(call: Call, keys: Sequence[str]) -> Call:
 
 
 def format_call(call: Call) -> str:
+    if call.f in _QUERIES and call.key and call.result is UNKNOWN and not call.asked:
+        return f"{call.key}.{call.f}()"  # in read(x), x could be the result
     values = () if call.value is None else call.value
     arguments = [
         format_value(value) for value in ((values,) if isinstance(values, str) else values)
