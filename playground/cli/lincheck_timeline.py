@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable
 from math import prod
 from time import perf_counter
 from typing import Any
-
-from rich.cells import cell_len, chop_cells
 
 from playground.cli.interrupts import PartialResult
 from playground.cli.lincheck_timeline_json import report
@@ -58,23 +56,10 @@ def _print_timeline(timeline: Timeline, guessed: bool) -> None:
     file = timeline.bars[0].place.file
     print_text(f"{file}: {operations} of {clients}; the model is {timeline.model}{inferred}.")
     print_text()
-    initial, *rows = draw_timeline(timeline)
-    print_text(initial, indent=2)
-    for row in _fold_rows(rows, terminal_width()):
-        print(escape_controls(f"  {row}".rstrip()))
+    width = terminal_width()
+    for line in draw_timeline(timeline, width and width - 2):
+        print(escape_controls(f"  {line}"))
     print_text()
-
-
-def _fold_rows(rows: Sequence[str], width: int | None) -> Iterator[str]:
-    """Cut rows that are too wide for the terminal into blocks, so that columns stay aligned."""
-    if width is None or max(map(cell_len, rows)) + 2 <= width:
-        yield from rows
-        return
-    pieces = [chop_cells(row, max(width - 2, 20)) for row in rows]
-    for block in range(max(map(len, pieces))):
-        if block:
-            yield "continued:"
-        yield from (row[block] if block < len(row) else "" for row in pieces)
 
 
 def _print_answer(timeline: Timeline, guarantee: str, answer: Answer) -> None:

@@ -44,7 +44,7 @@ def test_a_linearizable_timeline_is_drawn_with_one_order_for_all_keys(check: Che
         "  B:   |-write(y,1)-|   |-read(x)=1-|",
         "",
         "Linearizable, for example in this order:",
-        "  A write(x,1), B write(y,1), A read(y)=1, B read(x)=1",
+        "  A write(x,1), B write(y,1), B read(x)=1, A read(y)=1",
     ]
 
 
@@ -157,6 +157,6 @@ def test_a_wide_drawing_is_cut_into_aligned_blocks(
         "  C1: |-write(x,1)-| |-write(x,2",
         "  C2:",
         "  continued:",
-        "  )-|",
-        "    |-read(x)=1-|",
+        "  C1: )-|",
+        "  C2:   |-read(x)=1-|",
     ]

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.cli.run import run
+from tests.cli.conftest import Cli, Ran
 
 APPENDS = """\
 C1: |---Aa---|
@@ -20,34 +20,37 @@ CHOICES = ("acb", "bac", "bca", "ab", "ac", "ba", "cb")
 ALLOWED = ("acb", "bac", "ab", "ba")
 
 
-def check(text: str, folder: Path) -> int:
+def check(cli: Cli, folder: Path, text: str) -> Ran:
     file = folder / "question.txt"
     file.write_text(text, encoding="utf-8")
-    return run(["lincheck", str(file)])
+    return cli("lincheck", file)
 
 
 def test_the_results_of_a_read_after_overlapping_appends_are_listed(
-    tmp_path: Path, capfd: pytest.CaptureFixture[str]
+    cli: Cli, tmp_path: Path
 ) -> None:
-    assert check(APPENDS, tmp_path) == 0
-    # The exam does not offer abc.
-    assert "can return: ab, ba, abc, acb, bac\n" in capfd.readouterr().out
+    ran = check(cli, tmp_path, APPENDS)
+    assert ran.status == 0
+    assert "can return: ab, ba, abc, acb, bac\n" in ran.out  # abc is not among the choices
 
 
 @pytest.mark.parametrize("choice", CHOICES)
-def test_each_choice_for_that_read_gets_its_verdict(choice: str, tmp_path: Path) -> None:
-    assert check(APPENDS.replace("?", choice), tmp_path) == (0 if choice in ALLOWED else 1)
+def test_each_choice_for_that_read_gets_its_verdict(choice: str, cli: Cli, tmp_path: Path) -> None:
+    ran = check(cli, tmp_path, APPENDS.replace("?", choice))
+    assert ran.status == (0 if choice in ALLOWED else 1)
 
 
 @pytest.mark.parametrize(
     ("append", "read"), [("Aa", "R()"), ("Aa", 'R""'), ("Append(k,v)", "Get(k) -> nil")]
 )
 def test_a_read_may_miss_an_append_only_while_they_overlap(
-    append: str, read: str, tmp_path: Path, capfd: pytest.CaptureFixture[str]
+    append: str, read: str, cli: Cli, tmp_path: Path
 ) -> None:
     """From UW CSE 452: there is one append, and a read that finds nothing."""
     first = f"C1: |----{append}----|"
-    assert check(f"{first}\nC2:    |--{read}--|", tmp_path) == 0
-    assert "Linearizable, for example in this order:\n  C2 read(" in capfd.readouterr().out
-    assert check(f"{first}\n{'C2:'.ljust(len(first))} |--{read}--|", tmp_path) == 1
-    assert "It follows C1's append(" in capfd.readouterr().out
+    during = check(cli, tmp_path, f"{first}\nC2:    |--{read}--|")
+    assert during.status == 0
+    assert "Linearizable, for example in this order:\n  C2 read(" in during.out
+    after = check(cli, tmp_path, f"{first}\n{'C2:'.ljust(len(first))} |--{read}--|")
+    assert after.status == 1
+    assert "It follows C1's append(" in after.out

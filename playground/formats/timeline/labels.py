@@ -45,7 +45,7 @@ _CAS_RESULTS = dict.fromkeys(("ok", "true", "yes", "success"), True)
 _CAS_RESULTS |= dict.fromkeys(("fail", "failed", "false", "no", "error"), False)
 
 _WORD = r"-?\d+(?:\.\d+)?(?!\w)|\w+"
-TOKEN = rf"""(?:"[^"]*"|'[^']*'|{_WORD}|[?⊥∅]|\(\)|\[\])"""
+TOKEN = rf"""(?>"[^"]*"|'[^']*'|{_WORD}|[?⊥∅]|\(\)|\[\])"""
 _SEPARATOR = r"-*>|=>|:=|[=:/]"
 _LONG_FORM = re.compile(
     rf"(?:(?P<key>\w+)\.)?(?P<verb>[A-Za-z_]+)(?![A-Za-z_])"
@@ -80,7 +80,7 @@ def parse_label(label: str) -> Call:
     if signed := _SIGNED_FORM.fullmatch(plain):
         plain = signed[1]
     parts = _split_long_form(plain) or _split_short_form(plain)
-    if parts is None:
+    if parts is None or not label.isprintable():
         raise BadInput(f"{format_briefly(label)!r} is not an operation; write {ALL_FORMS}")
     try:
         return _make_call(parts)

@@ -119,12 +119,18 @@ class _Steps:
     def _select(self, wanted: Callable[[Bar], bool]) -> int:
         return sum(1 << index for index, bar in enumerate(self.bars) if wanted(bar))
 
-    def list_successors(self, state: _State) -> Iterator[tuple[int, _State]]:
+    def list_successors(self, state: _State) -> list[tuple[int, _State]]:
+        successors = []
         missing = ~state.placed
         for index in self.candidates:
             is_ready = missing >> index & 1 and not missing & self.predecessors[index]
             if is_ready and (after := self._apply(state, index)):
-                yield index, after
+                call = self.bars[index].call
+                # A read that fits now changes nothing, so placing it later gives no other outcome.
+                if call.f == "read" and not call.asked:
+                    return [(index, after)]
+                successors.append((index, after))
+        return successors
 
     def _apply(self, state: _State, index: int) -> _State | None:
         """Return the state after an operation, or None if it would have another result."""

@@ -80,7 +80,7 @@ class _Page:
 
     def add_line(self, line: Line) -> None:
         text = strip_comment(line.text)
-        if re.search(r"[|\[<]-.*\w.*-", line.text[len(text) :]):
+        if re.search(r"[|\[<]-++ *+\w", line.text[len(text) :]):
             self.notes.append(f"The bars in the comment in line {line.number} are not read.")
         if is_decoration(text):
             self._note_unread_text(line)

@@ -21,12 +21,12 @@ _UNFINISHED = (
 
 _QUOTED = r""""[^"]*"|(?<=[(,=: >])'[^']*'"""
 _BEFORE_COMMENT = re.compile(rf"(?:{_QUOTED}|[^#/]|/(?!/))*")
-_MARGIN = r"[ >]*"  # Markdown quotes with >
+_MARGIN = r"[ >]*+"  # Markdown quotes with >
 _NAME = re.compile(rf"{_MARGIN}(?:(\w[\w.' ()-]*?) *:|(\w+(?: \w+)?) +(?=[|\[<]))?")
 _BARS = {
     "|": re.compile(rf"\|(?P<inside>(?:{_QUOTED}|[^|])*)(?P<end>\|)?"),
     "[": re.compile(rf"\[(?P<inside>(?:{_QUOTED}|\[\]|[^\[\]])*)(?P<end>\])?"),
-    "<": re.compile(rf"<(?P<inside>(?:{_QUOTED}|[^<])*?)(?:(?<=-)(?P<end>>)(?= *(?:$|[<|\[]))|$)"),
+    "<": re.compile(rf"<(?P<inside>(?>{_QUOTED}|[^<])*?)(?:(?<=-)(?P<end>>)(?= *(?:$|[<|\[]))|$)"),
 }
 _AXIS = re.compile(r"(?i)[-=+*_~<> ]*|[-+|<>:\d ]*\b(?:real )?time\b[-+|<>:\d ]*|[-+> ]*t[-+>: ]*")
 _FENCE = re.compile(r" *(?:```|~~~)[\w`~= .]*")

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import json
-from contextlib import suppress
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -12,29 +12,35 @@ from playground.cli.lincheck_timeline_json import report
 from playground.formats.timeline.answers import answer_timeline
 from playground.formats.timeline.drawing import draw_timeline
 from playground.formats.timeline.reading import is_timeline
+from playground.formats.timeline.timeline import Timeline
 from playground.text.errors import BadInput
 from tests.formats.timeline.helpers import Op, histories, read, summarise, write_text
 
-SCRAPS = st.sampled_from(
-    [*"|-[]<>()?\"',:=#/.\n\t 01xyabWRAED_\u2014\u200b\u0301\x00字", "|--", "--|", "->", "nil"]
-    + ["initially ", "cas(0,1)", "Deq", "q.", "ok", "C1:"]
-)
+MARKS = "|-[]<>()?\"',:=#/.\n\t 01xyabWRAED_\u2014\u200b\u0301\x00字"
+WORDS = ("|--", "--|", "->", "nil", "initially ", "cas(0,1)", "Deq", "q.", "ok", "C1:")
+SCRAPS = st.sampled_from([*MARKS, *WORDS])
 LABEL_SCRAPS = st.sampled_from([*"()?\"',:=.- 01xab_⊥", "()", "->", "nil", "ok", '"a b"', "'\"'"])
 VERBS = st.sampled_from(["W", "R", "A", "E", "D", "Get", "Put", "cas", "q.deq"])
+
+
+def try_reading(text: str) -> Timeline | BadInput:
+    try:
+        return read(text)
+    except BadInput as bad:
+        return bad
 
 
 def check_or_refuse(text: str) -> None:
     """Whatever is read can be answered, and its drawing reads the same."""
     is_timeline(text)
-    try:
-        timeline = read(text)
-    except BadInput as bad:
-        assert bad.place is not None
+    found = try_reading(text)
+    if isinstance(found, BadInput):
+        assert found.place is not None
     else:
-        answer = answer_timeline(timeline, "linearizable", 600)
-        assert json.dumps(report(timeline, "linearizable", answer, True, 0.0))
+        answer = answer_timeline(found, "linearizable", 600)
+        assert json.dumps(report(found, "linearizable", answer, True, 0.0))
         if text.isascii():  # a wide character may make the drawing ambiguous
-            assert summarise(read("\n".join(draw_timeline(timeline)))) == summarise(timeline)
+            assert summarise(read("\n".join(draw_timeline(found)))) == summarise(found)
 
 
 @settings(max_examples=100)
@@ -68,15 +74,13 @@ def test_decorations_change_nothing(
 @settings(max_examples=100)
 @given(histories())
 def test_tabs_give_the_history_of_their_spaces_or_are_refused(ops: list[Op]) -> None:
-    plain = write_text(ops).replace(": ", ":     ")
-    try:
-        tabbed = read(plain.replace(" " * 8, "\t"))
-    except BadInput as bad:
-        assert "width of a tab" in bad.sentence
+    text = write_text(ops).replace(": ", ":     ").replace(" " * 8, "\t")
+    found = try_reading(text)
+    if isinstance(found, BadInput):
+        assert "width of a tab" in found.sentence
     else:
         for width in 2, 4, 8:
-            spaced = plain.replace(" " * 8, "\t").expandtabs(width)
-            assert summarise(tabbed) == summarise(read(spaced))
+            assert summarise(found) == summarise(read(text.expandtabs(width)))
 
 
 @settings(max_examples=200)
@@ -87,9 +91,8 @@ def test_a_typo_never_hides_a_row(ops: list[Op], at: int, removed: int, scrap: s
     at = offsets[at % len(offsets)]
     text = plain[:at] + scrap + plain[at + removed :]
     check_or_refuse(text)
-    with suppress(BadInput):
-        timeline = read(text)
-        assert len(timeline.bars) == len(ops) or timeline.notes
+    found = try_reading(text)
+    assert isinstance(found, BadInput) or len(found.bars) == len(ops) or found.notes
 
 
 @settings(max_examples=300)
@@ -104,3 +107,11 @@ def test_any_text_is_read_or_refused(text: str) -> None:
 def test_any_label_is_read_or_refused(verb: str, rest: str, end: str) -> None:
     check_or_refuse(f"|--{verb}{rest}--{end}")
     check_or_refuse(f"|--{verb}({rest})--{end}\n|--Rx?--|")
+
+
+@pytest.mark.parametrize("scrap", ['"', " ", "a ", "1,", "1 ", "x=", "('", "[]", "-", "> "])
+def test_a_long_repetition_does_not_hang_a_pattern(scrap: str) -> None:
+    for opening in "", "|--", "<--", "[--", "initially ", "initially [", "# |-":
+        check_or_refuse(f"{opening}{scrap * 900}<!\n|--W1--|")
+    for verb in "W", "W(", "R ":
+        check_or_refuse(f"|--{verb}{scrap * 90}!--|")

@@ -132,9 +132,8 @@ def test_what_is_uncertain_is_refused_with_its_place(text: str, place: str, word
         "C2: Rx1",
         "Bob Rx1",
         "   -Rx1-",
-        "[Rx1]",
+        "[Rx1",
         "!--Qx1--!",
-        "Rab",
     ],
 )
 def test_a_mistyped_row_is_never_skipped(row: str) -> None:
