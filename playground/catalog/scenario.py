@@ -30,6 +30,9 @@ Summary = Annotated[bool, msgspec.Meta(description="many events, shown only by t
 Stop = Annotated[bool, msgspec.Meta(description="the lesson ends here, before the later steps")]
 Conclusion = Annotated[str, msgspec.Meta(description="the conclusion, shown after the last step")]
 
+Answer = Literal["", "possible", "impossible"]
+"""An answer to the question whether a challenge's goal is possible; "" if there is none."""
+
 FigureName = Literal["diagram", "picture", "stage"]
 Figures = Annotated[
     FigureName | list[FigureName] | None, msgspec.Meta(description="what the step's slides show")
@@ -126,13 +129,28 @@ class Challenge(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     """A goal for the user to reach, starting from the end of the script."""
 
     goal: Annotated[str, msgspec.Meta(description="a search command, with the allowed faults")]
-    par: Annotated[int, msgspec.Meta(ge=0, description="moves in a shortest solution")]
+    par: Annotated[Count | None, msgspec.Meta(description="moves in a shortest solution")] = None
     solvers: Annotated[
         bool, msgspec.Meta(description="allow search and ready-made attacks before it is solved")
     ] = False
     inputs: Annotated[
         list[str], msgspec.Meta(description="the player's own inputs, such as 'p3 Get key=x'")
     ] = []
+    impossible: Annotated[
+        bool | Literal["?"] | None,
+        msgspec.Meta(description="ask whether the goal is possible: the answer, or '?' to omit it"),
+    ] = None
+
+    @property
+    def asks_if_possible(self) -> bool:
+        """Whether the student may claim that no run reaches the goal."""
+        return self.impossible is not None
+
+    @property
+    def stated_answer(self) -> Answer:
+        if not isinstance(self.impossible, bool):
+            return ""
+        return "impossible" if self.impossible else "possible"
 
 
 class Exercise(msgspec.Struct, forbid_unknown_fields=True):
@@ -161,10 +179,17 @@ class Scenario(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     end: Annotated[dict[str, Any], msgspec.Meta(description="expectations at the end")] = {}
     challenge: Challenge | None = None
     solves: Annotated[str, msgspec.Meta(description="the challenge that this run attempts")] = ""
+    impossible: Annotated[
+        bool, msgspec.Meta(description="the claim that no run reaches that challenge's goal")
+    ] = False
     recap: Annotated[str, msgspec.Meta(description="what happened before the start")] = ""
     exercise: list[Exercise] = []
     program_hash: Annotated[str, msgspec.Meta(description="of a program's source when saved")] = ""
     aliases: Annotated[list[str], msgspec.Meta(description="other names that open it")] = []
+
+    @property
+    def asks_if_possible(self) -> bool:
+        return self.challenge is not None and self.challenge.asks_if_possible
 
 
 class ScenarioFile(Record):
@@ -202,7 +227,34 @@ def load(path: Path) -> ScenarioFile:
 
 def parse(source: str, path: Path) -> ScenarioFile:
     """Parse and validate a scenario's source. Errors are located in `path`."""
-    return ScenarioFile(path, source, read(source, path, Scenario))
+    file = ScenarioFile(path, source, read(source, path, Scenario))
+    _check_par(file)
+    if file.scenario.asks_if_possible:
+        # They would tell the answer. Dropped here, they reach no screen, export or saved run.
+        file.scenario.lesson = ""
+        for step in file.scenario.step:
+            step.notes = ""
+    return file
+
+
+def _check_par(file: ScenarioFile) -> None:
+    """Raise BadInput if a challenge lacks a par that it needs, or has one without a solution."""
+    challenge = file.scenario.challenge
+    if challenge is None:
+        return
+    if challenge.par is None and not challenge.asks_if_possible:
+        fix = "to ask whether the goal is possible, add 'impossible' to [challenge] instead"
+        raise BadInput(f"the key 'par' is missing; {fix}", file.place("challenge"))
+    if challenge.par is not None and challenge.impossible in (True, "?"):
+        sentence = "a par says that the goal is possible; remove it, or write impossible = false"
+        raise BadInput(sentence, file.place("challenge", "par"))
+
+
+def hide_answer(asking: Scenario) -> Scenario:
+    """Return a challenge that asks whether its goal is possible, without the answer."""
+    assert asking.challenge is not None
+    challenge = msgspec.structs.replace(asking.challenge, par=None, impossible="?")
+    return msgspec.structs.replace(asking, challenge=challenge)
 
 
 def schema() -> dict[str, Any]:

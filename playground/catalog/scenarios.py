@@ -22,6 +22,9 @@ PART_PATTERN = re.compile(r"^[ \t]*\[\[\s*part\s*\]\]", re.MULTILINE)
 COMPARISONS, COURSES, CHALLENGES = "compare", "courses", "challenges"
 """The folders of comparisons, courses and challenges."""
 
+CONTINUED_SUFFIX = ", continued"
+"""The suffix of a saved scenario's title."""
+
 
 class ScriptKind(NamedTuple):
     """Comparisons or courses: the folder of the bundled ones, and the header that marks others."""

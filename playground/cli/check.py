@@ -27,7 +27,8 @@ def command(file: Files, as_json: JSON = False) -> int:
     """Validate the structure, names and notation of scenarios, comparisons and courses.
 
     No expectation is checked, and a script is played only to look for a card's row that `fields`
-    names. Exits with 0 if all files are valid, and with 2 otherwise.
+    names. If a challenge asks whether its goal is possible, a search checks the answer. Exits with
+    0 if all files are valid, and with 2 otherwise.
     """
     results: list[_Checked] = []
     try:
@@ -104,10 +105,17 @@ def _validate(name: str) -> None:
         return
     playback = open_playback(name)
     if playback.scenario.challenge is not None:
-        from playground.teaching.grading.challenge import Task
-
-        Task(playback.file)
+        _validate_challenge(playback.file)
     check_figures(playback)
+
+
+def _validate_challenge(file: scenario.ScenarioFile) -> None:
+    from playground.teaching.grading.challenge import Task
+    from playground.teaching.grading.jobs import check_answer
+
+    task = Task(file)
+    if task.challenge.asks_if_possible and (why := check_answer(task).why):
+        raise BadInput(why, file.place("challenge", "impossible"))
 
 
 def _validate_syntax(name: str) -> None:

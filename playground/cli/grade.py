@@ -25,7 +25,7 @@ Files = Annotated[
     list[str] | None,
     argument(
         "FILE...",
-        "Saved solutions: files, folders or patterns. For a challenge file, verify its par.",
+        "Saved solutions: files, folders or patterns. A challenge file is verified.",
         names.complete_file,
     ),
 ]
@@ -33,7 +33,7 @@ Challenges = Annotated[
     list[str] | None,
     option(
         "--challenge NAME",
-        "Grade against this challenge, which may load Python. Without files, verify its par. "
+        "Grade against this challenge, which may load Python. Without files, verify it. "
         "Repeatable.",
         names.complete_challenge,
     ),
@@ -79,12 +79,12 @@ def command(
     if skipped:
         others = format_count(len(skipped), "other file")
         warnings.append(f"skipped {others} next to the solutions, such as {skipped[0]}")
-    graded = [row for row in found if row.kind != "ungraded"]
+    graded = [row for row in found if row.kind != "ungraded" or row.claim]
     solved = all(row.solved for row in graded)
     if as_csv:
         sys.stdout.buffer.write(rows.as_csv(found))
     elif not as_json:
-        print_table(("file", "challenge", "verdict", "moves", "par", ""), map(_format_cells, found))
+        _print_rows(found)
     for warning in warnings:
         print_error(f"warning: {warning}", 0)
     results = [row._asdict() | {"student": student_name(row.file)} for row in found]
@@ -94,7 +94,8 @@ def command(
         raise PartialResult(f"Interrupted after {len(graded)} of {files}.", report)
     if as_json:
         print_json(report)
-    return 2 if unreadable else int(not solved)
+    undecided = any(row.kind == "ungraded" for row in graded)
+    return 2 if unreadable or undecided else int(not solved)
 
 
 def _is_output(path: Path) -> bool:
@@ -104,7 +105,15 @@ def _is_output(path: Path) -> bool:
     return False
 
 
-def _format_cells(row: Row) -> list[str]:
+def _print_rows(rows: list[Row]) -> None:
+    has_claims = any(row.claim for row in rows)
+    claim = ["claim"] if has_claims else []
+    heads = ("file", "challenge", *claim, "verdict", "moves", "par", "")
+    print_table(heads, (_format_cells(row, has_claims) for row in rows))
+
+
+def _format_cells(row: Row, has_claims: bool) -> list[str]:
     challenge = row.challenge if row.kind == "challenge" else row.judged_by
-    cells = (row.file, challenge or None, row.verdict, row.moves, row.par, row.why)
+    claim = [row.claim or None] if has_claims else []
+    cells = (row.file, challenge or None, *claim, row.verdict, row.moves, row.par, row.why)
     return ["-" if cell is None else str(cell) for cell in cells]

@@ -83,6 +83,8 @@ class PlaybackPrinter:
         if given := self._playback.session.given:
             for sentence in (*given.describe(), NOT_PROVED_REACHABLE):
                 self._out.print_sentence(sentence, "dim")
+        if scenario.impossible:
+            self._out.print_sentence("It claims that its challenge's goal is impossible.", "warn")
 
     def _print_step(self, played: PlayedStep) -> None:
         self._print_narration(played)

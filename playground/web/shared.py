@@ -6,6 +6,7 @@ import ast
 import os
 import tomllib
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -32,10 +33,20 @@ class SharedFiles:
     listed: tuple[str, ...] = ()
     files: dict[str, Path] = field(default_factory=dict)
 
+    def read(self, name: str) -> bytes:
+        """Return a file as visitors get it: a challenge does not say whether it is possible."""
+        path = self.files[name]
+        if path.suffix.lower() == ".toml":
+            with suppress(BadInput):  # it is a course or a comparison
+                found = scenario.load(path).scenario
+                if found.asks_if_possible:
+                    return scenario.dump(scenario.hide_answer(found)).encode()
+        return path.read_bytes()
+
     def copy_to(self, folder: Path) -> None:
-        for name, source in self.files.items():
+        for name in self.files:
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
-            (folder / name).write_bytes(source.read_bytes())
+            (folder / name).write_bytes(self.read(name))
 
 
 def collect(names: Sequence[str], root: Path | None = None) -> SharedFiles:

@@ -181,16 +181,17 @@ def save_in_slices(
     lesson: str = "",
     executed: Sequence[tuple[range, ScenarioStep]] = (),
     solves: str = "",
+    impossible: bool = False,
 ) -> Generator[int, None, None]:
     """Save the session atomically, yielding the number of steps converted so far.
 
-    `solves` names the attempted challenge. Raises BadInput.
+    `solves` names the attempted challenge, and `impossible` is a claim about it. Raises BadInput.
     """
     lines = yield from _spell_history(session)
     for _ in session.judging():
         yield len(lines)
     scenario = _build_scenario(session, lines, title, lesson, executed)
-    write(msgspec.structs.replace(scenario, solves=solves), path)
+    write(msgspec.structs.replace(scenario, solves=solves, impossible=impossible), path)
 
 
 def write(scenario: Scenario, path: Path) -> None:

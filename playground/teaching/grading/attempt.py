@@ -21,6 +21,9 @@ MAX_WATCHED_STEPS = 200
 MAX_SAVED_STEPS = 5_000
 """The steps of a saved run in which a solution is looked for, as `grade` does by default."""
 
+CLAIM_BOOKMARK = "impossible"
+"""The bookmark that records a claim, so that journals and reloads keep it like any command."""
+
 
 class Attempt:
     """A session of a challenge, or of a saved run that names one in `solves`."""
@@ -61,16 +64,35 @@ class Attempt:
         return None
 
     @property
-    def solvers_allowed(self) -> bool:
-        """Whether the challenge allows solvers, or any branch of the session has solved it."""
+    def may_claim(self) -> bool:
+        """Whether the challenge asks if its goal is possible, or is not at hand to tell."""
+        return self._task is None or self._task.challenge.asks_if_possible
+
+    @property
+    def claims_impossible(self) -> bool:
+        """Whether the player has claimed so, and no branch has refuted it.
+
+        Whether the claim is true is left to `grade`: with two answers, any feedback tells it.
+        """
+        claimed = (
+            self._file.scenario.impossible or CLAIM_BOOKMARK in self._session.history.bookmarks
+        )
+        return claimed and self.may_claim and not self.is_solved
+
+    @property
+    def is_solved(self) -> bool:
+        """Whether any branch of the session has solved the challenge."""
         task = self._task
-        if task is None:
-            return False
-        if not (task.challenge.solvers or self._solved):
+        if task is not None and not self._solved:
             history = self._session.history
             ends = [(history.branch, history.step), *((b, b.tip) for b in history.branches)]
             self._solved = any(self._solves(task, branch, step) for branch, step in ends)
-        return task.challenge.solvers or self._solved
+        return self._solved
+
+    @property
+    def solvers_allowed(self) -> bool:
+        """Whether the challenge allows solvers, or any branch of the session has solved it."""
+        return self._task is not None and (self._task.challenge.solvers or self.is_solved)
 
     def _solves(self, task: Task, branch: Branch, step: int) -> bool:
         """Grade the run that ends at this step of a branch, unless it has failed before."""
@@ -92,7 +114,7 @@ class Attempt:
         if corrected := self.find_correction():
             with suppress(BadInput):
                 task = Task(corrected)
-        if task is None:
+        if task is None or (saved.impossible and task.challenge.asks_if_possible):
             return ""
         lines = [line for step in saved.step for line in step.do]
         try:

@@ -1,7 +1,8 @@
 """Challenges: a goal, the allowed faults, and the check whether a run solves them.
 
 The goal is a search command, such as `search agreement crashes=0 forgeries=2`. It defines both the
-solution and the fault budget, and running it finds the par.
+solution and the fault budget, and running it finds the par. If the challenge asks whether the goal is
+possible, the same search decides that (see `possibility`).
 
 A move is an event at a node: a delivery, a timeout, a crash or a recovery. Forging or duplicating a
 message is not a move, but delivering it is. Searches count the same way.
@@ -9,6 +10,7 @@ message is not a move, but delivering it is. Searches count the same way.
 
 from __future__ import annotations
 
+import dataclasses
 import sys
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
@@ -31,6 +33,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
 from playground.teaching.grading.own_inputs import InputRule
+from playground.teaching.grading.possibility import require_complete, require_decidable
 from playground.teaching.grading.strategy_forgeries import count_forgeries
 from playground.text.commands import RunCommand
 from playground.text.errors import BadInput
@@ -75,7 +78,7 @@ class Grade(NamedTuple):
     """
 
     moves: int
-    par: int
+    par: int | None
     wrong: str = ""
     reached: bool = False
     unfinished: bool = False
@@ -110,6 +113,14 @@ class Task:
                 self._inputs.append(InputRule(begun, entry))
             except BadInput as error:
                 raise error.at(file.place("challenge", "inputs", at)) from None
+        if file.scenario.impossible:
+            sentence = "this is a solution's claim; a challenge has impossible under [challenge]"
+            raise BadInput(sentence, file.place("impossible"))
+        if self.challenge.asks_if_possible:
+            try:
+                require_decidable(begun, self.challenge, self.request, self.limits)
+            except BadInput as error:
+                raise error.at(file.place("challenge", "goal")) from None
 
     @property
     def goal(self) -> str:
@@ -219,11 +230,22 @@ class Task:
         return Grade(moves, par, wrong, reached is not None)
 
     def prove(self) -> Grade | None:
-        """Search for a shortest solution and return its grade, or None if the search finds none."""
+        """Search for a shortest solution and return its grade, or None if the search finds none.
+
+        If the challenge asks whether there is one, None means that there is none: a search that
+        stops at a limit raises BadInput.
+        """
         session = _open_session(self.file)
         asks = [ask for rule in self._inputs for ask in rule.examples()]
-        found = run_request(session, self.request, asks)
+        request = self.request
+        if self.challenge.asks_if_possible and request.verb == "search":
+            # Unless it is named, a property that the model does not promise ends no search.
+            named = " ".join(sorted(self._goal_properties(session)))
+            request = dataclasses.replace(request, what=named)
+        found = run_request(session, request, asks)
         if found.result.violation is None:
+            if self.challenge.asks_if_possible:
+                require_complete(found.result)
             return None
         replay_actions(session, found.actions)
         return self.grade_session(session)
@@ -310,6 +332,10 @@ class Task:
         traitors = self.limits["traitors"] or self.start.world.corrupt
         allowed = BUDGETED_ASSUMPTIONS if traitors else BUDGETED_ASSUMPTIONS | {"auth"}
         last = session.state.step if reached is None else reached
+        if self.challenge.asks_if_possible and last > self.start.step:
+            first_move = session.history.action(self.start.step + 1)
+            if isinstance(first_move, CrashInStep):
+                yield "its first crash interrupts the challenge's own last event"
         for left in session.state.outside:
             if self.start.step < left.step <= last and left.breach.assumption not in allowed:
                 rule = f"breaks the assumption '{left.breach.assumption}'"

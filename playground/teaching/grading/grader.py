@@ -10,6 +10,7 @@ from functools import partial
 from pathlib import Path, PureWindowsPath
 
 from playground.catalog import scenarios
+from playground.catalog.scenarios import CONTINUED_SUFFIX
 from playground.teaching.grading import jobs
 from playground.teaching.grading.jobs import ChallengeRef, Contents
 from playground.teaching.grading.rows import Row
@@ -29,9 +30,9 @@ MAX_REASON_LENGTH = 400
 def grade(submissions: Sequence[Submission], names: Sequence[str], limits: JobLimits) -> list[Row]:
     """Return a gradebook row for each submission, graded against one of the named challenges.
 
-    Without submissions, verify each challenge's par: the stated length of its shortest solution.
-    After Ctrl-C, the remaining rows are "ungraded". Raises BadInput only for a mistake in a named
-    challenge.
+    Without submissions, verify each challenge's par or answer. After Ctrl-C, the remaining rows
+    are "ungraded", as are claims that no search has decided. Raises BadInput only for a mistake
+    in a named challenge.
     """
     chosen = _find_chosen(names)
     files = [each.file for each in submissions] or [each.name for each in chosen]
@@ -77,6 +78,7 @@ class _Grader:
         self._limits = limits
         self._installed = scenarios.installed_files()
         self._given: list[ChallengeRef] = []
+        self._proofs: dict[ChallengeRef, Row] = {}
 
     def grade_each(self, submissions: Sequence[Submission]) -> Iterator[Row]:
         """Yield a row for each submission, in any order.
@@ -105,6 +107,12 @@ class _Grader:
         return self.prove(challenge)
 
     def prove(self, challenge: ChallengeRef) -> Row:
+        """Return the row of a challenge. All claims about it share one search."""
+        if challenge not in self._proofs:
+            self._proofs[challenge] = self._search(challenge)
+        return self._proofs[challenge]
+
+    def _search(self, challenge: ChallengeRef) -> Row:
         seconds, steps, memory = self._limits
         limits = JobLimits(seconds * PROOF_FACTOR, steps, memory * PROOF_FACTOR)
         try:
@@ -127,6 +135,45 @@ class _Grader:
             candidates = self._find_candidates(file, contents.solves)
         except BadInput as error:
             return _error_row(file, self._chosen[0] if len(self._chosen) == 1 else None, error)
+        row = self._grade_run(file, contents, candidates)
+        if row.solved or not contents.claims_impossible:  # a valid run refutes its own claim
+            return row
+        try:
+            return self._grade_claim(file, self._find_claimed(contents, candidates))
+        except BadInput as error:
+            return _error_row(file, None, error)._replace(claim="impossible")
+
+    def _find_claimed(self, contents: Contents, candidates: Sequence[ChallengeRef]) -> ChallengeRef:
+        """Return the challenge that a claim is about. Raises BadInput.
+
+        Unlike a run, a claim would fit every impossible challenge, so it can't be tried on each.
+        """
+        named = [each for each in candidates if _is_named(each, contents.solves)]
+        if len(candidates) == 1 and (named or not contents.solves):
+            return candidates[0]
+        title = contents.title.removesuffix(CONTINUED_SUFFIX)
+        titled = [each for each in candidates if self._prepare(each).title == title]
+        if len(titled) == 1:
+            return titled[0]
+        names = ", ".join(each.name for each in candidates)
+        raise BadInput(
+            f"it claims impossible, but not clearly about {names}; "
+            "its solves must be the name of one challenge, or its title that challenge's title"
+        )
+
+    def _grade_claim(self, file: str, challenge: ChallengeRef) -> Row:
+        """Judge the claim "impossible" by the search, never by the author's answer alone."""
+        row = Row(file, challenge.path.stem, judged_by=challenge.name, claim="impossible")
+        if not self._prepare(challenge).asks_if_possible:
+            return row._replace(why="it claims impossible, but this challenge asks for a run")
+        proof = self.prove(challenge)
+        if proof.claim == "impossible":
+            return row._replace(solved=True, why=proof.why)
+        if proof.claim == "possible":
+            return row._replace(why=f"the goal is possible: {proof.why}")
+        return row._replace(why=proof.why, kind="ungraded")
+
+    def _grade_run(self, file: str, contents: Contents, candidates: Sequence[ChallengeRef]) -> Row:
         rows = []
         for challenge in candidates:
             rows.append(self._replay(file, contents, challenge))
@@ -152,17 +199,15 @@ class _Grader:
         """
         if not self._chosen:
             return [self._find_challenge(file, solves)]
-        name = PureWindowsPath(solves).name
-        named = [each for each in self._chosen if name in (each.path.name, each.path.stem)]
-        return named or self._chosen
+        return [each for each in self._chosen if _is_named(each, solves)] or self._chosen
 
     def _read(self, submission: Submission) -> Contents:
         job = partial(jobs.read, _submission_path(submission), follow_links=submission.explicit)
         return self._worker.run(job, self._limits)
 
-    def _prepare(self, challenge: ChallengeRef) -> None:
+    def _prepare(self, challenge: ChallengeRef) -> jobs.Summary:
         limits = UNLIMITED if challenge.trusted else self._limits
-        self._worker.run(partial(jobs.prepare, challenge), limits)
+        return self._worker.run(partial(jobs.prepare, challenge), limits)
 
     def _find_challenge(self, file: str, solves: str) -> ChallengeRef:
         """Return the installed or given challenge that a submission's `solves` key names.
@@ -183,6 +228,10 @@ class _Grader:
         return found[0]
 
 
+def _is_named(challenge: ChallengeRef, solves: str) -> bool:
+    return PureWindowsPath(solves).name in (challenge.path.name, challenge.path.stem)
+
+
 def _submission_path(submission: Submission) -> Path:
     name = submission.file
     on_disk = not submission.explicit or os.path.lexists(name)
@@ -190,9 +239,9 @@ def _submission_path(submission: Submission) -> Path:
 
 
 def _make_row(file: str, challenge: ChallengeRef, outcome: jobs.JobResult) -> Row:
-    moves, par, why = outcome
-    reason = shorten(why, MAX_REASON_LENGTH)
-    return Row(file, challenge.path.stem, not why, moves, par, reason, judged_by=challenge.name)
+    reason = shorten(outcome.why or outcome.note, MAX_REASON_LENGTH)
+    row = Row(file, challenge.path.stem, not outcome.why, outcome.moves, outcome.par, reason)
+    return row._replace(judged_by=challenge.name, claim=outcome.claim)
 
 
 def _error_row(file: str, challenge: ChallengeRef | None, error: BadInput) -> Row:

@@ -1,4 +1,4 @@
-"""The jobs of the grading worker: parse a file, replay a solution, or verify a challenge's par.
+"""The jobs of the grading worker: parse a file, replay a solution, or verify a challenge.
 
 The engine is imported inside the functions, so that the parent process can refer to them without
 loading it.
@@ -10,14 +10,18 @@ import stat
 from contextlib import AbstractContextManager, nullcontext
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from playground.text.english import format_count
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.teaching.grading.challenge import Task
+    from playground.catalog.scenario import Answer, ScenarioFile
+    from playground.teaching.grading.challenge import Grade, Task
 
 MAX_BYTES = 4_000_000
+
+CLAIM_HINT = "to claim that it is impossible, make impossible = true the file's first line"
 
 SIGNATURES = {
     b"PK\x03\x04": "a ZIP archive or an office document",
@@ -34,6 +38,8 @@ class Contents(NamedTuple):
     lines: list[str]
     solves: str
     is_challenge: bool
+    title: str = ""
+    claims_impossible: bool = False
 
 
 class ChallengeRef(NamedTuple):
@@ -45,11 +51,24 @@ class ChallengeRef(NamedTuple):
 
 
 class JobResult(NamedTuple):
-    """The result of a job. `why` is "" for a valid solution or a verified par."""
+    """The result of a job. `why` is "" for a valid solution or a verified challenge.
+
+    claim  if the challenge asks whether its goal is possible, the file's or the search's answer
+    note   what else there is to say about a success
+    """
 
     moves: int | None
-    par: int
+    par: int | None
     why: str
+    claim: Answer | Literal["unknown"] = ""
+    note: str = ""
+
+
+class Summary(NamedTuple):
+    """What the grader needs to know about a challenge to judge a claim."""
+
+    title: str
+    asks_if_possible: bool
 
 
 def read(path: Path, follow_links: bool) -> Contents:
@@ -60,9 +79,19 @@ def read(path: Path, follow_links: bool) -> Contents:
         _check_file(path, follow_links)
     except OSError as error:
         raise BadInput(f"{path} can't be read: {error.strerror}") from None
-    scenario = load(path).scenario
+    file = load(path)
+    _refuse_misplaced_claim(file)
+    scenario = file.scenario
     lines = [line for step in scenario.step for line in step.do]
-    return Contents(lines, scenario.solves, scenario.challenge is not None)
+    is_challenge = scenario.challenge is not None
+    return Contents(lines, scenario.solves, is_challenge, scenario.title, scenario.impossible)
+
+
+def _refuse_misplaced_claim(file: ScenarioFile) -> None:
+    """Raise BadInput for a claim that was typed below a table's heading, which hides it."""
+    if file.scenario.end.get("impossible") is True:
+        where = file.place("end", "impossible")
+        raise BadInput(f"this line belongs to [end]; {CLAIM_HINT}", where)
 
 
 def _check_file(path: Path, follow_links: bool) -> None:
@@ -82,32 +111,72 @@ def _check_file(path: Path, follow_links: bool) -> None:
             raise BadInput(f"this is {kind}, not a saved solution (.toml)")
 
 
-def prepare(challenge: ChallengeRef) -> None:
+def prepare(challenge: ChallengeRef) -> Summary:
     """Load a challenge. Raises BadInput if it is invalid."""
-    _load_task(challenge)
+    scenario = _load_task(challenge).file.scenario
+    return Summary(scenario.title, scenario.asks_if_possible)
 
 
 def replay(challenge: ChallengeRef, contents: Contents, max_steps: int) -> JobResult:
     task = _load_task(challenge)
     opening = [line for step in task.file.scenario.step for line in step.do]
     if contents.is_challenge and contents.lines == opening:
-        return JobResult(
-            None, task.challenge.par, "this is a copy of the challenge, not a solution"
-        )
+        why = "this is a copy of the challenge, not a solution"
+        if task.challenge.asks_if_possible:
+            return JobResult(None, None, f"{why}; {CLAIM_HINT}")
+        return JobResult(None, task.challenge.par, why)
     with _permissions(challenge):
         grade = task.grade(contents.lines, max_steps)
+    if task.challenge.asks_if_possible:
+        return _report_run(task, grade)
     return JobResult(None if grade.wrong else grade.moves, grade.par, grade.wrong)
 
 
+def _report_run(task: Task, grade: Grade) -> JobResult:
+    """Report a run that answers "possible". A valid one counts, whatever its author expected."""
+    if grade.wrong:  # without the par, which would tell the answer
+        if grade.unfinished and not grade.moves:
+            return JobResult(None, None, f"{grade.wrong}; {CLAIM_HINT}")
+        return JobResult(None, None, grade.wrong, "possible")
+    note = ""
+    if task.challenge.stated_answer == "impossible":
+        note = "this run refutes the challenge's answer; correct it to impossible = false"
+    return JobResult(grade.moves, grade.par, "", "possible", note)
+
+
 def prove(challenge: ChallengeRef) -> JobResult:
-    """Search for a shortest solution and compare its length with the stated par."""
+    """Search for a shortest solution and compare the result with the stated par and answer."""
     task = _load_task(challenge)
+    if task.challenge.asks_if_possible:
+        with _permissions(challenge):
+            return check_answer(task)
     with _permissions(challenge):
         grade, par = task.prove(), task.challenge.par
     if grade is None:
         return JobResult(None, par, "the search finds no solution")
     differs = "" if grade.moves == par else f"a shortest solution takes {grade.moves} moves"
     return JobResult(grade.moves, par, grade.wrong or differs)
+
+
+def check_answer(task: Task) -> JobResult:
+    """Decide whether a challenge's goal is possible, and compare that with its author's answer."""
+    stated, par = task.challenge.stated_answer, task.challenge.par
+    try:
+        grade = task.prove()
+    except BadInput as error:
+        return JobResult(None, par, error.sentence, "unknown")
+    if grade is None:
+        proof = "a complete search finds no run within the rules"
+        why = f"{proof}; correct the answer to impossible = true" if stated == "possible" else ""
+        return JobResult(None, par, why, "impossible", proof)
+    if grade.wrong:
+        why = f"the answer is unknown: the search's run does not count, as {grade.wrong}"
+        return JobResult(None, par, why, "unknown")
+    proof = f"a shortest solution takes {format_count(grade.moves, 'move')}"
+    why = "" if par in (None, grade.moves) else proof
+    if stated == "impossible":
+        why = f"{proof}; correct the answer to impossible = false"
+    return JobResult(grade.moves, par, why, "possible", proof)
 
 
 @cache

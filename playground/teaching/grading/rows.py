@@ -5,7 +5,7 @@ from __future__ import annotations
 import csv
 import io
 import re
-from collections.abc import Iterable
+from collections.abc import Sequence
 from typing import Literal, NamedTuple
 
 from playground.teaching.grading.submissions import student_name
@@ -21,9 +21,11 @@ _NON_TEXT_PATTERN = re.compile(
 
 
 class Row(NamedTuple):
-    """The result for one file; `why` is "" on success.
+    """The result for one file. On success, `why` is "" unless it supports a `claim`.
 
     `challenge` is the short name, and `judged_by` the path or installed name, of its challenge.
+    `claim` says whether the goal is possible: according to a solution or, for a challenge that asks
+    this, to the search.
     """
 
     file: str
@@ -34,25 +36,30 @@ class Row(NamedTuple):
     why: str = ""
     kind: Literal["solution", "challenge", "unreadable", "ungraded"] = "solution"
     judged_by: str = ""
+    claim: str = ""
 
     @property
     def verdict(self) -> str:
         if self.kind in ("unreadable", "ungraded"):
             return self.kind
         if self.kind == "challenge":
-            return "par proven" if self.solved else "par not proven"
+            subject = "answer" if self.claim else "par"
+            return f"{subject} proven" if self.solved else f"{subject} not proven"
         return "solved" if self.solved else "not solved"
 
 
-def as_csv(rows: Iterable[Row]) -> bytes:
+def as_csv(rows: Sequence[Row]) -> bytes:
     """Return a gradebook in UTF-8, with a byte order mark where Excel needs one."""
     out = io.StringIO()
     writer = csv.writer(out)
-    writer.writerow(("file", "student", "challenge", "verdict", "solved", "moves", "par", "why"))
+    has_claims = any(row.claim for row in rows)
+    columns = ["file", "student", "challenge", "verdict", "solved", "moves", "par", "why"]
+    writer.writerow([*columns, "claim"] if has_claims else columns)
     for row in rows:
         names = map(_escape_cell, (row.file, student_name(row.file), row.judged_by))
         point = None if row.kind == "ungraded" else int(row.solved and row.kind == "solution")
-        writer.writerow((*names, row.verdict, point, row.moves, row.par, _escape_cell(row.why)))
+        cells = [*names, row.verdict, point, row.moves, row.par, _escape_cell(row.why)]
+        writer.writerow([*cells, row.claim] if has_claims else cells)
     text = out.getvalue()
     return text.encode("utf-8" if text.isascii() else "utf-8-sig")
 

@@ -242,6 +242,8 @@ def _describe_challenge(playback: Playback) -> list[Line]:
         return []
     task = Task(playback.file)
     goal = ("Goal: ", "key"), task.goal, (".  Allowed: ", "key"), task.means
+    if task.challenge.asks_if_possible or task.challenge.par is None:
+        return [line(*goal, (".  Is it possible?", "key"))]
     return [line(*goal, (".  Par: ", "key"), f"{format_count(task.challenge.par, 'move')}.")]
 
 

@@ -72,7 +72,7 @@ class Gestures(GesturePart):
         """Execute typed text and return the error message, if any.
 
         Besides a command, it may be `save FILE`, `until CONDITION`, `changed MOMENT [MOMENT]`,
-        `setup NAME=VALUE ...`, `why`, a search, or the name of an action.
+        `setup NAME=VALUE ...`, `why`, `impossible`, a search, or the name of an action.
         """
         if "\n" in typed:  # a form can produce several commands
             self.commands.act_on_all(typed.splitlines())
@@ -94,6 +94,8 @@ class Gestures(GesturePart):
             case ["changed", moments]:
                 since, *rest = moments.split()
                 return self.times.show_changes(since, " ".join(rest))
+            case [word] if word.lower() == "impossible":
+                return self._claim_impossible()
             case ["why", *names]:
                 return self.why.explain("".join(names).strip())
             case [verb, *_] if verb in search_request.VERBS:
@@ -105,6 +107,16 @@ class Gestures(GesturePart):
                 # This is better than an example from another protocol.
                 return f"{typed!r} is incomplete; try {more!r}"
         return error.sentence
+
+    def _claim_impossible(self) -> str | None:
+        try:
+            self.opened.claim_impossible()
+        except BadInput as error:
+            return error.sentence
+        self.commands.report_journal_error()
+        self.play.sync(self.play.since)
+        self.play.show_story()
+        return None
 
     async def close(self) -> None:
         await asyncio.gather(self.searching.close(), self.valence.close())

@@ -193,7 +193,10 @@ def _describe_scenario(entry: Entry) -> list[Line]:
         "exercise": len(found.exercise),
     }
     length = [format_count(count, noun) for noun, count in counts.items() if count]
-    length += [f"can be solved in {found.challenge.par} moves"] if found.challenge else []
+    if found.asks_if_possible:
+        length.append("possible or impossible?")
+    elif found.challenge:
+        length.append(f"can be solved in {found.challenge.par} moves")
     lines.append(line((", ".join(length), "dim")))
     if found.step:
         lines += [(), line(("First step:", "dim")), *markdown.parse_paragraphs(found.step[0].say)]

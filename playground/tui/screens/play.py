@@ -389,7 +389,15 @@ class Play(QuizScreen, CommandScreen):
         return self.gestures.execute(typed)
 
     def complete_command(self, start: str) -> Iterator[str]:
-        return suggest.suggest_lines(self.opened.session, start)
+        attempt = self.opened.attempt
+        if (
+            attempt
+            and attempt.may_claim
+            and "impossible".startswith(start)
+            and start != "impossible"
+        ):
+            yield "impossible"
+        yield from suggest.suggest_lines(self.opened.session, start)
 
     def action_help(self) -> None:
         self.show_help(self.ACTIONS, self.focused)

@@ -110,6 +110,8 @@ class ScriptNarrator(Questions):
         """The position, and whether the run has left an unfinished script."""
         if self.trail is not None and self.walked is not None:
             return f"{self.trail.answer.name} · {self.place}"
+        if self._opened.claims_impossible:
+            return "claimed impossible"
         if self._task is not None:
             unsolved = f"challenge · {self.place}" if self.place else "challenge"
             return "✓ challenge solved" if self.solved else unsolved
@@ -163,9 +165,10 @@ class ScriptNarrator(Questions):
         return (grade := self._grade) is not None and not grade.wrong
 
     def record_progress(self) -> None:
-        """Remember a finished lesson or a solved challenge. A tutorial records itself."""
+        """Remember a finished lesson or an answered challenge. A tutorial records itself."""
         playback = self._playback
-        done = self.solved if self._task else self.finished
+        # A claim counts whether it is right or not, or the mark would tell the answer.
+        done = (self.solved or self._opened.claims_impossible) if self._task else self.finished
         if playback and done and not playback.scenario.exercise:
             record_completed(playback.file.path)
 
@@ -218,8 +221,18 @@ class ScriptNarrator(Questions):
         if (task := self._task) is None:
             return []
         goal = line(("goal ", "dim"), (make_visible(task.goal), "now"))
-        rules = line(("allowed ", "dim"), task.means, (" · par ", "dim"), str(task.challenge.par))
-        return [goal, rules]
+        allowed = line(("allowed ", "dim"), task.means)
+        if task.challenge.asks_if_possible:
+            return [goal, allowed, self._describe_claim()]
+        return [goal, line(*allowed, (" · par ", "dim"), str(task.challenge.par))]
+
+    def _describe_claim(self) -> Line:
+        """Return how to answer whether the goal is possible, or how to hand in the claim."""
+        if self._opened.claims_impossible:
+            save = (f"{key_of('save')} ", "key")
+            return line(("You claim: impossible. ", "now"), save, "saves this for grading.")
+        claim = (f"{key_of('command')}impossible", "key")
+        return line(("Is it possible? ", "now"), "Reach the goal, or type ", claim, ".")
 
     @property
     def _grade(self) -> Grade | None:
@@ -245,12 +258,14 @@ class ScriptNarrator(Questions):
             wrong = line((f"✗ This does not count: {make_visible(grade.wrong)}.", "bad"))
             again = line((f"{key_of('undo')} ", "key"), "undoes an event.")
             return [wrong, again, *self._rule_lines()]
-        par = f"Par is {grade.par}: can you find a shorter solution?"
+        if grade.par is None:
+            par = "So the goal is possible."
+        elif grade.moves > grade.par:
+            par = f"Par is {grade.par}: can you find a shorter solution?"
+        else:
+            par = "You made par."
         return [
-            line(
-                (f"✓ Solved in {format_count(grade.moves, 'move')}. ", "good"),
-                par if grade.moves > grade.par else "You made par.",
-            ),
+            line((f"✓ Solved in {format_count(grade.moves, 'move')}. ", "good"), par),
             self._rule_lines()[0],
             *conclusion_lines(self._playback.conclusion if self._playback else ""),
             line(

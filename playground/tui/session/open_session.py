@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from playground.catalog import catalog, course, scenario, scenarios
 from playground.catalog.parts import Until
+from playground.catalog.scenarios import CONTINUED_SUFFIX
 from playground.catalog.settings import create_nodes, format_settings
 from playground.protocol.detector import Detector
 from playground.session.journal.journal import Journal, ResumedSession
@@ -36,9 +37,6 @@ else:
 
 MAX_EARLY_STEPS = 100
 """The number of initial steps to scan for values to colour."""
-
-CONTINUED_SUFFIX = ", continued"
-"""The suffix of a saved scenario's title."""
 
 SOLVERS_OFF = "searches, why and ready-made attacks are off until you have solved this challenge"
 """The reason to give where `solvers_allowed` is False."""
@@ -260,6 +258,18 @@ class OpenSession:
         """
         return self.attempt is None or self.attempt.solvers_allowed
 
+    @property
+    def claims_impossible(self) -> bool:
+        return self.attempt is not None and self.attempt.claims_impossible
+
+    def claim_impossible(self) -> None:
+        """Claim that no run reaches the challenge's goal.  Raises BadInput."""
+        if self.attempt is None or not self.attempt.may_claim:
+            raise BadInput("impossible answers a challenge that asks whether its goal is possible")
+        if self.attempt.is_solved:
+            raise BadInput("you have already found a run that reaches the goal")
+        self.session.do(c.BookmarkCommand(attempts.CLAIM_BOOKMARK))
+
     def check_allowed(self, command: c.Command) -> c.Command:
         """Return the command.  Raises BadInput if it searches while solvers are off."""
         searches = isinstance(command, c.RunCommand) and command.policy == "bivalent"
@@ -298,10 +308,10 @@ class OpenSession:
     def _save_in_slices(self, path: Path) -> Generator[int, None, Path]:
         lesson = self.playback.scenario.lesson if self.playback else self.session.protocol.title
         script = self.playback.executed if self.playback else []
-        title = self.title.removesuffix(CONTINUED_SUFFIX)
+        title = self.title.removesuffix(CONTINUED_SUFFIX) + CONTINUED_SUFFIX
         solves = self.playback.file.solves if self.playback else ""
         yield from save.save_in_slices(
-            self.session, path, f"{title}{CONTINUED_SUFFIX}", lesson, script, solves
+            self.session, path, title, lesson, script, solves, self.claims_impossible
         )
         return path
 

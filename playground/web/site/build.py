@@ -101,8 +101,8 @@ def _python_files(shared: SharedFiles) -> Iterator[tuple[str, bytes]]:
         for path in (ROOT / package).rglob("*"):
             if path.suffix in (".py", ".toml", ".tcss", ".txt") and path.is_file():
                 yield f"{PACKAGES}/{path.relative_to(ROOT).as_posix()}", path.read_bytes()
-    for name, path in shared.files.items():
-        yield f"{FILES_FOLDER}/{name}", path.read_bytes()
+    for name in shared.files:
+        yield f"{FILES_FOLDER}/{name}", shared.read(name)
     yield f"{FILES_FOLDER}/.keep", b""
     yield MANIFEST, json.dumps({"listed": shared.listed, "files": [*shared.files]}).encode()
 
