@@ -201,6 +201,8 @@ def _describe_scenario(name: str, path: Path, family: str) -> Entry:
     entry, top = _describe_script("scenario", name, path, family)
     more = " ".join([*_read_list(top, "seeds"), entry.source.partition("\n[end]\n")[2]])
     topics = read_topics().get(name, ())
+    if re.search(r"""[\n{,.]\s*["']?impossible["']?\s*=""", entry.source):
+        entry = entry._replace(about="")  # the lesson would say whether the goal is possible
     return entry._replace(protocol=_read_value(top, "protocol"), more=more, topics=topics)
 
 

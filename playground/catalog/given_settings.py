@@ -118,6 +118,13 @@ def _read_variable(protocol: ProtocolFile, nodes: Mapping[str, Role], name: str,
         raise BadInput(f"{name}: {error.sentence}") from None
 
 
+def spell_given(protocol: ProtocolFile, name: str, value: Any) -> str:
+    """Return the value of a stated variable as `--set`, a form or a link must have it."""
+    _, variable = _split_name(name)
+    form = _declaration(protocol).short_forms.get(variable)
+    return _spell_value(value, form) or ("empty" if form else '""')
+
+
 def _spell_value(value: Any, form: ShortForm | None) -> str:
     """Return a TOML value as the text that the user might have typed."""
     if isinstance(value, str):

@@ -168,10 +168,14 @@ def of_servers(
     return of_nodes(system, Table(table.head, table.rows, note), leaders)
 
 
-def by_slot(entries: Mapping[str, Mapping[Slot, Command]], done: Mapping[str, Slot]) -> Table:
+def by_slot(
+    entries: Mapping[str, Mapping[Slot, Command]], done: Mapping[str, Slot], is_bare: bool = False
+) -> Table:
     """Return a table with one row per server's log. Slots above `done` are uncommitted and have a
-    question mark; committed entries that conflict between servers are marked.
+    question mark, unless the table `is_bare`; committed entries that conflict between servers are
+    marked.
     """
+    gap = "" if is_bare else " "
     slots = _with_gaps({slot for log in entries.values() for slot in log} or {1})
     cells: dict[tuple[str, str], Cell] = {}
     for slot in slots:
@@ -179,8 +183,8 @@ def by_slot(entries: Mapping[str, Mapping[Slot, Command]], done: Mapping[str, Sl
         clash = len({command for pid, command in held.items() if slot <= done[pid]}) > 1
         for pid, command in held.items():
             label = command_label(command)
-            final = Cell(f"{label} ✗", "bad") if clash else Cell(f"{label} ✓", "")
-            tentative = Cell(f"{label} ?", "dim")
+            final = Cell(f"{label}{gap}✗", "bad") if clash else Cell(f"{label}{gap}✓", "")
+            tentative = Cell(label, "") if is_bare else Cell(f"{label} ?", "dim")
             cells[pid, str(slot)] = final if slot <= done[pid] else tentative
     return grid("slot", entries, map(str, slots), cells)
 

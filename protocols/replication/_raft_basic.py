@@ -318,9 +318,19 @@ def _given_command(term: Term) -> Command:
     return f"t{term}"
 
 
+def _is_given(entry: Entry) -> bool:
+    term, command = entry
+    return bool(command == _given_command(term))
+
+
+def _spell_entry(entry: Entry) -> str:
+    term, command = entry
+    return f"{logs.command_label(command)} (t{term})"
+
+
 def _entry_label(entry: Entry) -> str:
     term, command = entry
-    if command == _given_command(term):
+    if _is_given(entry):
         return str(term)
     return logs.command_label(command) + subscript(term)
 

@@ -60,6 +60,7 @@ from playground.protocol.pictures import Table, picture
 from protocols.replication._raft_basic import *  # noqa: F403  # users import all of Raft from here
 from protocols.replication._raft_basic import AppendEntries, BasicServer, Term
 from protocols.replication._raft_basic import _append_label, _entry_label  # noqa: F401  # likewise
+from protocols.replication._raft_basic import _is_given, _spell_entry
 from protocols.replication._raft_extensions import *  # noqa: F403  # likewise
 from protocols.replication._raft_extensions import LeadershipTransfer, MembershipChanges
 from protocols.replication._raft_extensions import PreVoting, ReadIndex
@@ -169,11 +170,11 @@ def committed(system: System) -> Verdict:
 def logs_by_slot(system: System) -> Table:
     """The log of each server, with terms: ✓ committed, ? not known to be committed."""
     servers = system.all(BasicServer)
-    entries = {
-        s.pid: Map((i, f"{logs.command_label(c)} (t{t})") for i, (t, c) in s.log.items())
-        for s in servers
-    }
-    table = logs.by_slot(entries, {s.pid: s.commit_index for s in servers})
+    # Given logs are drawn as in the paper's figures, where a dozen slots must fit side by side.
+    is_given = any(_is_given(entry) for s in servers for entry in s.log.values())
+    label = _entry_label if is_given else _spell_entry
+    entries = {s.pid: Map((i, label(entry)) for i, entry in s.log.items()) for s in servers}
+    table = logs.by_slot(entries, {s.pid: s.commit_index for s in servers}, is_bare=is_given)
     return logs.of_servers(system, table, [s.pid for s in servers if s.state == "leader"])
 
 

@@ -1,8 +1,8 @@
 """Challenges: a goal, the allowed faults, and the check whether a run solves them.
 
 The goal is a search command, such as `search agreement crashes=0 forgeries=2`. It defines both the
-solution and the fault budget, and running it finds the par. If the challenge asks whether the goal is
-possible, the same search decides that (see `possibility`).
+solution and the fault budget, and running it finds the par. If the challenge asks whether the
+goal is possible, the same search decides that (see `possibility`).
 
 A move is an event at a node: a delivery, a timeout, a crash or a recovery. Forging or duplicating a
 message is not a move, but delivering it is. Searches count the same way.
@@ -148,7 +148,9 @@ class Task:
         if not (self.limits["crashes"] or self.start.world.down):
             known = [name for name in known if name != "recoveries"]
         moves += [f"{name} {format_limit(self.limits[name])}" for name in known]
-        return f"{', '.join(moves)}; {self._describe_inputs()}"
+        means = f"{', '.join(moves)}; {self._describe_inputs()}"
+        is_assumed = self.challenge.asks_if_possible and self.start.world.rules.given
+        return f"{means}; no old messages" if is_assumed else means
 
     @property
     def forbidden(self) -> frozenset[str]:

@@ -160,6 +160,8 @@ def prove(challenge: ChallengeRef) -> JobResult:
 
 def check_answer(task: Task) -> JobResult:
     """Decide whether a challenge's goal is possible, and compare that with its author's answer."""
+    from playground.session.given import NO_OLD_MESSAGES
+
     stated, par = task.challenge.stated_answer, task.challenge.par
     try:
         grade = task.prove()
@@ -168,6 +170,9 @@ def check_answer(task: Task) -> JobResult:
     if grade is None:
         proof = "a complete search finds no run within the rules"
         why = f"{proof}; correct the answer to impossible = true" if stated == "possible" else ""
+        if task.start.world.rules.given:
+            proof = f"{proof}. {NO_OLD_MESSAGES}"
+            why = why and f"{why}. {NO_OLD_MESSAGES}"
         return JobResult(None, par, why, "impossible", proof)
     if grade.wrong:
         why = f"the answer is unknown: the search's run does not count, as {grade.wrong}"

@@ -116,7 +116,8 @@ def require_complete(result: Result) -> None:
         bound = BOUND_OF_STOP.get(result.stopped or "", "time")
         raise BadInput(
             f"the answer is unknown: the search reached its limit on {bound} after "
-            f"{result.states:,} states; allow fewer timers and faults in the goal, or raise {bound}="
+            f"{result.states:,} states; in the goal, allow fewer timers and faults, "
+            f"or raise {bound}="
         )
     if result.assumed:
         raise BadInput(f"the answer is unknown: the search assumed that {result.assumed[0]}")

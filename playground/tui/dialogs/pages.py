@@ -12,6 +12,7 @@ from textual.widget import Widget
 from playground.catalog import scenarios
 from playground.protocol import Pid
 from playground.protocol.roles import variables
+from playground.session.given import NOT_PROVED_REACHABLE
 from playground.session.requests import MAX_REQUESTS
 from playground.session.session import Session
 from playground.session.state import cost
@@ -182,7 +183,7 @@ def _command_items(rows: Sequence[_Row]) -> list[Item]:
 def verdict_page(session: Session, rows: Sequence[PropertyRow]) -> list[Item]:
     """Return the verdict page: properties (violations first), assumptions and the run's cost."""
     outside = session.outside()
-    items = []
+    items = _given_items(session)
     for row in sorted(rows, key=lambda row: row.word != "violated"):
         verdict, tag = row.verdict
         ids = "".join(f" {each}" for each in literature_ids(row.label, row.ids))
@@ -212,6 +213,13 @@ def verdict_page(session: Session, rows: Sequence[PropertyRow]) -> list[Item]:
     used = {*words.values(), *(["outside"] if outside else [])}
     used |= {"bivalent"} if "agreement" in words else set()  # the bar shows the valence then
     return [*items, *_glossary_items([term for term in TERMS if term in used])]
+
+
+def _given_items(session: Session) -> list[Item]:
+    if session.given is None:
+        return []
+    sentences = (*session.given.describe(), NOT_PROVED_REACHABLE)
+    return [*(Item(line(make_visible(each))) for each in sentences), Item(())]
 
 
 def _glossary_items(terms: Sequence[str]) -> list[Item]:

@@ -11,6 +11,7 @@ from typing import Any, get_type_hints
 
 from playground.catalog.arguments import as_notation, convert_argument
 from playground.catalog.catalog import ProtocolFile
+from playground.catalog.given_settings import spell_given, split_setup
 from playground.catalog.modules import report_errors
 from playground.catalog.settings import create_nodes, parse_settings
 from playground.protocol import Layers
@@ -31,12 +32,17 @@ def setup_form(protocol: ProtocolFile, current: Mapping[str, Any], values: Value
     with report_errors(protocol.module, "setup"):
         kinds = get_type_hints(protocol.module.setup)
     defaults = {name: _format_default(p.default) for name, p in protocol.parameters.items()}
-    written = {k: v if isinstance(v, str) else as_notation(v) for k, v in current.items()}
+    settings, stated = split_setup(protocol, current)
+    written = {k: v if isinstance(v, str) else as_notation(v) for k, v in settings.items()}
+    written |= {name: spell_given(protocol, name, value) for name, value in stated.items()}
     shown = {**defaults, **written, **values}
     fields = [_make_field(name, kinds[name], shown[name], defaults[name]) for name in defaults]
     if protocol.bugs:
         defaults["bug"] = NO_BUG
         fields.append(choice_field("bug", "known bug", [NO_BUG, *protocol.bugs], shown))
+    for name in stated:
+        defaults[name] = ""
+        fields.append(text_field(name, name, shown[name], "given; clear it to leave it out"))
     if not fields:
         raise BadInput(f"{protocol.name} has no sizes, options or known bugs")
 

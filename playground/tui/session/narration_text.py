@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from playground.catalog.parts import Numbering
 from playground.catalog.protocol_index import ALIASES_LABEL
 from playground.catalog.scenario import Question, Scenario
+from playground.session.given import GivenState
 from playground.session.playback.expectations import Expectation
 from playground.text.elision import elide
 from playground.text.markdown import parse_paragraphs
@@ -46,6 +47,13 @@ def recap(script: Scenario | Comparison, done: int) -> list[Line]:
     fallback = line(elide(make_visible(commands), RECAP_LENGTH) or "only narration.")
     first, *rest = parse_paragraphs(script.recap) or [fallback]
     return [line(("So far: ", "now"), *first), *rest]
+
+
+def given_line(given: GivenState) -> Line:
+    """Say what was filled in to complete a given state, and where all of it is listed."""
+    filled = ", ".join(dict.fromkeys(value.variable for value in given.filled)) or "nothing"
+    key = (f"{key_of('properties')} ", "key")
+    return line(("Given state; ", "dim"), key, ("lists it. Filled in: ", "dim"), f"{filled}.")
 
 
 def conclusion_lines(lesson: str) -> list[Line]:

@@ -24,6 +24,7 @@ from playground.tui.session.narration_text import (
     docstring_lines,
     failure_line,
     format_sources,
+    given_line,
     next_part_hint,
     question_lines,
     recap,
@@ -148,6 +149,12 @@ class ScriptNarrator(Questions):
         if not playback.done:
             return [line(make_visible(playback.session.protocol.title))]
         return parse_paragraphs(playback.scenario.step[playback.done - 1].say)
+
+    def _given_lines(self) -> list[Line]:
+        """Return what was filled in, until the user has taken a step from the given state."""
+        session = self._opened.session
+        has_begun = self._opened.played and session.state.step > 0
+        return [given_line(session.given)] if session.given and not has_begun else []
 
     @property
     def _is_over(self) -> bool:
@@ -320,7 +327,7 @@ class ScriptNarrator(Questions):
             return StoryPage([], [first], rest)
         playback = self._playback
         if playback is None:
-            return StoryPage([], [], [])
+            return StoryPage([], self._given_lines(), [])
         if grade := self._grade:
             first, *rest = self._result_lines(grade)
             return StoryPage([], [first], rest)
@@ -329,10 +336,12 @@ class ScriptNarrator(Questions):
             return StoryPage([], [], [reason, *map(failure_line, failed)])
         if not playback.done:
             start = line((f"{key_of('next')} ", "key"), "starts the script.")
+            if playback.total and self._given_lines():  # the picture needs the prompt's row
+                return StoryPage([], [*self._given_lines(), start], [])
             if playback.total:
                 return StoryPage([], self._rule_lines() or self.current_text(), [start])
             about = self._rule_lines() or parse_paragraphs(playback.conclusion)  # it has no steps
-            return StoryPage([], about or self.current_text(), [])
+            return StoryPage([], [*self._given_lines(), *about] or self.current_text(), [])
         steps = playback.scenario.step[: playback.done]
         if self._task and len(steps) > 1 and not steps[-1].do:  # a hint appears beside the task
             task = next((step for step in reversed(steps) if step.do), steps[0])
@@ -342,7 +351,8 @@ class ScriptNarrator(Questions):
         skipped = self._preloaded and not self.concluded
         earlier = recap(playback.scenario, playback.done) if skipped else []
         prompt = [*question_lines(self), *self._rule_lines(), *end]
-        return StoryPage(earlier, self.current_text(), prompt)
+        given = self._given_lines() if self._task else []
+        return StoryPage(earlier, [*self.current_text(), *given], prompt)
 
     @property
     def hint(self) -> str:

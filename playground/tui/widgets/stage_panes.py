@@ -25,6 +25,7 @@ from playground.tui.widgets.stage_plan import (
     count_band_rows,
     fix_stage_rows,
     plan_band,
+    plan_picture_first,
     plan_without_history,
 )
 from playground.views.diagram import StepLog
@@ -36,6 +37,9 @@ from playground.views.stage.past import Past
 
 HISTORY_SCREEN_ROWS = 32
 """The height of the screen from which the stage has a history."""
+
+MAX_GIVEN_PICTURE_ROWS = 12
+"""The height up to which the picture of a given state comes first: nine logs and a note."""
 
 MAX_MOVING = 30
 """The most steps whose messages move together."""
@@ -153,6 +157,10 @@ class StagePanes:
         needs = self.measure_stage(area.width, limit, screen_rows, band)
         picture = self.picture.measure_size(area.width)
         self.requests.titled = self.stage.look.history
+        if self._session.given and self._has_picture and not self.diagram.annotated:
+            # A question about a given state is about its picture, so none of that may be missing.
+            self.requests.titled = False
+            return plan_picture_first(area, needs, listed, min(picture[1], MAX_GIVEN_PICTURE_ROWS))
         if not self.stage.look.history:
             picture = (0, 0) if self.diagram.annotated else picture
             lanes = len(state.world.rules.pids) if screen_rows < HISTORY_SCREEN_ROWS else 0

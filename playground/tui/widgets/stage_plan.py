@@ -19,6 +19,9 @@ VERDICT_ROWS = 2
 MIN_BAND_ROWS = 4
 """The height at which an abridged picture has two rows below its title and its header."""
 
+MIN_STAGE_ROWS = 5
+"""The height that the stage keeps above a picture that comes first."""
+
 COLUMN_STEP = 12
 """The picture's width beside another pane is a multiple of this, so that it rarely changes."""
 
@@ -62,6 +65,17 @@ def plan_band(area: Region, stage_rows: int, requests: int, picture: tuple[int, 
         plan["picture"], plan["requests"] = rest.split_vertical(split)
     else:
         plan["requests"], plan["picture"] = rest.split_horizontal(REQUEST_ROWS[0])
+    return {name: region for name, region in plan.items() if region}
+
+
+def plan_picture_first(area: Region, needs: Needs, requests: int, picture_rows: int) -> Plan:
+    """Place a picture at its full height, below a stage that scrolls if it has too few rows."""
+    picture_rows = min(picture_rows, max(area.height - MIN_STAGE_ROWS, 0))
+    spare = area.height - picture_rows - needs.least
+    request_rows = max(min(requests, spare, REQUEST_ROWS[-1]), 0)
+    plan: Plan = {}
+    plan["stage"], rest = area.split_horizontal(area.height - picture_rows - request_rows)
+    plan["requests"], plan["picture"] = rest.split_horizontal(request_rows)
     return {name: region for name, region in plan.items() if region}
 
 

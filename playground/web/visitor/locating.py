@@ -14,6 +14,7 @@ from textual.screen import Screen
 from playground.catalog import plugins
 from playground.catalog.arguments import as_notation
 from playground.catalog.course import CoursePlace
+from playground.catalog.given_settings import spell_given, split_setup
 from playground.catalog.part_names import name_place
 from playground.catalog.scenario import assumptions_of
 from playground.catalog.settings import format_settings
@@ -89,9 +90,9 @@ def _link_to_protocol(session: Session) -> Link:
         for model in (session.protocol.model(session.nodes), session.world.rules.model)
     )
     model = (f"{key}={json.dumps(v)}" for key, v in actual.items() if v != usual.get(key))
-    setup = {
-        k: as_notation(v) if isinstance(v, list | dict) else v for k, v in session.setup.items()
-    }
+    settings, stated = split_setup(session.protocol, session.setup)
+    setup = {k: as_notation(v) if isinstance(v, list | dict) else v for k, v in settings.items()}
+    setup |= {name: spell_given(session.protocol, name, value) for name, value in stated.items()}
     return Link(
         _link_name(Path(name)) if name.lower().endswith(".py") else name,
         set=tuple(format_settings(setup)),
