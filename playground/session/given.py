@@ -142,6 +142,14 @@ def add_past(world: World, nodes: Nodes, given: GivenState | None) -> World:
     return replace(world, rules=rules, ghosts=observe(world, node_steps))
 
 
+def list_timer_steps(nodes: Nodes, given: GivenState | None) -> Iterator[NodeStep]:
+    """Yield a step that sets each timer of the past, so that the live schedule counts it down."""
+    by_pid = {node.pid: node for node in nodes}
+    for pid, each in given.past if given else ():
+        if isinstance(each, Timer):
+            yield NodeStep(pid, None, by_pid[pid], by_pid[pid], (SetTimer(each),))
+
+
 def _make_step(node: Role, happened: Event | Role) -> NodeStep:
     match happened:
         case Role():

@@ -33,7 +33,7 @@ from playground.protocol import Map, Model, Property
 from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
 from playground.session.events import StepRecord, step_record
-from playground.session.given import add_past, read_given, refuse_violations
+from playground.session.given import add_past, list_timer_steps, read_given, refuse_violations
 from playground.session.history import History
 from playground.session.live import LiveSchedule, SettlingSchedule
 from playground.session.resolve import Resolver
@@ -89,7 +89,8 @@ class Session:
             first = start_nodes(self.nodes, model or protocol.model(self.nodes), observed)
             world = add_past(first.world, self.nodes, self.given)
             self.monitor = Monitor(self.properties, world.rules.observed)
-            self.history = History(start(world, self.monitor, first.node_steps), self.monitor)
+            node_steps = (*first.node_steps, *list_timer_steps(self.nodes, self.given))
+            self.history = History(start(world, self.monitor, node_steps), self.monitor)
         except CannotStep as error:
             raise BadInput(f"{protocol.name} can't be set up: {error}") from error
         if self.given:

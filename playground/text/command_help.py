@@ -64,6 +64,7 @@ SCREEN_HELP: tuple[tuple[str, str], ...] = (
     ("show duel", "find a short path to one of the protocol's notable situations"),
     ("why agreement", "explain the failure of this property, or of the first one"),
     ("changed 3 7", "show what changed between two events"),
+    ("impossible", "in a challenge that asks, claim that no run reaches the goal"),
     ("save lesson.toml", "save the session as a scenario"),
     ("setup n=5", "restart with these sizes, options or bug=NAME, and defaults otherwise"),
 )

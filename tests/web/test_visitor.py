@@ -89,6 +89,7 @@ async def from_page(d: Driver, kind: str, value: Any) -> None:
         ("?open=px_duel&until=4", ["drop m7", "duplicate m8", "edit m9 value=X", "run fifo 6"]),
         ("?open=px_duel&until=4", ["undo 2", "crash a1 after=1", "finish"]),
         ("?open=raft&set=n=5", ["run live 120", "cut {p1} | {p2,p3,p4,p5}", "seed 3 random 20"]),
+        ("?open=raft&set=p1.log=1+2&set=p2.log=empty", ["run live 30"]),
         ("?open=paxos&model=crashes=2", ["ask p1 Propose value=A", "crash a1", "crash a2"]),
         ("?open=week1&part=2&until=1", ['forge Note a>b text="a & b #1"', "finish"]),
     ],

@@ -2,7 +2,7 @@
 
 The goal is a search command, such as `search agreement crashes=0 forgeries=2`. It defines both the
 solution and the fault budget, and running it finds the par. If the challenge asks whether the
-goal is possible, the same search decides that (see `possibility`).
+goal is possible, the same search decides that (see `decidable`).
 
 A move is an event at a node: a delivery, a timeout, a crash or a recovery. Forging or duplicating a
 message is not a move, but delivering it is. Searches count the same way.
@@ -33,7 +33,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
 from playground.teaching.grading.own_inputs import InputRule
-from playground.teaching.grading.possibility import require_complete, require_decidable
+from playground.teaching.grading.decidable import require_complete, require_decidable
 from playground.teaching.grading.strategy_forgeries import count_forgeries
 from playground.text.commands import RunCommand
 from playground.text.errors import BadInput

@@ -167,12 +167,14 @@ def _withhold(run: Snapshot, frame: Frame) -> Snapshot:
 
 
 def _choose_figures(run: Snapshot, pages: Sequence[Page]) -> Sequence[FigureName]:
-    """Show the protocol's picture where the diagram cannot explain: a network before anything has
-    happened in it, and what an exchange has changed that was too dense for any arrow to be drawn.
+    """Show the protocol's picture where the diagram cannot explain: a network or a given state
+    before anything has happened, and what an exchange has changed that was too dense for any arrow
+    to be drawn.
     """
     if not run.state.step:
-        networks = (isinstance(now, Network) for now, _ in figures.list_pictures(run))
-        return ["picture"] if any(networks) else ["diagram"]
+        is_given = run.state.world.rules.given
+        telling = (is_given or isinstance(now, Network) for now, _ in figures.list_pictures(run))
+        return ["picture"] if any(telling) else ["diagram"]
     if pages and pages[-1].remarks and not any(page.arrows for page in pages):
         pictures = figures.list_pictures(run)
         if any(now != then and not isinstance(now, Timeline) for now, then in pictures):

@@ -1,0 +1,58 @@
+"""On the screen, a student answers whether a goal is possible, and is not told the answer."""
+
+from pathlib import Path
+
+import pytest
+
+from playground.catalog import entries, scenario
+from playground.session.journal.journal import begin_resume
+from playground.text.errors import BadInput
+from playground.text.styled_text import plain_text
+from playground.tui.screens.menu_entries import _describe_scenario
+from playground.tui.session.first_lessons import read_completed
+from playground.tui.session.open_session import OpenSession
+from tests.cli.test_grade_claims import ELECTION, write_challenge
+from tests.tui.driver import on_screen, playing
+from tests.tui.test_solvers import save
+
+
+@on_screen
+async def test_the_screen_and_the_saved_claim_are_the_same_for_both_answers():
+    seen = []
+    for answer in ("true", "false\npar = 3"):
+        async with playing(write_challenge("p2", answer), (80, 24), until=None) as d:
+            asked = d.text()
+            await d.command("impossible")
+            claimed = d.text()
+            assert not d.play.opened.solvers_allowed
+            await d.command("save mine.toml")
+            assert "does not solve" not in d.notices()
+        entry = entries._describe_scenario("task.toml", Path("task.toml"), "yours")
+        preview = [*map(plain_text, _describe_scenario(entry._replace(done=True))), entry.about]
+        seen.append((asked, claimed, Path("mine.toml").read_text(), *preview))
+        Path("mine.toml").unlink()
+    assert seen[0] == seen[1] and "SECRET" not in "".join(seen[0])
+    assert "type :impossible" in asked and "no old messages" in asked
+    assert "You claim: impossible" in claimed
+    assert read_completed() == [str(Path("task.toml").resolve())]
+
+
+def test_a_claim_survives_resuming_and_saving_until_a_run_refutes_it():
+    opened = OpenSession.open(write_challenge("p2", '"?"'))
+    opened.claim_impossible()
+    opened.close()
+    resuming = begin_resume(opened.journal.path)
+    resuming.run_for(float("inf"))
+    reopened = OpenSession.open(save(OpenSession.from_journal(resuming), "claim"))
+    assert reopened.claims_impossible
+    for line in ELECTION:
+        reopened.session.say(line)
+    assert not scenario.load(Path(save(reopened, "run"))).scenario.impossible
+    with pytest.raises(BadInput, match="already found a run"):
+        reopened.claim_impossible()
+
+
+@pytest.mark.parametrize("name", ["second_vote", "paxos"])
+def test_nothing_else_takes_a_claim(name):
+    with pytest.raises(BadInput, match="asks whether"):
+        OpenSession.open(name).claim_impossible()
