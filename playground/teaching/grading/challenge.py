@@ -32,8 +32,8 @@ from playground.session.playback.save import script_lines
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
-from playground.teaching.grading.own_inputs import InputRule
 from playground.teaching.grading.decidable import require_complete, require_decidable
+from playground.teaching.grading.own_inputs import InputRule
 from playground.teaching.grading.strategy_forgeries import count_forgeries
 from playground.text.commands import RunCommand
 from playground.text.errors import BadInput

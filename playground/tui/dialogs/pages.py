@@ -12,7 +12,6 @@ from textual.widget import Widget
 from playground.catalog import scenarios
 from playground.protocol import Pid
 from playground.protocol.roles import variables
-from playground.session.given import NOT_PROVED_REACHABLE
 from playground.session.requests import MAX_REQUESTS
 from playground.session.session import Session
 from playground.session.state import cost
@@ -218,7 +217,7 @@ def verdict_page(session: Session, rows: Sequence[PropertyRow]) -> list[Item]:
 def _given_items(session: Session) -> list[Item]:
     if session.given is None:
         return []
-    sentences = (*session.given.describe(), NOT_PROVED_REACHABLE)
+    sentences = session.given.describe()
     return [*(Item(line(make_visible(each))) for each in sentences), Item(())]
 
 

@@ -390,12 +390,8 @@ class Play(QuizScreen, CommandScreen):
 
     def complete_command(self, start: str) -> Iterator[str]:
         attempt = self.opened.attempt
-        if (
-            attempt
-            and attempt.may_claim
-            and "impossible".startswith(start)
-            and start != "impossible"
-        ):
+        begins_claim = "impossible".startswith(start) and start != "impossible"
+        if begins_claim and attempt and attempt.may_claim:
             yield "impossible"
         yield from suggest.suggest_lines(self.opened.session, start)
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from playground.catalog.scenario import Question
 from playground.session.playback.expectations import Expectation
-from playground.session.playback.playback import PlayedStep
+from playground.session.playback.playback import Playback, PlayedStep
 from playground.text.english import format_count
 from playground.text.markdown import parse_paragraphs
 from playground.text.notation import fields_of
@@ -320,6 +320,16 @@ class ScriptNarrator(Questions):
         """Whether the user has taken steps that follow neither the script nor a search's trace."""
         return self.walked is None and self._playback is not None and self._playback.passed
 
+    def _build_opening_page(self, playback: Playback) -> StoryPage:
+        given = self._given_lines()
+        if not playback.total:
+            about = self._rule_lines() or parse_paragraphs(playback.conclusion)
+            return StoryPage([], [*given, *about] or self.current_text(), [])
+        start = line((f"{key_of('next')} ", "key"), "starts the script.")
+        if given:  # the picture needs the prompt's row
+            return StoryPage([], [*given, *self._rule_lines(), start], [])
+        return StoryPage([], self._rule_lines() or self.current_text(), [start])
+
     def page(self) -> StoryPage:
         """Return what must be visible before the user continues."""
         if self.trail is not None and (walked := self.walked) is not None:
@@ -335,13 +345,7 @@ class ScriptNarrator(Questions):
         if reason := self.withheld:
             return StoryPage([], [], [reason, *map(failure_line, failed)])
         if not playback.done:
-            start = line((f"{key_of('next')} ", "key"), "starts the script.")
-            if playback.total and self._given_lines():  # the picture needs the prompt's row
-                return StoryPage([], [*self._given_lines(), start], [])
-            if playback.total:
-                return StoryPage([], self._rule_lines() or self.current_text(), [start])
-            about = self._rule_lines() or parse_paragraphs(playback.conclusion)  # it has no steps
-            return StoryPage([], [*self._given_lines(), *about] or self.current_text(), [])
+            return self._build_opening_page(playback)
         steps = playback.scenario.step[: playback.done]
         if self._task and len(steps) > 1 and not steps[-1].do:  # a hint appears beside the task
             task = next((step for step in reversed(steps) if step.do), steps[0])
