@@ -182,7 +182,7 @@ def _command_items(rows: Sequence[_Row]) -> list[Item]:
 def verdict_page(session: Session, rows: Sequence[PropertyRow]) -> list[Item]:
     """Return the verdict page: properties (violations first), assumptions and the run's cost."""
     outside = session.outside()
-    items = []
+    items = _given_items(session)
     for row in sorted(rows, key=lambda row: row.word != "violated"):
         verdict, tag = row.verdict
         ids = "".join(f" {each}" for each in literature_ids(row.label, row.ids))
@@ -212,6 +212,13 @@ def verdict_page(session: Session, rows: Sequence[PropertyRow]) -> list[Item]:
     used = {*words.values(), *(["outside"] if outside else [])}
     used |= {"bivalent"} if "agreement" in words else set()  # the bar shows the valence then
     return [*items, *_glossary_items([term for term in TERMS if term in used])]
+
+
+def _given_items(session: Session) -> list[Item]:
+    if session.given is None:
+        return []
+    sentences = session.given.describe()
+    return [*(Item(line(make_visible(each))) for each in sentences), Item(())]
 
 
 def _glossary_items(terms: Sequence[str]) -> list[Item]:

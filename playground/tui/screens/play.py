@@ -389,7 +389,11 @@ class Play(QuizScreen, CommandScreen):
         return self.gestures.execute(typed)
 
     def complete_command(self, start: str) -> Iterator[str]:
-        return suggest.suggest_lines(self.opened.session, start)
+        attempt = self.opened.attempt
+        begins_claim = "impossible".startswith(start) and start != "impossible"
+        if begins_claim and attempt and attempt.may_claim:
+            yield "impossible"
+        yield from suggest.suggest_lines(self.opened.session, start)
 
     def action_help(self) -> None:
         self.show_help(self.ACTIONS, self.focused)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from playground.catalog.scenario import Question
 from playground.session.playback.expectations import Expectation
-from playground.session.playback.playback import PlayedStep
+from playground.session.playback.playback import Playback, PlayedStep
 from playground.text.english import format_count
 from playground.text.markdown import parse_paragraphs
 from playground.text.notation import fields_of
@@ -24,6 +24,7 @@ from playground.tui.session.narration_text import (
     docstring_lines,
     failure_line,
     format_sources,
+    given_line,
     next_part_hint,
     question_lines,
     recap,
@@ -110,6 +111,8 @@ class ScriptNarrator(Questions):
         """The position, and whether the run has left an unfinished script."""
         if self.trail is not None and self.walked is not None:
             return f"{self.trail.answer.name} · {self.place}"
+        if self._opened.claims_impossible:
+            return "claimed impossible"
         if self._task is not None:
             unsolved = f"challenge · {self.place}" if self.place else "challenge"
             return "✓ challenge solved" if self.solved else unsolved
@@ -147,6 +150,12 @@ class ScriptNarrator(Questions):
             return [line(make_visible(playback.session.protocol.title))]
         return parse_paragraphs(playback.scenario.step[playback.done - 1].say)
 
+    def _given_lines(self) -> list[Line]:
+        """Return what was filled in, until the user has taken a step from the given state."""
+        session = self._opened.session
+        has_begun = self._opened.played and session.state.step > 0
+        return [given_line(session.given)] if session.given and not has_begun else []
+
     @property
     def _is_over(self) -> bool:
         return self._playback is not None and self._playback.over
@@ -163,9 +172,10 @@ class ScriptNarrator(Questions):
         return (grade := self._grade) is not None and not grade.wrong
 
     def record_progress(self) -> None:
-        """Remember a finished lesson or a solved challenge. A tutorial records itself."""
+        """Remember a finished lesson or an answered challenge. A tutorial records itself."""
         playback = self._playback
-        done = self.solved if self._task else self.finished
+        # A claim counts whether it is right or not, or the mark would tell the answer.
+        done = (self.solved or self._opened.claims_impossible) if self._task else self.finished
         if playback and done and not playback.scenario.exercise:
             record_completed(playback.file.path)
 
@@ -218,8 +228,18 @@ class ScriptNarrator(Questions):
         if (task := self._task) is None:
             return []
         goal = line(("goal ", "dim"), (make_visible(task.goal), "now"))
-        rules = line(("allowed ", "dim"), task.means, (" · par ", "dim"), str(task.challenge.par))
-        return [goal, rules]
+        allowed = line(("allowed ", "dim"), task.means)
+        if task.challenge.asks_if_possible:
+            return [goal, allowed, self._describe_claim()]
+        return [goal, line(*allowed, (" · par ", "dim"), str(task.challenge.par))]
+
+    def _describe_claim(self) -> Line:
+        """Return how to answer whether the goal is possible, or how to hand in the claim."""
+        if self._opened.claims_impossible:
+            save = (f"{key_of('save')} ", "key")
+            return line(("You claim: impossible. ", "now"), save, "saves this for grading.")
+        claim = (f"{key_of('command')}impossible", "key")
+        return line(("Is it possible? ", "now"), "Reach the goal, or type ", claim, ".")
 
     @property
     def _grade(self) -> Grade | None:
@@ -245,12 +265,14 @@ class ScriptNarrator(Questions):
             wrong = line((f"✗ This does not count: {make_visible(grade.wrong)}.", "bad"))
             again = line((f"{key_of('undo')} ", "key"), "undoes an event.")
             return [wrong, again, *self._rule_lines()]
-        par = f"Par is {grade.par}: can you find a shorter solution?"
+        if grade.par is None:
+            par = "So the goal is possible."
+        elif grade.moves > grade.par:
+            par = f"Par is {grade.par}: can you find a shorter solution?"
+        else:
+            par = "You made par."
         return [
-            line(
-                (f"✓ Solved in {format_count(grade.moves, 'move')}. ", "good"),
-                par if grade.moves > grade.par else "You made par.",
-            ),
+            line((f"✓ Solved in {format_count(grade.moves, 'move')}. ", "good"), par),
             self._rule_lines()[0],
             *conclusion_lines(self._playback.conclusion if self._playback else ""),
             line(
@@ -298,6 +320,16 @@ class ScriptNarrator(Questions):
         """Whether the user has taken steps that follow neither the script nor a search's trace."""
         return self.walked is None and self._playback is not None and self._playback.passed
 
+    def _build_opening_page(self, playback: Playback) -> StoryPage:
+        given = self._given_lines()
+        if not playback.total:
+            about = self._rule_lines() or parse_paragraphs(playback.conclusion)
+            return StoryPage([], [*given, *about] or self.current_text(), [])
+        start = line((f"{key_of('next')} ", "key"), "starts the script.")
+        if given:  # the picture needs the prompt's row
+            return StoryPage([], [*given, *self._rule_lines(), start], [])
+        return StoryPage([], self._rule_lines() or self.current_text(), [start])
+
     def page(self) -> StoryPage:
         """Return what must be visible before the user continues."""
         if self.trail is not None and (walked := self.walked) is not None:
@@ -305,7 +337,7 @@ class ScriptNarrator(Questions):
             return StoryPage([], [first], rest)
         playback = self._playback
         if playback is None:
-            return StoryPage([], [], [])
+            return StoryPage([], self._given_lines(), [])
         if grade := self._grade:
             first, *rest = self._result_lines(grade)
             return StoryPage([], [first], rest)
@@ -313,11 +345,7 @@ class ScriptNarrator(Questions):
         if reason := self.withheld:
             return StoryPage([], [], [reason, *map(failure_line, failed)])
         if not playback.done:
-            start = line((f"{key_of('next')} ", "key"), "starts the script.")
-            if playback.total:
-                return StoryPage([], self._rule_lines() or self.current_text(), [start])
-            about = self._rule_lines() or parse_paragraphs(playback.conclusion)  # it has no steps
-            return StoryPage([], about or self.current_text(), [])
+            return self._build_opening_page(playback)
         steps = playback.scenario.step[: playback.done]
         if self._task and len(steps) > 1 and not steps[-1].do:  # a hint appears beside the task
             task = next((step for step in reversed(steps) if step.do), steps[0])
@@ -327,7 +355,8 @@ class ScriptNarrator(Questions):
         skipped = self._preloaded and not self.concluded
         earlier = recap(playback.scenario, playback.done) if skipped else []
         prompt = [*question_lines(self), *self._rule_lines(), *end]
-        return StoryPage(earlier, self.current_text(), prompt)
+        given = self._given_lines() if self._task else []
+        return StoryPage(earlier, [*self.current_text(), *given], prompt)
 
     @property
     def hint(self) -> str:
