@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import re
 import sys
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
@@ -16,9 +17,16 @@ from warnings import warn_explicit
 from playground.catalog import comparisons, courses, scenarios
 from playground.catalog.adopted_pictures import adopt_pictures
 from playground.catalog.arguments import convert_argument
-from playground.catalog.injection import describe_foreign_base, inject_bug
+from playground.catalog.changes import (
+    SEPARATOR,
+    Change,
+    find_changes,
+    find_unchanged,
+    list_applied,
+)
+from playground.catalog.injection import describe_foreign_base, inject_bug, inject_changes
 from playground.catalog.lost_messages import warn_of_lost_messages
-from playground.catalog.masks import Mask, find_mask
+from playground.catalog.masks import Mask, find_mask, find_unused
 from playground.catalog.modules import (
     find_imported,
     import_bundled,
@@ -52,6 +60,7 @@ from playground.protocol import (
     Timer,
 )
 from playground.protocol.accidents.calls import supervise
+from playground.protocol.aliases import UNREACHED_NAME
 from playground.protocol.containment import location
 from playground.protocol.measures import Measure
 from playground.protocol.pictures import Picture
@@ -81,8 +90,9 @@ E = TypeVar("E", bound=Event)
 class Bug(Record):
     """A known bug: a subclass that replaces one role.
 
-    search  the options of a search that finds it, optionally preceded by a scenario that has the
-            bug
+    search   the options of a search that finds it, optionally preceded by a scenario that has the
+             bug
+    changes  what it consists of, if the protocol's own file defines it. It need not break anything
     """
 
     name: str
@@ -90,6 +100,13 @@ class Bug(Record):
     breaks: tuple[str, ...]
     search: str = ""
     needs: Needs = ""
+    changes: tuple[Change, ...] = ()
+
+    def inject(self, nodes: Nodes) -> Nodes:
+        """Return the nodes with this bug. Raises BadInput if it would have no effect."""
+        if self.changes:
+            return inject_changes(self.changes, nodes)
+        return inject_bug(self.name, self.role, nodes)
 
     def command(self, protocol: str, broken: str) -> str:
         """Return the search command that finds a violation of the property `broken`."""
@@ -177,8 +194,15 @@ class ProtocolFile:
 
     @cached_property
     def roles(self) -> tuple[type[Role], ...]:
-        mine = tuple(dict.fromkeys(c for c in _list_classes(self.module, Role) if c is not Role))
+        named = [c for c in _list_classes(self.module, Role) if c is not Role]
+        # A subclass hides its base if it has the same name.
+        hidden = [b for c in named for b in c.__bases__ if self._is_hidden_by(b, c)]
+        mine = tuple(dict.fromkeys((*hidden, *named)))
         return mine + tuple(r for r in self.below if r not in mine)
+
+    def _is_hidden_by(self, base: type, role: type[Role]) -> bool:
+        is_unreached = role.__name__ in vars(self.module).get(UNREACHED_NAME, ())
+        return is_unreached and base.__name__ == role.__name__
 
     @cached_property
     def properties(self) -> tuple[Property, ...]:
@@ -223,7 +247,42 @@ class ProtocolFile:
 
     @cached_property
     def bugs(self) -> dict[str, Bug]:
-        """The known bugs of the sibling module `<name>_wrong`."""
+        """The known bugs of the sibling module `<name>_wrong`, and the file's own changes."""
+        own = {n: Bug(n, c.role, (), changes=(c,)) for n, c in self.changes.items()}
+        return self._known_bugs | own
+
+    @cached_property
+    def changes(self) -> dict[str, Change]:
+        """The file's subclasses of roles that no node runs unless `bug` selects them, by name."""
+        if self.name in bundled_files() or is_program(self.name):
+            return {}
+        roles = find_changes(self.module, self.roles)
+        if roles:
+            with suppress(BadInput):  # the file may have put one in place by other means
+                running = {type(part) for node in self.setup() for part in kinds(node)}
+                roles = [r for r in roles if not any(issubclass(each, r) for each in running)]
+        known = {bug.role for bug in self._known_bugs.values()} if roles else set()
+        found = {}
+        for role in (role for role in roles if role not in known):
+            name = to_snake_case(role.__name__)
+            found[f"own_{name}" if name in self._known_bugs else name] = Change(role, roles)
+        return found
+
+    def find_bug(self, setup: Mapping[str, Any]) -> Bug | None:
+        """Return what the setting `bug` selects, or None if it is missing or unknown."""
+        typed = str(setup.get("bug") or "")
+        if not typed or typed in self.bugs:
+            return self.bugs.get(typed)
+        spellings = {_fold_name(name): name for name in self.changes}
+        names = [spellings.get(_fold_name(part), "") for part in re.split(r"[+,]", typed)]
+        if not all(names):
+            return None
+        changes = {name: self.changes[name] for name in names}
+        first = changes[names[0]].role
+        return Bug(SEPARATOR.join(changes), first, (), changes=tuple(changes.values()))
+
+    @cached_property
+    def _known_bugs(self) -> dict[str, Bug]:
         bugs = {}
         for role in _list_classes(self._import_sibling("_wrong"), object):
             if "__breaks__" in vars(role):
@@ -234,9 +293,10 @@ class ProtocolFile:
         return bugs
 
     def find_mask(self, setup: Mapping[str, Any]) -> Mask:
-        """Return what keeps the known bug of a set-up from showing. Raises BadInput."""
-        bug = self.bugs.get(str(setup["bug"])) if "bug" in setup else None
-        return self._find_mask(bug, setup) if bug else Mask()
+        """Return what keeps a set-up's known bug, or a change, from showing. Raises BadInput."""
+        bug = self.find_bug(setup)
+        mask = self._find_mask(bug, setup) if bug else Mask()
+        return mask if mask.why else find_unused(self, setup)
 
     def _find_mask(self, bug: Bug, setup: Mapping[str, Any]) -> Mask:
         try:
@@ -280,6 +340,8 @@ class ProtocolFile:
         """Return the Byzantine strategies for a role: "silent", and the role's subclasses in the
         sibling module `<name>_traitor`.
         """
+        if self.changes and not self._import_sibling("_traitor") and (origin := self._origin):
+            return origin.strategies(find_unchanged(role))
         right = [c for c in self.roles if "__breaks__" not in vars(c)]
         honest: Any = next(c for c in role.__mro__ if c in right)
         module = self._import_sibling("_traitor")
@@ -287,6 +349,14 @@ class ProtocolFile:
         if module and not found:
             _warn_of_foreign_strategies(module, honest)
         return {"silent": make_silent(honest)} | {to_snake_case(c.__name__): c for c in found}
+
+    @cached_property
+    def _origin(self) -> ProtocolFile | None:
+        """The protocol from which this one imports its `setup`."""
+        home = inspect.getmodule(self.module.setup)
+        if home is None or home is self.module:
+            return None
+        return ProtocolFile(name_module(home), home, self.below)
 
     @cached_property
     def parameters(self) -> dict[str, inspect.Parameter]:
@@ -362,27 +432,30 @@ class ProtocolFile:
 
     def over(self, nodes: Nodes) -> ProtocolFile:
         """Return this protocol extended with the roles of the layers in these nodes."""
-        parts = {type(part): None for node in nodes for part in kinds(node)}
+        parts = {find_unchanged(type(part)): None for node in nodes for part in kinds(node)}
         own = {*self.roles} - {*self.below}
         return replace(self, below=tuple(role for role in parts if role not in own))
 
     def _with_bug(self, nodes: Nodes, arguments: Mapping[str, Any]) -> Nodes:
-        if (name := str(arguments["bug"])) not in self.bugs:
+        if (bug := self.find_bug(arguments)) is None:
+            name = str(arguments["bug"])
             raise BadInput(describe_unknown(f"bug of {self.name}", name, self.bugs))
         try:
-            return inject_bug(name, self.bugs[name].role, nodes)
+            return bug.inject(nodes)
         except BadInput as error:
-            mask = self.find_mask(arguments)
+            mask = self._find_mask(bug, arguments)
             fix = mask.why and f"; use {mask.spell('form')} (in a shell, {mask.spell()})"
             for setting in () if fix else arguments:  # one of them may select another role
                 rest = {k: v for k, v in arguments.items() if k not in (setting, "bug")}
                 with suppress(BadInput):
-                    inject_bug(name, self.bugs[name].role, self.setup(rest))
+                    bug.inject(self.setup(rest))
                     fix = f"; leave out the setting {setting}"
-            raise BadInput(error.sentence + fix) from None
+            raise BadInput(error.sentence + fix, error.place) from None
 
     def model(self, nodes: Nodes) -> Model:
-        """Return the protocol's model, combined with the models of its layers."""
+        """Return the protocol's model, combined with the models of its layers. With a change, it
+        does not promise the lemmas, which belong to the proof of the original.
+        """
         with report_errors(self.module, "model"):
             try:
                 model = assumed(self.module, nodes)
@@ -390,6 +463,9 @@ class ProtocolFile:
                 raise self._refuse_setup(error) from None
         if not isinstance(model, Model):
             raise self.locate_problem("model", f"model() returned {model!r}, not a Model")
+        if any(list_applied(type(part)) for node in nodes for part in kinds(node)):
+            lemmas = [p.name for p in self.properties if p.lemma and p.name not in model.gives_up]
+            return replace(model, gives_up=(*model.gives_up, *lemmas))
         return model
 
     def workload(self, nodes: Nodes) -> list[Ask]:
@@ -453,6 +529,11 @@ def _list_classes(module: ModuleType | None, base: type) -> list[type[Any]]:
     """Return the subclasses of `base` that a module defines or imports."""
     named = vars(module).values() if module else ()
     return [each for each in named if isinstance(each, type) and issubclass(each, base)]
+
+
+def _fold_name(name: str) -> str:
+    """Reduce the spellings of a class's name, such as OwnValue and own-value, to one."""
+    return re.sub(r"[\s_-]", "", name).lower()
 
 
 def _find_full_name(name: str, known: Mapping[str, Any]) -> str | None:

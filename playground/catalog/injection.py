@@ -1,12 +1,15 @@
-"""Puts a known bug into the nodes of a set-up."""
+"""Puts a known bug, or a file's own changes, into the nodes of a set-up."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import fields
 
-from playground.protocol import Nodes, Role
+from playground.catalog.changes import Change, change_role
+from playground.catalog.idle_members import refuse_idle_members
+from playground.protocol import Map, Nodes, Role
 from playground.protocol.roles import kinds
+from playground.text.english import join_words
 from playground.text.errors import BadInput
 
 
@@ -16,7 +19,7 @@ def inject_bug(name: str, wrong: type[Role], nodes: Nodes) -> Nodes:
     Raises BadInput if no node changes, because results would then describe the correct protocol.
     """
     base = wrong.__mro__[1]
-    changed = [_replace_role(wrong, base, node) for node in nodes]
+    changed = [_replace_roles(node, lambda role: wrong if role is base else role) for node in nodes]
     if wrong in _role_classes(changed):
         return changed
     roles = _role_classes(nodes)
@@ -26,6 +29,22 @@ def inject_bug(name: str, wrong: type[Role], nodes: Nodes) -> Nodes:
         raise BadInput(f"the bug {name} can't reach {base.__name__}; hold it in a field of its own")
     there = ", ".join(dict.fromkeys(role.__name__ for role in roles))
     raise BadInput(f"the bug {name} needs a {base.__name__}, but this setup has only {there}")
+
+
+def inject_changes(changes: Sequence[Change], nodes: Nodes) -> Nodes:
+    """Apply the changes to every node and layer that they fit.
+
+    Raises BadInput if a part of one has no effect, because results would then not describe it.
+    """
+    changed = [_replace_roles(node, lambda role: change_role(role, changes)) for node in nodes]
+    for change in changes:
+        running = [role for role in _role_classes(changed) if issubclass(role, change.role)]
+        if not running:
+            needed = join_words(base.__name__ for base in change.bases)
+            there = ", ".join(dict.fromkeys(role.__name__ for role in _role_classes(nodes)))
+            raise BadInput(f"{change.name} changes {needed}, but this setup has only {there}")
+        refuse_idle_members(change, running)
+    return changed
 
 
 def describe_foreign_base(variant: type, roles: Iterable[type[Role]]) -> str:
@@ -48,8 +67,11 @@ def _role_classes(nodes: Nodes) -> list[type[Role]]:
     return list(dict.fromkeys(type(part) for node in nodes for part in kinds(node)))
 
 
-def _replace_role(wrong: type[Role], base: type[Role], node: Role) -> Role:
+def _replace_roles(node: Role, choose: Callable[[type[Role]], type[Role]]) -> Role:
     parts = {f.name: getattr(node, f.name) for f in fields(node) if f.init}
-    below = {name: part for name, part in parts.items() if isinstance(part, Role)}
-    parts |= {name: _replace_role(wrong, base, part) for name, part in below.items()}
-    return (wrong if type(node) is base else type(node))(**parts)
+    for name, held in parts.items():
+        if isinstance(held, Role):
+            parts[name] = _replace_roles(held, choose)
+        elif isinstance(held, Map) and any(isinstance(each, Role) for each in held.values()):
+            parts[name] = Map((key, _replace_roles(each, choose)) for key, each in held.items())
+    return choose(type(node))(**parts)

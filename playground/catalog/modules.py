@@ -19,7 +19,9 @@ from typing import Any, cast
 
 from playground.catalog.packages import Member, find_member, find_rival, needs_package
 from playground.catalog.set_order import HELPER_NAME, in_order, with_ordered_sets
+from playground.catalog.unreached import find_unreached_classes
 from playground.protocol.accidents.calls import supervise_import
+from playground.protocol.aliases import UNREACHED_NAME
 from playground.protocol.containment import describe_exception, find_line, name_exception
 from playground.text.errors import BadInput, Place
 
@@ -140,7 +142,7 @@ def import_file(path: Path, again: bool = True) -> ModuleType:
     for name, file in ours.items():
         if "." not in name and file.parent != folder and (folder / file.name).is_file():
             del sys.modules[name]  # a module of the same name from another folder
-    return _import_path(path, own_name)
+    return _import_path(path, own_name, is_protocol=True)
 
 
 def _check_file(path: Path) -> None:
@@ -239,7 +241,7 @@ def _is_edited(module: ModuleType) -> bool:
     )
 
 
-def _import_path(path: Path, name: str) -> ModuleType:
+def _import_path(path: Path, name: str, is_protocol: bool = False) -> ModuleType:
     module = importlib.util.module_from_spec(_make_spec(path, name))
     package, _, attribute = name.rpartition(".")
     finder = _SiblingFinder(path.resolve().parent, find_member(path) if package else None)
@@ -248,6 +250,9 @@ def _import_path(path: Path, name: str) -> ModuleType:
         if package:
             setattr(importlib.import_module(package), attribute, module)
         sys.modules[name] = module
+        if is_protocol:
+            tree = ast.parse(path.read_bytes(), str(path.absolute()))
+            setattr(module, UNREACHED_NAME, find_unreached_classes(tree))
         cast(_Loader, module.__loader__).exec_module(module)
     except BaseException as error:
         sys.modules.pop(name, None)

@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 
 from playground.catalog import catalog
 from playground.catalog.catalog import Bug, ProtocolFile
+from playground.catalog.changes import find_unchanged
 from playground.model_checker.result import Bound, Progress
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import FIRST_STATES, GROWTH, Turn
@@ -138,9 +139,11 @@ def list_hints(session: Session, options: SearchOptions) -> list[Hint]:
 def _list_other_bugs(session: Session) -> Iterator[Bug]:
     parts = (part for node in session.nodes for part in kinds(node))
     # Classes are compared by name, since a user's copy of a protocol has classes of its own.
-    running = {base.__name__ for part in parts for base in type(part).mro()}
+    roles = (find_unchanged(type(part)) for part in parts)
+    running = {base.__name__ for role in roles for base in role.mro()}
     for protocol in (session.protocol, *_list_originals(session)):
-        yield from (bug for bug in protocol.bugs.values() if bug.role.__name__ not in running)
+        known = (bug for bug in protocol.bugs.values() if not bug.changes)
+        yield from (bug for bug in known if bug.role.__name__ not in running)
 
 
 def _list_originals(session: Session) -> Iterator[ProtocolFile]:

@@ -107,7 +107,8 @@ def _sibling_layers(parts: list[Role], layers: Mapping[str, list[Role]]) -> list
 
 def _defining_module(layer: Role) -> ModuleType | None:
     """Return the module that defines the layer's model."""
-    homes = (sys.modules[base.__module__] for base in type(layer).__mro__)
+    role = getattr(layer, "_unchanged", type(layer))  # a change keeps the layer's model
+    homes = (sys.modules[base.__module__] for base in role.__mro__)
     return next((h for h in homes if callable(getattr(h, "model", None))), None)
 
 

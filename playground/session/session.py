@@ -9,6 +9,7 @@ from contextlib import suppress
 from typing import Any, assert_never
 
 from playground.catalog.catalog import ProtocolFile
+from playground.catalog.changes import Change
 from playground.catalog.program_names import is_program
 from playground.core import (
     Action,
@@ -77,6 +78,7 @@ class Session:
         self.setup = dict(setup)
         self.nodes = protocol.setup_to_start(setup)
         self.protocol = protocol.over(self.nodes)
+        self.bug = protocol.find_bug(setup)
         self.mask = protocol.find_mask(setup)
         self.properties: tuple[Property, ...] = protocol.properties
         sees = [p.sees for p in self.properties] + [m.sees for m in protocol.measures.values()]
@@ -95,6 +97,11 @@ class Session:
         self._last_run: tuple[Schedule, State] | None = None  # a schedule and where it stopped
         self.transcript: list[Entry] = []
         self.listeners: list[Callable[[str], None]] = []  # called with each executed command
+
+    @property
+    def changes(self) -> tuple[Change, ...]:
+        """The subclasses from the protocol's own file that the set-up has selected."""
+        return self.bug.changes if self.bug else ()
 
     @property
     def state(self) -> State:

@@ -6,6 +6,7 @@ from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from operator import is_
 from typing import Literal, NamedTuple, TypeVar
 
+from playground.catalog.changes import list_applied
 from playground.core import Crash, Envelope, World
 from playground.core.assumptions import count_crashes, counted_nodes, tolerated_traitors
 from playground.core.clocks import Time
@@ -183,7 +184,9 @@ class NodeViews:
 def _name_role(node: Role) -> tuple[str, str]:
     """Return the `role` and the `bug` of a node's view."""
     kind, bug = type(node), ""
-    if "__breaks__" in vars(kind):
+    if changes := list_applied(kind):
+        bug = f"change {'+'.join(each.__name__ for each in changes)}"
+    elif "__breaks__" in vars(kind):
         kind, bug = kind.__mro__[1], f"bug {kind.__name__}"
     return to_snake_case(kind.__name__).replace("_", " "), bug
 

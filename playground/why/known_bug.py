@@ -6,13 +6,16 @@ take the step, and become faulty again, so that all other steps run the bug as b
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any, Literal, NamedTuple
 
+from playground.catalog.catalog import Bug
+from playground.catalog.changes import find_unchanged, list_applied
 from playground.core import CannotStep
 from playground.core.monitor import Monitor
-from playground.protocol import Map, Role
+from playground.protocol import Map, Nodes, Role
 from playground.protocol.execution import with_fields, with_strategy
+from playground.protocol.roles import kinds
 from playground.session.long_run import Slices
 from playground.session.session import Session
 from playground.session.state import State
@@ -22,6 +25,10 @@ from playground.why.replay import Change, Replayer, combine
 from playground.why.rules import Rule, find_rule
 from playground.why.run import START, UNWATCHED, RecordedRun, Taken
 from playground.why.subsets import find_remedies
+
+
+Classes = Mapping[Any, Any]
+"""For each role class to convert, the one that replaces it."""
 
 
 class Decisive(NamedTuple):
@@ -34,6 +41,7 @@ class Decisive(NamedTuple):
     rule      the code that differs at the first of them
     results   that step with the bug and with the correct code
     error     what the correct code raises in this schedule, if there are no steps
+    is_change  the code is the user's own change, which need not be wrong
     """
 
     bug: str
@@ -42,20 +50,29 @@ class Decisive(NamedTuple):
     rule: Rule | None = None
     results: tuple[Transition, Transition] | None = None
     error: str = ""
+    is_change: bool = False
 
 
 class _Twins:
-    """Converts states between a bug and the role that it replaces."""
+    """Converts states between a bug and the roles that it replaces.
 
-    def __init__(self, wrong: type[Role]) -> None:
-        self.wrong = wrong
-        self.right: type[Role] = wrong.__mro__[1]
+    originals  for each class with faulty code, the role whose rules it overrides
+    """
+
+    def __init__(self, bug: Bug, nodes: Nodes) -> None:
+        self.originals: dict[type, type[Role]] = {bug.role: bug.role.__mro__[1]}
+        self._right: Mapping[type, type[Role]] = self.originals
+        if bug.changes:
+            roles = {type(part) for node in nodes for part in kinds(node)}
+            self._right = {role: find_unchanged(role) for role in roles if list_applied(role)}
+            self.originals = {own: each.bases[0] for each in bug.changes for own in each.own}
+        self._wrong = {right: wrong for wrong, right in self._right.items()}
 
     def correct(self, state: State) -> State:
-        return _convert(state, self.wrong, self.right)
+        return _convert(state, self._right)
 
     def spoil(self, state: State) -> State:
-        return _convert(state, self.right, self.wrong)
+        return _convert(state, self._wrong)
 
     def step_correctly(self, state: State, action: SessionAction, monitor: Monitor) -> Transition:
         result = advance(self.correct(state), action, monitor)
@@ -77,10 +94,10 @@ class _Twins:
 
 def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | None]:
     """Return where the session's known bug matters, or None if it has none."""
-    bug, run = session.protocol.bugs.get(str(session.setup.get("bug"))), replayer.run
+    bug, run = session.bug, replayer.run
     if bug is None:
         return None
-    twins, end = _Twins(bug.role), len(run.moves)
+    twins, end = _Twins(bug, session.nodes), len(run.moves)
     setup = {name: value for name, value in session.setup.items() if name != "bug"}
     correct_start = Session(session.protocol, setup, session.world.rules.model).state
     steps = {i: Taken(i, move.before, move.action, move.result) for i, move in enumerate(run.moves)}
@@ -102,7 +119,7 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
 
     remedies, together = yield from find_remedies(len(options), suffices)
     indices = [options[i] for i in remedies]
-    found = Decisive(bug.name, (), "all" if together else "any")
+    found = Decisive(bug.name, (), "all" if together else "any", is_change=bool(bug.changes))
     if not indices:
         correct = yield from replayer.replay(Change(first=correct_start))
         if correct.fails or correct.error:
@@ -110,7 +127,7 @@ def find_decisive(session: Session, replayer: Replayer) -> Slices[Decisive | Non
         indices = [(yield from _find_last_switch(replayer, twins))]
         found = found._replace(needs="later")
     shown = steps.get(indices[0])
-    rule = find_rule(twins.wrong, lambda: _run_again(session, replayer, shown))
+    rule = find_rule(twins.originals, lambda: _run_again(session, replayer, shown))
     return found._replace(
         steps=tuple(_number_step(run, index, rule) for index in indices),
         rule=rule,
@@ -148,21 +165,21 @@ def _run_again(session: Session, replayer: Replayer, taken: Taken | None) -> Non
         Session(session.protocol, session.setup, session.world.rules.model)
 
 
-def _convert(state: State, old: type[Role], new: type[Role]) -> State:
-    nodes = Map((pid, _convert_role(node, old, new)) for pid, node in state.world.nodes.items())
+def _convert(state: State, classes: Classes) -> State:
+    nodes = Map((pid, _convert_role(node, classes)) for pid, node in state.world.nodes.items())
     return replace(state, world=replace(state.world, nodes=nodes))
 
 
-def _convert_role(node: Role, old: type[Role], new: type[Role]) -> Role:
+def _convert_role(node: Role, classes: Classes) -> Role:
     """Change the class of a node, its layers and the templates of its future layers."""
-    if parts := dict(_convert_parts(node, old, new)):
+    if parts := dict(_convert_parts(node, classes)):
         node = with_fields(node, parts)
-    return with_strategy(node, new) if type(node) is old else node
+    return with_strategy(node, classes[type(node)]) if type(node) in classes else node
 
 
-def _convert_parts(node: Role, old: type[Role], new: type[Role]) -> Iterator[tuple[str, Any]]:
+def _convert_parts(node: Role, classes: Classes) -> Iterator[tuple[str, Any]]:
     for name, held in vars(node).items():
         if isinstance(held, Role):
-            yield name, _convert_role(held, old, new)
+            yield name, _convert_role(held, classes)
         elif isinstance(held, Map) and isinstance(next(iter(held.values()), None), Role):
-            yield name, Map((key, _convert_role(part, old, new)) for key, part in held.items())
+            yield name, Map((key, _convert_role(part, classes)) for key, part in held.items())

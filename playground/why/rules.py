@@ -6,8 +6,9 @@ import ast
 import inspect
 import sys
 import textwrap
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from difflib import SequenceMatcher
+from itertools import chain
 from pathlib import Path
 from types import CodeType, FrameType
 from typing import Any, NamedTuple
@@ -63,22 +64,31 @@ class Rule(NamedTuple):
         return _select_lines(wrong, sides[0]), _select_lines(right, sides[1])
 
 
-def find_rule(wrong: type[Role], run: Callable[[], None]) -> Rule | None:
+def find_rule(originals: Mapping[type, type[Role]], run: Callable[[], None]) -> Rule | None:
     """Return the member of a bug that takes part in `run`, or None if it has no source.
 
     That is the first of its methods that is called, or else a field or constant that it redeclares.
+    `originals` maps each class of the bug to the role whose rules it overrides.
     """
-    members = dict(_list_members(wrong))
-    methods = {_code_of(vars(wrong).get(name)): name for name in members}
+    members = {(cls, name): part for cls in originals for name, part in _list_members(cls)}
+    codes = {(cls, name): _code_of(vars(cls).get(name)) for cls, name in members}
+    methods = {code: key for key, code in codes.items()}
     called = [methods[code] for code in _record_calls(run) if code in methods]
-    declared = [name for name in members if _code_of(vars(wrong).get(name)) is None]
-    name = next(iter(called + declared), None)
-    if name is None:
-        return None
-    right: type[Role] = wrong.__mro__[1]
-    events = [event for event, handler in wrong.handlers.items() if handler == name]
+    declared = [key for key, code in codes.items() if code is None]
+    rules = [
+        _pair_versions(members[cls, name], cls, name, originals[cls], is_field=not called)
+        for cls, name in dict.fromkeys(called or declared)
+    ]
+    # A file may hold a copy of a method that is still unedited.
+    edited = (each for each in rules if not each.right or each.right.lines != each.wrong.lines)
+    return next(chain(edited, rules), None)
+
+
+def _pair_versions(part: Version, wrong: type, name: str, right: type[Role], is_field: bool) -> Rule:
+    handlers = getattr(wrong, "handlers", {})
+    events = [event for event, handler in handlers.items() if handler == name]
     counterpart = right.handlers.get(events[0], name) if events else name
-    return Rule(members[name], _find_counterpart(members[name], right, counterpart), not called)
+    return Rule(part, _find_counterpart(part, right, counterpart), is_field)
 
 
 def _record_calls(run: Callable[[], None]) -> list[CodeType]:
@@ -121,7 +131,7 @@ def _find_counterpart(wrong: Version, role: type[Role], name: str) -> Version | 
     return max(parts, key=measure_likeness, default=None)
 
 
-def _list_members(role: type[Role]) -> Iterator[tuple[str, Version]]:
+def _list_members(role: type) -> Iterator[tuple[str, Version]]:
     """Yield the methods, fields and constants in the body of a class."""
     try:
         source, first = inspect.getsourcelines(role)

@@ -185,23 +185,24 @@ def _group_faults(faults: list[Fault], unit: str) -> Iterator[Row]:
 def _describe_bug(
     found: Explanation, bug: Decisive, moves: dict[int, Move], style: Style
 ) -> Iterator[Row]:
+    code, noun = ("original", "change") if bug.is_change else ("correct", "bug")
     if bug.error:
         yield make_heading(
-            f"The correct code cannot follow this schedule: {add_full_stop(bug.error)}"
+            f"The {code} code cannot follow this schedule: {add_full_stop(bug.error)}"
         )
         return
     if not bug.steps:
         same = "misses the goal" if found.stalled else "violates the property"
         yield make_heading(
-            f"In this schedule the correct code {same} too, without the bug {bug.bug}."
+            f"In this schedule the {code} code {same} too, without the {noun} {bug.bug}."
         )
         return
     first = bug.steps[0]
     remedy = "reaches the goal" if found.stalled else "avoids the violation"
     if first > found.step:
-        yield make_heading(f"From here on, the correct code {remedy}:")
+        yield make_heading(f"From here on, the {code} code {remedy}:")
     else:
-        yield make_heading(f"The decisive {style.unit}, where the correct code {remedy}:")
+        yield make_heading(f"The decisive {style.unit}, where the {code} code {remedy}:")
         what = phrases.describe_move(moves[first]) if first else "the nodes start"
         yield cite(first, what, (_describe_other_steps(bug, found.step, style.unit), "dim"))
     compared = (
@@ -209,9 +210,9 @@ def _describe_bug(
     )
     if differences := [*compared]:
         more = "; …" if len(differences) > MAX_DIFFERENCES else ""
-        yield cite(None, "with the bug, ", "; ".join(differences[:MAX_DIFFERENCES]), more)
+        yield cite(None, f"with the {noun}, ", "; ".join(differences[:MAX_DIFFERENCES]), more)
     if bug.rule:
-        yield from _describe_rule(bug.rule)
+        yield from _describe_rule(bug.rule, noun, code)
 
 
 def _describe_other_steps(bug: Decisive, last: int, unit: str) -> str:
@@ -224,11 +225,11 @@ def _describe_other_steps(bug: Decisive, last: int, unit: str) -> str:
     return f" ({conjunction} {f', {conjunction} '.join(places)})" if places else ""
 
 
-def _describe_rule(rule: Rule) -> Iterator[Row]:
+def _describe_rule(rule: Rule, wrong: str, right: str) -> Iterator[Row]:
     places = ", ".join(version.place for version in (rule.wrong, rule.right) if version)
     name = (rule.right or rule.wrong).name
     yield cite(None, f"the {'field' if rule.is_field else 'rule'} {name} ", (f"({places})", "dim"))
-    labels = ("bug", "bad"), ("correct", "good")
+    labels = (wrong, "bad"), (right, "good")
     for (label, tag), lines in zip(labels, rule.find_difference(), strict=True):
         shown = [(text, "code") for text in lines]
         if len(shown) > MAX_CODE_LINES + 1:

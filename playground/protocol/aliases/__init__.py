@@ -14,7 +14,9 @@ from typing import Any, TypeVar, cast
 from playground.protocol.aliases.history import declare
 from playground.protocol.aliases.history import find_current_name as find_current_name
 from playground.protocol.aliases.linking import find_handler_name as find_handler_name
+from playground.protocol.aliases.linking import is_own_member as is_own_member
 from playground.protocol.aliases.linking import link_members as link_members
+from playground.protocol.aliases.reading import UNREACHED_NAME as UNREACHED_NAME
 
 __all__ = ["former_names"]
 

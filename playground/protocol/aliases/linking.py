@@ -117,6 +117,11 @@ def _link_twin(base: type, name: str, names: dict[str, Name], taken: dict[str, t
         homonym.rule = rule
 
 
+def is_own_member(cls: type, name: str) -> bool:
+    """Return whether a member of a user's class has an inherited name, but overrides nothing."""
+    return _IS_OWN.get(cls, {}).get(name, False)
+
+
 def find_handler_name(role: type, base: type, name: str) -> str:
     """Return the name under which a role has the handler `name` of one of its classes. That is
     another one if a user's own member has taken the name.

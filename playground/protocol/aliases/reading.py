@@ -25,6 +25,11 @@ from playground.protocol.fields import assigned_in
 _RENAMING_RELEASE = 3
 """The release that renamed methods. It refused a class that calls its method of a new name."""
 
+UNREACHED_NAME = "__unreached_classes__"
+"""The global that names the classes of a protocol file that its `setup` does not create. No earlier
+release could run them, so they are written for today's roles.
+"""
+
 
 class Reading:
     """What a class, which is `role` or one of its mixins, means by its members. `defined` holds the
@@ -44,6 +49,8 @@ class Reading:
         self._borrowed = (self._used - defined) & names.keys()
         known = self._borrowed | {name for name, own in self.signs.items() if own is False}
         self._age = max([first, *(names[k].since for k in known if not names[k].is_former)])
+        if cls.__name__ in getattr(sys.modules.get(cls.__module__), UNREACHED_NAME, ()):
+            self._age = sys.maxsize
         uncalled = {name for name, own in self.signs.items() if own is None} - self._used
         self._former = {name for name in known | uncalled if names[name].is_former}
 

@@ -1,0 +1,156 @@
+"""Changes: subclasses of roles that a protocol file defines, but that its `setup` does not create.
+
+`bug=NAME` selects one, and the nodes then behave as if its base class had been edited. For that,
+each role that inherits from the base gets a derived class of the same name, in whose method
+resolution order the change comes directly before its base. So a change of Raft's `BasicServer`
+runs below the extensions that `Server` adds, and their `super()` calls reach it.
+"""
+
+from __future__ import annotations
+
+import ast
+import copyreg
+import inspect
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from copy import copy
+from functools import lru_cache
+from types import ModuleType
+from typing import Any
+
+from playground.catalog.unreached import find_unreached_classes
+from playground.protocol import Role
+from playground.protocol.aliases import UNREACHED_NAME
+from playground.text.english import join_words
+from playground.text.errors import BadInput
+
+SEPARATOR = "+"
+"""What joins the names of changes that are selected together."""
+
+
+class ChangedRole(type):
+    """The class of a role with changes.
+
+    _unchanged  the role that `setup` creates
+    _changes    the selected subclasses that apply to it
+    """
+
+    _unchanged: type[Role]
+    _changes: tuple[type[Role], ...]
+
+
+def _reduce(role: ChangedRole) -> Any:
+    """Pickle can't find a derived class by its name, which is that of the unchanged role."""
+    return apply_changes, (role._unchanged, role._changes)
+
+
+copyreg.pickle(ChangedRole, _reduce)
+
+
+def find_changes(module: ModuleType, roles: Iterable[type[Role]]) -> list[type[Role]]:
+    """Return those of a file's roles that extend another one and that `setup` does not mention."""
+    own = [role for role in roles if role.__module__ == module.__name__]
+    names = _read_unreached(module)
+    unreached = [role for role in own if role.__name__ in names]
+    return [role for role in unreached if _extends_protocol(role, unreached)]
+
+
+def _read_unreached(module: ModuleType) -> frozenset[str]:
+    if UNREACHED_NAME not in vars(module):  # Python itself has imported it
+        with suppress(OSError, TypeError, SyntaxError):
+            return find_unreached_classes(ast.parse(inspect.getsource(module)))
+    return frozenset(vars(module).get(UNREACHED_NAME, ()))
+
+
+def _extends_protocol(role: type[Role], unreached: Sequence[type[Role]]) -> bool:
+    """Check for a base that is a protocol's role, and not one of the vocabulary."""
+    bases = (base for base in role.__mro__ if issubclass(base, Role) and base not in unreached)
+    is_imported = inspect.getmodule(role) is not _find_setup_home(role)
+    return any(
+        base is not Role and (is_imported or not base.__module__.startswith("playground."))
+        for base in bases
+    )
+
+
+def _find_setup_home(role: type[Role]) -> ModuleType | None:
+    return inspect.getmodule(getattr(inspect.getmodule(role), "setup", None))
+
+
+class Change:
+    """A subclass, and how it relates to the roles of its protocol.
+
+    own    the classes with its code: itself, and the other changes and the mixins that it extends
+    bases  the roles that it edits
+    """
+
+    def __init__(self, role: type[Role], changes: Sequence[type[Role]]) -> None:
+        self.role = role
+        edited = [base for base in role.__mro__ if issubclass(base, Role) and base not in changes]
+        inherited = {each for base in edited for each in base.__mro__}
+        self.own = tuple(each for each in role.__mro__ if each not in inherited)
+        self.bases = tuple(b for b in edited if not any(b in e.__mro__[1:] for e in edited))
+
+    @property
+    def name(self) -> str:
+        return self.role.__name__
+
+    def fits(self, role: type[Role]) -> bool:
+        return all(issubclass(role, base) for base in self.bases)
+
+
+def change_role(role: type[Role], changes: Sequence[Change]) -> type[Role]:
+    """Return the role with those of the changes that fit it. Raises BadInput."""
+    fitting = [change.role for change in changes if change.fits(role)]
+    if not fitting:
+        return role
+    try:
+        return apply_changes(role, tuple(fitting))
+    except TypeError as error:
+        names = join_words(each.__name__ for each in fitting)
+        raise BadInput(f"{names} can't be combined with {role.__name__}: {error}") from None
+
+
+@lru_cache(maxsize=None)  # noqa: UP033 - equal nodes need the same class
+def apply_changes(role: type[Role], changes: tuple[type[Role], ...]) -> type[Role]:
+    """Derive the class of a role with changes."""
+    parts = (role, *changes)
+    bases = tuple(p for p in parts if not any(p in other.__mro__[1:] for other in parts))
+    fields = _find_changed_fields(role, changes)
+    body = {
+        **fields,
+        "__annotations__": {name: each.type for name, each in fields.items()},
+        "__module__": changes[0].__module__,
+        "__doc__": role.__doc__,
+        "_assigned": frozenset().union(*(part._assigned for part in parts)),
+        "_unchanged": role,
+        "_changes": changes,
+    }
+    derived: Any = ChangedRole(role.__name__, bases, body)
+    return derived  # type: ignore[no-any-return]
+
+
+def _find_changed_fields(role: Any, changes: Sequence[Any]) -> dict[str, Any]:
+    """Return the fields that the changes declare. They must be declared again, because a dataclass
+    takes all fields from its first base, also those that this base has only inherited.
+    """
+    fields = {}
+    for change in reversed(changes):
+        later = [base for base in role.__mro__ if base not in change.__mro__]
+        kept = {name for base in later for name in inspect.get_annotations(base)}
+        shared = [base for base in role.__mro__ if base in change.__mro__]
+        inherited = [f for base in shared for f in vars(base).get("__dataclass_fields__", {}).values()]
+        for name, declared in change.__dataclass_fields__.items():
+            if declared not in inherited and name not in kept:
+                fields[name] = copy(declared)
+                fields[name].kw_only = True  # it may now come before a field without a default
+    return fields
+
+
+def find_unchanged(role: type[Role]) -> type[Role]:
+    """Return the role from which this one was derived by changes, or else the role itself."""
+    return role._unchanged if isinstance(role, ChangedRole) else role
+
+
+def list_applied(role: type[Role]) -> tuple[type[Role], ...]:
+    """Return the changes that a role runs."""
+    return role._changes if isinstance(role, ChangedRole) else ()

@@ -1,0 +1,104 @@
+"""Refuses a change with a member that cannot take effect, such as a misspelt method.
+
+A search would pass, and seem to say that the change is safe.
+"""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from types import CodeType
+from typing import Any
+
+from playground.catalog.changes import Change
+from playground.protocol import Role
+from playground.protocol.aliases import find_current_name, is_own_member
+from playground.text.errors import BadInput, Place, nearest_name
+
+_GENERATED = frozenset(vars(type("Empty", (Role,), {})))
+"""The members that every role's class gets."""
+
+
+def refuse_idle_members(change: Change, running: Sequence[type[Role]]) -> None:
+    """Raise BadInput unless all of a change can take effect in `running`, the roles with it."""
+    members = [(owner, name) for owner in change.own for name in _list_members(owner)]
+    if not members:
+        problem = f"{change.name} changes nothing; indent a method or a field below its first line"
+        raise BadInput(problem, _locate(change.role))
+    for owner, name in members:
+        problems = [_describe_idleness(change, owner, name, role) for role in running]
+        if all(problems):
+            raise BadInput(f"{owner.__name__}.{name} {problems[0]}", _locate(owner, name))
+
+
+def _list_members(owner: type) -> Iterator[str]:
+    yield from inspect.get_annotations(owner)
+    for name, member in vars(owner).items():
+        is_written = not name.startswith(("__", "_inherited_")) or name == "__pane__"
+        is_alias = hasattr(member, "member") and not hasattr(member, "__wrapped__")
+        if is_written and not is_alias and name not in _GENERATED:
+            yield name
+
+
+def _describe_idleness(change: Change, owner: type, name: str, role: type[Role]) -> str:
+    """Say why a member has no effect in a role, or return ""."""
+    member = vars(owner).get(name)
+    is_declared = name in inspect.get_annotations(owner)
+    if name in role.names() and not is_declared and not hasattr(member, "__get__"):
+        return f"has no effect without a type; declare the field as in {name}: object = {member!r}"
+    if rival := _find_rival(owner, name, role):
+        fix = "" if rival in change.own else f"; make {change.name} a subclass of {rival.__name__}"
+        return f"has no effect, because {rival.__name__}.{name} replaces it{fix}"
+    inherited = [base for base in role.__mro__ if base not in change.own and base is not role]
+    known = {each for base in inherited for each in (*vars(base), *inspect.get_annotations(base))}
+    overrides = name in known and not is_own_member(owner, name)
+    if overrides or getattr(member, "__upon__", ()) or _is_used(owner, name):
+        return ""
+    if name in known:
+        return "is never called, because it does not take the parameters of the inherited method"
+    near = nearest_name(name, sorted(each for each in known if not each.startswith("_")))
+    fix = f"did you mean {find_current_name(role, near)}?" if near else "rename or remove it"
+    return f"overrides nothing in {change.bases[0].__name__} and is never used; {fix}"
+
+
+def _find_rival(owner: type, name: str, role: type[Role]) -> type | None:
+    """Return a class that comes before `owner` in the role, and hides this member completely."""
+    for earlier in role.__mro__[1 : role.__mro__.index(owner)]:
+        if issubclass(earlier, owner):  # its author has replaced the member on purpose
+            continue
+        code = _find_code(vars(earlier).get(name))
+        if name in inspect.get_annotations(earlier) or (code and name not in _list_names(code)):
+            return earlier
+    return None
+
+
+def _is_used(owner: type, name: str) -> bool:
+    """Check whether the file of a class reads an attribute of this name outside that member."""
+    defined = [*vars(inspect.getmodule(owner) or owner).values()]
+    members = [m for each in defined if isinstance(each, type) for m in vars(each).values()]
+    checks = [getattr(each, "check", None) for each in defined]
+    codes = {_find_code(each) for each in (*defined, *members, *checks, *vars(owner).values())}
+    codes -= {_find_code(vars(owner).get(name))}
+    file = inspect.getfile(owner)
+    return any(name in _list_names(c) for c in codes if c and c.co_filename == file)
+
+
+def _list_names(code: CodeType) -> set[object]:
+    """Return the names and constants in a function, and in those that it contains."""
+    inner = [each for each in code.co_consts if isinstance(each, CodeType)]
+    return {*code.co_names, *code.co_consts}.union(*map(_list_names, inner))
+
+
+def _find_code(member: Any) -> CodeType | None:
+    for wrapper in ("__wrapped__", "fget", "__func__", "func"):
+        member = getattr(member, wrapper, member)
+    return getattr(member, "__code__", None)
+
+
+def _locate(owner: type, name: str = "") -> Place | None:
+    if code := _find_code(vars(owner).get(name)):
+        return Place(code.co_filename, code.co_firstlineno)
+    with suppress(OSError, TypeError):
+        return Place(inspect.getfile(owner), inspect.getsourcelines(owner)[1])
+    return None
