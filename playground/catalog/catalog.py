@@ -114,6 +114,11 @@ class Bug(Record):
         return f"playground search {found}"
 
     @property
+    def needs_scenario(self) -> bool:
+        """Whether the search that finds it starts in the middle of a scenario."""
+        return bool(self.search) and not self.search.startswith("-")
+
+    @property
     def doc(self) -> str:
         return inspect.cleandoc(self.role.__doc__ or "")
 

@@ -100,13 +100,14 @@ class Change:
 
 def change_role(role: type[Role], changes: Sequence[Change]) -> type[Role]:
     """Return the role with those of the changes that fit it. Raises BadInput."""
-    fitting = [change.role for change in changes if change.fits(role)]
+    fitting = [change for change in changes if change.fits(role)]
     if not fitting:
         return role
+    fitting.sort(key=lambda change: role.__mro__.index(change.bases[0]))
     try:
-        return apply_changes(role, tuple(fitting))
+        return apply_changes(role, tuple(change.role for change in fitting))
     except TypeError as error:
-        names = join_words(each.__name__ for each in fitting)
+        names = join_words(change.name for change in fitting)
         raise BadInput(f"{names} can't be combined with {role.__name__}: {error}") from None
 
 

@@ -13,7 +13,7 @@ from typing import Any
 
 from playground.catalog.changes import Change
 from playground.protocol import Role
-from playground.protocol.aliases import find_current_name, is_own_member
+from playground.protocol.aliases import find_current_name, is_own_member, list_uses
 from playground.text.errors import BadInput, Place, nearest_name
 
 _GENERATED = frozenset(vars(type("Empty", (Role,), {})))
@@ -22,7 +22,7 @@ _GENERATED = frozenset(vars(type("Empty", (Role,), {})))
 
 def refuse_idle_members(change: Change, running: Sequence[type[Role]]) -> None:
     """Raise BadInput unless all of a change can take effect in `running`, the roles with it."""
-    members = [(owner, name) for owner in change.own for name in _list_members(owner)]
+    members = [(owner, name) for owner in change.own for name in list_members(owner)]
     if not members:
         problem = f"{change.name} changes nothing; indent a method or a field below its first line"
         raise BadInput(problem, _locate(change.role))
@@ -32,7 +32,8 @@ def refuse_idle_members(change: Change, running: Sequence[type[Role]]) -> None:
             raise BadInput(f"{owner.__name__}.{name} {problems[0]}", _locate(owner, name))
 
 
-def _list_members(owner: type) -> Iterator[str]:
+def list_members(owner: type) -> Iterator[str]:
+    """Yield the fields, methods and constants that the body of a class defines."""
     yield from inspect.get_annotations(owner)
     for name, member in vars(owner).items():
         is_written = not name.startswith(("__", "_inherited_")) or name == "__pane__"
@@ -47,8 +48,9 @@ def _describe_idleness(change: Change, owner: type, name: str, role: type[Role])
     is_declared = name in inspect.get_annotations(owner)
     if name in role.names() and not is_declared and not hasattr(member, "__get__"):
         return f"has no effect without a type; declare the field as in {name}: object = {member!r}"
-    if rival := _find_rival(owner, name, role):
-        fix = "" if rival in change.own else f"; make {change.name} a subclass of {rival.__name__}"
+    rival = find_rival(owner, name, role)
+    if rival and rival is not role and rival not in change.own:  # else its author means to hide it
+        fix = f"; make {change.name} a subclass of {rival.__name__}"
         return f"has no effect, because {rival.__name__}.{name} replaces it{fix}"
     inherited = [base for base in role.__mro__ if base not in change.own and base is not role]
     known = {each for base in inherited for each in (*vars(base), *inspect.get_annotations(base))}
@@ -62,13 +64,15 @@ def _describe_idleness(change: Change, owner: type, name: str, role: type[Role])
     return f"overrides nothing in {change.bases[0].__name__} and is never used; {fix}"
 
 
-def _find_rival(owner: type, name: str, role: type[Role]) -> type | None:
+def find_rival(owner: type, name: str, role: type[Role]) -> type | None:
     """Return a class that comes before `owner` in the role, and hides this member completely."""
-    for earlier in role.__mro__[1 : role.__mro__.index(owner)]:
-        if issubclass(earlier, owner):  # its author has replaced the member on purpose
-            continue
-        code = _find_code(vars(earlier).get(name))
-        if name in inspect.get_annotations(earlier) or (code and name not in _list_names(code)):
+    for earlier in reversed(role.__mro__[: role.__mro__.index(owner)]):
+        codes = filter(None, map(_find_code, vars(earlier).values()))
+        # A call that names a base class, and not super(), passes the change by.
+        uses = (list_uses(code) for code in codes if "super" in _list_names(code))
+        passes_on = any(f"super.{name}" in each for each in uses)
+        is_defined = name in inspect.get_annotations(earlier) or _find_code(vars(earlier).get(name))
+        if is_defined and not passes_on:
             return earlier
     return None
 

@@ -179,10 +179,11 @@ def _count_cores() -> int:
 def _print_result(result: FuzzResult, save: Path | None, verbose: bool) -> None:
     from playground.cli.counterexample_text import print_counterexample
     from playground.fuzz.report import describe_verdict
+    from playground.search.change_verdict import name_subject
     from playground.search.syntax import SHELL
 
     faults = f" with {join_words(result.faults)}" if result.faults else ""
-    print_text(f"{result.session.protocol.name}, random runs{faults}.", "bold")
+    print_text(f"{name_subject(result.session)}, random runs{faults}.", "bold")
     print_text(result.summary())
     print_text()
     shared.print_sentences(describe_verdict(result, SHELL))

@@ -1,4 +1,4 @@
-"""playground new: create a working protocol or scenario from a template"""
+"""playground new: create a working protocol, scenario or change from a template"""
 
 from __future__ import annotations
 
@@ -13,14 +13,16 @@ from importlib.machinery import PathFinder
 from pathlib import Path
 from typing import Annotated
 
+from playground.catalog.program_names import is_program
 from playground.cli import names
 from playground.cli.options import argument, complete_among, option
-from playground.cli.out import print_text
+from playground.cli.out import print_text, print_warning
 from playground.cli.resolving import resolve_name
+from playground.text.english import join_words
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.writing import write_text
 
-KINDS = ("protocol", "scenario", "programs")
+KINDS = ("protocol", "scenario", "change", "programs")
 DEFAULT_PROTOCOL = "consensus/paxos"
 SCAFFOLD = Path(__file__).parent / "scaffold"
 PROGRAMS = Path(__file__).parents[1] / "maelstrom" / "examples"
@@ -28,20 +30,30 @@ PROGRAMS = Path(__file__).parents[1] / "maelstrom" / "examples"
 
 def command(
     kind: Annotated[
-        str, argument("KIND", "protocol, scenario or programs.", complete_among(KINDS))
+        str, argument("KIND", "protocol, scenario, change or programs.", complete_among(KINDS))
     ],
     name: Annotated[str, argument("NAME", "Name of the files, with or without a folder.")],
     of: Annotated[
-        str, option("--of PROTOCOL", "The protocol for a new scenario.", names.complete_protocol)
+        str, option("--of PROTOCOL", "The protocol of a scenario or change.", names.complete_protocol)
     ] = DEFAULT_PROTOCOL,
+    method: Annotated[
+        list[str] | None,
+        option("--method NAME", "The method to change. Repeatable; without it, all are listed."),
+    ] = None,
 ) -> None:
-    """Create a protocol with its tests, a scenario, or a folder of example Maelstrom programs."""
+    """Create a protocol with its tests, a scenario, a change to some methods of a protocol, or a
+    folder of example Maelstrom programs.
+    """
     if kind not in KINDS:
         raise BadInput(describe_unknown("template", kind, KINDS))
-    if kind != "scenario" and of != DEFAULT_PROTOCOL:
-        raise BadInput("--of is for scenarios only")
+    if kind not in ("scenario", "change") and of != DEFAULT_PROTOCOL:
+        raise BadInput("--of is for scenarios and changes only")
+    if kind != "change" and method:
+        raise BadInput(f"--method is for changes only; try playground new change {name}")
     if kind == "programs":
         _copy_programs(Path(name))
+    elif kind == "change":
+        _create_change(_new_file_path(name, ".py"), of, method or [])
     elif kind == "protocol":
         _create_protocol(_new_file_path(name, ".py"))
     else:
@@ -66,6 +78,38 @@ def _create_protocol(path: Path) -> None:
     print_text(f"playground simulate {typed} --runs 100 --schedule random --loss 0.2", indent=2)
     print_text(f"playground fuzz {typed} --steps 2000", indent=2)
     print_text(f"python -m pytest {test}", indent=2)
+
+
+def _create_change(path: Path, of: str, typed: list[str]) -> None:
+    """Write subclasses with copies of these methods. Without any, list those of the protocol."""
+    from playground.catalog.catalog import load
+    from playground.cli.new_change import Draft, find_method, list_methods, print_methods
+
+    protocol = load(resolve_name(of, ("protocol",)))
+    if is_program(protocol.name):
+        raise BadInput(f"{of} is a program, and has no roles; edit a copy of it instead")
+    if protocol.name.endswith(".py") and Path(protocol.place).parent != path.parent.resolve():
+        raise BadInput(f"{path} must be in the folder of {of}, to import it")
+    methods = list_methods(protocol)
+    if not typed:
+        print_methods(methods)
+        print_text(f"To create {path}, add --method with one of these, as in")
+        example = f"playground new change {path.with_suffix('')} --of {of}"
+        print_text(f"{example} --method {methods[0].title}", indent=2)
+        return
+    try:
+        chosen = [find_method(methods, each) for each in typed]
+    except BadInput:
+        print_methods(methods)
+        raise
+    draft = Draft(protocol, path, chosen)
+    with _create_all([path]):
+        write_text(draft.write(), path)
+    copied = join_words(dict.fromkeys(each.title for each in chosen))
+    print_text(f"Created {path} with a copy of {copied}. Edit it, then try these:")
+    target = " ".join([_format_path(path), *(f"--set {each}" for each in draft.settings)])
+    print_text(f"playground search {target}", indent=2)
+    print_text(f"playground {target}", indent=2)
 
 
 def _copy_programs(folder: Path) -> None:
@@ -114,7 +158,9 @@ def _write_scenario(path: Path, protocol: str) -> None:
     from playground.catalog.scenario import dump
     from playground.session.playback.outline import outline
 
-    scenario = outline(load(resolve_name(protocol, ("protocol",))))
+    loaded = load(resolve_name(protocol, ("protocol",)))
+    print_warning(loaded.find_mask({}).describe("file"))
+    scenario = outline(loaded)
     if scenario.protocol.lower().endswith(".py") and not Path(scenario.protocol).is_absolute():
         with suppress(ValueError):  # on another Windows drive
             beside = os.path.relpath(Path(scenario.protocol).resolve(), path.parent.resolve())

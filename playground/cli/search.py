@@ -127,7 +127,11 @@ def _spell_command(ctx: typer.Context, outcome: PortfolioOutcome) -> str:
     if outcome.finding and ctx.params["auth"]:  # fuzz has no such flag
         return " ".join(map(quote, [*words, *_spell_typed(ctx, kept)]))
     if outcome.finding:
-        return _spell_fuzz(ctx, "ask", "property_", "time", "seed", "verbose")
+        fuzz = _spell_fuzz(ctx, "ask", "property_", "time", "seed", "verbose")
+        chosen = () if ctx.params["property_"] else found.options.properties
+        return " ".join([fuzz, *(f"--property {name}" for name in chosen)])
+    if found.options.asks == () and found.auto.inputs:  # no flag asks for a search without inputs
+        return " ".join(map(quote, [*words, *_spell_typed(ctx, kept)]))
     reported = found.auto.reported
     has_own_inputs = bool(reported.asks) or reported.inputs < found.auto.inputs
     words += _spell_typed(ctx, kept - {"auto", "ask" if has_own_inputs else ""})
@@ -151,13 +155,14 @@ def _print_result(outcome: PortfolioOutcome, save: Path | None, fuzz: str, verbo
     from playground.cli.counterexample_text import print_counterexample
     from playground.portfolio.report import describe_verdict
     from playground.search import sentences
+    from playground.search.change_verdict import name_subject
     from playground.search.syntax import Syntax
 
     found = outcome.search
     scope = sentences.describe_scope(found)
     if outcome.finding:
         scope += ", then random runs"
-    print_text(f"{found.session.protocol.name}, {scope}.", "bold")
+    print_text(f"{name_subject(found.session)}, {scope}.", "bold")
     shared.print_sentences(sentences.describe_effort(found))
     print_text()
     with redirect_stdout(sys.stderr):  # tracing the lines that never ran calls handlers

@@ -28,11 +28,13 @@ class Reached:
     ranges    of the integers and the lengths of collections in the correct nodes' variables
     handlers  the handlers that were never called
     lines     the lines that never ran, in methods that were called
+    unrun     the same for all methods
     """
 
     ranges: tuple[Range, ...]
     handlers: tuple[str, ...]
     lines: tuple[Line, ...]
+    unrun: tuple[Line, ...] = ()
 
     def describe(self) -> Iterator[Sentence]:
         roles = [(role, [*each]) for role, each in groupby(self.ranges, attrgetter("role"))]
@@ -76,7 +78,8 @@ def summarize_reach(session: Session, fuzzer: Fuzzer, reach: Reach) -> Reached:
     readers = [*(p.check for p in plan.properties), *(p.view for p in plan.projections)]
     shared = tracer.find_methods_used(readers)
     lines = [line for line in tracer.list_unrun_lines(unrun) if line.function not in shared]
-    return Reached(ranges, tracer.list_unrun_handlers(unrun), tuple(lines))
+    handlers = tracer.list_unrun_handlers(unrun)
+    return Reached(ranges, handlers, tuple(lines), tracer.list_all_lines(unrun))
 
 
 def _sort_ranges(session: Session, reach: Reach) -> tuple[Range, ...]:

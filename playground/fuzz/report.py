@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 from math import inf
 
@@ -13,6 +13,11 @@ from playground.fuzz.goal_notes import GoalNote, describe_notes
 from playground.fuzz.planning import Scope
 from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import FuzzingProgress, Progress
+from playground.search.change_verdict import (
+    describe_clean_change,
+    describe_missed_goal,
+    select_unrun,
+)
 from playground.search.failing_run import FailingRun
 from playground.search.lemmas import describe_lemma, is_only_lemma
 from playground.search.report import SearchReport, exception_report, list_warnings
@@ -29,18 +34,30 @@ def describe_verdict(result: FuzzResult, syntax: Syntax) -> list[Sentence]:
     """Describe a result for the command line and the screen, beginning with the verdict."""
     problems = [*describe_cluster(result.cluster_problems), *map(Sentence, result.notes)]
     if found := result.violation:
-        return [*describe_finding(found, syntax), *problems]
+        scope = describe_missed_goal(found.property, syntax) if result.session.changes else ()
+        return [*describe_finding(found, syntax), *scope, *problems]
     head, figures = result.headline(), result.timed.describe() if result.timed else []
     if result.stopped == "interrupt":
         head = f"Interrupted. {head}"
+    verdict = [Sentence(head, "bad" if result.complaints else "warn")]
+    if result.session.changes and result.verdict == "bounded":
+        verdict += _qualify_change(result, syntax)
     return [
-        Sentence(head, "bad" if result.complaints else "warn"),
+        *verdict,
         *problems,
         *describe_notes(result.goal_notes),
         *map(Sentence, result.coverage(syntax)),
         *(result.reached.describe() if result.reached else ()),
         *(Sentence(text, indent=2 if index else 0) for index, text in enumerate(figures)),
     ]
+
+
+def _qualify_change(result: FuzzResult, syntax: Syntax) -> Iterator[Sentence]:
+    session = result.session
+    if unrun := select_unrun(session, result.reached.unrun if result.reached else ()):
+        yield from describe_clean_change(session, unrun)
+    search = "playground search" if syntax.is_shell else ":search"
+    yield Sentence(f"To check a change more thoroughly, and its lemmas too, use {search}.")
 
 
 def describe_finding(found: Finding, syntax: Syntax) -> list[Sentence]:

@@ -32,6 +32,9 @@ FIRST_TURN_STATES = 60_000
 FIRST_TURN_SHARE = 0.04
 """The share of the time after which a first turn ends in any case."""
 
+CHANGE_TURN_SHARE, CHANGE_TURN_STATES = 0.3, 200_000
+"""The same for the bounds of known bugs, if a change is selected. Most changes resemble one."""
+
 OVERRUN = 2
 """The factor by which a turn may grow, to let its last search end."""
 
@@ -91,21 +94,30 @@ class _Portfolio:
         in_search = any(each.stopped == "interrupt" for each in self._searches)
         return in_search or bool(self._random and self._random.is_interrupted)
 
+    @property
+    def _owes_plain(self) -> bool:
+        """Whether the plain search must still be finished. It rarely exposes a change."""
+        return not (self._main.covers_plain or self._session.changes)
+
     def take_first_turns(self) -> None:
         length = self._watch.share(FIRST_TURN_SHARE)
         for each in self._searches:
             now = self._watch.elapsed
-            self._give_turn(each, Turn(now + length, now + OVERRUN * length, FIRST_TURN_STATES))
+            turn = Turn(now + length, now + OVERRUN * length, FIRST_TURN_STATES)
+            if each is self._known and self._session.changes:
+                end = now + self._watch.share(CHANGE_TURN_SHARE)
+                turn = Turn(end, end, CHANGE_TURN_STATES)
+            self._give_turn(each, turn)
 
     def fuzz(self) -> None:
-        end = self._watch.share(FUZZ_UNTIL if self._main.covers_plain else FUZZ_UNTIL_PLAIN)
+        end = self._watch.share(FUZZ_UNTIL_PLAIN if self._owes_plain else FUZZ_UNTIL)
         is_small = all(each.is_finished for each in self._searches)
         self._random = fuzz_everything(
             self._session, self._options, self._progress, self._watch, end, is_small
         )
 
     def take_last_turns(self) -> None:
-        if not self._main.covers_plain:
+        if self._owes_plain:
             self._main.run_plain()
         unfinished = [each for each in reversed(self._searches) if not each.is_finished]
         for number, each in enumerate(unfinished):
@@ -128,7 +140,9 @@ class _Portfolio:
             series = series._replace(reported=self._known.summarize(hinted))
             series = series._replace(searches=series.searches + self._known.searches)
             return PortfolioOutcome(replace(hinted, auto=series), self._random)
-        found = replace(found, auto=series)
+        excused = self._known.lemmas | {each.property.name: each for each in found.given_up}
+        result = replace(found.result, not_promised=tuple(excused.values()))
+        found = replace(found, auto=series, result=result)
         if self._goals and self._goals.best and not self._main.violation:
             found = _add_goals(found, self._goals)
         return PortfolioOutcome(found, self._random)

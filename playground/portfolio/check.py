@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from playground.model_checker.result import Progress
 from playground.portfolio.auto import run_auto
+from playground.portfolio.changed_rules import check_change, choose_options
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.random_runs import fuzz_safety
 from playground.portfolio.stopwatch import Stopwatch
@@ -24,9 +25,12 @@ def check_protocol(
 
     Raises BadInput and FailingRun as `find_violation` does.
     """
+    if session.changes:
+        options = choose_options(options)
     watch = Stopwatch(options.bounds.seconds, spent)
     if options.auto:
-        return run_auto(session, options, progress, watch)
+        run = check_change if session.changes else run_auto
+        return run(session, options, progress, watch)
     found = find_violation(session, options, progress, spent)
     if not (found.result.complete and options.allows_random_runs):
         return PortfolioOutcome(found)

@@ -9,7 +9,7 @@ bug under test is not asked for its own search.
 from __future__ import annotations
 
 import shlex
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from math import inf
 from pathlib import PurePath
@@ -18,9 +18,12 @@ from typing import Any, NamedTuple
 from playground.catalog import catalog
 from playground.catalog.catalog import Bug, ProtocolFile
 from playground.catalog.changes import find_unchanged
-from playground.model_checker.result import Bound, Progress
+from playground.catalog.idle_members import list_members
+from playground.model_checker.result import Bound, Progress, Violation
 from playground.portfolio.stopwatch import Stopwatch
 from playground.portfolio.turns import FIRST_STATES, GROWTH, Turn
+from playground.protocol import Role
+from playground.protocol.aliases import find_current_name
 from playground.protocol.roles import kinds
 from playground.search.auto_report import AutoAttempt, KnownReport
 from playground.search.counterexample import spell_action
@@ -35,6 +38,9 @@ from playground.text.errors import BadInput
 _BUDGETS = {f"--{name}": each for each in BUDGETS for name in (each.name, each.alias) if name}
 
 _IGNORED_FLAGS = ("--set", "--symmetry")
+
+CHANGE_STATES = 100_000
+"""The first limit on states for a change, which has time for searches of about a second."""
 
 
 class Hint(NamedTuple):
@@ -59,14 +65,16 @@ class KnownBounds:
         self._options = options
         self._progress = progress
         self._watch = watch
-        self._queue = [(hint, FIRST_STATES) for hint in list_hints(session, options)]
+        states = CHANGE_STATES if session.changes else FIRST_STATES
+        self._queue = [(hint, states) for hint in list_hints(session, options)]
         self._hints = len(self._queue)
-        self._completed = 0
+        self._completed: list[AutoAttempt] = []
         self._explored = 0
         self._last: Hint | None = None
         self.searches = 0
         self.violation: SearchOutcome | None = None
         self.stopped: Bound | None = None
+        self.lemmas: dict[str, Violation] = {}  # those that a change violates
 
     @property
     def is_finished(self) -> bool:
@@ -89,13 +97,15 @@ class KnownBounds:
         except BadInput:
             return  # the inputs were made for another set-up, and need not make sense in this one
         self._explored += found.result.states
+        lemmas = (each for each in found.given_up if each.property.lemma)
+        self.lemmas |= {each.property.name: each for each in lemmas if self._session.changes}
         stopped = found.result.stopped
         if found.result.violation:
             if self._is_inside_model(found):
                 self.violation = replace(found, options=hint.options)
                 self._last = hint
         elif stopped is None:
-            self._completed += 1
+            self._completed.append(self._summarize(hint, found))
         elif stopped == "interrupt":
             self.stopped = stopped
         elif stopped == "seconds":
@@ -111,14 +121,17 @@ class KnownBounds:
     def summarize(self, found: SearchOutcome) -> AutoAttempt:
         """Describe the search that has found the violation."""
         assert self._last is not None
+        return self._summarize(self._last, found)
+
+    def _summarize(self, hint: Hint, found: SearchOutcome) -> AutoAttempt:
         asks = found.options.asks
         lines = [spell_action(self._session, ask).removeprefix("ask ") for ask in asks]
         own_inputs = tuple(lines) if asks != self._options.asks else ()
         size = found.result.states, found.result.depth
-        return AutoAttempt(self._last.bounds, len(asks), *size, own_inputs, self._last.bug)
+        return AutoAttempt(hint.bounds, len(asks), *size, own_inputs, hint.bug)
 
     def report(self) -> KnownReport:
-        return KnownReport(self._hints, self._completed)
+        return KnownReport(self._hints, tuple(self._completed))
 
 
 def list_hints(session: Session, options: SearchOptions) -> list[Hint]:
@@ -133,7 +146,44 @@ def list_hints(session: Session, options: SearchOptions) -> list[Hint]:
         hint = _read_hint(session, plain, bug)
         if hint and hint.options not in (plain, *(each.options for each in hints)):
             hints.append(hint)
-    return hints
+    return _adapt_to_change(session, hints) if session.changes else hints
+
+
+def _adapt_to_change(session: Session, hints: list[Hint]) -> list[Hint]:
+    """Put the most promising searches first. One with several timeouts is also tried without
+    inputs, where it is much smaller and still covers elections.
+    """
+    timed = [hint for hint in hints if (hint.bounds.get("timers") or 0) > 1]
+    idle: list[Hint] = []
+    for hint in (each for each in timed if GIVEN_INPUTS not in each.options.given):
+        without_inputs = hint._replace(options=replace(hint.options, asks=()))
+        if without_inputs.options not in (each.options for each in (*idle, *hints)):
+            idle.append(without_inputs)
+    related = {bug.name for _, bug in list_related_bugs(session)}
+    is_about_restart = any(
+        name == "recover" or name in change.role.names()
+        for change in session.changes
+        for name in _list_rules(change.role, change.own)
+    )
+
+    def rank(hint: Hint) -> tuple[bool, bool]:
+        return bool(hint.options.crashes) != is_about_restart, hint.bug not in related
+
+    return sorted([*idle, *hints], key=rank)
+
+
+def list_related_bugs(session: Session) -> Iterator[tuple[ProtocolFile, Bug]]:
+    """Yield the known bugs that override the same method or field as the session's changes."""
+    changed = {name for each in session.changes for name in _list_rules(each.role, each.own)}
+    for protocol in _list_originals(session):
+        is_same_setup = protocol.module.setup is session.protocol.module.setup
+        for bug in protocol.bugs.values() if is_same_setup else ():
+            if changed & _list_rules(bug.role, [bug.role]):
+                yield protocol, bug
+
+
+def _list_rules(role: type[Role], classes: Iterable[type]) -> set[str]:
+    return {find_current_name(role, name) for each in classes for name in list_members(each)}
 
 
 def _list_other_bugs(session: Session) -> Iterator[Bug]:

@@ -22,10 +22,12 @@ class PortfolioOutcome:
     """The outcome of `check_protocol`. At most one of its two parts has a violation.
 
     random  None if no random runs were due
+    safety  the later search for a broken promise, if a change has only missed a goal
     """
 
     search: SearchOutcome
     random: RandomRuns | None = None
+    safety: PortfolioOutcome | None = None
 
     @property
     def finding(self) -> Finding | None:
@@ -56,7 +58,8 @@ class PortfolioOutcome:
     def is_interrupted(self) -> bool:
         series = self.search.auto
         in_search = "interrupt" in (self.search.result.stopped, series and series.stopped)
-        return in_search or bool(self.random and self.random.is_interrupted)
+        later = (self.random, self.safety)
+        return in_search or any(each and each.is_interrupted for each in later)
 
     def list_lacked(self) -> list[str]:
         """Name what the random run has that the one complete search did not."""
@@ -74,6 +77,8 @@ class PortfolioOutcome:
     def report(self) -> dict[str, Any]:
         """Return the output of `playground search --json`."""
         report = self.search.report()
+        if self.safety:
+            report["safety"] = self.safety.report()
         if self.random is None:
             return report
         fuzzed = self.random.result.report() if self.random.result else {}

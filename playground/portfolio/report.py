@@ -10,6 +10,7 @@ from playground.fuzz.finding import Finding
 from playground.fuzz.goal_notes import describe_notes
 from playground.fuzz.report import describe_finding, fuzz_report, report_finding
 from playground.model_checker.result import Progress
+from playground.portfolio.change_report import frame_verdict
 from playground.portfolio.check import check_protocol
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.random_runs import RandomRuns
@@ -26,6 +27,11 @@ from playground.text.english import join_words
 
 def describe_verdict(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
     """Describe an outcome for the command line and the screen, beginning with the verdict."""
+    verdict = _describe_outcome(found, syntax)
+    return frame_verdict(found, verdict, syntax) if found.search.session.changes else verdict
+
+
+def _describe_outcome(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
     if found.finding:
         verdict = describe_finding(found.finding, syntax)
         return [*verdict, Sentence(_describe_origin(found, syntax)), *_list_hints(found.finding)]

@@ -50,10 +50,17 @@ def _format_value(value: Any) -> str:
 
 
 class KnownReport(NamedTuple):
-    """How many searches of other known bugs fit the set-up, and how many of them were completed."""
+    """How many searches of other known bugs fit the set-up, and those that were completed."""
 
     searches: int = 0
-    completed: int = 0
+    done: tuple[AutoAttempt, ...] = ()
+
+    @property
+    def completed(self) -> int:
+        return len(self.done)
+
+    def to_json(self) -> dict[str, int]:
+        return {"searches": self.searches, "completed": self.completed}
 
 
 class AutoReport(NamedTuple):
@@ -90,5 +97,5 @@ class AutoReport(NamedTuple):
             "searches": self.searches,
             "seconds": round(self.seconds, 3),
             **({"goals": self.goals.to_json()} if self.goals else {}),
-            **({"known_bugs": self.known._asdict()} if self.known.searches else {}),
+            **({"known_bugs": self.known.to_json()} if self.known.searches else {}),
         }

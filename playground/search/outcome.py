@@ -74,12 +74,13 @@ class SearchOutcome:
         """Return the handlers that had no effect in any state."""
         return find_idle_handlers(self.result.behaviour) if self.result.behaviour else ()
 
-    def never_run(self) -> tuple[Line, ...]:
-        """Return the lines of the protocol that no handler executed."""
+    def never_run(self, uncalled: bool = False) -> tuple[Line, ...]:
+        """Return the lines that no handler executed; with `uncalled`, also of unused methods."""
         hurried = self.result.stopped in ("seconds", "interrupt", "cluster")
         if is_large(self.session) and (hurried or self.result.stopped == "memory"):
             return ()  # running the handlers again would overrun the limit
-        return find_unrun_lines(self.result.behaviour, hurried) if self.result.behaviour else ()
+        behaviour = self.result.behaviour
+        return find_unrun_lines(behaviour, hurried, uncalled) if behaviour else ()
 
     @cached_property
     def counterexample(self) -> Counterexample:

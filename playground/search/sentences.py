@@ -98,7 +98,7 @@ def describe_verdict(
 
     beyond  what else was tried, and what to try next
     """
-    unpromised = [_describe_unpromised(broken, syntax) for broken in found.given_up]
+    unpromised = [*_describe_given_up(found, syntax)]
     idle = list_idle_options(found.session, found.options, found.result).items()
     series = [
         *describe_cluster(found.result.cluster_problems),
@@ -106,7 +106,7 @@ def describe_verdict(
             Sentence(f"{syntax.name_option(name)} has no effect: {why}.", "warn")
             for name, why in idle
         ),
-        *_describe_series(found, syntax),
+        *describe_series(found, syntax),
     ]
     if broken := found.result.violation:
         return [*_describe_violation(found, broken, syntax), *unpromised, *series]
@@ -140,7 +140,7 @@ def describe_cluster(problems: Sequence[str]) -> list[Sentence]:
     return [Sentence(f"{capitalise(problem)}.", "warn") for problem in problems]
 
 
-def _describe_series(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
+def describe_series(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
     """Say how far `auto` has raised the bounds."""
     series = found.auto
     if series is None:
@@ -151,6 +151,8 @@ def _describe_series(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]
         bounds = bounds or "the initial bounds"
         if attempt.asks:
             return f"{bounds}, with {_quote_inputs(attempt.asks)}"
+        if series.inputs and not attempt.inputs:
+            return f"{bounds}, without inputs"
         if attempt.inputs < series.inputs:
             return f"{bounds}, with {attempt.inputs} of the {series.inputs} inputs"
         return bounds
@@ -179,6 +181,8 @@ def _describe_series(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]
     if series.known.searches:
         done = f"{series.known.completed} of {series.known.searches}"
         yield Sentence(f"With the bounds of other known bugs, it completed {done} searches.")
+    for attempt in series.known.done if found.session.changes else ():
+        yield Sentence(f"{describe(attempt)} ({_format_effort(attempt)})", indent=2)
     if series.stopped is None:
         yield Sentence("It raises no bound further.")
         return
@@ -264,6 +268,17 @@ def _describe_ignored_inputs(found: SearchOutcome, end: World) -> Iterator[Sente
         )
 
 
+def _describe_given_up(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
+    for broken in found.given_up:
+        if not (broken.property.lemma and found.session.changes):
+            yield _describe_unpromised(broken, syntax)
+        elif not found.result.violation:
+            name = name_in_sentence(broken.property, short=True)
+            steps = format_count(len(broken.trace), syntax.unit)
+            fact = f"The {name} is violated after {steps}: {broken.why()}."
+            yield Sentence(f"{fact} It is only a lemma, so the search went on.", "warn")
+
+
 def _describe_unpromised(broken: Violation, syntax: Syntax) -> Sentence:
     name = f"The {name_in_sentence(broken.property)}"
     steps = format_count(len(broken.trace), syntax.unit)
@@ -326,6 +341,8 @@ def _quote_inputs(lines: Sequence[str]) -> str:
 
 def _describe_coverage(found: SearchOutcome) -> Iterator[Sentence]:
     """Name what a search did not exercise, such as goals never reached and lines never run."""
+    if found.auto and found.session.changes:  # other searches of the series have exercised more
+        return
     titles = full_titles(found.session.properties)
     gaps = {
         "Never reached": [titles[name] for name in found.result.never_reached],

@@ -25,7 +25,7 @@ def variations(plan: Plan, vary: str) -> dict[str, Plan]:
         raise BadInput(f"{name} is given to both --set and --vary; choose one")
     values = split_items(given) if given.strip() else []
     if not equals:
-        values = _all_values(plan.protocol, name)
+        values = list_values(plan.protocol, name)
     if not values:
         raise BadInput(f"--vary {name} needs values, as in --vary {name}=3,5")
     plans = {f"{name}={v}": replace(plan, setup={**plan.setup, name: v}) for v in values}
@@ -34,7 +34,7 @@ def variations(plan: Plan, vary: str) -> dict[str, Plan]:
     return plans
 
 
-def _all_values(protocol: ProtocolFile, name: str) -> list[str]:
+def list_values(protocol: ProtocolFile, name: str) -> list[str]:
     """Return all values of a set-up parameter, or [] if they can't be enumerated."""
     if name == "bug" and protocol.bugs:
         return ["none", *protocol.bugs]

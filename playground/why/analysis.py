@@ -63,7 +63,8 @@ def _explain(session: Session, name: str | None) -> Generator[int | None, None, 
     if not failures or (wanted and wanted not in failures):
         verdicts = yield from session.judging()
         failures |= {name: word for name, word in verdicts.items() if word in FAILURES}
-    chosen = wanted or next(iter(failures), "")
+    lemmas = {p.name for p in session.properties if p.lemma and session.changes}
+    chosen = wanted or min(failures, key=lemmas.__contains__, default="")  # a change owes no lemma
     if chosen not in failures:
         earlier = yield from _explain_earlier(session, wanted)
         return earlier and replace(earlier, others=tuple(failures))  # not those of that time

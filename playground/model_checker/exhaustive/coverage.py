@@ -65,8 +65,13 @@ def find_unforged_kinds(behaviour: Behaviour) -> tuple[str, ...]:
     return tuple(e.__name__ for e in messages if e not in behaviour.forged)
 
 
-def find_unrun_lines(behaviour: Behaviour, hurried: bool = False) -> tuple[Line, ...]:
-    """Return the lines of the roles that no handler call ran; () if there are too many calls."""
+def find_unrun_lines(
+    behaviour: Behaviour, hurried: bool = False, uncalled: bool = False
+) -> tuple[Line, ...]:
+    """Return the lines of the roles that no handler call ran; () if there are too many calls.
+
+    uncalled  include the methods that were never called
+    """
     searches = (*behaviour.earlier, behaviour)
     if sum(each.calls for each in searches) > (MAX_HURRIED_RERUNS if hurried else MAX_RERUNS):
         return ()
@@ -77,7 +82,7 @@ def find_unrun_lines(behaviour: Behaviour, hurried: bool = False) -> tuple[Line,
                 each.rerun(tracer.run_call, tracer.trace)
     except KeyboardInterrupt:  # the search is over, and its verdict is still to be printed
         return ()
-    return tracer.list_unrun_lines(tracer.unrun)
+    return (tracer.list_all_lines if uncalled else tracer.list_unrun_lines)(tracer.unrun)
 
 
 class LineTracer:
@@ -191,7 +196,10 @@ class LineTracer:
     def list_unrun_lines(self, unrun: frozenset[Place]) -> tuple[Line, ...]:
         """Return the lines among `unrun` whose method has been called."""
         called = [(k, n) for k, n in unrun if (k, self._codes[k].co_firstlineno) not in unrun]
-        return tuple(_read_line(self._codes[k], number) for k, number in sorted(called))
+        return self.list_all_lines(called)
+
+    def list_all_lines(self, places: Iterable[Place]) -> tuple[Line, ...]:
+        return tuple(_read_line(self._codes[k], number) for k, number in sorted(places))
 
     def list_unrun_handlers(self, unrun: frozenset[Place]) -> tuple[str, ...]:
         """Return the handlers that were never called, as in "Acceptor.accept on Accept"."""

@@ -17,6 +17,7 @@ from playground.protocol.aliases.linking import find_handler_name as find_handle
 from playground.protocol.aliases.linking import is_own_member as is_own_member
 from playground.protocol.aliases.linking import link_members as link_members
 from playground.protocol.aliases.reading import UNREACHED_NAME as UNREACHED_NAME
+from playground.protocol.aliases.reading import list_uses as list_uses
 
 __all__ = ["former_names"]
 

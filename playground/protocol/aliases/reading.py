@@ -40,8 +40,8 @@ class Reading:
         self, cls: type, role: type, names: Mapping[str, Name], defined: set[str], first: int
     ) -> None:
         self._cls, self._names, self._members = cls, names, list_defined(cls)
-        self._uses = {name: set(_list_uses(member)) for name, member in self._members.items()}
-        callers = [*self._uses.values(), *map(_list_uses, vars(role).values())]
+        self._uses = {name: set(list_uses(member)) for name, member in self._members.items()}
+        callers = [*self._uses.values(), *map(list_uses, vars(role).values())]
         self._used = {use.removeprefix("super.") for uses in callers for use in uses}
         self.signs = {name: self._find_sign(name) for name in self._members if name in names}
         """Whether each member is the user's own, or None if the member alone does not show it."""
@@ -185,7 +185,7 @@ def _get_code(member: Any) -> CodeType | None:
     return getattr(unwrap(_get_function(member)), "__code__", None)
 
 
-def _list_uses(member: Any) -> Iterator[str]:
+def list_uses(member: Any) -> Iterator[str]:
     """Yield X for each `self.X` in a method or code, and super.X for `super().X` or `Base.X`."""
     code = member if isinstance(member, CodeType) else _get_code(member)
     if code is None:
@@ -205,4 +205,4 @@ def _list_uses(member: Any) -> Iterator[str]:
             yield step.argval
     for constant in code.co_consts:
         if isinstance(constant, CodeType):
-            yield from _list_uses(constant)
+            yield from list_uses(constant)

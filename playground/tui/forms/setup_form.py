@@ -11,9 +11,12 @@ from typing import Any, get_type_hints
 
 from playground.catalog.arguments import as_notation, convert_argument
 from playground.catalog.catalog import ProtocolFile
+from playground.catalog.changes import Change
+from playground.catalog.idle_members import list_members
 from playground.catalog.modules import report_errors
 from playground.catalog.settings import create_nodes, parse_settings
 from playground.protocol import Layers
+from playground.text.english import join_words
 from playground.text.errors import BadInput
 from playground.text.property_names import full_titles
 from playground.text.styled_text import Line, line, make_visible, style_prose
@@ -36,7 +39,7 @@ def setup_form(protocol: ProtocolFile, current: Mapping[str, Any], values: Value
     fields = [_make_field(name, kinds[name], shown[name], defaults[name]) for name in defaults]
     if protocol.bugs:
         defaults["bug"] = NO_BUG
-        fields.append(choice_field("bug", "known bug", [NO_BUG, *protocol.bugs], shown))
+        fields.append(_make_bug_field(protocol, current, shown))
     if not fields:
         raise BadInput(f"{protocol.name} has no sizes, options or known bugs")
 
@@ -45,6 +48,16 @@ def setup_form(protocol: ProtocolFile, current: Mapping[str, Any], values: Value
         return shlex.join(["setup", *(f"{k}={v}" for k, v in chosen.items() if v != defaults[k])])
 
     return Form(f"set up {protocol.name}", tuple(fields), spell)
+
+
+def _make_bug_field(protocol: ProtocolFile, current: Mapping[str, Any], shown: Values) -> FormField:
+    """Offer the known bugs, the file's own changes, and the combinations that are likely meant."""
+    suggested = protocol.find_mask({}).needs.get("bug", NO_BUG)
+    present = [bug.name for bug in map(protocol.find_bug, (current, shown)) if bug]
+    choices = list(dict.fromkeys([NO_BUG, *protocol.bugs, suggested, *present]))
+    chosen = protocol.find_bug(shown)
+    label = "bug or change" if protocol.changes else "known bug"
+    return choice_field("bug", label, choices, {"bug": chosen.name if chosen else NO_BUG})
 
 
 def _format_default(value: Any) -> str:
@@ -71,6 +84,11 @@ def read_setup(command: str) -> dict[str, Any]:
         raise BadInput("a quotation mark is not closed") from None
 
 
+def _describe_change(change: Change) -> str:
+    members = join_words(name for own in change.own for name in list_members(own))
+    return f"{change.name} changes {members} of {change.bases[0].__name__}."
+
+
 def setup_preview(protocol: ProtocolFile, form: Form, values: Values) -> list[Line]:
     """Describe the nodes, and the chosen bug or else the parameters.  Raises BadInput."""
     setup = read_setup(form.spell(values))
@@ -79,7 +97,10 @@ def setup_preview(protocol: ProtocolFile, form: Form, values: Values) -> list[Li
         ("nodes ", "dim"), make_visible(", ".join(f"{n} {role}" for role, n in roles.items()))
     )
     about = inspect.getdoc(protocol.module.setup) or ""
-    if bug := protocol.bugs.get(setup.get("bug", "")):
+    bug = protocol.find_bug(setup)
+    if bug and bug.changes:
+        about = " ".join(map(_describe_change, bug.changes))
+    elif bug:
         broken = full_titles(map(protocol.property, bug.breaks))
         about = f"{bug.doc} Violates {', '.join(broken.values())}."
     masked = make_visible(protocol.find_mask(setup).describe("form"))

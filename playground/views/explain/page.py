@@ -13,6 +13,7 @@ from typing import Any, Literal, get_args, get_origin, get_type_hints
 
 from playground.catalog import scenarios
 from playground.catalog.catalog import Bug, ProtocolFile
+from playground.catalog.masks import Mask
 from playground.catalog.role_names import name_roles
 from playground.catalog.searched import load_searches
 from playground.protocol import Event, Input, Message, Model, Output, Role, Signed, Tagged, Timer
@@ -107,6 +108,7 @@ class ProtocolPage:
     searched: dict[str, Any] | None
     bugs: list[dict[str, Any]]
     bug_search: str  # finds the first bug, and gives its property by name where `bugs` has an id
+    unused: Mask  # the file's own changes, which the page's figures do not include
     strategies: list[dict[str, Any]]
     measures: dict[str, str]
     showpieces: list[dict[str, Any]]
@@ -120,8 +122,8 @@ class ProtocolPage:
         if groups := self.model.fixed_groups:
             model["groups"] = {_name_group(nodes): most for nodes, most in groups.items()}
         report = asdict(self)
-        del report["bug_search"]
-        return {**report, "model": {**model, "among": among}}
+        del report["bug_search"], report["unused"]
+        return {**report, "model": {**model, "among": among}, **self.unused.report()}
 
 
 def build_page(protocol: ProtocolFile) -> ProtocolPage:
@@ -145,7 +147,8 @@ def build_page(protocol: ProtocolFile) -> ProtocolPage:
         setup_doc=_doc_of(module.setup),
         costs=list(_measure_costs(protocol)),
         searched=_recorded_search(protocol.name),
-        bugs=[_describe_bug(protocol, bug) for bug in protocol.bugs.values()],
+        bugs=[_describe_bug(protocol, bug) for bug in _list_known_bugs(protocol)],
+        unused=session.mask,
         bug_search=_spell_bug_search(protocol),
         strategies=list(_strategies(protocol, roles)),
         measures={m.name: m.doc for m in protocol.measures.values()},
@@ -156,6 +159,10 @@ def build_page(protocol: ProtocolFile) -> ProtocolPage:
         scenarios=_scenario_titles(protocol.name),
         source=str(module.__file__),
     )
+
+
+def _list_known_bugs(protocol: ProtocolFile) -> list[Bug]:
+    return [bug for bug in protocol.bugs.values() if not bug.changes]
 
 
 def _describe_bug(protocol: ProtocolFile, bug: Bug) -> dict[str, Any]:
@@ -171,7 +178,7 @@ def _describe_bug(protocol: ProtocolFile, bug: Bug) -> dict[str, Any]:
 
 
 def _spell_bug_search(protocol: ProtocolFile) -> str:
-    bug = next(iter(protocol.bugs.values()), None)
+    bug = next(iter(_list_known_bugs(protocol)), None)
     return bug.command(protocol.name, protocol.property(bug.breaks[0]).name) if bug else ""
 
 

@@ -46,6 +46,8 @@ def render_markdown(page: ProtocolPage) -> str:
 
 def _render_doc(page: ProtocolPage) -> Iterator[str]:
     yield f"# {_escape(page.title)}"
+    if page.unused.why:
+        yield f"**Warning.** {_escape(page.unused.why)}; use `{page.unused.spell()}`."
     for label, lines in split_sections(page.doc):
         body = "  \n".join(map(_escape, lines))
         yield f"**{label}.** {body}" if label else body

@@ -1,0 +1,197 @@
+"""playground new change: lists the methods of a protocol, and copies some into subclasses"""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import inspect
+import re
+import sys
+import textwrap
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
+from types import FunctionType
+from typing import Any, NamedTuple
+
+from playground.catalog.catalog import ProtocolFile
+from playground.catalog.changes import SEPARATOR
+from playground.catalog.idle_members import find_rival
+from playground.catalog.settings import parse_settings
+from playground.cli.out import print_text
+from playground.protocol import Role
+from playground.protocol.roles import kinds
+from playground.session.simulate_setups import list_values
+from playground.text.english import join_words
+from playground.text.errors import BadInput, nearest_name
+from playground.text.notation import to_snake_case
+
+RESTART = '''def recover(self) -> None:
+    """Resume after a crash. Only the stable fields have kept their values."""
+    super().recover()
+'''
+"""The method for a role that does nothing when it restarts."""
+
+
+class Method(NamedTuple):
+    """A method that a change can override.
+
+    function  None for the `recover` of a role without one
+    role      a role of the nodes that has this method
+    setting   what gives the nodes that role, such as "prevote=true"; "" for the default set-up
+    """
+
+    owner: type[Role]
+    name: str
+    function: FunctionType | None
+    role: type[Role]
+    setting: str
+
+    @property
+    def title(self) -> str:
+        return f"{self.owner.__name__}.{self.name}"
+
+    @property
+    def rule(self) -> str:
+        """The first paragraph of its docstring."""
+        doc = self.function.__doc__ if self.function else Role.recover.__doc__
+        return " ".join(inspect.cleandoc(doc or "").split("\n\n")[0].split())
+
+
+def list_methods(protocol: ProtocolFile) -> list[Method]:
+    """Return the methods that nodes run, by default or with one option, with base classes first."""
+    methods: dict[tuple[type, str], Method] = {}
+    for role, setting in _find_roles(protocol).items():
+        for owner in (base for base in reversed(role.__mro__) if base not in Role.__mro__):
+            for name, member in vars(owner).items():
+                if _is_rule(owner, name, member) and not find_rival(owner, name, role):
+                    methods.setdefault((owner, name), Method(owner, name, member, role, setting))
+        restarts = any(name == "recover" and issubclass(role, owner) for owner, name in methods)
+        if not restarts:
+            methods[role, "recover"] = Method(role, "recover", None, role, setting)
+    owners = list(dict.fromkeys(owner for owner, _ in methods))
+    return sorted(methods.values(), key=lambda method: owners.index(method.owner))
+
+
+def _is_rule(owner: type, name: str, member: object) -> bool:
+    is_written = isinstance(member, FunctionType) and member.__name__ == name
+    return is_written and issubclass(owner, Role) and not name.startswith("__")
+
+
+def _find_roles(protocol: ProtocolFile) -> dict[type[Role], str]:
+    options = [f"{name}={v}" for name in protocol.parameters for v in list_values(protocol, name)]
+    roles: dict[type[Role], str] = {}
+    for setting in ("", *options):
+        with suppress(BadInput):  # this option needs another one
+            nodes = protocol.setup(parse_settings(setting.split()))
+            for part in (part for node in nodes for part in kinds(node)):
+                roles.setdefault(type(part), setting)
+    return roles
+
+
+def print_methods(methods: Sequence[Method]) -> None:
+    for owner in dict.fromkeys(method.owner for method in methods):
+        own = [method for method in methods if method.owner is owner]
+        needs = f", with --set {own[0].setting}" if own[0].setting else ""
+        print_text(f"{owner.__name__}{needs}", "bold")
+        for method in own:
+            print_text(f"{method.name}: {method.rule}".removesuffix(": "), indent=2, hang=4)
+    print_text()
+
+
+def find_method(methods: Sequence[Method], typed: str) -> Method:
+    """Return the method `name` or `Role.name`. Raises BadInput."""
+    role, _, name = typed.strip().removesuffix("()").rpartition(".")
+    named = [method for method in methods if method.name == name]
+    if role:
+        declared = [each for each in named if each.owner.__name__.lower() == role.lower()]
+        named = declared or [each for each in named if _is_inherited_by(each, role)][-1:]
+    found = [method for method in named if not method.setting] or named
+    if len(found) > 1:
+        choices = join_words((method.title for method in found), "or")
+        raise BadInput(f"several roles have a method {name}; write {choices}")
+    if not found:
+        near = nearest_name(typed, [each.title if role else each.name for each in methods])
+        hint = f"did you mean {near}?" if near else "choose one from the list"
+        raise BadInput(f"unknown method {typed!r}; {hint}")
+    return found[0]
+
+
+def _is_inherited_by(method: Method, name: str) -> bool:
+    heirs = (base for base in method.role.__mro__ if issubclass(base, method.owner))
+    return any(base.__name__.lower() == name.lower() for base in heirs)
+
+
+class Draft:
+    """The source of a file with a subclass for each role of the chosen methods."""
+
+    def __init__(self, protocol: ProtocolFile, path: Path, methods: Sequence[Method]) -> None:
+        self._protocol = protocol
+        self._methods = list(dict.fromkeys(methods))
+        exported = vars(protocol.module).items()
+        self._names = {name: value for name, value in exported if not name.startswith("_")}
+        self._imports: list[str] = []
+        owners = list(dict.fromkeys(method.owner for method in methods))
+        stem = path.stem.title().replace("_", "")
+        self._classes: dict[type[Role], str] = {}
+        for owner in owners:
+            name = self._find_free(stem + (owner.__name__.lstrip("_") if owners[1:] else ""))
+            self._classes[owner] = name
+            self._names[name] = None
+
+    @property
+    def settings(self) -> list[str]:
+        """The settings that select all of its subclasses."""
+        bug = SEPARATOR.join(map(to_snake_case, self._classes.values()))
+        needed = dict.fromkeys(method.setting for method in self._methods if method.setting)
+        return [*needed, f"bug={bug}"]
+
+    def write(self) -> str:
+        classes = [self._write_class(owner, name) for owner, name in self._classes.items()]
+        options = " ".join(f"--set {setting}" for setting in self.settings)
+        head = [
+            f'"""A change to {self._protocol.name}. Nodes run it with {options}."""',
+            "",
+            f"from {self._protocol.module.__name__} import *",
+            *self._imports,
+        ]
+        return "\n\n\n".join(["\n".join(head), *classes]) + "\n"
+
+    def _write_class(self, owner: type[Role], name: str) -> str:
+        base = self._import(owner.__module__, owner.__name__)
+        copies = [self._copy(method, base) for method in self._methods if method.owner is owner]
+        return f"class {name}({base}):\n" + textwrap.indent("\n".join(copies), "    ").rstrip()
+
+    def _copy(self, method: Method, base: str) -> str:
+        if method.function is None:
+            return RESTART
+        function = inspect.unwrap(method.function)
+        source = textwrap.dedent(inspect.getsource(function))
+        for name in _list_globals(source, function):
+            if (alias := self._import(function.__module__, name)) != name:
+                source = re.sub(rf"(?<![.\w]){name}\b", alias, source)
+        # In the copy, a plain super() would run the original method as well.
+        return source.replace("super().", f"super({base}, self).")
+
+    def _import(self, module: str, name: str) -> str:
+        """Make a global of a module available, and return its name in the file."""
+        value = vars(sys.modules[module])[name]
+        if name in self._names and self._names[name] is value:
+            return name
+        alias = self._find_free(name)
+        self._names[alias] = value
+        renaming = f" as {alias}" if alias != name else ""
+        self._imports.append(f"from {module} import {name}{renaming}")
+        return alias
+
+    def _find_free(self, name: str) -> str:
+        while name in self._names or hasattr(builtins, name):
+            name += "2"
+        return name
+
+
+def _list_globals(source: str, function: Any) -> Iterator[str]:
+    """Yield the globals that a method uses, also in its decorators and annotations."""
+    names = (node.id for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Name))
+    local = {*function.__code__.co_varnames, *function.__code__.co_cellvars}
+    return (n for n in dict.fromkeys(names) if n in function.__globals__ and n not in local)

@@ -1,0 +1,63 @@
+"""Says what an outcome means for the question whether a change is safe."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from playground.portfolio.known_bounds import list_related_bugs
+from playground.portfolio.outcome import PortfolioOutcome
+from playground.search.change_verdict import (
+    describe_clean_change,
+    describe_missed_goal,
+    name_changes,
+    select_unrun,
+)
+from playground.search.sentences import Sentence, describe_series
+from playground.search.syntax import Syntax
+
+
+def frame_verdict(
+    found: PortfolioOutcome, verdict: Sequence[Sentence], syntax: Syntax
+) -> list[Sentence]:
+    """Add what a verdict means for a change. A broken promise needs no addition."""
+    session = found.search.session
+    if found.safety:
+        head = f"With {name_changes(session)}, progress suffers, but no safety violation was found."
+        clean = _describe_safety(found.safety, syntax)
+        return [Sentence(f"{head} That is no proof of safety.", "warn"), *verdict, *clean]
+    if broken := found.result.violation:
+        return [*verdict, *describe_missed_goal(broken.property, syntax)]
+    return [*_describe_clean(found, syntax), *verdict]
+
+
+def _describe_safety(safety: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
+    yield Sentence("The safety properties alone, in the remaining time:")
+    details = [*_describe_clean(safety, syntax), *describe_series(safety.search, syntax)]
+    yield from (each._replace(indent=each.indent + 2) for each in details)
+
+
+def _describe_clean(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
+    session = found.search.session
+    fuzzed = found.random and found.random.result
+    if fuzzed and fuzzed.reached:
+        unrun = fuzzed.reached.unrun
+    else:
+        unrun = found.search.never_run(uncalled=True)
+    yield from describe_clean_change(session, select_unrun(session, unrun))
+    yield from _qualify(found, syntax)
+
+
+def _qualify(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
+    """Name the signs that a violation may lie beyond the runs that were tried."""
+    session = found.search.session
+    if any(each.property.lemma for each in found.search.given_up):
+        yield Sentence("A lemma fails, so the original proof does not cover this change.", "warn")
+    for protocol, bug in list_related_bugs(session):
+        setup = {name: value for name, value in session.setup.items() if name != "bug"}
+        mask = protocol.find_mask({**setup, "bug": bug.name})
+        same = f"The known bug {bug.name} changes the same rule"
+        if mask.why:
+            settings = mask.spell("shell" if syntax.is_shell else "form")
+            yield Sentence(f"{same}, and shows only with {settings}. Try that too.", "warn")
+        elif bug.needs_scenario:
+            yield Sentence(f"{same}, and needs a long run that searches may miss.", "warn")

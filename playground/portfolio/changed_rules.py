@@ -1,0 +1,47 @@
+"""Checks a change to a protocol: with every method of `--auto`, and safety before progress."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from playground.model_checker.result import Progress
+from playground.portfolio.auto import run_auto
+from playground.portfolio.outcome import PortfolioOutcome
+from playground.portfolio.stopwatch import Stopwatch
+from playground.search.lemmas import list_promises
+from playground.search.options import SearchOptions
+from playground.session.session import Session
+
+DEFAULT_SECONDS = 15.0
+"""The time limit of a search that was not asked to be `auto`."""
+
+
+def choose_options(options: SearchOptions) -> SearchOptions:
+    """Make a search without bounds an automatic one. Few changes matter with just the workload, so
+    a plain search would pass most of them.
+    """
+    if options.auto or options.cluster or not options.allows_random_runs:
+        return options
+    automatic = replace(options, auto=True, crashes=0, recoveries=None)
+    if "time" in options.given:
+        return automatic
+    seconds = min(options.bounds.seconds or DEFAULT_SECONDS, DEFAULT_SECONDS)
+    return automatic.with_bounds(seconds=seconds)
+
+
+def check_change(
+    session: Session, options: SearchOptions, progress: Callable[[Progress], None], watch: Stopwatch
+) -> PortfolioOutcome:
+    """Run `auto`. A missed goal does not say whether the change is safe, so after one, spend the
+    remaining time on the promises.
+    """
+    found = run_auto(session, options, progress, watch)
+    broken = found.result.violation
+    promises = list_promises(session)
+    if not (broken and broken.property.kind == "eventually" and promises) or options.properties:
+        return found
+    seconds = None if watch.limit is None else round(watch.remaining, 1)
+    only_safety = replace(options, properties=promises).with_bounds(seconds=seconds)
+    safety = run_auto(session, only_safety, progress, Stopwatch(seconds))
+    return safety if safety.result.violation else replace(found, safety=safety)

@@ -1,0 +1,57 @@
+"""The sentences about a change that a search and the fuzzer share."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
+
+from playground.model_checker.exhaustive.coverage import Line, LineTracer
+from playground.protocol import Property
+from playground.search.sentences import MAX_UNEXECUTED_LINES, Sentence
+from playground.search.syntax import Syntax
+from playground.session.session import Session
+from playground.text.english import join_words
+
+
+def name_changes(session: Session) -> str:
+    names = [change.name for change in session.changes]
+    return f"the {'change' if len(names) == 1 else 'changes'} {join_words(names)}"
+
+
+def name_subject(session: Session) -> str:
+    """Name the protocol in a report's heading, which must not suggest that an unused change ran."""
+    protocol = session.protocol
+    if session.changes:
+        return f"{protocol.name} with {join_words(change.name for change in session.changes)}"
+    if unused := [protocol.changes[name].name for name in session.mask.unused]:
+        return f"{protocol.name} WITHOUT {join_words(unused)}"
+    return protocol.name
+
+
+def select_unrun(session: Session, lines: Iterable[Line]) -> list[Line]:
+    """Return those of the lines that belong to the changes, and did not run at the start either."""
+    files = {Path(inspect.getfile(own)).name for each in session.changes for own in each.own}
+    names = {name for each in session.changes for own in each.own for name in vars(own)}
+    tracer = LineTracer(session.nodes)
+    tracer.trace(Session, session.protocol, session.setup, session.world.rules.model)
+    later = {(each.file, each.number) for each in tracer.list_all_lines(tracer.unrun)}
+    own = (each for each in lines if each.file in files and each.function in names)
+    return [each for each in own if (each.file, each.number) in later]
+
+
+def describe_clean_change(session: Session, unrun: Sequence[Line]) -> Iterator[Sentence]:
+    """Say how much it means that no violation was found. `unrun` are lines of the change."""
+    clean = f"No violation found with {name_changes(session)}"
+    if not unrun:
+        yield Sentence(f"{clean}. That is no proof: it covers only the runs below.", "warn")
+        return
+    yield Sentence(f"Unknown. {clean}, but these of its lines were not tested:", "warn")
+    yield from (Sentence(str(line), indent=2) for line in unrun[:MAX_UNEXECUTED_LINES])
+
+
+def describe_missed_goal(broken: Property, syntax: Syntax) -> Iterator[Sentence]:
+    if broken.kind == "eventually":
+        search = "playground search" if syntax.is_shell else ":search"
+        advice = f"For that, use {search} without naming a property."
+        yield Sentence(f"This is about progress, and leaves safety open. {advice}")
