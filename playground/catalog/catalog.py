@@ -24,6 +24,7 @@ from playground.catalog.changes import (
     find_unchanged,
     list_applied,
 )
+from playground.catalog.idle_members import warn_of_redefined_functions
 from playground.catalog.injection import describe_foreign_base, inject_bug, inject_changes
 from playground.catalog.lost_messages import warn_of_lost_messages
 from playground.catalog.masks import Mask, find_mask, find_unused
@@ -528,6 +529,7 @@ def warn_of_mistakes(protocol: ProtocolFile) -> None:
     """Give every warning about the source of a user's protocol, however that was loaded."""
     _warn_of_addresses(protocol)
     warn_of_lost_messages(protocol.module, protocol.roles)
+    warn_of_redefined_functions(protocol.module, protocol.roles)
 
 
 def _list_classes(module: ModuleType | None, base: type) -> list[type[Any]]:

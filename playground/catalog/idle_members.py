@@ -6,10 +6,11 @@ A search would pass, and seem to say that the change is safe.
 from __future__ import annotations
 
 import inspect
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from types import CodeType
+from types import CodeType, ModuleType
 from typing import Any
+from warnings import warn_explicit
 
 from playground.catalog.changes import Change
 from playground.protocol import Role
@@ -47,7 +48,8 @@ def _describe_idleness(change: Change, owner: type, name: str, role: type[Role])
     member = vars(owner).get(name)
     is_declared = name in inspect.get_annotations(owner)
     if name in role.names() and not is_declared and not hasattr(member, "__get__"):
-        return f"has no effect without a type; declare the field as in {name}: object = {member!r}"
+        kind = inspect.formatannotation(vars(role)["__dataclass_fields__"][name].type)
+        return f"has no effect without a type; declare the field as in {name}: {kind} = {member!r}"
     rival = find_rival(owner, name, role)
     if rival and rival is not role and rival not in change.own:  # else its author means to hide it
         fix = f"; make {change.name} a subclass of {rival.__name__}"
@@ -77,8 +79,8 @@ def find_rival(owner: type, name: str, role: type[Role]) -> type | None:
     return None
 
 
-def _is_used(owner: type, name: str) -> bool:
-    """Check whether the file of a class reads an attribute of this name outside that member."""
+def _is_used(owner: Any, name: str) -> bool:
+    """Check whether the file of a class or function uses this name, outside that member itself."""
     defined = [*vars(inspect.getmodule(owner) or owner).values()]
     members = [m for each in defined if isinstance(each, type) for m in vars(each).values()]
     checks = [getattr(each, "check", None) for each in defined]
@@ -106,3 +108,21 @@ def _locate(owner: type, name: str = "") -> Place | None:
     with suppress(OSError, TypeError):
         return Place(inspect.getfile(owner), inspect.getsourcelines(owner)[1])
     return None
+
+
+def warn_of_redefined_functions(module: ModuleType, roles: Iterable[type[Role]]) -> None:
+    """Warn of a function that replaces one which imported roles call, but only in its own file."""
+    if inspect.getmodule(module.setup) is module:
+        return
+    shown = vars(module).setdefault("__warningregistry__", {})
+    own = [f for f in vars(module).values() if inspect.isfunction(f)]
+    own = [f for f in own if f.__module__ == module.__name__ and not _is_used(f, f.__name__)]
+    methods = [m for role in roles for m in vars(role).values() if inspect.isfunction(m)]
+    for function in own:
+        name, code = function.__name__, function.__code__
+        callers = [m for m in methods if name in m.__code__.co_names and name in m.__globals__]
+        if caller := next((m for m in callers if m.__globals__[name] is not function), None):
+            problem = f"the imported roles still call the original {name}"
+            fix = f"override the methods that use it, such as {caller.__qualname__}"
+            place = code.co_filename, code.co_firstlineno
+            warn_explicit(f"{problem}; {fix}", UserWarning, *place, registry=shown)

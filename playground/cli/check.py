@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Annotated, Any, NamedTuple
 
 from playground.catalog import comparisons, course, courses, scenario, scenarios
+from playground.catalog.masks import Mask
 from playground.catalog.resolver import AmbiguousName, describe_candidates, find_exact_kind
 from playground.cli import names
 from playground.cli.compare import open_comparison
@@ -49,15 +50,17 @@ class _Checked(NamedTuple):
     file: str
     error: BadInput | None = None
     names_checked: bool = True
+    mask: Mask = Mask()
 
 
 def _check(name: str) -> _Checked:
     names_checked = True
+    mask = Mask()
     try:
         if not find_exact_kind(name):  # a protocol is refused, and not replaced by its lesson
             name = resolve_name(name, ("scenario", "comparison", "course"))
         try:
-            _validate(name)
+            mask = _validate(name)
         except NotAllowed:
             names_checked = False
             _validate_syntax(name)
@@ -65,7 +68,7 @@ def _check(name: str) -> _Checked:
         return _Checked(name, BadInput(f"{describe_candidates(name, bad.candidates)}; choose one"))
     except BadInput as bad:
         return _Checked(name, bad, names_checked)
-    return _Checked(name, None, names_checked)
+    return _Checked(name, None, names_checked, mask)
 
 
 def _print_result(result: _Checked) -> None:
@@ -86,28 +89,30 @@ def _report(results: list[_Checked]) -> dict[str, Any]:
             "why": error.sentence if error else "",
             "place": error.place._asdict() if error and error.place else None,
             "names_checked": names_checked,
+            **mask.report(),
         }
-        for file, error, names_checked in results
+        for file, error, names_checked, mask in results
     ]
     return {"verdict": "fail" if any(r.error for r in results) else "pass", "results": rows}
 
 
-def _validate(name: str) -> None:
-    """Raise BadInput, with the location, if the file is invalid."""
+def _validate(name: str) -> Mask:
+    """Return what a scenario's set-up masks. Raises BadInput, with the location."""
     if courses.exists(name):
         course.load(courses.find(name))
-        return
+        return Mask()
     from playground.teaching.slides.frames import check_figures
 
     if comparisons.exists(name):
         check_figures(open_comparison(name))
-        return
+        return Mask()
     playback = open_playback(name)
     if playback.scenario.challenge is not None:
         from playground.teaching.grading.challenge import Task
 
         Task(playback.file)
     check_figures(playback)
+    return playback.session.mask
 
 
 def _validate_syntax(name: str) -> None:

@@ -90,6 +90,7 @@ def _create_change(path: Path, of: str, typed: list[str]) -> None:
         raise BadInput(f"{of} is a program, and has no roles; edit a copy of it instead")
     if protocol.name.endswith(".py") and Path(protocol.place).parent != path.parent.resolve():
         raise BadInput(f"{path} must be in the folder of {of}, to import it")
+    print_warning(protocol.find_mask({}).describe(), of)
     methods = list_methods(protocol)
     if not typed:
         print_methods(methods)

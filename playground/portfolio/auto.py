@@ -32,7 +32,7 @@ FIRST_TURN_STATES = 60_000
 FIRST_TURN_SHARE = 0.04
 """The share of the time after which a first turn ends in any case."""
 
-CHANGE_TURN_SHARE, CHANGE_TURN_STATES = 0.3, 200_000
+CHANGE_TURN_SHARE = 0.12
 """The same for the bounds of known bugs, if a change is selected. Most changes resemble one."""
 
 OVERRUN = 2
@@ -43,6 +43,9 @@ FUZZ_UNTIL = 0.8
 
 FUZZ_UNTIL_PLAIN = 0.65
 """The same if the plain search is unfinished, which leaves that more than a third."""
+
+FUZZ_UNTIL_CHANGE = 0.95
+"""The same for a change, whose deeper violations only the fuzzer finds in a short time."""
 
 Searches = RisingBounds | KnownBounds
 
@@ -100,17 +103,15 @@ class _Portfolio:
         return not (self._main.covers_plain or self._session.changes)
 
     def take_first_turns(self) -> None:
-        length = self._watch.share(FIRST_TURN_SHARE)
         for each in self._searches:
+            is_favoured = each is self._known and self._session.changes
+            length = self._watch.share(CHANGE_TURN_SHARE if is_favoured else FIRST_TURN_SHARE)
             now = self._watch.elapsed
-            turn = Turn(now + length, now + OVERRUN * length, FIRST_TURN_STATES)
-            if each is self._known and self._session.changes:
-                end = now + self._watch.share(CHANGE_TURN_SHARE)
-                turn = Turn(end, end, CHANGE_TURN_STATES)
-            self._give_turn(each, turn)
+            self._give_turn(each, Turn(now + length, now + OVERRUN * length, FIRST_TURN_STATES))
 
     def fuzz(self) -> None:
-        end = self._watch.share(FUZZ_UNTIL_PLAIN if self._owes_plain else FUZZ_UNTIL)
+        share = FUZZ_UNTIL_PLAIN if self._owes_plain else FUZZ_UNTIL
+        end = self._watch.share(FUZZ_UNTIL_CHANGE if self._session.changes else share)
         is_small = all(each.is_finished for each in self._searches)
         self._random = fuzz_everything(
             self._session, self._options, self._progress, self._watch, end, is_small

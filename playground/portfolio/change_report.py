@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from playground.catalog.settings import format_settings
 from playground.portfolio.known_bounds import list_related_bugs
+from playground.portfolio.lessons import LessonStart
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.search.change_verdict import (
     describe_clean_change,
@@ -25,9 +27,20 @@ def frame_verdict(
         head = f"With {name_changes(session)}, progress suffers, but no safety violation was found."
         clean = _describe_safety(found.safety, syntax)
         return [Sentence(f"{head} That is no proof of safety.", "warn"), *verdict, *clean]
+    if found.lesson:
+        return [*verdict, _describe_lesson(found.lesson, syntax)]
     if broken := found.result.violation:
         return [*verdict, *describe_missed_goal(broken.property, syntax)]
     return [*_describe_clean(found, syntax), *verdict]
+
+
+def _describe_lesson(start: LessonStart, syntax: Syntax) -> Sentence:
+    settings = " ".join(format_settings(start.setup))
+    setup = f", with its set-up {settings}" if settings else ""
+    place = f"The search began after step {start.until} of the lesson {start.lesson}{setup}"
+    why = f"because the known bug {start.known_bug} changes the same rule"
+    whole = " --save writes the whole run." if syntax.is_shell else ""
+    return Sentence(f"{place}, {why}.{whole}", "warn")
 
 
 def _describe_safety(safety: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
@@ -51,7 +64,9 @@ def _qualify(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:
     """Name the signs that a violation may lie beyond the runs that were tried."""
     session = found.search.session
     if any(each.property.lemma for each in found.search.given_up):
-        yield Sentence("A lemma fails, so the original proof does not cover this change.", "warn")
+        doubt = "either a longer run breaks a promise, or the change needs another proof"
+        longer = syntax.spell_option("time", 120)
+        yield Sentence(f"But a lemma fails: {doubt}. Try {longer}.", "warn")
     for protocol, bug in list_related_bugs(session):
         setup = {name: value for name, value in session.setup.items() if name != "bug"}
         mask = protocol.find_mask({**setup, "bug": bug.name})

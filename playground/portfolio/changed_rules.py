@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from playground.model_checker.result import Progress
 from playground.portfolio.auto import run_auto
+from playground.portfolio.lessons import search_lessons
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.stopwatch import Stopwatch
 from playground.search.lemmas import list_promises
@@ -36,6 +37,8 @@ def check_change(
     """Run `auto`. A missed goal does not say whether the change is safe, so after one, spend the
     remaining time on the promises.
     """
+    if not options.properties and (rehearsed := search_lessons(session, options, progress, watch)):
+        return PortfolioOutcome(rehearsed[0], lesson=rehearsed[1])
     found = run_auto(session, options, progress, watch)
     broken = found.result.violation
     promises = list_promises(session)

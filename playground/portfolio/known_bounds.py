@@ -143,7 +143,7 @@ def list_hints(session: Session, options: SearchOptions) -> list[Hint]:
     plain = replace(options, properties=safety if options.properties else ())
     hints: list[Hint] = []
     for bug in _list_other_bugs(session):
-        hint = _read_hint(session, plain, bug)
+        hint = read_hint(session, plain, bug.name, bug.search)
         if hint and hint.options not in (plain, *(each.options for each in hints)):
             hints.append(hint)
     return _adapt_to_change(session, hints) if session.changes else hints
@@ -209,14 +209,14 @@ def _list_originals(session: Session) -> Iterator[ProtocolFile]:
             yield catalog.load(name)
 
 
-def _read_hint(session: Session, options: SearchOptions, bug: Bug) -> Hint | None:
+def read_hint(session: Session, options: SearchOptions, bug: str, search: str) -> Hint | None:
     """Apply a bug's search to the options, except for what the user has given. Return None if it
     needs more than bounds and inputs, such as a scenario, or if the inputs do not fit the set-up.
     """
     bounds: dict[str, Any] = {}
     inputs: list[str] = []
     try:
-        words = shlex.split(bug.search)
+        words = shlex.split(search)
         for flag, text in zip(words[::2], words[1::2], strict=True):
             if flag == "--ask":
                 inputs.append(text)
@@ -229,4 +229,4 @@ def _read_hint(session: Session, options: SearchOptions, bug: Bug) -> Hint | Non
     except (BadInput, ValueError):
         return None
     bounds = {name: value for name, value in bounds.items() if name not in options.given}
-    return Hint(bug.name, replace(options, **bounds), bounds)
+    return Hint(bug, replace(options, **bounds), bounds)

@@ -11,6 +11,7 @@ from playground.core import Action
 from playground.fuzz.finding import Finding
 from playground.model_checker.result import Result, Violation
 from playground.portfolio.lacked import list_lacked
+from playground.portfolio.lessons import LessonStart
 from playground.portfolio.random_runs import RandomRuns
 from playground.protocol import Clash
 from playground.search.outcome import SearchOutcome
@@ -23,11 +24,13 @@ class PortfolioOutcome:
 
     random  None if no random runs were due
     safety  the later search for a broken promise, if a change has only missed a goal
+    lesson  where the search has begun, if not in the user's session
     """
 
     search: SearchOutcome
     random: RandomRuns | None = None
     safety: PortfolioOutcome | None = None
+    lesson: LessonStart | None = None
 
     @property
     def finding(self) -> Finding | None:
@@ -77,6 +80,8 @@ class PortfolioOutcome:
     def report(self) -> dict[str, Any]:
         """Return the output of `playground search --json`."""
         report = self.search.report()
+        if self.lesson:
+            report["start"] = self.lesson._asdict()
         if self.safety:
             report["safety"] = self.safety.report()
         if self.random is None:

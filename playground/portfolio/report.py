@@ -52,6 +52,9 @@ def answer_request(
         return report_path(session, request, run_request(session, request, asks, progress))
     found = check_protocol(session, make_options(session, request, asks), progress)
     verdict = describe_verdict(found, SCREEN)
+    if found.lesson:  # its run belongs to another session, so the screen can't walk it
+        steps = (Sentence(line, indent=2) for line in found.search.trace)
+        return SearchReport("", verdict[0].text, (*verdict[1:], *steps), bug=True)
     if found.finding is None:
         return report_search(session, request, found.search, verdict)
     grounds = (*list_warnings(session, request), *verdict[1:])
@@ -82,7 +85,8 @@ def _describe_clean_runs(runs: RandomRuns | None) -> Iterator[Sentence]:
     yield Sentence(f"Beyond these bounds, {work} found no violation{early}. That is no proof.")
     if outside := runs.result.outside:
         yield from (Sentence(text, "warn") for text in outside.describe())
-    yield from describe_notes(runs.result.goal_notes)
+    if not runs.result.session.changes:  # it would seem to be a result of the change
+        yield from describe_notes(runs.result.goal_notes)
 
 
 def _recommend(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:

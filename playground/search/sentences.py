@@ -270,6 +270,8 @@ def _describe_ignored_inputs(found: SearchOutcome, end: World) -> Iterator[Sente
 
 def _describe_given_up(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
     for broken in found.given_up:
+        if found.session.changes and found.auto and broken.property.kind == "eventually":
+            continue  # an excused goal would seem to be a result of the change
         if not (broken.property.lemma and found.session.changes):
             yield _describe_unpromised(broken, syntax)
         elif not found.result.violation:
