@@ -14,9 +14,10 @@ import inspect
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from copy import copy
-from functools import lru_cache
+from dataclasses import is_dataclass
+from functools import cache
 from types import ModuleType
-from typing import Any
+from typing import Any, cast
 
 from playground.catalog.unreached import find_unreached_classes
 from playground.protocol import Role
@@ -105,13 +106,13 @@ def change_role(role: type[Role], changes: Sequence[Change]) -> type[Role]:
         return role
     fitting.sort(key=lambda change: role.__mro__.index(change.bases[0]))
     try:
-        return apply_changes(role, tuple(change.role for change in fitting))
+        return apply_changes(cast(Any, role), tuple(change.role for change in fitting))
     except TypeError as error:
         names = join_words(change.name for change in fitting)
         raise BadInput(f"{names} can't be combined with {role.__name__}: {error}") from None
 
 
-@lru_cache(maxsize=None)  # noqa: UP033 - equal nodes need the same class
+@cache  # equal nodes need the same class
 def apply_changes(role: type[Role], changes: tuple[type[Role], ...]) -> type[Role]:
     """Derive the class of a role with changes."""
     parts = (role, *changes)
@@ -126,8 +127,7 @@ def apply_changes(role: type[Role], changes: tuple[type[Role], ...]) -> type[Rol
         "_unchanged": role,
         "_changes": changes,
     }
-    derived: Any = ChangedRole(role.__name__, bases, body)
-    return derived  # type: ignore[no-any-return]
+    return cast("type[Role]", ChangedRole(role.__name__, bases, body))
 
 
 def _find_changed_fields(role: Any, changes: Sequence[Any]) -> dict[str, Any]:
@@ -138,8 +138,8 @@ def _find_changed_fields(role: Any, changes: Sequence[Any]) -> dict[str, Any]:
     for change in reversed(changes):
         later = [base for base in role.__mro__ if base not in change.__mro__]
         kept = {name for base in later for name in inspect.get_annotations(base)}
-        shared = [base for base in role.__mro__ if base in change.__mro__]
-        inherited = [f for base in shared for f in vars(base).get("__dataclass_fields__", {}).values()]
+        shared = [base for base in role.__mro__ if base in change.__mro__ and is_dataclass(base)]
+        inherited = [each for base in shared for each in base.__dataclass_fields__.values()]
         for name, declared in change.__dataclass_fields__.items():
             if declared not in inherited and name not in kept:
                 fields[name] = copy(declared)
@@ -149,9 +149,9 @@ def _find_changed_fields(role: Any, changes: Sequence[Any]) -> dict[str, Any]:
 
 def find_unchanged(role: type[Role]) -> type[Role]:
     """Return the role from which this one was derived by changes, or else the role itself."""
-    return role._unchanged if isinstance(role, ChangedRole) else role
+    return getattr(role, "_unchanged", role)
 
 
 def list_applied(role: type[Role]) -> tuple[type[Role], ...]:
     """Return the changes that a role runs."""
-    return role._changes if isinstance(role, ChangedRole) else ()
+    return getattr(role, "_changes", ())

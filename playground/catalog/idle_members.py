@@ -57,7 +57,7 @@ def _describe_idleness(change: Change, owner: type, name: str, role: type[Role])
     inherited = [base for base in role.__mro__ if base not in change.own and base is not role]
     known = {each for base in inherited for each in (*vars(base), *inspect.get_annotations(base))}
     overrides = name in known and not is_own_member(owner, name)
-    if overrides or getattr(member, "__upon__", ()) or _is_used(owner, name):
+    if overrides or getattr(member, "__upon__", None) or _is_used(owner, name):
         return ""
     if name in known:
         return "is never called, because it does not take the parameters of the inherited method"

@@ -34,7 +34,8 @@ def command(
     ],
     name: Annotated[str, argument("NAME", "Name of the files, with or without a folder.")],
     of: Annotated[
-        str, option("--of PROTOCOL", "The protocol of a scenario or change.", names.complete_protocol)
+        str,
+        option("--of PROTOCOL", "For a scenario or change.", names.complete_protocol),
     ] = DEFAULT_PROTOCOL,
     method: Annotated[
         list[str] | None,

@@ -68,7 +68,9 @@ COMMAND_GROUPS = {
         ),
     },
     "Write your own": {
-        "new": CommandEntry("new:command", "Create a protocol, scenario or change from a template."),
+        "new": CommandEntry(
+            "new:command", "Create a protocol, scenario or change from a template."
+        ),
         "check": CommandEntry(
             "check:command", "Validate scenarios, comparisons and courses without playing them."
         ),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Sequence
+from collections.abc import Generator, Iterable, Sequence
 from copy import copy
 from dataclasses import replace
 
@@ -63,8 +63,7 @@ def _explain(session: Session, name: str | None) -> Generator[int | None, None, 
     if not failures or (wanted and wanted not in failures):
         verdicts = yield from session.judging()
         failures |= {name: word for name, word in verdicts.items() if word in FAILURES}
-    lemmas = {p.name for p in session.properties if p.lemma and session.changes}
-    chosen = wanted or min(failures, key=lemmas.__contains__, default="")  # a change owes no lemma
+    chosen = wanted or _choose_failure(session, failures)
     if chosen not in failures:
         earlier = yield from _explain_earlier(session, wanted)
         return earlier and replace(earlier, others=tuple(failures))  # not those of that time
@@ -102,6 +101,12 @@ def _explain(session: Session, name: str | None) -> Generator[int | None, None, 
     except OutOfSteps:
         found.limit = f"The replays stopped at their limit of {MAX_REPLAYED_STEPS:,} events."
     return found
+
+
+def _choose_failure(session: Session, failures: Iterable[str]) -> str:
+    """Return the first failure. A change need not keep the lemmas, so those then come last."""
+    lemmas = {p.name for p in session.properties if p.lemma and session.changes}
+    return min(failures, key=lambda name: name in lemmas, default="")
 
 
 def _explain_earlier(

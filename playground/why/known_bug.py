@@ -26,7 +26,6 @@ from playground.why.rules import Rule, find_rule
 from playground.why.run import START, UNWATCHED, RecordedRun, Taken
 from playground.why.subsets import find_remedies
 
-
 Classes = Mapping[Any, Any]
 """For each role class to convert, the one that replaces it."""
 

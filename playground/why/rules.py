@@ -84,7 +84,9 @@ def find_rule(originals: Mapping[type, type[Role]], run: Callable[[], None]) -> 
     return next(chain(edited, rules), None)
 
 
-def _pair_versions(part: Version, wrong: type, name: str, right: type[Role], is_field: bool) -> Rule:
+def _pair_versions(
+    part: Version, wrong: type, name: str, right: type[Role], is_field: bool
+) -> Rule:
     handlers = getattr(wrong, "handlers", {})
     events = [event for event, handler in handlers.items() if handler == name]
     counterpart = right.handlers.get(events[0], name) if events else name

@@ -55,7 +55,14 @@ def files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 def test_the_sweep_has_every_command_that_runs_a_protocol_file() -> None:
     swept = {line.split()[0] for line in (*WITH_JSON, *WITHOUT_JSON)}
     on_the_screen = {"course", "serve", "site"}
-    others = {"list", "node", "lincheck", "schema", "locate", "grade"}  # grade makes no claim on code
+    others = {
+        "list",
+        "node",
+        "lincheck",
+        "schema",
+        "locate",
+        "grade",
+    }
     assert swept | on_the_screen | others == COMMANDS.keys()
 
 

@@ -1,0 +1,1 @@
+"""Questions from public exams and quizzes, restated, and answered with the commands."""

@@ -1,0 +1,163 @@
+"""Exam questions of the form "one line changes; is the protocol still safe?".
+
+They are restated from the exams of MIT 6.824/6.5840 and from Diego Ongaro's Raft and Paxos quizzes.
+The time limit is out of reach, so budgets of states and a seed decide the results.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+from textwrap import dedent
+from typing import Any
+
+import pytest
+
+from playground.catalog import catalog, scenario
+from playground.portfolio.check import check_protocol
+from playground.portfolio.outcome import PortfolioOutcome
+from playground.portfolio.report import describe_verdict
+from playground.search.inputs import parse_inputs
+from playground.search.options import SearchOptions
+from playground.search.syntax import SHELL
+from playground.session.playback.playback import Playback
+from playground.session.session import Session
+from playground.why import explain
+
+PAXOS = "from protocols.consensus.paxos import *\n"
+RAFT = "from protocols.replication.raft import *\n"
+RIVALS = ["p1 Propose value=A", "p2 Propose value=B"]
+
+FORGETS_VOTE = """
+class Mine(BasicServer):
+    def recover(self):
+        self.voted_for = None
+        super().recover()
+"""
+
+REORDERED = """
+class Mine(Acceptor):
+    def promise(self, src, n):
+        if n[::-1] >= self.promised[::-1]:
+            self.promised = n
+            self.send(Promise(n, self.accepted), to=src)
+        else:
+            self.send(PrepareRefused(n, self.promised), to=src)
+
+    def accept(self, src, n, value):
+        if n[::-1] >= self.promised[::-1]:
+            self.promised = n
+            self.accepted = (n, value)
+            self.send(Accepted(n, value), to=src)
+        else:
+            self.send(AcceptRefused(n, self.promised), to=src)
+
+class Latest(Proposer):
+    def highest_accepted_value(self):
+        reported = filter(None, self.promises.values())
+        return max(reported, default=(self.n, self.value), key=lambda p: p[0][::-1])[1]
+"""
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def start(head: str, source: str, **setup: Any) -> Session:
+    Path("mine.py").write_text(head + dedent(source), encoding="utf-8")
+    return Session(catalog.load("mine.py"), {"bug": "mine", **setup})
+
+
+def search(session: Session, asks: list[str] | None = None, **bounds: Any) -> PortfolioOutcome:
+    """Search as the command does, with a limit that no machine reaches."""
+    given = frozenset({"time", *bounds, *(["ask"] if asks else [])})
+    options = SearchOptions(asks=parse_inputs(session, asks or ()), given=given)
+    return check_protocol(session, replace(options, **bounds).with_bounds(seconds=3600))
+
+
+def read_answer(found: PortfolioOutcome) -> tuple[str, str]:
+    """Return the violated property, and the original rule at the decisive step."""
+    explanation = (found.finding or found.search).counterexample.explanation
+    assert explanation and explanation.bug and explanation.bug.rule and explanation.bug.rule.right
+    assert found.result.violation
+    return found.result.violation.property.name, explanation.bug.rule.right.name
+
+
+def read_verdict(found: PortfolioOutcome) -> str:
+    return "\n".join(sentence.text for sentence in describe_verdict(found, SHELL))
+
+
+@pytest.mark.slow
+def test_a_proposer_that_adopts_any_reported_value_replaces_a_chosen_one() -> None:
+    """MIT: a proposer takes some value from its promises, not that of the highest ballot."""
+    source = """
+    class Mine(Proposer):
+        def highest_accepted_value(self):
+            return min(filter(None, self.promises.values()), default=(self.n, self.value))[1]
+    """
+    found = search(start(PAXOS, source))
+    assert read_answer(found) == ("agreement", "BasicProposer.highest_accepted_value")
+
+
+def test_a_server_that_forgets_its_vote_elects_two_leaders_in_a_term() -> None:
+    """Ongaro: a Raft server does not keep its vote across a restart."""
+    found = search(start(RAFT, FORGETS_VOTE))
+    assert read_answer(found) == ("one_leader_per_term", "BasicServer.recover")
+    assert len(found.actions) == 8
+
+
+def test_a_proposer_that_ignores_reported_values_gets_two_chosen() -> None:
+    """MIT: a proposer always proposes its own value. The lemma P2c fails two steps earlier."""
+    source = """
+    class Mine(Proposer):
+        def highest_accepted_value(self):
+            return self.value
+    """
+    found = search(start(PAXOS, source))
+    assert read_answer(found) == ("agreement", "BasicProposer.highest_accepted_value")
+    assert len(found.actions) == 14
+    found.save(Path("found.toml"))
+    playback = Playback(scenario.load(Path("found.toml")))
+    assert all(each.met for played in playback.play() for each in played.expectations)
+    explanation = explain(playback.session)
+    assert explanation and explanation.to_json()["property"] == "agreement"
+
+
+def test_ballots_may_be_ordered_by_proposer_and_then_by_round() -> None:
+    """Ongaro: the proposer's name is the more significant part of a ballot."""
+    session = start(PAXOS, REORDERED, bug="mine+latest", acceptors=2)
+    found = search(session, [*RIVALS, "p1 Propose value=C"], timers=0)
+    assert found.result.complete
+    assert read_verdict(found).startswith("No violation found with the changes Mine and Latest.")
+
+
+def test_a_broken_lemma_is_no_bug() -> None:
+    """With two acceptors, one promise meets every majority that can accept."""
+    source = """
+    class Mine(Proposer):
+        def on_promise(self, src, n, accepted):
+            super().on_promise("a1", n, accepted)
+            super().on_promise("a2", n, accepted)
+    """
+    found = search(start(PAXOS, source, acceptors=2), RIVALS, timers=0)
+    assert found.result.complete
+    assert "But a lemma fails" in read_verdict(found)
+    assert '"Safe proposals (P2c)" is violated after 3 steps' in read_verdict(found)
+
+
+def test_a_search_that_never_runs_the_change_is_unknown() -> None:
+    verdict = read_verdict(search(start(RAFT, FORGETS_VOTE), timers=0))
+    assert verdict.startswith("Unknown.")
+    assert "mine.py:5 recover: self.voted_for = None" in verdict
+
+
+def test_committing_old_terms_is_found_from_the_lesson_of_figure_8() -> None:
+    source = """
+    class Mine(BasicServer):
+        def advance_commit_index(self):
+            self.commit(max(filter(self.is_stored, self.log), default=0))
+    """
+    found = search(start(RAFT, source))
+    assert read_answer(found) == ("leaders_have_it_all", "BasicServer.advance_commit_index")
+    assert "of the lesson rf_figure8, with its set-up noop=false" in read_verdict(found)
