@@ -11,6 +11,7 @@ from playground.core import Action
 from playground.fuzz.finding import Finding
 from playground.model_checker.result import Result, Violation
 from playground.portfolio.lacked import list_lacked
+from playground.portfolio.lessons import LessonStart
 from playground.portfolio.random_runs import RandomRuns
 from playground.protocol import Clash
 from playground.search.outcome import SearchOutcome
@@ -22,10 +23,14 @@ class PortfolioOutcome:
     """The outcome of `check_protocol`. At most one of its two parts has a violation.
 
     random  None if no random runs were due
+    safety  the later search for a broken promise, if a change has only missed a goal
+    lesson  where the search has begun, if not in the user's session
     """
 
     search: SearchOutcome
     random: RandomRuns | None = None
+    safety: PortfolioOutcome | None = None
+    lesson: LessonStart | None = None
 
     @property
     def finding(self) -> Finding | None:
@@ -56,7 +61,8 @@ class PortfolioOutcome:
     def is_interrupted(self) -> bool:
         series = self.search.auto
         in_search = "interrupt" in (self.search.result.stopped, series and series.stopped)
-        return in_search or bool(self.random and self.random.is_interrupted)
+        later = (self.random, self.safety)
+        return in_search or any(each and each.is_interrupted for each in later)
 
     def list_lacked(self) -> list[str]:
         """Name what the random run has that the one complete search did not."""
@@ -74,6 +80,10 @@ class PortfolioOutcome:
     def report(self) -> dict[str, Any]:
         """Return the output of `playground search --json`."""
         report = self.search.report()
+        if self.lesson:
+            report["start"] = self.lesson._asdict()
+        if self.safety:
+            report["safety"] = self.safety.report()
         if self.random is None:
             return report
         fuzzed = self.random.result.report() if self.random.result else {}

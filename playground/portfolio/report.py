@@ -10,6 +10,7 @@ from playground.fuzz.finding import Finding
 from playground.fuzz.goal_notes import describe_notes
 from playground.fuzz.report import describe_finding, fuzz_report, report_finding
 from playground.model_checker.result import Progress
+from playground.portfolio.change_report import frame_verdict
 from playground.portfolio.check import check_protocol
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.random_runs import RandomRuns
@@ -26,6 +27,11 @@ from playground.text.english import join_words
 
 def describe_verdict(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
     """Describe an outcome for the command line and the screen, beginning with the verdict."""
+    verdict = _describe_outcome(found, syntax)
+    return frame_verdict(found, verdict, syntax) if found.search.session.changes else verdict
+
+
+def _describe_outcome(found: PortfolioOutcome, syntax: Syntax) -> list[Sentence]:
     if found.finding:
         verdict = describe_finding(found.finding, syntax)
         return [*verdict, Sentence(_describe_origin(found, syntax)), *_list_hints(found.finding)]
@@ -46,6 +52,9 @@ def answer_request(
         return report_path(session, request, run_request(session, request, asks, progress))
     found = check_protocol(session, make_options(session, request, asks), progress)
     verdict = describe_verdict(found, SCREEN)
+    if found.lesson:  # its run belongs to another session, so the screen can't walk it
+        steps = (Sentence(line, indent=2) for line in found.search.trace)
+        return SearchReport("", verdict[0].text, (*verdict[1:], *steps), bug=True)
     if found.finding is None:
         return report_search(session, request, found.search, verdict)
     grounds = (*list_warnings(session, request), *verdict[1:])
@@ -76,7 +85,8 @@ def _describe_clean_runs(runs: RandomRuns | None) -> Iterator[Sentence]:
     yield Sentence(f"Beyond these bounds, {work} found no violation{early}. That is no proof.")
     if outside := runs.result.outside:
         yield from (Sentence(text, "warn") for text in outside.describe())
-    yield from describe_notes(runs.result.goal_notes)
+    if not runs.result.session.changes:  # it would seem to be a result of the change
+        yield from describe_notes(runs.result.goal_notes)
 
 
 def _recommend(found: PortfolioOutcome, syntax: Syntax) -> Iterator[Sentence]:

@@ -25,6 +25,11 @@ from playground.protocol.fields import assigned_in
 _RENAMING_RELEASE = 3
 """The release that renamed methods. It refused a class that calls its method of a new name."""
 
+UNREACHED_NAME = "__unreached_classes__"
+"""The global that names the classes of a protocol file that its `setup` does not create. No earlier
+release could run them, so they are written for today's roles.
+"""
+
 
 class Reading:
     """What a class, which is `role` or one of its mixins, means by its members. `defined` holds the
@@ -35,8 +40,8 @@ class Reading:
         self, cls: type, role: type, names: Mapping[str, Name], defined: set[str], first: int
     ) -> None:
         self._cls, self._names, self._members = cls, names, list_defined(cls)
-        self._uses = {name: set(_list_uses(member)) for name, member in self._members.items()}
-        callers = [*self._uses.values(), *map(_list_uses, vars(role).values())]
+        self._uses = {name: set(list_uses(member)) for name, member in self._members.items()}
+        callers = [*self._uses.values(), *map(list_uses, vars(role).values())]
         self._used = {use.removeprefix("super.") for uses in callers for use in uses}
         self.signs = {name: self._find_sign(name) for name in self._members if name in names}
         """Whether each member is the user's own, or None if the member alone does not show it."""
@@ -44,6 +49,8 @@ class Reading:
         self._borrowed = (self._used - defined) & names.keys()
         known = self._borrowed | {name for name, own in self.signs.items() if own is False}
         self._age = max([first, *(names[k].since for k in known if not names[k].is_former)])
+        if cls.__name__ in getattr(sys.modules.get(cls.__module__), UNREACHED_NAME, ()):
+            self._age = sys.maxsize
         uncalled = {name for name, own in self.signs.items() if own is None} - self._used
         self._former = {name for name in known | uncalled if names[name].is_former}
 
@@ -178,7 +185,7 @@ def _get_code(member: Any) -> CodeType | None:
     return getattr(unwrap(_get_function(member)), "__code__", None)
 
 
-def _list_uses(member: Any) -> Iterator[str]:
+def list_uses(member: Any) -> Iterator[str]:
     """Yield X for each `self.X` in a method or code, and super.X for `super().X` or `Base.X`."""
     code = member if isinstance(member, CodeType) else _get_code(member)
     if code is None:
@@ -198,4 +205,4 @@ def _list_uses(member: Any) -> Iterator[str]:
             yield step.argval
     for constant in code.co_consts:
         if isinstance(constant, CodeType):
-            yield from _list_uses(constant)
+            yield from list_uses(constant)
