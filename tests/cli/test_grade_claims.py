@@ -162,6 +162,7 @@ PROPOSE = "ask p1 Propose value=A"
         ("paxos", [PROPOSE], "search chosen", "reach chosen"),
         ("paxos", [PROPOSE], "show duel", "with way"),
         ("paxos", [PROPOSE], "way agreement violated and a1 down", "the violation alone"),
+        ("paxos", [PROPOSE], "way a1 down and agreement violated or a2 down", "violation alone"),
         ("raft_lease", [], "search", "without clocks"),
     ],
 )

@@ -47,12 +47,16 @@ def _find_goal_gaps(start: Session, request: SearchRequest) -> Iterator[str]:
                 f"the search for a run that never reaches {goal} is not exhaustive; "
                 f"name a safety property, or ask with reach {goal}"
             )
-    conditions = split_at_word(request.what, "and") if request.verb == "way" else []
-    if len(conditions) > 1 and any(each.split()[-1] == "violated" for each in conditions):
+    if request.verb == "way" and any(map(_joins_violation, split_at_word(request.what, "or"))):
         yield (
             "a violation counts for the rest of a run, but a search sees only the current state; "
             "ask for the violation alone"
         )
+
+
+def _joins_violation(conjunction: str) -> bool:
+    conditions = split_at_word(conjunction, "and")
+    return len(conditions) > 1 and any(each.split()[-1] == "violated" for each in conditions)
 
 
 def _find_model_gaps(start: Session, challenge: Challenge) -> Iterator[str]:
