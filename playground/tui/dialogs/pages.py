@@ -217,7 +217,7 @@ def verdict_page(session: Session, rows: Sequence[PropertyRow]) -> list[Item]:
 def _given_items(session: Session) -> list[Item]:
     if session.given is None:
         return []
-    sentences = session.given.describe()
+    sentences = [*session.given.describe(), session.given.describe_reachability()]
     return [*(Item(line(make_visible(each))) for each in sentences), Item(())]
 
 
