@@ -285,8 +285,10 @@ class ProtocolFile:
     def find_bug(self, setup: Mapping[str, Any]) -> Bug | None:
         """Return what the setting `bug` selects, or None if it is missing or unknown."""
         typed = str(setup.get("bug") or "")
-        if not typed or typed in self.bugs:
-            return self.bugs.get(typed)
+        if not typed:  # without importing the known bugs
+            return None
+        if typed in self.bugs:
+            return self.bugs[typed]
         spellings = {_fold_name(name): name for name in self.changes}
         names = [spellings.get(_fold_name(part), "") for part in re.split(r"[+,]", typed)]
         if not all(names):

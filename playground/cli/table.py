@@ -126,7 +126,7 @@ OPTION_GROUPS = {
         "Output": "--histogram --json --verbose",
     },
     "search": {
-        "What to search": "--set --ask --until --property --auth",
+        "What to search": "--set --ask --until --property --way --do --auth",
         "Faults in one run": "--crashes --recoveries --timers --drops --duplicates --reports",
         "Byzantine faults": "--corrupt --forgeries",
         "Clocks": "--drifts --horizon --grain",

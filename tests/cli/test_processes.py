@@ -182,7 +182,7 @@ def test_a_picture_is_utf_8_whatever_the_terminal_is() -> None:
         ("playground grade --challenge al", {"alone_at_dawn"}),
         ("playground simulate paxos --schedule ", {"fifo", "live", "random", "rounds"}),
         ("playground export px_duel --to s", {"svg", "shiviz", "slides"}),
-        ("playground new ", {"protocol", "scenario", "programs"}),
+        ("playground new ", {"protocol", "scenario", "programs", "change"}),
         ("playground check ./play", {"./playground/"}),
     ],
 )

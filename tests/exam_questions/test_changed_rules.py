@@ -119,7 +119,7 @@ def test_a_proposer_that_ignores_reported_values_gets_two_chosen() -> None:
     assert len(found.actions) == 14
     found.save(Path("found.toml"))
     playback = Playback(scenario.load(Path("found.toml")))
-    assert all(each.met for played in playback.play() for each in played.expectations)
+    assert all(each.ok for played in playback.play() for each in played.expectations)
     explanation = explain(playback.session)
     assert explanation and explanation.to_json()["property"] == "agreement"
 

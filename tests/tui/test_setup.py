@@ -3,6 +3,7 @@
 import pytest
 
 from playground.catalog import catalog, scenario, scenarios
+from playground.catalog.given_settings import flatten_setup
 from playground.cli.opening import open_screen
 from playground.text.errors import BadInput
 from playground.tui.app import Playground, resume_latest
@@ -20,7 +21,7 @@ def test_the_form_preserves_the_set_up_of_every_protocol_and_scenario():
             form = setup_form(protocol, setup, {})
             assert not form.problems(form.values()), name
             chosen = read_setup(form.spell(form.values()))
-            assert chosen.keys() <= setup.keys(), name
+            assert chosen.keys() <= flatten_setup(protocol, setup).keys(), name
             assert protocol.setup(chosen) == protocol.setup(setup), name
 
 

@@ -113,7 +113,8 @@ def test_an_override_under_a_former_name_is_compared_with_the_renamed_rule():
         def commit_what_many_have(self):
             pass
 
-    rule = find_rule(NeverCommits, NeverCommits("p1", frozenset(), True).advance_commit_index)
+    node = NeverCommits("p1", frozenset(), True)
+    rule = find_rule({NeverCommits: raft.Server}, node.advance_commit_index)
     assert rule.right.name == "BasicServer.advance_commit_index"
 
 
