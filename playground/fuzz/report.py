@@ -34,7 +34,8 @@ def describe_verdict(result: FuzzResult, syntax: Syntax) -> list[Sentence]:
     """Describe a result for the command line and the screen, beginning with the verdict."""
     problems = [*describe_cluster(result.cluster_problems), *map(Sentence, result.notes)]
     if found := result.violation:
-        scope = describe_missed_goal(found.property, syntax) if result.session.changes else ()
+        session = result.session
+        scope = describe_missed_goal(session, found.property, syntax) if session.changes else ()
         return [*describe_finding(found, syntax), *scope, *problems]
     head, figures = result.headline(), result.timed.describe() if result.timed else []
     if result.stopped == "interrupt":

@@ -30,7 +30,7 @@ def frame_verdict(
     if found.lesson:
         return [*verdict, _describe_lesson(found.lesson, syntax)]
     if broken := found.result.violation:
-        return [*verdict, *describe_missed_goal(broken.property, syntax)]
+        return [*verdict, *describe_missed_goal(session, broken.property, syntax)]
     return [*_describe_clean(found, syntax), *verdict]
 
 

@@ -17,6 +17,9 @@ from playground.session.session import Session
 DEFAULT_SECONDS = 15.0
 """The time limit of a search that was not asked to be `auto`."""
 
+MIN_SAFETY_SECONDS = 2.0
+"""With less time than this, finding no violation would say nothing about safety."""
+
 
 def choose_options(options: SearchOptions) -> SearchOptions:
     """Make a search without bounds an automatic one. Few changes matter with just the workload, so
@@ -43,6 +46,8 @@ def check_change(
     broken = found.result.violation
     promises = list_promises(session)
     if not (broken and broken.property.kind == "eventually" and promises) or options.properties:
+        return found
+    if watch.remaining < MIN_SAFETY_SECONDS:
         return found
     seconds = None if watch.limit is None else round(watch.remaining, 1)
     only_safety = replace(options, properties=promises).with_bounds(seconds=seconds)

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from playground.model_checker.exhaustive.coverage import Line, LineTracer
 from playground.protocol import Property
+from playground.search.lemmas import list_promises
 from playground.search.sentences import MAX_UNEXECUTED_LINES, Sentence
 from playground.search.syntax import Syntax
 from playground.session.session import Session
@@ -50,8 +51,7 @@ def describe_clean_change(session: Session, unrun: Sequence[Line]) -> Iterator[S
     yield from (Sentence(str(line), indent=2) for line in unrun[:MAX_UNEXECUTED_LINES])
 
 
-def describe_missed_goal(broken: Property, syntax: Syntax) -> Iterator[Sentence]:
-    if broken.kind == "eventually":
-        search = "playground search" if syntax.is_shell else ":search"
-        advice = f"For that, use {search} without naming a property."
+def describe_missed_goal(session: Session, broken: Property, syntax: Syntax) -> Iterator[Sentence]:
+    if broken.kind == "eventually" and (promises := list_promises(session)):
+        advice = f"For that, search with {syntax.spell_auto_search(promises)}."
         yield Sentence(f"This is about progress, and leaves safety open. {advice}")

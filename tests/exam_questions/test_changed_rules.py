@@ -7,6 +7,7 @@ The time limit is out of reach, so budgets of states and a seed decide the resul
 from __future__ import annotations
 
 from dataclasses import replace
+from math import inf
 from pathlib import Path
 from textwrap import dedent
 from typing import Any
@@ -14,6 +15,7 @@ from typing import Any
 import pytest
 
 from playground.catalog import catalog, scenario
+from playground.portfolio import changed_rules
 from playground.portfolio.check import check_protocol
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.portfolio.report import describe_verdict
@@ -161,3 +163,18 @@ def test_committing_old_terms_is_found_from_the_lesson_of_figure_8() -> None:
     found = search(start(RAFT, source))
     assert read_answer(found) == ("leaders_have_it_all", "BasicServer.advance_commit_index")
     assert "of the lesson rf_figure8, with its set-up noop=false" in read_verdict(found)
+
+
+@pytest.mark.parametrize(
+    ("needed", "verdict"), [(0, "no safety violation was found"), (inf, "leaves safety open")]
+)
+def test_a_missed_goal_says_whether_safety_was_checked(monkeypatch, needed, verdict) -> None:
+    source = """
+    class Mine(Acceptor):
+        def accept(self, src, n, value):
+            pass
+    """
+    monkeypatch.setattr(changed_rules, "MIN_SAFETY_SECONDS", needed)
+    session = start(PAXOS, source, acceptors=1, proposers=1)
+    options = SearchOptions(given=frozenset({"time"})).with_bounds(seconds=3600)
+    assert verdict in read_verdict(check_protocol(session, options))
