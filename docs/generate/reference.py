@@ -143,6 +143,7 @@ def reference() -> str:
         format_table(("Line", "What happens"), ((f"`{line}`", told) for line, told in SCREEN_HELP)),
         f"Examples of conditions: {', '.join(f'`{condition}`' for condition in CONDITIONS)}.",
         "`and` and `or` join conditions. `p1.log[3]` is one entry of a map, or `none`.",
+        "The right side may be a field too.",
         "Logs and votes can be compared in their [short forms](scenarios.md#given-states), with",
         "`*` for any word.\n",
         "Searches may end with [options](#search-options), as in `search crashes=2 time=any`.\n",

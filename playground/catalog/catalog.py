@@ -22,7 +22,7 @@ from playground.catalog.changes import (
     Change,
     find_changes,
     find_unchanged,
-    list_applied,
+    runs_change,
 )
 from playground.catalog.given_settings import give_states, split_setup
 from playground.catalog.idle_members import warn_of_redefined_functions
@@ -483,7 +483,7 @@ class ProtocolFile:
                 raise self._refuse_setup(error) from None
         if not isinstance(model, Model):
             raise self.locate_problem("model", f"model() returned {model!r}, not a Model")
-        if any(list_applied(type(part)) for node in nodes for part in kinds(node)):
+        if runs_change(nodes):
             lemmas = [p.name for p in self.properties if p.lemma and p.name not in model.gives_up]
             return replace(model, gives_up=(*model.gives_up, *lemmas))
         return model

@@ -22,6 +22,7 @@ from typing import Any, cast
 from playground.catalog.unreached import find_unreached_classes
 from playground.protocol import Role
 from playground.protocol.aliases import UNREACHED_NAME
+from playground.protocol.roles import kinds
 from playground.text.english import join_words
 from playground.text.errors import BadInput
 
@@ -155,3 +156,8 @@ def find_unchanged(role: type[Role]) -> type[Role]:
 def list_applied(role: type[Role]) -> tuple[type[Role], ...]:
     """Return the changes that a role runs."""
     return getattr(role, "_changes", ())
+
+
+def runs_change(nodes: Iterable[Role]) -> bool:
+    """Check whether any node or layer runs a change."""
+    return any(list_applied(type(part)) for node in nodes for part in kinds(node))

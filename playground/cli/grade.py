@@ -79,7 +79,7 @@ def command(
     if skipped:
         others = format_count(len(skipped), "other file")
         warnings.append(f"skipped {others} next to the solutions, such as {skipped[0]}")
-    graded = [row for row in found if row.kind != "ungraded" or row.claim]
+    graded = [row for row in found if not row.is_skipped]
     solved = all(row.solved for row in graded)
     if as_csv:
         sys.stdout.buffer.write(rows.as_csv(found))
@@ -94,8 +94,13 @@ def command(
         raise PartialResult(f"Interrupted after {len(graded)} of {files}.", report)
     if as_json:
         print_json(report)
-    undecided = any(row.kind == "ungraded" for row in graded)
-    return 2 if unreadable or undecided else int(not solved)
+    return _choose_status(graded)
+
+
+def _choose_status(rows: list[Row]) -> int:
+    if any(row.kind in ("unreadable", "ungraded") for row in rows):
+        return 2
+    return 0 if all(row.solved for row in rows) else 1
 
 
 def _is_output(path: Path) -> bool:

@@ -15,7 +15,7 @@ from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import FuzzingProgress, Progress
 from playground.search.change_verdict import (
     describe_clean_change,
-    describe_missed_goal,
+    qualify_violation,
     select_unrun,
 )
 from playground.search.failing_run import FailingRun
@@ -35,7 +35,7 @@ def describe_verdict(result: FuzzResult, syntax: Syntax) -> list[Sentence]:
     problems = [*describe_cluster(result.cluster_problems), *map(Sentence, result.notes)]
     if found := result.violation:
         session = result.session
-        scope = describe_missed_goal(session, found.property, syntax) if session.changes else ()
+        scope = qualify_violation(session, found.property, syntax) if session.changes else ()
         return [*describe_finding(found, syntax), *scope, *problems]
     head, figures = result.headline(), result.timed.describe() if result.timed else []
     if result.stopped == "interrupt":

@@ -10,8 +10,8 @@ from playground.portfolio.lessons import LessonStart
 from playground.portfolio.outcome import PortfolioOutcome
 from playground.search.change_verdict import (
     describe_clean_change,
-    describe_missed_goal,
     name_changes,
+    qualify_violation,
     select_unrun,
 )
 from playground.search.sentences import Sentence, describe_series
@@ -30,7 +30,7 @@ def frame_verdict(
     if found.lesson:
         return [*verdict, _describe_lesson(found.lesson, syntax)]
     if broken := found.result.violation:
-        return [*verdict, *describe_missed_goal(session, broken.property, syntax)]
+        return [*verdict, *qualify_violation(session, broken.property, syntax)]
     return [*_describe_clean(found, syntax), *verdict]
 
 

@@ -9,6 +9,7 @@ from pathlib import Path
 from playground.model_checker.exhaustive.coverage import Line, LineTracer
 from playground.protocol import Property
 from playground.search.lemmas import list_promises
+from playground.search.quorums import counts_majority, list_quorum_rules, list_sizes
 from playground.search.sentences import MAX_UNEXECUTED_LINES, Sentence
 from playground.search.syntax import Syntax
 from playground.session.session import Session
@@ -46,12 +47,23 @@ def describe_clean_change(session: Session, unrun: Sequence[Line]) -> Iterator[S
     clean = f"No violation found with {name_changes(session)}"
     if not unrun:
         yield Sentence(f"{clean}. That is no proof: it covers only the runs below.", "warn")
+        if sizes := list_sizes(session):
+            tried = join_words(f"{name}={value}" for name, value in sizes.items())
+            yield Sentence(
+                f"They all have {tried}. Some changes fail only with more nodes.", "warn"
+            )
         return
     yield Sentence(f"Unknown. {clean}, but these of its lines were not tested:", "warn")
     yield from (Sentence(str(line), indent=2) for line in unrun[:MAX_UNEXECUTED_LINES])
 
 
-def describe_missed_goal(session: Session, broken: Property, syntax: Syntax) -> Iterator[Sentence]:
+def qualify_violation(session: Session, broken: Property, syntax: Syntax) -> Iterator[Sentence]:
+    """Say why a violation may not show that a change is unsafe."""
     if broken.kind == "eventually" and (promises := list_promises(session)):
         advice = f"For that, search with {syntax.spell_auto_search(promises)}."
         yield Sentence(f"This is about progress, and leaves safety open. {advice}")
+    if counts_majority(broken.check) and (rules := list_quorum_rules(session)):
+        shared = f"{broken.name} counts a majority, like the original {join_words(rules)}"
+        doubt = "With other quorums, only nodes that decide differently show a bug"
+        advice = f"{'--way' if syntax.is_shell else ':way'} can look for those"
+        yield Sentence(f"But {shared}. {doubt}; {advice}.", "warn")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from copy import copy
 
+from playground.catalog.changes import runs_change
 from playground.core import (
     Action,
     Crash,
@@ -41,6 +42,8 @@ def hint_at_recovery(world: World, actions: Iterable[object]) -> Iterator[str]:
     """Point out a recovery that the protocol has made no provision for. Models allow it by default,
     so their authors may not have meant to.
     """
+    if runs_change(world.nodes.values()):  # which may have made a stable field volatile
+        return
     for pid in (action.pid for action in actions if isinstance(action, Recover)):
         parts = [part for _, part in stack(world.nodes[pid])]
         if not any(p.stable_fields or type(p).recover is not Role.recover for p in parts):

@@ -40,7 +40,12 @@ class Possibility:
     def answer(self) -> Answer:
         if self.found.result.violation:  # of the property that the condition never holds
             return "possible"
-        return "impossible" if self.found.result.complete else "unknown"
+        return "impossible" if self.found.result.complete and not self._is_idle else "unknown"
+
+    @property
+    def _is_idle(self) -> bool:
+        """Whether the bounds allow no step at all, so that the question was not tested."""
+        return self.found.result.complete and not self.found.result.transitions
 
     @cached_property
     def run(self) -> Counterexample:
@@ -80,6 +85,9 @@ class Possibility:
             yield Sentence(f"The run violates the {name}: {broken.why}. {cause}", "warn")
 
     def _describe_stop(self) -> Sentence:
+        if self._is_idle:
+            advice = "Give an input with --ask, or allow a timer; a heartbeat is a timer too."
+            return Sentence(f"Nothing can happen within these bounds. {advice}")
         if self.found.options.walks:
             return Sentence("Random walks do not cover every run.")
         advice = "Raise that limit, or fire the timers that matter with --do and add --timers 0."

@@ -160,7 +160,7 @@ def describe_series(found: SearchOutcome, syntax: Syntax) -> Iterator[Sentence]:
     searches = f"{format_count(series.searches, 'search', 'searches')} in {series.seconds:.1f} s"
     if found.result.violation:
         yield Sentence(f"{syntax.auto} found it after {searches}: {describe(series.reported)}.")
-        if series.reported.bug and not found.session.changes:  # it may be unrelated to a change
+        if series.reported.bug:
             yield Sentence(f"These are the bounds of the known bug {series.reported.bug}.")
         return
     largest = "The largest bounds that it completed:" if series.completed else "It completed none."

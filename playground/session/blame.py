@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from playground.catalog.changes import runs_change
 from playground.core.assumptions import Breach, describe_breaches, name_breaches
 from playground.protocol import Model, Property
 from playground.protocol.model import CARRIED, Assumption
@@ -44,6 +45,7 @@ class Blame(NamedTuple):
     despite: tuple[str, ...] = ()
     nouns: tuple[str, ...] = ()
     given: bool = False
+    lemma_of_original: bool = False
 
     @classmethod
     def of(cls, guaranteed: bool, breaches: Sequence[Breach], given: bool = False) -> Blame:
@@ -64,6 +66,8 @@ class Blame(NamedTuple):
         if self.missing:
             lacking = join_words(ASSUMPTION_PHRASES.get(each, each) for each in self.missing)
             return f"not a bug: this model lacks {lacking}"
+        if self.lemma_of_original:
+            return "it is a lemma of the original, so this alone does not make the change unsafe"
         return "not a bug: this model does not promise it"
 
     def sentence(self) -> str:
@@ -95,4 +99,5 @@ def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
         lost=p.kind == "eventually",
         despite=name_breaches(breaches) if found.bug else (),
         given=state.world.rules.given,
+        lemma_of_original=p.lemma and runs_change(state.world.nodes.values()),
     )

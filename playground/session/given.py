@@ -70,7 +70,7 @@ class GivenState(Record):
     def describe_reachability(self) -> str:
         if self.is_proved:
             return "The given state can occur: some run reaches it."
-        return "The given state violates no property. That does not prove that a run reaches it."
+        return "No check excludes the given state. That does not prove that a run reaches it."
 
 
 def report_given(given: GivenState | None) -> dict[str, Any]:

@@ -33,6 +33,29 @@ MAX_ARRANGEMENTS = 100_000
 """How many arrangements may be tried, which takes a few seconds."""
 
 
+def explain_votes(
+    last: Mapping[Pid, Proposal], promised: Mapping[Pid, Ballot], rounds: Mapping[Pid, int]
+) -> Votes:
+    """Return overwritten votes that explain the last ones, given each acceptor's last vote and
+    promise, and each proposer's highest round. Raises Unreachable, and ValueError.
+
+    An exam that numbers its ballots 1, 2, 3 has none between them, but here they are all p1's, and
+    those of p2 lie between. So a state of p1's ballots alone is refused if it needs such a one.
+    """
+    owners = {n[1] for n in promised.values() if n[0]} | {n[1] for n, _ in last.values()}
+    if owners != {"p1"} or len(rounds) == 1:
+        return HistorySearch(last, promised, rounds).find_overwritten()
+    try:
+        return HistorySearch(last, promised, {"p1": rounds["p1"]}).find_overwritten()
+    except Unreachable:
+        votes = HistorySearch(last, promised, rounds).find_overwritten()
+    number, leader = next(n for _, (n, _) in votes if n[1] != "p1")
+    raise ValueError(
+        f"it needs a ballot between those of p1, such as round {number} of {leader}. If ballots "
+        "are plain numbers, set proposers = 1; otherwise make them p2's, as in 7.2"
+    )
+
+
 class HistorySearch:
     def __init__(
         self,
@@ -40,7 +63,6 @@ class HistorySearch:
         promised: Mapping[Pid, Ballot],
         rounds: Mapping[Pid, int],
     ) -> None:
-        """Take each acceptor's last vote and promise, and each proposer's highest round."""
         self.last = last
         self.promised = promised
         self.rounds = rounds

@@ -24,6 +24,8 @@ def read_log(typed: str) -> Map[Slot, Entry]:
     for word in words:
         if not is_ordinal(word):
             raise ValueError(f"{word!r} is not a term: terms start at 1, and a log has no gaps")
+    if len(words) == 1 and len(words[0]) > 2:
+        raise ValueError(f"{typed!r} would be one entry; put spaces between the terms")
     if len(words) > MAX_SLOTS:
         raise ValueError(f"a given log has at most {MAX_SLOTS} entries")
     terms = map(int, words)
@@ -39,16 +41,16 @@ def complete(nodes: Nodes, stated: Stated) -> Nodes:
     servers = [node for node in nodes if isinstance(node, BasicServer)]
     for server in servers:
         check_values(server, servers)
-    # With a lower term, the next election would reuse a term that has had a leader.
-    highest = max(max(server.term, server.last()[0]) for server in servers)
-    servers = [s if (s.pid, "term") in stated else replace(s, term=highest) for s in servers]
+    servers = fill_terms(servers, stated)
     for server in servers:
         check_log(server)
-        check_commit_index(server, servers)
+        check_commit_index(server, servers, stated)
     for one, other in combinations(servers, 2):
         check_first_slots(one, other)
+    servers, stated = fill_own_votes(servers, stated)
     for term in list_led_terms(servers):
         servers = fill_votes(servers, term, stated)
+    servers = fill_last_candidate(servers, stated)
     done = {s.pid: fill_leader(s) if s.state == "leader" else s for s in servers}
     return [done.get(node.pid, node) for node in nodes]
 
@@ -63,6 +65,26 @@ def check_values(server: BasicServer, servers: Servers) -> None:
         raise ValueError(f"the term and commit index of {pid} must not be negative")
     if sorted(server.log) != list(range(1, len(server.log) + 1)):
         raise Unreachable(f"the log of {pid} has a gap, but entries are stored only in order")
+
+
+def fill_terms(servers: Servers, stated: Stated) -> Servers:
+    """Put the servers into the highest term, or an election would reuse one that has had a leader.
+
+    If a server may be behind, what follows depends on who else is. Then the user must say that.
+    """
+    highest = max(max(server.term, server.last()[0]) for server in servers)
+    unknown = [server for server in servers if (server.pid, "term") not in stated]
+    for server in servers:
+        if server in unknown and server.state == "leader" and server.last()[0] < highest:
+            raise ValueError(
+                f"{server.pid} may lead term {highest} or an earlier one; give {server.pid}.term"
+            )
+        if unknown and server not in unknown and server.last()[0] <= server.term < highest:
+            raise ValueError(
+                f"{server.pid} is behind term {highest}, so others may be too; "
+                f"give the term of {', '.join(each.pid for each in unknown)}"
+            )
+    return [replace(server, term=highest) if server in unknown else server for server in servers]
 
 
 def list_terms(server: BasicServer) -> list[Term]:
@@ -83,16 +105,18 @@ def check_log(server: BasicServer) -> None:
         )
 
 
-def check_commit_index(server: BasicServer, servers: Servers) -> None:
+def check_commit_index(server: BasicServer, servers: Servers, stated: Stated) -> None:
     slot = server.commit_index
     if slot > len(server.log):
         raise Unreachable(f"{server.pid} has committed slot {slot}, which is beyond its log")
     holders = [each.pid for each in servers if each.log.get(slot) == server.log.get(slot)]
-    if len(holders) < majority([*server.founders]):
-        raise Unreachable(
-            f"{server.pid} has committed slot {slot}, but no majority stores that entry; "
-            "a log that is not given is empty"
-        )
+    unknown = [each.pid for each in servers if (each.pid, "log") not in stated]
+    quorum = majority([*server.founders])
+    committed = f"{server.pid} has committed slot {slot}"
+    if len({*holders, *unknown}) < quorum:
+        raise Unreachable(f"{committed}, but no majority stores that entry")
+    if len(holders) < quorum:
+        raise ValueError(f"{committed}; give the logs of a majority that stores that entry")
 
 
 def check_first_slots(one: BasicServer, other: BasicServer) -> None:
@@ -106,6 +130,43 @@ def check_first_slots(one: BasicServer, other: BasicServer) -> None:
             f"term {term} begins in slot {mine.index(term) + 1} at {one.pid} and in slot "
             f"{theirs.index(term) + 1} at {other.pid}, but both must have copied its one leader"
         )
+
+
+def fill_own_votes(servers: Servers, stated: Stated) -> tuple[Servers, Stated]:
+    """A server that has received a vote was a candidate, and so has voted for itself. Return the
+    servers with those votes, which then count as stated.
+    """
+    by_pid = {server.pid: server for server in servers}
+    for voter in servers:
+        candidate = by_pid.get(voter.voted_for or "")
+        if candidate is None or candidate.term > voter.term:
+            continue
+        pid = candidate.pid
+        vote = f"{voter.pid} has voted for {pid} in term {voter.term}"
+        if candidate.term < voter.term:
+            raise Unreachable(f"{vote}, which {pid} has not reached")
+        if (pid, "voted_for") in stated and candidate.voted_for != pid:
+            raise Unreachable(f"{vote}, but a candidate votes for itself")
+        by_pid[pid] = replace(candidate, voted_for=pid)
+        stated |= {(pid, "voted_for")}
+    return [*by_pid.values()], stated
+
+
+def fill_last_candidate(servers: Servers, stated: Stated) -> Servers:
+    """Some server has begun the highest term and voted for itself. That matters only if another
+    can still reach that term, and ask for its vote.
+    """
+    highest = max(server.term for server in servers)
+    ahead = [server for server in servers if server.term == highest]
+    if len(ahead) == len(servers) or any(server.voted_for == server.pid for server in ahead):
+        return servers
+    free = [server for server in ahead if (server.pid, "voted_for") not in stated]
+    begun = f"some server has begun term {highest} and voted for itself"
+    if not free:
+        raise Unreachable(f"{begun}, but none has that vote")
+    if len(free) > 1:
+        raise ValueError(f'{begun}; say which, as in {free[0].pid}.voted_for = "{free[0].pid}"')
+    return [replace(s, voted_for=s.pid) if s in free else s for s in servers]
 
 
 def list_led_terms(servers: Servers) -> list[Term]:

@@ -160,3 +160,8 @@ def test_a_wide_drawing_is_cut_into_aligned_blocks(
         "  C1: )-|",
         "  C2:   |-read(x)=1-|",
     ]
+
+
+def test_initial_values_in_a_comment_get_a_note(cli, tmp_path):
+    (file := tmp_path / "history.txt").write_text("C1: |--Rx0--|  # initially x = 1\n")
+    assert "The comment in line 1 is not read" in cli("lincheck", file).out

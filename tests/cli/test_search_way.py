@@ -144,3 +144,9 @@ def test_an_exception_may_be_due_to_an_unreachable_state(cli, counter):
 def test_the_library_sees_the_past_of_a_given_state():
     setup = {"a1.accepted": "7.1 X", "a2.accepted": "7.1 X"}
     assert search(catalog.load("paxos"), setup=setup).complete
+
+
+def test_bounds_that_allow_no_step_give_no_answer(cli, tmp_path):
+    (file := tmp_path / "logs.toml").write_text(LOGS)
+    ran = cli("search", file, "--timers", "0", "--way", "p2.commit_index > 0")
+    assert ran.status == 3 and "Nothing can happen" in ran.out

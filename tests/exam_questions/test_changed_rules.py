@@ -119,6 +119,7 @@ def test_a_proposer_that_ignores_reported_values_gets_two_chosen() -> None:
     found = search(start(PAXOS, source))
     assert read_answer(found) == ("agreement", "BasicProposer.highest_accepted_value")
     assert len(found.actions) == 14
+    assert "counts a majority" not in read_verdict(found)
     found.save(Path("found.toml"))
     playback = Playback(scenario.load(Path("found.toml")))
     assert all(each.ok for played in playback.play() for each in played.expectations)
@@ -146,6 +147,20 @@ def test_a_broken_lemma_is_no_bug() -> None:
     assert found.result.complete
     assert "But a lemma fails" in read_verdict(found)
     assert '"Safe proposals (P2c)" is violated after 3 steps' in read_verdict(found)
+    assert "They all have proposers=2 and acceptors=2." in read_verdict(found)
+
+
+def test_a_property_that_counts_a_majority_does_not_judge_other_quorums() -> None:
+    source = """
+    class Mine(Proposer):
+        def on_accepted(self, src, n, value):
+            for each in self.acceptors:
+                super().on_accepted(each, n, value)
+    """
+    found = search(start(PAXOS, source), RIVALS[:1], timers=0)
+    assert "But only_chosen counts a majority, like the original on_accepted." in read_verdict(
+        found
+    )
 
 
 def test_a_search_that_never_runs_the_change_is_unknown() -> None:

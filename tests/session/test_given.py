@@ -88,12 +88,15 @@ def test_what_is_filled_in_is_shown():
         ({"p1.log": "1 3", "p1.term": 2}, "is in term 2 and has an entry of term 3"),
         ({"p1.log": "1 1 2", "p2.log": "1 2"}, "term 2 begins in slot 3 at p1 and in slot 2 at p2"),
         ({"p1.log": "1 3", "p2.log": "2 3"}, "Log Matching"),
-        ({"p1.log": "1", "p1.commit_index": 1}, "no majority stores"),
+        ({"p1.log": "1", "p1.commit_index": 1, "p2.log": "2", "p3.log": "2"}, "no majority stores"),
         ({"p1.log": "1", "p1.commit_index": 2}, "beyond its log"),
-        ({"p1.log": "2", "p2.term": 1, "p3.term": 1}, "no majority can have voted"),
+        ({"p1.log": "2", "p1.term": 2, "p2.term": 1, "p3.term": 1}, "no majority can have voted"),
         ({"p1.state": "leader", "p1.term": 2, "p2.log": "1", "p3.log": "1"}, "no majority can"),
-        ({"p1.state": "leader", "p2.log": "1"}, "lacks an entry of that term"),
-        ({"p1.state": "leader", "p2.state": "leader", "p1.term": 1}, "both leaders in term 1"),
+        ({"p1.state": "leader", "p1.term": 1, "p2.log": "1"}, "lacks an entry of that term"),
+        ({"p1.state": "leader", "p2.state": "leader", "p1.log": "1", "p2.log": "1"}, "both"),
+        ({"p1.term": 1, "p2.term": 1, "p3.term": 2, "p3.voted_for": "p1"}, "p1 has not reached"),
+        ({"p1.term": 2, "p1.voted_for": "p2", "p2.voted_for": "p3"}, "votes for itself"),
+        ({"p1.term": 1, "p2.term": 1, "p3.term": 2, "p3.voted_for": "none"}, "none has that"),
     ],
 )
 def test_a_contradictory_state_of_raft_is_unreachable(setup, reason):
@@ -115,6 +118,42 @@ def test_a_contradictory_state_of_paxos_is_unreachable(setup, reason):
     assert message.startswith("the given state is unreachable: ") and reason in message
 
 
+@pytest.mark.parametrize(
+    ("protocol", "setup", "question"),
+    [
+        ("raft", {"p1.state": "leader", "p1.log": "1 2 2", "p2.log": "1 3"}, "give p1.term"),
+        ("raft", {"p1.term": 2, "p3.term": 3}, "give the term of p2"),
+        ("raft", {"p1.term": 3, "p2.term": 3, "p3.term": 2}, "say which"),
+        ("raft", {"p1.log": "1", "p1.commit_index": 1}, "give the logs of a majority"),
+        ("raft", {"p1.log": "1114"}, "put spaces between the terms"),
+        (
+            "paxos",
+            {"a1.accepted": "1 Y", "a2.accepted": "2 Y", "a3.accepted": "3 X"},
+            "set proposers = 1",
+        ),
+    ],
+)
+def test_what_could_change_an_answer_is_asked_for(protocol, setup, question):
+    message = refusal(protocol, **setup)
+    assert question in message and "unreachable" not in message
+
+
+@pytest.mark.parametrize(
+    "setup",
+    [
+        {"p1.term": 3, "p2.term": 3, "p2.voted_for": "p1", "p3.term": 2},
+        {"p1.term": 3, "p2.term": 2, "p3.term": 2},
+    ],
+)
+def test_a_candidate_has_voted_for_itself(setup):
+    assert session("raft", setup).world.nodes["p1"].voted_for == "p1"
+
+
+def test_a_promise_without_a_vote_binds_no_other_acceptor():
+    nodes = session("paxos", {"a1.promised": "5.1", "a3.accepted": "2.2 X"}).world.nodes
+    assert (nodes["a2"].promised, nodes["p2"].round) == ((2, "p2"), 5)
+
+
 def test_with_a_bug_a_state_is_unreachable_only_without_it():
     bug = next(iter(catalog.load("raft").bugs))
     assert "unreachable without the bug" in refusal("raft", bug=bug, p1__log="2 1")
@@ -122,7 +161,7 @@ def test_with_a_bug_a_state_is_unreachable_only_without_it():
 
 def test_an_overwritten_vote_can_explain_a_state():
     run = session("paxos", {"a1.accepted": "1.1 Y", "a2.accepted": "3.1 Y", "a3.accepted": "4.1 X"})
-    assert "Assumed earlier: a3.accepted = 1.2 X." in run.given.describe()
+    assert "Assumed earlier: a3.accepted = 2.1 X." in run.given.describe()
     assert run.given.is_proved and not run.state.broken
 
 
@@ -206,7 +245,7 @@ def test_no_state_of_a_real_run_is_called_unreachable(protocol, size, always_sta
     [
         ("raft", FIGURE_8),
         ("raft", {"p1.log": "1 1", "p2.log": "1", "p1.commit_index": 1, "p1.state": "leader"}),
-        ("raft", {"p1.log": "1 2", "p2.term": 1, "prevote": True}),
+        ("raft", {"p1.log": "1 2", "p1.term": 2, "p2.term": 1, "p3.term": 2, "prevote": True}),
         ("paxos", {"a1.accepted": "1.1 Y", "a2.accepted": "3.1 Y", "a3.accepted": "4.1 X"}),
         ("paxos", {"n": 3, "p1.accepted": "2.2 X", "timeout": 3}),
     ],
@@ -244,7 +283,14 @@ def test_a_given_leader_repairs_the_logs_with_its_heartbeat():
         ("p1.log[3] != 4", False),
         ("p1.log[3] == (4, t4)", True),
         ("p2.log[3] == none", True),
+        ("p2.log[3] == empty", True),
         ("p2.log[3] != 4", True),
+        ("p1.voted_for == p2.voted_for", True),
+        ("p1.voted_for != p2.voted_for", False),
+        ("p1.log == p2.log", False),
+        ("p1.log[2] == p2.log[2]", True),
+        ("p1.log[2] == p5.log[2]", False),
+        ("p1.term > p2.commit_index", True),
         ("p2.log[3] == *", False),
         ("p1.term >= 4 and p1.term < 5", True),
         ("p1.term>4", False),
@@ -270,8 +316,19 @@ def test_a_search_and_a_run_agree_on_a_condition(condition, holds):
         ("p1.term[1] == 1", "term is not a map"),
         ("p1.next_index[p9] == 1", "unknown node 'p9'"),
         ("p1.state > leader", "compares only numbers"),
+        ("p1.state > p2.state", "compares only numbers"),
+        ("p1.leader == p2.leeder", "did you mean leader"),
+        ("p1.log[0] == 1", "slots start at 1"),
     ],
 )
 def test_a_mistake_in_a_condition_is_named(condition, message):
     with pytest.raises(BadInput, match=message):
         read(session("raft"), condition)
+
+
+def test_every_field_of_every_protocol_equals_itself():
+    for name in catalog.names():
+        run = session(name)
+        pid, node = next(iter(run.world.nodes.items()))
+        for field in node.variables():
+            assert read(run, f"{pid}.{field} == {pid}.{field}").goal()(run.world), (name, field)

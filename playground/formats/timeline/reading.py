@@ -88,16 +88,21 @@ class _Page:
             self._add_initial(line, text)
         elif resembles_row(text):
             self._add_row(parse_row(line))
+            if initial_values.mentions_initial(line.text[len(text) :]):
+                self._note_initial(f"The comment in line {line.number}")
         else:
             self.skipped.append(line.number)
             self._note_unread_text(line)
 
     def _note_unread_text(self, line: Line) -> None:
         if "```" not in line.text and initial_values.mentions_initial(line.text):
-            self.notes.append(
-                f"Line {line.number} is not read. If it gives initial values, write them as "
-                f"{initial_values.FORMS}."
-            )
+            self._note_initial(f"Line {line.number}")
+
+    def _note_initial(self, unread: str) -> None:
+        self.notes.append(
+            f"{unread} is not read. If it gives initial values, write them as "
+            f"{initial_values.FORMS}."
+        )
 
     def _add_initial(self, line: Line, text: str) -> None:
         place = line.place(len(text) - len(text.lstrip()))

@@ -9,6 +9,7 @@ import re
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from fractions import Fraction
+from itertools import product, starmap
 from operator import ge, gt, le, lt
 from typing import Any, NamedTuple
 
@@ -16,8 +17,11 @@ from playground.protocol import Decision, Message, Pid, Property, System, Verdic
 from playground.protocol.observations import NodeStep, Observation
 from playground.protocol.roles import variables
 from playground.session.playback.fields import (
+    FieldCondition,
     check_node_names,
     check_output_name,
+    locate_operand,
+    names_field,
     parse_comparison,
     split_field_name,
 )
@@ -85,7 +89,8 @@ def _read_all(session: Session, wanted: str) -> Condition:
 
 def _read(session: Session, wanted: str) -> Condition:
     if match := re.fullmatch(rf'((?:{QUOTED_PATTERN}|[^\s=!"])+?)\s*({SIGNS})\s*(\S.*)', wanted):
-        return _field_condition(session, wanted, *match.groups())
+        compare = _two_fields_condition if names_field(session, match[3]) else _field_condition
+        return compare(session, wanted, *match.groups())
     if match := re.fullmatch(r"(no\s+)?(\S+)\s+in\s+flight", wanted):
         return _in_flight_condition(session, wanted, match.group(2), none=bool(match.group(1)))
     if match := re.fullmatch(rf"({NAME_PATTERN})\s+(up|down|decided)", wanted):
@@ -138,12 +143,12 @@ def _field_condition(session: Session, words: str, what: str, sign: str, value: 
     comparison = parse_comparison(session, pid, field, value)
     check_node_names(session, comparison)
     check_output_name(session, comparison)
-    if sign in ORDERS and not isinstance(comparison.wanted, int | Fraction):
+    if sign in ORDERS and not _are_numbers(comparison.wanted):
         raise BadInput(f"{sign} compares only numbers; use == or != for {what}")
 
     def fits(value: Any) -> bool:
         if sign in ORDERS:
-            return isinstance(value, int | Fraction) and ORDERS[sign](value, comparison.wanted)
+            return _are_numbers(value) and ORDERS[sign](value, comparison.wanted)
         return bool(value == comparison.wanted) == (sign != "!=")
 
     def holds(state: State) -> bool:
@@ -159,6 +164,40 @@ def _field_condition(session: Session, words: str, what: str, sign: str, value: 
         return any(fits(comparison.of(node)) for node in nodes)
 
     return Condition(words, holds, true)
+
+
+def _two_fields_condition(
+    session: Session, words: str, first: str, sign: str, second: str
+) -> Condition:
+    left, right = locate_operand(session, first), locate_operand(session, second)
+    now = left.current_value(session.state), right.current_value(session.state)
+    if sign in ORDERS and not _are_numbers(*now):
+        raise BadInput(f"{sign} compares only numbers; use == or != for {first} and {second}")
+
+    def fits(one: Any, other: Any) -> bool:
+        if sign in ORDERS:
+            return _are_numbers(one, other) and ORDERS[sign](one, other)
+        return bool(one == other) == (sign != "!=")
+
+    def holds(state: State) -> bool:
+        return fits(left.current_value(state), right.current_value(state))
+
+    if not (left.of_node and right.of_node):
+        return Condition(words, holds, None, why_not="it sees only the fields of nodes")
+    kinds = {pid: type(node) for pid, node in session.world.nodes.items()}
+
+    def list_values(system: System, operand: FieldCondition) -> list[Any]:
+        nodes = system.all(kinds[operand.pid])
+        return [operand.of(node) for node in nodes if node.pid == operand.pid]
+
+    def true(system: System) -> Verdict:
+        return any(starmap(fits, product(list_values(system, left), list_values(system, right))))
+
+    return Condition(words, holds, true)
+
+
+def _are_numbers(*values: Any) -> bool:
+    return all(isinstance(value, int | Fraction) for value in values)
 
 
 def _in_flight_condition(session: Session, words: str, kind: str, none: bool) -> Condition:

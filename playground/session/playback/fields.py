@@ -20,6 +20,7 @@ from playground.protocol import Instant, Map, Output, Pid
 from playground.protocol.events import Path, dotted
 from playground.protocol.execution import layer_at, part_of
 from playground.protocol.given import ShortForm
+from playground.protocol.logs import Slot
 from playground.protocol.roles import Role, stack
 from playground.session.session import Session
 from playground.session.state import State
@@ -28,6 +29,11 @@ from playground.text.notation import NAME_PATTERN, TypeMismatch, fields_of, pars
 from playground.values import text
 
 ANY_WORD = "*"
+
+ENTRY_PATTERN = r"(.+)\[(.+)\]"
+
+MISSING_WORDS = (NO_VALUE, "empty")
+"""What people write for a missing entry. A protocol's short form has the second for a whole log."""
 
 
 class FieldCondition(NamedTuple):
@@ -85,7 +91,7 @@ def parse_comparison(session: Session, pid: Pid, field: str, line: str) -> Field
     """
     node = session.world.nodes[pid]
     found = _locate_field(node, field)
-    if found is None and (entry := re.fullmatch(r"(.+)\[(.+)\]", field)):
+    if found is None and (entry := re.fullmatch(ENTRY_PATTERN, field)):
         return _parse_entry(session, _locate_comparison(node, entry[1]), entry[2], line)
     if found is None and field == "output":
         printed = _normalise_output(session, line)
@@ -94,6 +100,26 @@ def parse_comparison(session: Session, pid: Pid, field: str, line: str) -> Field
         local_time = _parse_value(f"{pid}.clock", line, Instant, session)
         return FieldCondition(pid, (), field, local_time, Instant, of_node=False)
     return _parse_whole(session, _locate_comparison(node, field), f"{pid}.{field}", line)
+
+
+def names_field(session: Session, typed: str) -> bool:
+    """Check whether a value, such as `a2.learned`, is meant as a field. `p1.3` is an identifier."""
+    split = split_field_name(session, typed)
+    is_node = typed in session.world.nodes
+    return not is_node and split is not None and split[1][:1].isidentifier()
+
+
+def locate_operand(session: Session, what: str) -> FieldCondition:
+    """Return a field or entry that is compared with another, not with a value. Raises BadInput."""
+    pid, field = split_field_name(session, what) or (what.partition(".")[0], "")
+    node = session.world.nodes[session.resolver.node(pid)]
+    found = _locate_field(node, field)
+    if found is None and (entry := re.fullmatch(ENTRY_PATTERN, field)):
+        whole = _locate_comparison(node, entry[1])
+        return whole._replace(view=partial(_get_entry, _parse_key(session, whole, entry[2]), None))
+    if found is None and (field == "output" or (field == "clock" and session.world.time)):
+        return FieldCondition(pid, (), field, None, of_node=False)
+    return _locate_comparison(node, field)
 
 
 def _parse_whole(session: Session, whole: FieldCondition, what: str, line: str) -> FieldCondition:
@@ -123,15 +149,24 @@ def _locate_comparison(node: Role, field: str) -> FieldCondition:
     return FieldCondition(node.pid, path, name, None, kind)
 
 
-def _parse_entry(session: Session, whole: FieldCondition, typed: str, line: str) -> FieldCondition:
-    """Parse a comparison of one entry of a map. A missing entry equals `none`."""
+def _parse_key(session: Session, whole: FieldCondition, typed: str) -> Any:
     what = f"{whole.pid}.{whole.name}[{typed}]"
     if get_origin(whole.kind) is not Map:
         raise BadInput(f"{what}: {whole.name} is not a map; compare it as a whole")
-    key_kind, kind = get_args(whole.kind)
+    key_kind, _ = get_args(whole.kind)
     key = _parse_value(what, typed, key_kind, session)
     check_node_names(session, whole._replace(wanted=key, kind=key_kind))
-    if line.strip() == NO_VALUE:
+    if key_kind == Slot and key < 1 and _find_short_form(session, whole):
+        raise BadInput(f"{what}: slots start at 1")
+    return key
+
+
+def _parse_entry(session: Session, whole: FieldCondition, typed: str, line: str) -> FieldCondition:
+    """Parse a comparison of one entry of a map. A missing entry equals `none`."""
+    what = f"{whole.pid}.{whole.name}[{typed}]"
+    key = _parse_key(session, whole, typed)
+    _, kind = get_args(whole.kind)
+    if line.strip() in (MISSING_WORDS if _find_short_form(session, whole) else [NO_VALUE]):
         view = partial(_get_entry, key, NO_VALUE)
         return whole._replace(wanted=NO_VALUE, kind=str, view=view)
     try:

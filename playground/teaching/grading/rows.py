@@ -39,6 +39,11 @@ class Row(NamedTuple):
     claim: str = ""
 
     @property
+    def is_skipped(self) -> bool:
+        """Whether grading was interrupted before this file. An undecided claim was looked at."""
+        return self.kind == "ungraded" and not self.claim
+
+    @property
     def verdict(self) -> str:
         if self.kind in ("unreadable", "ungraded"):
             return self.kind

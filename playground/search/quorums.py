@@ -1,0 +1,60 @@
+"""Finds where the verdict on a change depends on the sizes of its quorums and of its cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from inspect import isfunction
+from types import CodeType
+
+from playground.catalog.given_settings import split_setup
+from playground.catalog.idle_members import list_members
+from playground.session.session import Session
+from playground.text.errors import BadInput
+
+MAJORITY_NAMES = frozenset({"majority", "is_majority"})
+
+
+def counts_majority(function: object) -> bool:
+    """Check whether a function counts a majority, itself or through the functions that it calls."""
+    pending = [function]
+    for each in pending:
+        if isfunction(each):
+            names = set(_list_names(each.__code__))
+            if names & MAJORITY_NAMES:
+                return True
+            called = filter(isfunction, map(each.__globals__.get, names))
+            pending += [other for other in called if other not in pending]
+    return False
+
+
+def _list_names(code: CodeType) -> Iterator[str]:
+    yield from code.co_names
+    for inner in code.co_consts:
+        if isinstance(inner, CodeType):
+            yield from _list_names(inner)
+
+
+def list_quorum_rules(session: Session) -> list[str]:
+    """Return the methods that the changes override, and whose originals count a majority."""
+    rules: list[str] = []
+    for change in session.changes:
+        names = [name for own in change.own for name in list_members(own)]
+        for base in change.bases:
+            rules += [name for name in names if counts_majority(getattr(base, name, None))]
+    return rules
+
+
+def list_sizes(session: Session) -> dict[str, int]:
+    """Return the settings that add nodes if they are raised, with their present values."""
+    protocol = session.protocol
+    settings, _ = split_setup(protocol, session.setup)
+    defaults = {name: each.default for name, each in protocol.parameters.items()}
+    sizes = {}
+    for name, value in (defaults | protocol.convert(settings)).items():
+        with suppress(BadInput):
+            if type(value) is int and value > 0:
+                larger = protocol.setup({**settings, name: value + 1})
+                if len(larger) > len(session.nodes):
+                    sizes[name] = value
+    return sizes
