@@ -71,7 +71,7 @@ def find_rival(owner: type, name: str, role: type[Role]) -> type | None:
     for earlier in reversed(role.__mro__[: role.__mro__.index(owner)]):
         codes = filter(None, map(_find_code, vars(earlier).values()))
         # A call that names a base class, and not super(), passes the change by.
-        uses = (list_uses(code) for code in codes if "super" in _list_names(code))
+        uses = (list_uses(code) for code in codes if "super" in list_names(code))
         passes_on = any(f"super.{name}" in each for each in uses)
         is_defined = name in inspect.get_annotations(earlier) or _find_code(vars(earlier).get(name))
         if is_defined and not passes_on:
@@ -87,13 +87,13 @@ def _is_used(owner: Any, name: str) -> bool:
     codes = {_find_code(each) for each in (*defined, *members, *checks, *vars(owner).values())}
     codes -= {_find_code(vars(owner).get(name))}
     file = inspect.getfile(owner)
-    return any(name in _list_names(c) for c in codes if c and c.co_filename == file)
+    return any(name in list_names(c) for c in codes if c and c.co_filename == file)
 
 
-def _list_names(code: CodeType) -> set[object]:
+def list_names(code: CodeType) -> set[object]:
     """Return the names and constants in a function, and in those that it contains."""
     inner = [each for each in code.co_consts if isinstance(each, CodeType)]
-    return {*code.co_names, *code.co_consts}.union(*map(_list_names, inner))
+    return {*code.co_names, *code.co_consts}.union(*map(list_names, inner))
 
 
 def _find_code(member: Any) -> CodeType | None:

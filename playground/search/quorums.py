@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from contextlib import suppress
 from inspect import isfunction
-from types import CodeType
 
 from playground.catalog.given_settings import split_setup
-from playground.catalog.idle_members import list_members
+from playground.catalog.idle_members import list_members, list_names
 from playground.session.session import Session
 from playground.text.errors import BadInput
 
@@ -20,19 +18,12 @@ def counts_majority(function: object) -> bool:
     pending = [function]
     for each in pending:
         if isfunction(each):
-            names = set(_list_names(each.__code__))
+            names = {name for name in list_names(each.__code__) if isinstance(name, str)}
             if names & MAJORITY_NAMES:
                 return True
             called = filter(isfunction, map(each.__globals__.get, names))
             pending += [other for other in called if other not in pending]
     return False
-
-
-def _list_names(code: CodeType) -> Iterator[str]:
-    yield from code.co_names
-    for inner in code.co_consts:
-        if isinstance(inner, CodeType):
-            yield from _list_names(inner)
 
 
 def list_quorum_rules(session: Session) -> list[str]:
