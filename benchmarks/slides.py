@@ -10,6 +10,7 @@ from benchmarks.measure import Figure, start_session
 from playground.catalog import comparisons, scenario, scenarios
 from playground.search.counterexample import trace_lines
 from playground.session.playback.playback import Playback
+from playground.teaching.slides.compose import compose
 from playground.teaching.slides.deck import Deck
 from playground.teaching.slides.svg import render
 from tests.teaching.slides.checks import is_legible, list_shapes, make_deck
@@ -25,8 +26,8 @@ def _time_raft(steps: int) -> float:
     source = scenario.dump(scenario.Scenario("Raft", "raft", step=script))
     began, deck = process_time(), Deck()
     deck.add_script(Playback(scenario.parse(source, Path("raft.toml"))))
-    for slide in deck.slides:
-        render(slide)
+    for page in deck.pages:
+        render(compose(page))
     return process_time() - began
 
 

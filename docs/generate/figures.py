@@ -7,6 +7,7 @@ from pathlib import Path
 from playground.catalog import scenario, scenarios
 from playground.cli.export import ExportSubject, as_svg
 from playground.session.playback.playback import Playback
+from playground.teaching.slides.compose import compose
 from playground.teaching.slides.deck import Deck
 from playground.teaching.slides.svg import render
 
@@ -17,7 +18,7 @@ def draw_figures() -> dict[Path, str]:
     deck = Deck()
     deck.add_script(Playback(scenario.load(scenarios.find("px_duel"))), 5)
     whole = as_svg(ExportSubject("kafka_lost_record"))
-    return {HERE / "slide.svg": render(deck.slides[-1]), HERE / "lost_record.svg": whole}
+    return {HERE / "slide.svg": render(compose(deck.pages[-1])), HERE / "lost_record.svg": whole}
 
 
 def main() -> None:

@@ -185,8 +185,8 @@ def export_slides(wanted: ExportSubject, force: bool) -> int:
     else:
         script = open_comparison(name) if wanted.compared else open_playback(name)
         deck.add_script(script, wanted.until)
-    write_slides(deck.slides, wanted.output, force)
-    print_text(f"Wrote {len(deck.slides):,} slides; open {wanted.output / INDEX_NAME}")
+    write_slides(deck.pages, wanted.output, force)
+    print_text(f"Wrote {len(deck.pages):,} slides; open {wanted.output / INDEX_NAME}")
     for sentence in deck.unmet:
         print_error(sentence, 1)
     return int(bool(deck.unmet))

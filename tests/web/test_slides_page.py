@@ -34,7 +34,7 @@ MISPLACED = """() => {
 
 
 def open_slides(chromium: Any, name: str, folder: Path) -> tuple[Any, int]:
-    slides = make_deck(comparisons.find(name)).slides
+    slides = make_deck(comparisons.find(name)).pages
     write_slides(slides, folder)
     page = chromium.new_page(viewport={"width": 1920, "height": 1080}, offline=True)
     page.goto((folder / "index.html").as_uri())

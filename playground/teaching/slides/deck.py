@@ -1,4 +1,4 @@
-"""The slides of a whole scenario, comparison or course, with its title slides and pages."""
+"""The pages of a whole scenario, comparison, week or course."""
 
 from __future__ import annotations
 
@@ -6,126 +6,138 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from playground.catalog import comparisons, scenario
-from playground.catalog.course import CourseFile
+from playground.catalog.course import CourseFile, CoursePlace
 from playground.catalog.parts import Until
-from playground.protocol.pictures import Network
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
-from playground.teaching.slides.figures import draw_picture, list_pictures
-from playground.teaching.slides.frames import check_figures, record_comparison, record_scenario
-from playground.teaching.slides.layout import HEADING_HEIGHT, draw_heading, lay_out
+from playground.teaching.slides.course_pages import make_course_pages
+from playground.teaching.slides.ending import make_ending
+from playground.teaching.slides.frames import Frame, check_figures, record_scenario
+from playground.teaching.slides.lane_frames import record_comparison
 from playground.teaching.slides.narration import parse_narration
-from playground.teaching.slides.prose import measure_height, paginate, place_rows, wrap_paragraphs
-from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Slide
-from playground.teaching.slides.snapshots import Snapshot
-from playground.teaching.slides.why_slides import draw_why
-from playground.text.styled_text import Line, line
-
-PAGE_MARGIN = 140
-PAGE_WIDTH, PAGE_TOP = WIDTH - 2 * PAGE_MARGIN, HEADING_HEIGHT + MARGIN
-PAGE_HEIGHT = HEIGHT - PAGE_TOP - MARGIN
-
-PAGE_SIZES = (48, 44, 40, 36)
-"""The font sizes of a page of text. It gets the largest at which it fits on one slide."""
-
-TITLE_SIZE, SUBTITLE_SIZE, CAPTION_SIZE = 76, 44, 32
+from playground.teaching.slides.page import Page, Paragraph
+from playground.teaching.slides.step_pages import make_step_pages
+from playground.teaching.slides.text_page import make_text_pages
+from playground.teaching.slides.title_page import make_title_pages
+from playground.teaching.slides.why_slides import make_why_pages
+from playground.text.english import format_count
+from playground.text.errors import BadInput
+from playground.text.styled_text import line, style_prose
+from playground.views.lesson_rules import LessonRules
+from playground.views.rules import RuleSheet
 
 
 class Deck:
-    """Slides in order, and a sentence for each expectation that their scripts did not meet."""
+    """Pages in order, and a sentence for each expectation that their scripts did not meet."""
 
     def __init__(self) -> None:
-        self.slides: list[Slide] = []
+        self.pages: list[Page] = []
         self.unmet: list[str] = []
 
     def add_script(
         self,
         script: Playback | SideBySide,
         until: Until | None = None,
-        title: str = "",
+        place: CoursePlace | None = None,
         caption: str = "",
     ) -> None:
-        """Add a title slide, the steps up to `until` and any conclusion. Raises BadInput."""
+        """Add a title page, the steps up to `until` and any conclusion. Raises BadInput.
+
+        `place` is the script's position in a course.
+        """
         check_figures(script)
         if isinstance(script, Playback):
-            frames, challenge = [*record_scenario(script, until)], script.scenario.challenge
-            title = title or script.scenario.title
-            caption = caption or ("Challenge" if challenge else script.session.protocol.title)
-            lesson = "" if challenge else script.conclusion  # it may describe the solution
+            frames = [*record_scenario(script, until)]
+            rules = LessonRules(script.scenario, script.session, script.file.path, place)
+            title = script.scenario.title
+            is_challenge = script.scenario.challenge is not None
+            caption = caption or ("Challenge" if is_challenge else script.session.protocol.title)
+            conclusion = None if is_challenge else script.conclusion  # it may give the solution
         else:
-            frames, lesson = [*record_comparison(script, until)], script.comparison.lesson
-            title = title or script.comparison.title
+            frames = [*record_comparison(script, until)]
+            rules = LessonRules(script.comparison, script.sessions, script.path, place)
+            title = script.comparison.title
             caption = caption or " · ".join(script.sessions)
-        self.slides += _draw_title(title, caption, "")
-        self.slides += lay_out(title, frames)
+            conclusion = script.comparison.lesson
+        if place and place.part.title:
+            title = place.part.title
+        self._add_part(make_title_pages("lesson", title, caption), place)
+        self.pages += _make_body(title, frames, rules)
         for run, explanation in frames[-1].failures:
-            self.slides += draw_why(title, run, explanation)
-        if script.over and (paragraphs := parse_narration(lesson)):
-            self.slides += _draw_conclusion(title, paragraphs, frames[-1].runs)
+            self.pages += make_why_pages(title, run, explanation)
+        if script.over and conclusion is not None:
+            self.pages += make_ending(title, frames[-1], conclusion)
         self.unmet += [
             f"{title}, step {frame.place}: {text}" for frame in frames for text in frame.unmet
         ]
 
-    def add_course(self, file: CourseFile) -> None:
-        """Add a course's title slide and all its parts. Raises BadInput.
-
-        An index of slides may name a lesson many times, and gets it once.
-        """
+    def add_course(self, file: CourseFile, week: int | None = None) -> None:
+        """Add a course, or one `week` of it, counted from 1. Raises BadInput."""
         course = file.course
-        self.slides += _draw_title(course.title, course.deck, course.lesson)
-        first_slides: dict[Path, int] = {}
-        for number, part in enumerate(course.part):
-            title, place = file.title(number), f"Part {number + 1} of {len(course.part)}"
-            script = file.script(number)
+        if week is not None:
+            _check_week(file, week)
+            self._add_week(file, week)
+            return
+        self.pages += make_title_pages("course", course.title, course.deck, course.lesson)
+        if not course.week:
+            self._add_parts(file.places)
+        for number in range(1, len(course.week) + 1):
+            self._add_week(file, number)
+
+    def _add_week(self, file: CourseFile, week: int) -> None:
+        about = file.course.week[week - 1].about
+        self.pages += make_title_pages("week", file.name_week(week), file.course.title, about)
+        self._add_parts(file.list_week(week))
+
+    def _add_parts(self, places: Sequence[CoursePlace]) -> None:
+        """An index of slides may name a lesson many times, and gets it once."""
+        first_pages: dict[Path, int] = {}
+        for number, place in enumerate(places, 1):
+            caption = place.part.slide or f"Part {number} of {len(places)}"
+            script = place.script
             if script is None:
-                self.slides += _draw_page(title, place, parse_narration(part.text))
-            elif file.is_index and script in first_slides:
-                pointer = f"This lesson begins on slide {first_slides[script]}."
-                self.slides += _draw_title(title, part.slide, pointer)
+                self._add_part(make_course_pages(place, caption), place)
+            elif place.file.is_index and script in first_pages:
+                pointer = f"This lesson begins on slide {first_pages[script]}."
+                self._add_part(make_title_pages("lesson", place.title, caption, pointer), place)
             else:
-                first_slides[script] = len(self.slides) + 1
-                self.add_script(open_script(script), None, part.title, part.slide or place)
+                first_pages[script] = len(self.pages) + 1
+                self.add_script(open_script(script), None, place, caption)
+
+    def _add_part(self, pages: Sequence[Page], place: CoursePlace | None) -> None:
+        """Add the pages that begin a part. The first gets the course's notes on it."""
+        notes = parse_narration(place.part.notes) if place else []
+        self.pages += [pages[0]._replace(notes=notes), *pages[1:]]
 
 
 def open_script(path: Path) -> Playback | SideBySide:
     return SideBySide(path) if comparisons.exists(str(path)) else Playback(scenario.load(path))
 
 
-def _draw_title(title: str, caption: str, lesson: str) -> Iterator[Slide]:
-    above = wrap_paragraphs([line((caption, "dim"))] if caption else [], CAPTION_SIZE, PAGE_WIDTH)
-    heading = wrap_paragraphs([line((" ".join(title.split()), "title"))], TITLE_SIZE, PAGE_WIDTH)
-    below = wrap_paragraphs(parse_narration(lesson), SUBTITLE_SIZE, PAGE_WIDTH)
-    below[:1] = [row._replace(gap=SUBTITLE_SIZE) for row in below[:1]]
-    for rows in paginate([above, heading, below], PAGE_HEIGHT):
-        text = place_rows(rows, PAGE_MARGIN, (HEIGHT - measure_height(rows)) * 9 // 20)
-        yield Slide(title, [Band(0, HEIGHT, "narration"), Band(0, 10, "rule"), *text])
+def _check_week(file: CourseFile, week: int) -> None:
+    weeks = len(file.course.week)
+    if not weeks:
+        raise BadInput(f"the course {file.path.stem} has no weeks; leave out --week")
+    if not 1 <= week <= weeks:
+        counted = format_count(weeks, "week")
+        raise BadInput(f"there is no week {week}; the course {file.path.stem} has {counted}")
 
 
-def _draw_conclusion(
-    title: str, paragraphs: Sequence[Line], runs: Sequence[Snapshot]
-) -> Iterator[Slide]:
-    """Show the conclusion above the protocol's last picture, if there is room for all of that."""
-    rows, run = wrap_paragraphs(paragraphs, SUBTITLE_SIZE, PAGE_WIDTH), runs[0]
-    top = PAGE_TOP + measure_height(rows) + MARGIN
-    pictures = list_pictures(run._replace(before=run.track.start))
-    telling = any(now != then or isinstance(now, Network) for now, then in pictures)
-    if telling and not runs[1:] and top < HEIGHT // 2:
-        figure = draw_picture(run._replace(before=run.state), top, HEIGHT - MARGIN)
-        if not figure.remarks:
-            text = place_rows(rows, PAGE_MARGIN, PAGE_TOP)
-            elements = [*draw_heading(title, "conclusion"), *text, *figure.elements]
-            return iter([Slide(title, elements, figure)])
-    return _draw_page(title, "conclusion", paragraphs)
+def _make_body(title: str, frames: Sequence[Frame], rules: LessonRules) -> Iterator[Page]:
+    """Yield the pages of the steps, with the rules after the step at which they are due."""
+    waiting = [page for sheet in rules.list_introduced() for page in _make_rules_pages(sheet)]
+    if not rules.due:
+        yield from waiting
+        waiting = []
+    for frame, following in zip(frames, [*frames[1:], None], strict=True):
+        yield from make_step_pages(title, frame, following)
+        if frame.done >= rules.due:
+            yield from waiting
+            waiting = []
 
 
-def _draw_page(title: str, place: str, paragraphs: Sequence[Line]) -> Iterator[Slide]:
-    for size in PAGE_SIZES:
-        blocks = [wrap_paragraphs([each], size, PAGE_WIDTH) for each in paragraphs]
-        blocks = [[row._replace(gap=2 * row.gap) for row in block] for block in blocks]
-        pages = paginate(blocks, PAGE_HEIGHT)
-        if len(pages) == 1:
-            break
-    for n, rows in enumerate(pages):
-        top = PAGE_TOP + ((PAGE_HEIGHT - measure_height(rows)) // 3 if len(pages) == 1 else 0)
-        heading = draw_heading(title, f"{place} · continued" if n else place)
-        yield Slide(title, [*heading, *place_rows(rows, PAGE_MARGIN, top)])
+def _make_rules_pages(sheet: RuleSheet) -> list[Page]:
+    lines = [style_prose(sheet.rules.preamble)] if sheet.rules.preamble else []
+    lines += [line(f"{n}. ", *style_prose(rule)) for n, rule in enumerate(sheet.rules.items, 1)]
+    lines += [line(("! ", "warn"), *style_prose(each)) for each in sheet.departures]
+    return make_text_pages(f"Rules: {sheet.title}", "", [*map(Paragraph, lines)])

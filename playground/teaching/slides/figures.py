@@ -10,6 +10,7 @@ from itertools import pairwise
 from math import inf
 
 from playground.protocol.pictures import Drawing, Table, Timeline
+from playground.teaching.slides.geometry import trace_line
 from playground.teaching.slides.prose import measure, shorten
 from playground.teaching.slides.slide import (
     GRID_FONTS,
@@ -22,7 +23,6 @@ from playground.teaching.slides.slide import (
     GridFont,
     Shape,
     Text,
-    trace_line,
 )
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.tables import draw_table, measure_padding, measure_row
@@ -150,9 +150,9 @@ def _draw_timeline(run: Snapshot, pictures: Drawings, top: int, bottom: int) -> 
         elements.append(Text(left, baseline, size, name))
         for bar in own:
             a, b = (left + xs[at] * size for at in bars[bar])
-            path = trace_line((b, low), (a, low), (a, high), (b, high))
+            path = trace_line((b, low), (a, low), (a, high), (b, high), closed=bar.end is not None)
             fill = "alarm" if bar.mark == "bad" else "card"
-            elements.append(Shape("bar", path + ("" if bar.end is None else "z"), "wire", fill, 2))
+            elements.append(Shape("bar", path, "wire", fill, 2))
             elements.append(Text(round(a + size / 2), baseline, size, texts[bar]))
         y += 2 * size
     return Figure([*elements, *_place_note(notes, y)])

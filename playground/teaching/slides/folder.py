@@ -14,7 +14,8 @@ from importlib.resources import files
 from pathlib import Path
 from string import Template
 
-from playground.teaching.slides.slide import Slide
+from playground.teaching.slides.compose import compose
+from playground.teaching.slides.page import Page
 from playground.teaching.slides.svg import render
 from playground.text.encodings import try_read_text
 from playground.text.errors import BadInput
@@ -27,16 +28,16 @@ _SLIDE_NAME = re.compile(r"slide-\d{3,}\.svg")
 _SIGNATURE = "<!-- playground slides "
 
 
-def write_slides(slides: Sequence[Slide], folder: Path, force: bool = False) -> None:
+def write_slides(pages: Sequence[Page], folder: Path, force: bool = False) -> None:
     """Write the slides, and delete those that remain from an earlier export.
 
     Raises BadInput, and changes nothing, if that fails or, without `force`, would destroy the
     user's work.
     """
-    pictures = [*map(render, slides)]
-    digits = max(len(str(len(slides))), 3)
+    pictures = [render(compose(page)) for page in pages]
+    digits = max(len(str(len(pages))), 3)
     contents = {folder / f"slide-{n:0{digits}}.svg": svg for n, svg in enumerate(pictures, 1)}
-    contents[folder / INDEX_NAME] = _render_index(slides[0].title, pictures)
+    contents[folder / INDEX_NAME] = _render_index(pages[0].title, pictures)
     try:
         if folder.exists() and not folder.is_dir():
             raise BadInput(f"{folder} is not a folder; slides need one, such as -o slides")

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from playground.catalog.comparison import ComparisonStep
 from playground.catalog.parts import Numbering, Until
 from playground.catalog.scenario import FigureName, Question, Scenario, ScenarioStep
 from playground.session.outlook import STUCK
@@ -14,7 +12,7 @@ from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.grading.challenge import Task
-from playground.teaching.slides.lane_overview import VerdictRows, tabulate_verdicts
+from playground.teaching.slides.lane_overview import VerdictRows
 from playground.teaching.slides.narration import parse_narration
 from playground.teaching.slides.snapshots import Recorder, ScriptStep, Snapshot
 from playground.text.english import format_count
@@ -27,22 +25,22 @@ from playground.why import Explanation, explain
 MAX_UNNARRATED_STEPS = 300
 """The most steps of a script without any narration, each of which gets a slide."""
 
-MAX_NAMED_LANES = 2
-"""Narration that names more lanes than this is about the comparison as a whole."""
-
 
 class Frame(NamedTuple):
     """A narrated step.
 
     place     its position in the script, such as "3 of 8"
+    done      the same, as the number of the script's tables that have been played
     runs      one for a scenario, and one for each lane of a comparison
     featured  the indexes of those that get `figures` of their own
     table     the verdicts of a comparison
     unmet     the expectations that failed since the previous frame
+    notes     the private notes of the steps since the previous frame
     failures  at the end of a lesson, the explanation of each run that has failed
     """
 
     place: str
+    done: int
     narration: list[Line]
     question: Question | None
     runs: list[Snapshot]
@@ -50,7 +48,12 @@ class Frame(NamedTuple):
     figures: Sequence[FigureName] = ()
     table: VerdictRows = ()
     unmet: Sequence[str] = ()
+    notes: Sequence[Line] = ()
     failures: Sequence[tuple[Snapshot, Explanation]] = ()
+
+    @property
+    def is_comparison(self) -> bool:
+        return bool(self.runs[0].name)
 
 
 def follow(script: Playback | SideBySide) -> list[Recorder]:
@@ -93,7 +96,7 @@ def check_figures(script: Playback | SideBySide) -> None:
         if unknown := [name for name in step.fields or () if name not in known]:
             where = script.file.place("step", number, "fields")
             raise BadInput(describe_unknown("field", unknown[0], known), where)
-        if "picture" in _list_figures(step) and not pictured:
+        if "picture" in list_figures(step) and not pictured:
             where = script.file.place("step", number, "figure")
             raise BadInput('the protocol has no picture; choose "diagram" or "stage"', where)
 
@@ -102,68 +105,32 @@ def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
     """Play a scenario up to step `until`. A challenge stops at its task. Raises BadInput."""
     script, [recorder] = playback.scenario, follow(playback)
     steps, hues = script.step, recorder.hues
-    shown = _choose_steps(steps, playback.numbering, until)
+    shown = choose_steps(steps, playback.numbering, until)
     rules = _describe_challenge(playback)
     unmet: list[str] = []
     if not shown:
-        yield Frame("", rules, None, [recorder.take(ScenarioStep(), {}, last=True)])
+        yield Frame("", 0, rules, None, [recorder.take(ScenarioStep(), {}, last=True)])
     last = max(shown, default=0)
     for number, step, _, expectations in playback.play(until):
-        unmet += _describe_unmet(expectations)
+        unmet += describe_unmet(expectations)
         if number == len(steps):
-            unmet += _describe_unmet(playback.end())
+            unmet += describe_unmet(playback.end())
         recorder.choose_fields(step.fields)
         if number in shown:
             expected = {**script.end, **step.expect} if number == len(steps) else step.expect
             run = recorder.take(step, expected, number == last)
-            narration = _narrate(step, hues) or _describe_commands(step, run)
+            narration = narrate(step, hues) or describe_commands(step, run)
             concludes = number == last and playback.over and not script.challenge
-            failures = [*_explain_expected(run, _list_tables(script))] if concludes else []
-            frame = Frame(playback.place, [*narration, *rules], step.ask, [run], unmet=unmet)
-            yield frame._replace(figures=_list_figures(step), failures=failures)
+            failures = [*explain_expected(run, _list_tables(script))] if concludes else []
+            frame = Frame(
+                playback.place, number, [*narration, *rules], step.ask, [run], unmet=unmet
+            )
+            notes = collect_notes(steps, shown, number)
+            yield frame._replace(figures=list_figures(step), notes=notes, failures=failures)
             unmet = unmet if number == last else []  # the last frame also reports on the tail
 
 
-def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]:
-    """Play a comparison up to step `until`. Raises BadInput."""
-    recorders = dict(zip(lanes.sessions, follow(lanes), strict=True))
-    steps, hues = lanes.comparison.step, recorders[lanes.lanes[0].name].hues
-    shown = _choose_steps(steps, lanes.numbering, until)
-    last = max(shown, default=0)
-    unmet: list[str] = []
-    if not shown:
-        runs = [recorder.take(ScenarioStep(), {}) for recorder in recorders.values()]
-        yield Frame("", [], None, runs, (), table=tabulate_verdicts(lanes))
-    for row in lanes.play(until):
-        step = steps[row.number - 1]
-        checked = [*row.expectations, *(lanes.end() if row.number == len(steps) else ())]
-        unmet += [f"{name}: {text}" for name, e in checked for text in _describe_unmet([e])]
-        for recorder in recorders.values():
-            recorder.choose_fields(step.fields)
-        if row.number not in shown:
-            continue
-        narration = _narrate(step, hues) or _describe_commands(step)
-        narration += [
-            line((f"{name} refused: {why}", "warn"))
-            for name, summary in row.views.items()
-            for why in summary.refused
-        ]
-        runs = [
-            r.take(step, step.expect.get(n, {}), row.number == last) for n, r in recorders.items()
-        ]
-        failures = [
-            failure
-            for run, lane in zip(runs, lanes.lanes, strict=True)
-            if row.number == last and lanes.over
-            for failure in _explain_expected(run, lanes.list_expectations(lane))
-        ]
-        featured, table = _choose_lanes(step, runs), tabulate_verdicts(lanes)
-        frame = Frame(lanes.place, narration, step.ask, runs, featured, table=table, unmet=unmet)
-        yield frame._replace(figures=_list_figures(step), failures=failures)
-        unmet = unmet if row.number == last else []
-
-
-def _choose_steps(
+def choose_steps(
     steps: Sequence[ScriptStep], numbering: Numbering, until: Until | None
 ) -> set[int]:
     """Return the numbers of the steps that get a slide: those with narration, and the last.
@@ -182,28 +149,19 @@ def _choose_steps(
     return {*range(1, len(steps) + 1)}
 
 
-def _list_figures(step: ScriptStep) -> Sequence[FigureName]:
+def collect_notes(steps: Sequence[ScriptStep], shown: Collection[int], number: int) -> list[Line]:
+    """Return the notes of a step, after those of the steps before it that get no slide."""
+    first = number
+    while first > 1 and first - 1 not in shown:
+        first -= 1
+    return [each for step in steps[first - 1 : number] for each in parse_narration(step.notes)]
+
+
+def list_figures(step: ScriptStep) -> Sequence[FigureName]:
     return [step.figure] if isinstance(step.figure, str) else [*dict.fromkeys(step.figure or ())]
 
 
-def _choose_lanes(step: ComparisonStep, runs: Sequence[Snapshot]) -> list[int]:
-    """Return the lanes that a step chooses, or else the active ones that its narration names."""
-    names = [run.name for run in runs]
-    if step.lanes is not None:
-        return [names.index(name) for name in dict.fromkeys(step.lanes) if name in names]
-    said = " ".join(step.say.split())
-    named: list[int] = []
-    for name in sorted(names, key=len, reverse=True):  # "Paxos Commit" does not name "Paxos"
-        short = re.escape(re.sub(r"\s*\(.*", "", name) or name)
-        said, count = re.subn(rf"(?<!\w){short}(?!\w)", "", said, flags=re.IGNORECASE)
-        named = sorted([*named, names.index(name)]) if count else named
-    if step.figure and not named:
-        return [*range(len(runs))]
-    active = [n for n in named if runs[n].state is not runs[n].before]
-    return active if len(named) <= MAX_NAMED_LANES else []
-
-
-def _explain_expected(
+def explain_expected(
     run: Snapshot, expected: Iterable[Mapping[str, Any]]
 ) -> Iterator[tuple[Snapshot, Explanation]]:
     """Explain a violation, or else a stuck goal that the script expects."""
@@ -224,11 +182,11 @@ def explain_failure(
         return
 
 
-def _narrate(step: ScriptStep, hues: Hues) -> list[Line]:
+def narrate(step: ScriptStep, hues: Hues) -> list[Line]:
     return [hues.paint(paragraph, prose=True) for paragraph in parse_narration(step.say)]
 
 
-def _describe_commands(step: ScriptStep, run: Snapshot | None = None) -> list[Line]:
+def describe_commands(step: ScriptStep, run: Snapshot | None = None) -> list[Line]:
     """Return the text for a step without narration."""
     if step.ask:
         return []
@@ -247,7 +205,7 @@ def _describe_challenge(playback: Playback) -> list[Line]:
     return [line(*goal, (".  Par: ", "key"), f"{format_count(task.challenge.par, 'move')}.")]
 
 
-def _describe_unmet(expectations: Iterable[Expectation]) -> list[str]:
+def describe_unmet(expectations: Iterable[Expectation]) -> list[str]:
     return [
         f"expected {e.subject} = {e.expected}, but got {e.got}" for e in expectations if not e.ok
     ]

@@ -17,11 +17,11 @@ _LAST_CLAUSE = re.compile(r"[,;] (?:and|so|then)(?: then)? $")
 
 def parse_narration(text: str) -> list[Line]:
     """Return the paragraphs of Markdown, without those that only tell the user to press a key."""
-    pairs = ((cells, drop_key_hints(cells)) for cells in parse_paragraphs(text))
+    pairs = ((cells, drop_instructions(cells)) for cells in parse_paragraphs(text))
     return [rest for cells, rest in pairs if rest == cells or plain_text(rest).strip()]
 
 
-def drop_key_hints(cells: Line) -> Line:
+def drop_instructions(cells: Line) -> Line:
     """Remove each sentence that names a key to press, or only its last clause if that does."""
     masked = "".join(
         words if tag != "code" else ("\0" if _KEY.fullmatch(words) else "X") * len(words)

@@ -47,6 +47,9 @@ BOLD_WIDTHS = {
 
 LINE_SPACING, PARAGRAPH_SPACING = 1.3, 0.35
 
+MAX_INDENT = 3
+"""The widest mark of a list item, in units of the font size."""
+
 _ITEM_MARK = re.compile(rf"({BULLET}|\d{{1,3}}[.)]) ")
 _WORD = re.compile(r"\s*(?:[\u2e80-\u9fff][、。\uff0c]?|[^\s\u2e80-\u9fff]+)")
 """A unit of wrapping. Chinese and Japanese may break after any character."""
@@ -126,27 +129,29 @@ def wrap_paragraphs(paragraphs: Iterable[Line], size: int, room: int = TEXT_WIDT
             cells = (*head, *slice_line(cells, mark.end(), len(plain_text(cells))))
             indent = round(measure(head, size))
         gap = 0 if is_code else round(size * PARAGRAPH_SPACING)
-        first, *rest = _break_lines(cells, size, room, indent)
+        breaks = _find_breaks(cells, size, room, indent)
+        first, *rest = (slice_line(cells, start, end) for start, end in breaks)
         rows += [Row(first, size, gap=gap), *(Row(each, size, indent) for each in rest)]
     return rows
 
 
-def _break_lines(cells: Line, size: int, room: int, indent: int) -> Iterator[Line]:
+def _find_breaks(cells: Line, size: int, room: int, indent: int) -> Iterator[tuple[int, int]]:
+    """Yield the start and the end of each row, as indexes of the text."""
     whole = plain_text(cells)
     advances = [size * advance for advance in _list_advances(cells)]
     start, used = 0, 0.0
     for word in _WORD.finditer(whole):
         at, needed = word.start(), sum(advances[word.start() : word.end()])
         if at > start and used + needed > room and needed <= room - indent:
-            yield slice_line(cells, start, at)
+            yield start, at
             start = at = word.end() - len(word[0].lstrip())
             used = indent
         for index in range(at, word.end()):  # only a word longer than a line breaks here
             if used + advances[index] > room + 0.01:
-                yield slice_line(cells, start, index)
+                yield start, index
                 start, used = index, indent
             used += advances[index]
-    yield slice_line(cells, start, len(whole.rstrip()))
+    yield start, len(whole.rstrip())
 
 
 def abridge(paragraph: Line, size: int, most: int, room: int = TEXT_WIDTH) -> list[Row]:
@@ -163,15 +168,16 @@ def measure_height(rows: Sequence[Row]) -> int:
     return sum(row.height for row in rows) - (rows[0].gap if rows else 0)
 
 
-def paginate(blocks: Iterable[Sequence[Row]], height: int) -> list[list[Row]]:
-    """Distribute rows over pages. A block is split only if it is taller than a page."""
-    pages: list[list[Row]] = [[]]
-    for block in blocks:
-        for part in [block] if measure_height(block) <= height else ([row] for row in block):
-            if pages[-1] and measure_height([*pages[-1], *part]) > height:
-                pages.append([])
-            pages[-1] += part
-    return pages
+def split_paragraph(paragraph: Line, size: int, room: int, height: int) -> list[Line]:
+    """Return a paragraph in parts that each fit a box, which is one part if it fits as it is."""
+    most = max(height // Row((), size).height, 1)
+    if len(wrap_paragraphs([paragraph], size, room)) <= most:
+        return [paragraph]
+    cells = tuple(merge_cells((make_visible(text), tag) for text, tag in paragraph))
+    # A part may begin with a list item's mark, and then gets an indent.
+    starts = [start for start, _ in _find_breaks(cells, size, room - MAX_INDENT * size, 0)]
+    ends = [*starts[most::most], len(plain_text(cells))]
+    return [slice_line(cells, start, end) for start, end in zip(starts[::most], ends, strict=True)]
 
 
 def place_rows(rows: Sequence[Row], x: int, top: int) -> Iterator[Text]:

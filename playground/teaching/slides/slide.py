@@ -5,11 +5,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from playground.teaching.slides.geometry import Outline
 from playground.text.styled_text import Line
 
 WIDTH, HEIGHT, MARGIN = 1920, 1080, 56
 
 TEXT_WIDTH = WIDTH - 2 * MARGIN
+
+HEADING_HEIGHT = 88
+
+MIN_SIZE = 30
+"""The smallest text that the back of a lecture hall can read."""
 
 
 class GridFont(NamedTuple):
@@ -67,10 +73,10 @@ class Band(NamedTuple):
 
 
 class Shape(NamedTuple):
-    """An SVG path. `name` says what it stands for, and its colours are tags."""
+    """A stroked or filled outline. `name` says what it stands for, and its colours are tags."""
 
     name: str
-    path: str
+    outline: Outline
     stroke: str = ""
     fill: str = ""
     width: float = 3
@@ -101,25 +107,3 @@ class Slide(NamedTuple):
     title: str
     elements: Sequence[Element]
     figure: Figure = Figure(())
-
-
-def trace_line(*points: tuple[float, float]) -> str:
-    return "M" + "L".join(f"{x:.0f} {y:.0f}" for x, y in points)
-
-
-def trace_box(x: float, y: float, width: float, height: float, r: int = 6) -> str:
-    """Return the path of a rectangle whose corners have the radius `r`."""
-    r = int(min(r, width / 2, height / 2))
-    w, h = round(width) - 2 * r, round(height) - 2 * r
-    return (
-        f"M{x + r:.0f} {y:.0f}h{w}q{r} 0 {r} {r}v{h}q0 {r} {-r} {r}"
-        f"h{-w}q{-r} 0 {-r} {-r}v{-h}q0 {-r} {r} {-r}z"
-    )
-
-
-def trace_circle(x: float, y: float, r: int) -> str:
-    return f"M{x - r:.0f} {y:.0f}a{r} {r} 0 1 0 {2 * r} 0a{r} {r} 0 1 0 {-2 * r} 0z"
-
-
-def trace_cross(x: float, y: float, r: int) -> str:
-    return f"M{x - r:.0f} {y - r:.0f}l{2 * r} {2 * r}m0 {-2 * r}l{-2 * r} {2 * r}"

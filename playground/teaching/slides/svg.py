@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from html import escape
 from itertools import groupby
 
+from playground.teaching.slides.geometry import Circle, Cross, Outline, Polyline, Rectangle
 from playground.teaching.slides.prose import BOLD_TAGS, measure
 from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, Shape, Slide, Text
 from playground.teaching.slides.strokes import Point, draw_strokes, is_drawn
@@ -109,7 +110,24 @@ def _render_shape(shape: Shape) -> str:
         style += f' stroke-dasharray="{shape.dashes}"'
     if shape.faded:
         style += ' opacity="0.4"'
-    return f'<path class="{shape.name}" d="{shape.path}" {style}/>'
+    return f'<path class="{shape.name}" d="{_trace(shape.outline)}" {style}/>'
+
+
+def _trace(outline: Outline) -> str:
+    match outline:
+        case Polyline(points, closed):
+            return "M" + "L".join(f"{x} {y}" for x, y in points) + ("z" if closed else "")
+        case Rectangle(x, y, width, height, r):
+            across = width - 2 * r
+            down = height - 2 * r
+            return (
+                f"M{x + r} {y}h{across}q{r} 0 {r} {r}v{down}q0 {r} {-r} {r}"
+                f"h{-across}q{-r} 0 {-r} {-r}v{-down}q0 {-r} {r} {-r}z"
+            )
+        case Circle(x, y, r):
+            return f"M{x - r} {y}a{r} {r} 0 1 0 {2 * r} 0a{r} {r} 0 1 0 {-2 * r} 0z"
+        case Cross(x, y, r):
+            return f"M{x - r} {y - r}l{2 * r} {2 * r}m0 {-2 * r}l{-2 * r} {2 * r}"
 
 
 def _style(tag: str) -> str:

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import accumulate
 
+from playground.teaching.slides.geometry import trace_box
 from playground.teaching.slides.prose import LINE_SPACING
-from playground.teaching.slides.slide import Element, Shape, Text, trace_box
+from playground.teaching.slides.slide import Element, Shape, Text
 from playground.text.styled_text import Line, plain_text
 
 TableRow = Sequence[Sequence[Line]]

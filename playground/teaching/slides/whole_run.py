@@ -6,18 +6,14 @@ from playground.catalog.scenario import ScenarioStep
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.slides import figures
+from playground.teaching.slides.compose import wrap_alarms
 from playground.teaching.slides.diagram.drawing import Focus
 from playground.teaching.slides.frames import check_figures, explain_failure, follow, list_steps
 from playground.teaching.slides.prose import abridge, measure_height, place_rows
-from playground.teaching.slides.slide import MARGIN, WIDTH, Band, Element, Slide
+from playground.teaching.slides.slide import MARGIN, MIN_SIZE, WIDTH, Band, Element, Slide
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.svg import render_figure
-from playground.teaching.slides.verdicts import (
-    FOOTER_HEIGHT,
-    describe_alarms,
-    draw_footer,
-    list_verdicts,
-)
+from playground.teaching.slides.verdicts import describe_alarms
 from playground.text.styled_text import line
 
 TITLE_SIZE, PICTURE_SIZE, SPACING = 36, 28, 16
@@ -49,10 +45,14 @@ def _add_run(elements: list[Element], run: Snapshot, y: int) -> int:
     height = 140 + gaps * min(max(560 // max(gaps, 1), 100), 240)
     for page in pages:
         figure = diagram.draw(page, y, y + height, Focus(alone=True))
-        verdicts = list_verdicts(run) if page is pages[-1] else []
-        elements += [*figure.elements, *draw_footer(verdicts, figure.remarks, y + height)]
-        y += height + (FOOTER_HEIGHT if verdicts or figure.remarks else 0) + SPACING
-    if alarms := describe_alarms(run, ()):
+        remarks = (
+            abridge(line((" · ".join(figure.remarks), "dim")), MIN_SIZE, 2)
+            if figure.remarks
+            else []
+        )
+        elements += [*figure.elements, *place_rows(remarks, MARGIN, y + height)]
+        y += height + measure_height(remarks) + SPACING
+    if alarms := wrap_alarms(describe_alarms(run, ())):
         tall = measure_height(alarms) + SPACING
         elements += [Band(y, tall, "alarm"), *place_rows(alarms, MARGIN, y + SPACING // 2)]
         y += tall + SPACING

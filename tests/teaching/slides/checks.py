@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
+from functools import cached_property
 from itertools import combinations
 from pathlib import Path
 from typing import Any
@@ -12,7 +12,9 @@ from xml.etree import ElementTree
 import tomli_w
 
 from playground.catalog import course, courses
+from playground.teaching.slides.compose import compose
 from playground.teaching.slides.deck import Deck, open_script
+from playground.teaching.slides.geometry import Circle, Cross, Polyline
 from playground.teaching.slides.prose import measure
 from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, Shape, Slide, Text
 from playground.teaching.slides.svg import render
@@ -36,8 +38,14 @@ def write_file(path: Path, keys: dict[str, Any]) -> Path:
     return path
 
 
-def make_deck(path: Path, until: int | None = None) -> Deck:
-    deck = Deck()
+class ComposedDeck(Deck):
+    @cached_property
+    def slides(self) -> list[Slide]:
+        return [*map(compose, self.pages)]
+
+
+def make_deck(path: Path, until: int | None = None) -> ComposedDeck:
+    deck = ComposedDeck()
     if courses.exists(str(path)):
         deck.add_course(course.load(path))
     else:
@@ -79,7 +87,14 @@ def list_shapes(slide: Slide, name: str) -> list[Shape]:
 
 def list_points(shape: Shape) -> list[tuple[int, int]]:
     """Return the corners of a line, or the start of any other shape."""
-    return [(int(x), int(y)) for x, y in re.findall(r"[ML](-?\d+) (-?\d+)", shape.path)]
+    match shape.outline:
+        case Polyline(points):
+            return [*points]
+        case Circle(x, y, radius):
+            return [(x - radius, y)]
+        case Cross(x, y, reach):
+            return [(x - reach, y - reach)]
+    return [(shape.outline.x, shape.outline.y)]
 
 
 def is_legible(slide: Slide) -> bool:

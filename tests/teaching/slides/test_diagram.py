@@ -81,8 +81,8 @@ def test_events_keep_their_places_and_only_the_new_ones_stand_out():
     slides = make_deck(scenarios.find("kafka_lost_record")).slides[1:5]
     for earlier, later in pairwise(slides):
         for name in ("event", "delivered", "lost", "crash"):
-            old = {shape.path for shape in list_shapes(earlier, name)}
-            assert {shape.path for shape in list_shapes(later, name) if shape.faded} == old
+            old = {shape.outline for shape in list_shapes(earlier, name)}
+            assert {shape.outline for shape in list_shapes(later, name) if shape.faded} == old
     places = [
         {e.cells: e[:2] for e in s.elements if isinstance(e, Text) and e.centred} for s in slides
     ]
@@ -116,7 +116,7 @@ def _follow(before, after, by):
 
 def test_a_message_in_flight_does_not_betray_its_fate(tmp_path):
     stubs = [
-        [shape.path for shape in list_shapes(tell(tmp_path, [PROPOSE], [then])[0], "in-flight")]
+        [shape.outline for shape in list_shapes(tell(tmp_path, [PROPOSE], [then])[0], "in-flight")]
         for then in ("drop m1", "deliver m1")
     ]
     assert len(stubs[0]) == 3 and stubs[0] == stubs[1]

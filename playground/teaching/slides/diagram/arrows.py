@@ -11,7 +11,8 @@ from playground.teaching.slides.diagram.layout import LOSS_GAP, STUB
 from playground.teaching.slides.diagram.lifelines import Window
 from playground.teaching.slides.diagram.placement import Anchor, Label, Point
 from playground.teaching.slides.diagram.record import Message, Step
-from playground.teaching.slides.slide import Shape, trace_cross, trace_line
+from playground.teaching.slides.geometry import trace_cross, trace_line
+from playground.teaching.slides.slide import Shape
 from playground.text.styled_text import line
 
 UNDER_WAY = ("in flight", "held up")
@@ -85,11 +86,11 @@ def draw_arrow(arrow: Arrow) -> Iterator[Shape]:
         barb = (tip - base) * 6j / HEAD_LENGTH
         head = trace_line(*((each.real, each.imag) for each in (tip, base + barb, base - barb)))
         fill = "paper" if fate in UNDER_WAY else colour
-        yield Shape("head", f"{head}z", colour, fill, width=2, faded=faded)
+        yield Shape("head", head._replace(closed=True), colour, fill, width=2, faded=faded)
     if message.origin in ("forged", "edited"):
         x, y = points[0]
-        diamond = trace_line((x - 13, y), (x, y - 13), (x + 13, y), (x, y + 13))
-        yield Shape("forgery", f"{diamond}z", "bad", "paper", faded=faded)
+        diamond = trace_line((x - 13, y), (x, y - 13), (x + 13, y), (x, y + 13), closed=True)
+        yield Shape("forgery", diamond, "bad", "paper", faded=faded)
 
 
 def label_arrows(arrows: Iterable[Arrow], near: float, cited: Collection[int]) -> Iterator[Label]:

@@ -7,8 +7,9 @@ from collections.abc import Iterator, Sequence
 from playground.session.state import State
 from playground.teaching.slides.diagram.record import find_operation
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, Wording
+from playground.teaching.slides.geometry import trace_box
 from playground.teaching.slides.prose import measure, shorten
-from playground.teaching.slides.slide import MARGIN, Element, Shape, Text, trace_box
+from playground.teaching.slides.slide import MARGIN, Element, Shape, Text
 from playground.text.styled_text import Line, line, make_visible
 from playground.views.view import NodeView, event_text
 

@@ -48,17 +48,8 @@ from playground.teaching.slides.diagram.placement import (
 from playground.teaching.slides.diagram.record import Step
 from playground.teaching.slides.diagram.summary import Beat, count_kinds, list_words
 from playground.teaching.slides.diagram.wording import Wording
-from playground.teaching.slides.slide import (
-    MARGIN,
-    WIDTH,
-    Element,
-    Figure,
-    Shape,
-    trace_box,
-    trace_circle,
-    trace_cross,
-    trace_line,
-)
+from playground.teaching.slides.geometry import trace_box, trace_circle, trace_cross, trace_line
+from playground.teaching.slides.slide import MARGIN, WIDTH, Element, Figure, Shape
 from playground.text.english import format_count
 from playground.text.styled_text import line
 from playground.views.hues import Hues

@@ -10,7 +10,8 @@ from playground.core import World
 from playground.protocol import Pid
 from playground.teaching.slides.diagram.placement import Box
 from playground.teaching.slides.diagram.record import Mode, Step, find_mode
-from playground.teaching.slides.slide import Shape, trace_line
+from playground.teaching.slides.geometry import trace_line, trace_zigzag
+from playground.teaching.slides.slide import Shape
 from playground.views.partitions import partition_of
 from playground.views.view import node_view
 
@@ -67,7 +68,7 @@ def _draw_stretch(mode: Mode, left: float, right: float, now: float, y: int) -> 
         yield Shape("traitor", band, "traitor", width=20, dashes="7 5")
     elif mode == "waits":
         sides = trace_line((now, y - 9), (left, y - 9), (left, y + 9), (now, y + 9))
-        yield Shape("request", sides + ("z" if right < now else ""), "message", width=2)
+        yield Shape("request", sides._replace(closed=right < now), "message", width=2)
     whole = trace_line((left, y), (right, y))
     name, dashes = ("down", "2 10") if mode == "down" else ("lifeline", "")
     yield Shape(name, whole, "wire", dashes=dashes)
@@ -80,5 +81,4 @@ def draw_partitions(window: Window, steps: Sequence[Step]) -> Iterator[Shape]:
     changes += [(max(window.to_x(step.x or 0), left), step.state.world) for step in moments]
     for (a, world), (b, _) in pairwise([*changes, (right, changes[-1][1])]):
         for y in window.list_walls(world) if b - a > 18 else ():
-            zigzag = f"M{a:.0f} {y + 4:.0f}" + "l9-8l9 8" * int((b - a) / 18)
-            yield Shape("partition", zigzag, "bad")
+            yield Shape("partition", trace_zigzag((a, y), (b, y)), "bad")

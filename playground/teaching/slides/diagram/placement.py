@@ -12,8 +12,9 @@ from typing import NamedTuple
 
 from playground.teaching.slides.diagram.layout import measure_label
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE
+from playground.teaching.slides.geometry import trace_box
 from playground.teaching.slides.prose import measure
-from playground.teaching.slides.slide import Element, Shape, Text, trace_box
+from playground.teaching.slides.slide import Element, Shape, Text
 from playground.text.styled_text import Line, line
 
 Point = tuple[float, float]

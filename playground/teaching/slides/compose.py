@@ -1,0 +1,127 @@
+"""Places a page on a slide: a heading, a figure, the failing verdicts and the text."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import groupby
+
+from playground.teaching.slides.page import Page, Paragraph
+from playground.teaching.slides.prose import (
+    Row,
+    abridge,
+    measure,
+    measure_height,
+    place_rows,
+    space_out,
+    wrap_paragraphs,
+)
+from playground.teaching.slides.slide import (
+    HEADING_HEIGHT,
+    HEIGHT,
+    MARGIN,
+    MIN_SIZE,
+    TEXT_WIDTH,
+    WIDTH,
+    Band,
+    Element,
+    Slide,
+    Text,
+)
+from playground.teaching.slides.text_page import PAGE_MARGIN, PAGE_WIDTH, draw_blocks
+from playground.text.styled_text import Line, line
+
+HEADING_SIZES = (40, 34, MIN_SIZE)
+
+TITLE_SIZE = 76
+CAPTION_SIZE = 32
+ALARM_SIZE = MIN_SIZE
+
+TEXT_PADDING = 14
+ALARM_PADDING = 6
+
+NARRATION_WIDTH = TEXT_WIDTH - 40
+"""It leaves room for a slightly wider font, which not every viewer can condense."""
+
+MAX_CHOICES_PER_ROW = 8
+
+
+def compose(page: Page) -> Slide:
+    """Return the slide of a page."""
+    if page.kind == "figure":
+        body = [*page.figure.elements, *_draw_below_figure(page)]
+    elif page.kind == "text":
+        body = [*draw_blocks(page), *page.figure.elements]
+    else:
+        return Slide(page.title, [*_draw_title(page)])
+    name = f"{page.title} ({page.place})" if page.place else page.title
+    return Slide(name, [*draw_heading(page.title, page.place), *body], page.figure)
+
+
+def draw_heading(title: str, place: str) -> Iterator[Element]:
+    """Yield a slide's title, and at the right its position."""
+    right = line((place, "dim"))
+    x = WIDTH - MARGIN - round(measure(right, MIN_SIZE))
+    cells = line((" ".join(title.split()), "title"))
+    room = x - MARGIN - 2 * HEADING_SIZES[0]
+    size = next((each for each in HEADING_SIZES if measure(cells, each) <= room), MIN_SIZE)
+    yield Band(0, 10, "rule")
+    for row in abridge(cells, size, 1, room):
+        yield Text(MARGIN, HEADING_HEIGHT - 22, size, row.cells)
+    if place:
+        yield Text(x, HEADING_HEIGHT - 24, MIN_SIZE, right)
+
+
+def wrap_title(title: str, caption: str) -> list[Row]:
+    """Return the rows of a title page that stand above its text."""
+    above = abridge(line((caption, "dim")), CAPTION_SIZE, 3, PAGE_WIDTH) if caption else []
+    return [*above, *abridge(line((" ".join(title.split()), "title")), TITLE_SIZE, 4, PAGE_WIDTH)]
+
+
+def _draw_title(page: Page) -> Iterator[Element]:
+    below = wrap_paragraphs((each.cells for each in page.paragraphs), page.size, PAGE_WIDTH)
+    below[:1] = [row._replace(gap=page.size) for row in below[:1]]
+    rows = [*wrap_title(page.title, page.place), *below]
+    yield Band(0, HEIGHT, "narration")
+    yield Band(0, 10, "rule")
+    yield from place_rows(rows, PAGE_MARGIN, (HEIGHT - measure_height(rows)) * 9 // 20)
+
+
+def _draw_below_figure(page: Page) -> Iterator[Element]:
+    alarm_height = measure_alarms(page.alarms)
+    if page.alarms:
+        is_bad = any(tag == "bad" for alarm in page.alarms for _, tag in alarm)
+        yield Band(page.bottom, alarm_height, "alarm" if is_bad else "card")
+        yield from place_rows(wrap_alarms(page.alarms), MARGIN, page.bottom + ALARM_PADDING)
+    top = page.bottom + alarm_height
+    if page.text:
+        yield Band(top, HEIGHT - top, "narration")
+        rows = wrap_narration(page.paragraphs, page.size)
+        yield from place_rows(rows, MARGIN, top + TEXT_PADDING)
+
+
+def wrap_alarms(alarms: Sequence[Line]) -> list[Row]:
+    return [row._replace(gap=0) for alarm in alarms for row in abridge(alarm, ALARM_SIZE, 2)]
+
+
+def measure_alarms(alarms: Sequence[Line]) -> int:
+    """Return the height of the band of failing verdicts."""
+    return measure_height(wrap_alarms(alarms)) + 2 * ALARM_PADDING if alarms else 0
+
+
+def wrap_narration(paragraphs: Sequence[Paragraph], size: int) -> list[Row]:
+    return wrap_paragraphs(pack_choices(paragraphs, size), size, NARRATION_WIDTH)
+
+
+def pack_choices(paragraphs: Sequence[Paragraph], size: int) -> Iterator[Line]:
+    """Yield the lines of the text under a figure. As many choices share a line as fit."""
+    for role, group in groupby(paragraphs, lambda each: each.role):
+        lines = [each.cells for each in group]
+        yield from _share_lines(lines, size) if role == "choice" else lines
+
+
+def _share_lines(choices: list[Line], size: int) -> list[Line]:
+    for count in range(min(len(choices), MAX_CHOICES_PER_ROW), 1, -1):
+        rows = [space_out(choices[n : n + count], 6) for n in range(0, len(choices), count)]
+        if all(measure(row, size) < NARRATION_WIDTH for row in rows):
+            return rows
+    return choices

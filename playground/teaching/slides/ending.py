@@ -1,0 +1,46 @@
+"""The last pages of a lesson: the protocol's picture, and the whole run with the conclusion."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from playground.protocol.pictures import Network
+from playground.teaching.slides.figure_page import divide_text, make_figure_page
+from playground.teaching.slides.figures import list_pictures
+from playground.teaching.slides.frames import Frame
+from playground.teaching.slides.lane_shots import shoot_last_lanes
+from playground.teaching.slides.narration import parse_narration
+from playground.teaching.slides.page import Page, Paragraph
+from playground.teaching.slides.shots import Shot, shoot
+from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.slides.text_page import make_text_pages
+
+
+def make_ending(title: str, last: Frame, conclusion: str) -> list[Page]:
+    """Return the pages after a script's last step."""
+    run = last.runs[0]
+    lines = parse_narration(conclusion)
+    text = [Paragraph(run.track.hues.paint(cells, prose=True)) for cells in lines]
+    if last.is_comparison:
+        return _conclude(title, shoot_last_lanes(last), text) if text else []
+    if not run.state.step:
+        return make_text_pages(title, "conclusion", text) if text else []
+    settled = run._replace(before=run.state, known=run.verdicts)
+    pages = [] if "picture" in last.figures else _show_picture(title, settled)
+    [whole] = shoot(settled, ["run"], asking=False)
+    return [*pages, *_conclude(title, whole, text)]
+
+
+def _conclude(title: str, shot: Shot, text: Sequence[Paragraph]) -> list[Page]:
+    place = "conclusion" if text else "whole run"
+    return [make_figure_page(title, place, shot, part) for part in divide_text(text)]
+
+
+def _show_picture(title: str, run: Snapshot) -> list[Page]:
+    """Show the protocol's picture, if the run has changed it and all of it fits."""
+    pictures = list_pictures(run._replace(before=run.track.start))
+    if not any(now != then or isinstance(now, Network) for now, then in pictures):
+        return []
+    [shot] = shoot(run, ["picture"], asking=False)
+    page = make_figure_page(title, "final state", shot, ())
+    return [] if page.figure.remarks else [page]

@@ -1,0 +1,81 @@
+"""A page of lecture material: what all writers get, in place of a script.
+
+A page says what is shown, and fits on one 16:9 slide. Its figure is drawn already. Its text is not
+wrapped, so that each writer can use the paragraphs, lists and tables of its own format.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Literal, NamedTuple
+
+from playground.teaching.slides.slide import Figure
+from playground.text.styled_text import Line
+
+Role = Literal["narration", "question", "choice", "answer"]
+
+PageKind = Literal["course", "week", "lesson", "text", "figure"]
+"""The first three are title pages, each of which begins a section."""
+
+
+class Paragraph(NamedTuple):
+    """A paragraph, a list item with its mark, or a row of code.
+
+    role   an "answer" belongs to the last question before it, and a handout prints it last
+    depth  the number of lists around the list of an item
+    """
+
+    cells: Line
+    role: Role = "narration"
+    depth: int = 0
+
+
+class Table(NamedTuple):
+    """Rows of cells. The first row is the heading."""
+
+    rows: Sequence[Sequence[Line]]
+
+
+class Image(NamedTuple):
+    """A PNG, JPEG or GIF file, with its size in pixels."""
+
+    path: Path
+    description: str
+    width: int
+    height: int
+
+
+Block = Paragraph | Table | Image
+
+
+class Page(NamedTuple):
+    """A page. Only one of the kind "text" has tables and images.
+
+    place   its position, such as "3/8 · question"; on a title page, the caption
+    size    the font size at which its text fits
+    figure  drawn between the heights `top` and `bottom` of a slide
+    alarms  failing verdicts and unmet expectations, which stand between the figure and the text
+    notes   the lecturer's private notes
+    """
+
+    kind: PageKind
+    title: str
+    place: str = ""
+    text: Sequence[Block] = ()
+    size: int = 0
+    figure: Figure = Figure(())
+    top: int = 0
+    bottom: int = 0
+    alarms: Sequence[Line] = ()
+    notes: Sequence[Line] = ()
+
+    @property
+    def paragraphs(self) -> list[Paragraph]:
+        return [block for block in self.text if isinstance(block, Paragraph)]
+
+    @property
+    def speaker_notes(self) -> list[Line]:
+        """The private notes, and then what the figure leaves out."""
+        omitted = "; ".join(self.figure.remarks)
+        return [*self.notes, *([((f"About the figure: {omitted}.", ""),)] if omitted else [])]

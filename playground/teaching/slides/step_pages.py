@@ -1,0 +1,107 @@
+"""The pages of a script's step: its figures with the narration, its question, and the answer.
+
+A step with several figures repeats its narration under each, and text that is too long continues
+under the last. An answer has a page of its own, so that a handout can leave it out.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from playground.catalog.scenario import Question
+from playground.teaching.slides.figure_page import divide_text, make_figure_page
+from playground.teaching.slides.frames import Frame
+from playground.teaching.slides.lane_shots import shoot_lanes
+from playground.teaching.slides.narration import drop_instructions, parse_narration
+from playground.teaching.slides.page import Page, Paragraph
+from playground.teaching.slides.shots import Shot, shoot
+from playground.teaching.slides.snapshots import Snapshot
+from playground.text.styled_text import Line, line, plain_text, style_prose
+
+_NO_PREDICTION = re.compile(r"\b(why|would|could|should|what if)\b", re.IGNORECASE)
+
+
+def make_step_pages(title: str, frame: Frame, following: Frame | None) -> list[Page]:
+    """Return a step's pages. The first has its notes."""
+    shots = _list_shots(frame, asking=frame.question is not None)
+    narration = [*map(Paragraph, frame.narration)]
+    question = _describe_question(frame.question) if frame.question else []
+    pairs = [(shot, divide_text(narration)[0]) for shot in shots[:-1]]
+    pairs += [(shots[-1], text) for text in divide_text(narration, question)]
+    pages = _make_pages(title, frame, pairs, frame.unmet)
+    pages[0] = pages[0]._replace(notes=frame.notes)
+    if frame.question:
+        pages += _make_answer_pages(title, frame, frame.question, following)
+    return pages
+
+
+def _make_answer_pages(
+    title: str, frame: Frame, question: Question, following: Frame | None
+) -> list[Page]:
+    """Explain the answer under the figure that shows it."""
+    if following and _is_prediction(frame, question, following):
+        shots = _list_shots(following, asking=following.question is not None)[-1:]
+    else:
+        shots = _list_shots(frame, asking=False)
+        shots = shots if any(run.paused for run in frame.runs) else shots[-1:]
+    texts = divide_text(_describe_answer(question, frame.runs[0]))
+    pairs = [(shot, texts[0]) for shot in shots[:-1]]
+    pairs += [(shots[-1], text) for text in texts]
+    return _make_pages(title, frame, pairs, frame.unmet)
+
+
+def _make_pages(
+    title: str, frame: Frame, pairs: Sequence[tuple[Shot, list[Paragraph]]], unmet: Sequence[str]
+) -> list[Page]:
+    pages = []
+    for number, (shot, text) in enumerate(pairs):
+        roles = {paragraph.role for paragraph in text}
+        word = next((role for role in ("answer", "question") if role in roles), "")
+        word = word or ("continued" if number else "")
+        place = " · ".join(filter(None, [frame.place, word]))
+        pages.append(make_figure_page(title, place, shot, text, unmet))
+    return pages
+
+
+def _list_shots(frame: Frame, asking: bool) -> list[Shot]:
+    runs = [_withhold(run, frame) if asking else run for run in frame.runs]
+    if frame.is_comparison:
+        return shoot_lanes(frame, runs, asking)
+    return [*shoot(runs[0], frame.figures, asking)]
+
+
+def _withhold(run: Snapshot, frame: Frame) -> Snapshot:
+    """Return a run without the verdicts that might answer a question. What an earlier slide or the
+    narration has revealed stays.
+    """
+    said = " ".join(map(plain_text, frame.narration)).lower()
+    named = [row for row in run.verdicts if "violat" in said and row.caption.lower() in said]
+    known = [r for r in run.verdicts if r in run.known or (r.word == "violated" and r in named)]
+    return run.paused or run._replace(verdicts=known, outside=())
+
+
+def _is_prediction(frame: Frame, question: Question, following: Frame) -> bool:
+    """Check whether a question asks for a prediction, which the next step then plays."""
+    if question.proof or any(run.paused for run in frame.runs):
+        return False
+    moves = any(run.state.step > run.before.step for run in following.runs)
+    supposed = any("Suppose" in plain_text(paragraph) for paragraph in frame.narration)
+    return moves and not supposed and not _NO_PREDICTION.search(question.question)
+
+
+def _style_question(question: Question) -> Line:
+    cells = style_prose(question.question)
+    return tuple((text, tag or "title") for text, tag in drop_instructions(cells) or cells)
+
+
+def _describe_question(question: Question) -> list[Paragraph]:
+    choices = [line((f"({n}) ", "key"), choice) for n, choice in enumerate(question.choices, 1)]
+    asked = Paragraph(_style_question(question), "question")
+    return [asked, *(Paragraph(cells, "choice") for cells in choices)]
+
+
+def _describe_answer(question: Question, run: Snapshot) -> list[Paragraph]:
+    answer = line(*_style_question(question), "  ", (f"✓ {question.answer}", "right"))
+    why = [run.track.hues.paint(each, prose=True) for each in parse_narration(question.why)]
+    return [Paragraph(cells, "answer") for cells in (answer, *why)]
