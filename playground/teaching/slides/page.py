@@ -52,7 +52,7 @@ Block = Paragraph | Table | Image
 class Page(NamedTuple):
     """A page. Only one of the kind "text" has tables and images.
 
-    place   its position, such as "3/8 · question"; on a title page, the caption
+    place   its position, such as "3 of 8 · question"; on a title page, the caption
     size    the font size at which its text fits
     figure  drawn between the heights `top` and `bottom` of a slide
     alarms  failing verdicts and unmet expectations, which stand between the figure and the text
