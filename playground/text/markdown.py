@@ -9,10 +9,8 @@ from __future__ import annotations
 import re
 from itertools import pairwise
 
+from playground.text.blocks import BULLET, Paragraph, embolden
 from playground.text.styled_text import Line, line, make_visible, style_prose
-
-BULLET = "·"
-"""The bullet of list items. The large font has a glyph for it too."""
 
 _HEADING = re.compile(r"#{1,6}\s+(.*?)\s*#*")
 _ITEM = re.compile(r"([-*+]|\d{1,3}[.)])\s+(.*)")
@@ -21,7 +19,12 @@ _FENCE = ("```", "~~~")
 
 def parse_paragraphs(text: str) -> list[Line]:
     """Return a line for each paragraph, heading, list item and row of fenced code."""
-    lines: list[Line] = []
+    return [paragraph.marked_cells for paragraph in read_paragraphs(text)]
+
+
+def read_paragraphs(text: str) -> list[Paragraph]:
+    """Return the paragraphs, headings, list items and rows of fenced code."""
+    paragraphs: list[Paragraph] = []
     code = False
     part: list[str] = []
     for row, after in pairwise([*text.splitlines(), ""]):
@@ -29,27 +32,30 @@ def parse_paragraphs(text: str) -> list[Line]:
         if bare.startswith(_FENCE):
             code = not code
         elif code:
-            lines.append(line((make_visible(row), "code")))
+            paragraphs.append(Paragraph(line((make_visible(row), "code")), form="code"))
         elif heading := _HEADING.fullmatch(bare):
-            lines.append(
-                line(*((words, tag or "strong") for words, tag in style_prose(heading[1])))
-            )
+            paragraphs.append(Paragraph(embolden(style_prose(heading[1])), form="heading"))
         elif bare:
             part.append(bare)
             broken = row.endswith(("  ", "\\"))
             if broken or _ends_paragraph(after.strip(), item=_ITEM.match(part[0]) is not None):
-                lines.append(style_prose(_join_rows(part)))
+                paragraphs.append(_join_rows(part))
                 part = []
-    return lines
+    return paragraphs
 
 
-def _join_rows(rows: list[str]) -> str:
+def _join_rows(rows: list[str]) -> Paragraph:
     """Join the source rows of a paragraph or list item."""
     if rows[0].startswith("> "):  # quoted
         rows = [row.removeprefix("> ") for row in rows]
     joined = " ".join(rows).removesuffix("\\")
     item = _ITEM.fullmatch(joined)
-    return f"{BULLET} {item.group(2)}" if item and not joined[0].isdigit() else joined
+    if item is None:
+        return Paragraph(style_prose(joined))
+    mark, words = item.groups()
+    if mark[0].isdigit():
+        return Paragraph(style_prose(words), mark=mark, number=int(mark[:-1]))
+    return Paragraph(style_prose(words), mark=BULLET)
 
 
 def _ends_paragraph(row: str, item: bool) -> bool:

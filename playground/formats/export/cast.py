@@ -11,7 +11,8 @@ from collections.abc import Iterator
 from playground.catalog.parts import Until
 from playground.catalog.scenario import Question
 from playground.session.playback.playback import Playback
-from playground.text.markdown import BULLET, parse_paragraphs
+from playground.text.blocks import BULLET
+from playground.text.markdown import parse_paragraphs
 from playground.text.styled_text import (
     Line,
     clip_line,

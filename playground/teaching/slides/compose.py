@@ -78,7 +78,7 @@ def wrap_title(title: str, caption: str) -> list[Row]:
 
 
 def _draw_title(page: Page) -> Iterator[Element]:
-    below = wrap_paragraphs((each.cells for each in page.paragraphs), page.size, PAGE_WIDTH)
+    below = wrap_paragraphs(page.paragraphs, page.size, PAGE_WIDTH)
     below[:1] = [row._replace(gap=page.size) for row in below[:1]]
     rows = [*wrap_title(page.title, page.place), *below]
     yield Band(0, HEIGHT, "narration")
@@ -112,11 +112,14 @@ def wrap_narration(paragraphs: Sequence[Paragraph], size: int) -> list[Row]:
     return wrap_paragraphs(pack_choices(paragraphs, size), size, NARRATION_WIDTH)
 
 
-def pack_choices(paragraphs: Sequence[Paragraph], size: int) -> Iterator[Line]:
-    """Yield the lines of the text under a figure. As many choices share a line as fit."""
+def pack_choices(paragraphs: Sequence[Paragraph], size: int) -> Iterator[Paragraph]:
+    """Yield the paragraphs of the text under a figure. As many choices share a line as fit."""
     for role, group in groupby(paragraphs, lambda each: each.role):
-        lines = [each.cells for each in group]
-        yield from _share_lines(lines, size) if role == "choice" else lines
+        if role == "choice":
+            lines = _share_lines([each.cells for each in group], size)
+            yield from (Paragraph(cells, role) for cells in lines)
+        else:
+            yield from group
 
 
 def _share_lines(choices: list[Line], size: int) -> list[Line]:

@@ -137,7 +137,8 @@ def _make_body(title: str, frames: Sequence[Frame], rules: LessonRules) -> Itera
 
 
 def _make_rules_pages(sheet: RuleSheet) -> list[Page]:
-    lines = [style_prose(sheet.rules.preamble)] if sheet.rules.preamble else []
-    lines += [line(f"{n}. ", *style_prose(rule)) for n, rule in enumerate(sheet.rules.items, 1)]
-    lines += [line(("! ", "warn"), *style_prose(each)) for each in sheet.departures]
-    return make_text_pages(f"Rules: {sheet.title}", "", [*map(Paragraph, lines)])
+    text = [Paragraph(style_prose(sheet.rules.preamble))] if sheet.rules.preamble else []
+    for number, rule in enumerate(sheet.rules.items, 1):
+        text.append(Paragraph(style_prose(rule), mark=f"{number}.", number=number))
+    text += [Paragraph(line(("! ", "warn"), *style_prose(each))) for each in sheet.departures]
+    return make_text_pages(f"Rules: {sheet.title}", "", text)

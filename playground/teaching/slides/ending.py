@@ -9,7 +9,7 @@ from playground.teaching.slides.figure_page import divide_text, make_figure_page
 from playground.teaching.slides.figures import list_pictures
 from playground.teaching.slides.frames import Frame
 from playground.teaching.slides.lane_shots import shoot_last_lanes
-from playground.teaching.slides.narration import parse_narration
+from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.shots import Shot, shoot
 from playground.teaching.slides.snapshots import Snapshot
@@ -19,8 +19,7 @@ from playground.teaching.slides.text_page import make_text_pages
 def make_ending(title: str, last: Frame, conclusion: str) -> list[Page]:
     """Return the pages after a script's last step."""
     run = last.runs[0]
-    lines = parse_narration(conclusion)
-    text = [Paragraph(run.track.hues.paint(cells, prose=True)) for cells in lines]
+    text = read_narration(conclusion, run.track.hues)
     if last.is_comparison:
         return _conclude(title, shoot_last_lanes(last), text) if text else []
     if not run.state.step:

@@ -63,8 +63,7 @@ def divide_text(
 
 
 def _split(paragraph: Paragraph) -> list[Paragraph]:
-    parts = split_paragraph(paragraph.cells, MIN_SIZE, NARRATION_WIDTH, MAX_TEXT_HEIGHT)
-    return [paragraph._replace(cells=cells) for cells in parts]
+    return split_paragraph(paragraph, MIN_SIZE, NARRATION_WIDTH, MAX_TEXT_HEIGHT)
 
 
 def _measure(text: Sequence[Paragraph], size: int) -> int:

@@ -14,7 +14,9 @@ from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.grading.challenge import Task
 from playground.teaching.slides.lane_overview import VerdictRows
 from playground.teaching.slides.narration import parse_narration
+from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.snapshots import Recorder, ScriptStep, Snapshot
+from playground.text.blocks import Paragraph
 from playground.text.english import format_count
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.styled_text import Line, line
@@ -41,7 +43,7 @@ class Frame(NamedTuple):
 
     place: str
     done: int
-    narration: list[Line]
+    narration: Sequence[Paragraph | Line]
     question: Question | None
     runs: list[Snapshot]
     featured: Sequence[int] = (0,)
@@ -182,11 +184,11 @@ def explain_failure(
         return
 
 
-def narrate(step: ScriptStep, hues: Hues) -> list[Line]:
-    return [hues.paint(paragraph, prose=True) for paragraph in parse_narration(step.say)]
+def narrate(step: ScriptStep, hues: Hues) -> list[Paragraph | Line]:
+    return [*read_narration(step.say, hues)]
 
 
-def describe_commands(step: ScriptStep, run: Snapshot | None = None) -> list[Line]:
+def describe_commands(step: ScriptStep, run: Snapshot | None = None) -> list[Paragraph | Line]:
     """Return the text for a step without narration."""
     if step.ask:
         return []

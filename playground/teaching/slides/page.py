@@ -7,46 +7,16 @@ wrapped, so that each writer can use the paragraphs, lists and tables of its own
 from __future__ import annotations
 
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Literal, NamedTuple
 
 from playground.teaching.slides.slide import Figure
+from playground.text.blocks import Block, Image, Paragraph, Role, Table
 from playground.text.styled_text import Line
 
-Role = Literal["narration", "question", "choice", "answer"]
+__all__ = ["Block", "Image", "Page", "PageKind", "Paragraph", "Role", "Table"]
 
 PageKind = Literal["course", "week", "lesson", "text", "figure"]
 """The first three are title pages, each of which begins a section."""
-
-
-class Paragraph(NamedTuple):
-    """A paragraph, a list item with its mark, or a row of code.
-
-    role   an "answer" belongs to the last question before it, and a handout prints it last
-    depth  the number of lists around the list of an item
-    """
-
-    cells: Line
-    role: Role = "narration"
-    depth: int = 0
-
-
-class Table(NamedTuple):
-    """Rows of cells. The first row is the heading."""
-
-    rows: Sequence[Sequence[Line]]
-
-
-class Image(NamedTuple):
-    """A PNG, JPEG or GIF file, with its size in pixels."""
-
-    path: Path
-    description: str
-    width: int
-    height: int
-
-
-Block = Paragraph | Table | Image
 
 
 class Page(NamedTuple):

@@ -13,8 +13,8 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from playground.teaching.slides.slide import TEXT_WIDTH, Text
+from playground.text.blocks import BULLET, Paragraph, as_paragraph, split_tag
 from playground.text.elision import elide_line
-from playground.text.markdown import BULLET
 from playground.text.styled_text import (
     HUES,
     Cell,
@@ -47,10 +47,15 @@ BOLD_WIDTHS = {
 
 LINE_SPACING, PARAGRAPH_SPACING = 1.3, 0.35
 
-MAX_INDENT = 3
-"""The widest mark of a list item, in units of the font size."""
+LIST_INDENT = 1.4
+"""The indent of each level of a list, in units of the font size. It is that of "1." and its gap."""
 
-_ITEM_MARK = re.compile(rf"({BULLET}|\d{{1,3}}[.)]) ")
+MAX_LIST_DEPTH = 6
+"""Deeper items are indented no further, so that their text keeps its room."""
+
+SLIDE_BULLETS = "•–"
+"""The bullets of a list's levels, in turn."""
+
 _WORD = re.compile(r"\s*(?:[\u2e80-\u9fff][、。\uff0c]?|[^\s\u2e80-\u9fff]+)")
 """A unit of wrapping. Chinese and Japanese may break after any character."""
 
@@ -95,8 +100,9 @@ def _measure_cell(cell: Cell) -> float:
 def _list_advances(cells: Iterable[Cell]) -> Iterator[float]:
     """Yield the width of each code point. An emoji's first one has all of it."""
     for text, tag in cells:
+        style, _ = split_tag(tag)
         for char in split_characters(text):
-            yield 0 if char == "\xad" else _measure_char(char, tag)
+            yield 0 if char == "\xad" else _measure_char(char, style)
             yield from [0] * (len(char) - 1)
 
 
@@ -117,22 +123,52 @@ def space_out(parts: Iterable[Line], spaces: int) -> Line:
     return tuple(cell for part in parts for cell in (*part, (" " * spaces, "")))[:-1]
 
 
-def wrap_paragraphs(paragraphs: Iterable[Line], size: int, room: int = TEXT_WIDTH) -> list[Row]:
+def measure_longest_word(cells: Line, size: int) -> float:
+    """Return the least width at which a line wraps without breaking a word."""
+    advances = [*_list_advances(cells)]
+    widths = [0.0]
+    for word in _WORD.finditer(plain_text(cells)):
+        start = word.end() - len(word[0].lstrip())
+        widths.append(sum(advances[start : word.end()]))
+    return size * max(widths)
+
+
+def measure_indent(paragraph: Paragraph, size: int) -> int:
+    """Return the space before a paragraph, or before its mark."""
+    return round(min(paragraph.depth, MAX_LIST_DEPTH) * LIST_INDENT * size)
+
+
+def format_mark(paragraph: Paragraph) -> str:
+    """Return the bullet or number that a slide shows before a list item, or ""."""
+    if paragraph.mark == BULLET:
+        return SLIDE_BULLETS[paragraph.depth % len(SLIDE_BULLETS)]
+    return paragraph.mark
+
+
+def _style_mark(paragraph: Paragraph) -> Line:
+    return line((f"{format_mark(paragraph)}  ", "key")) if paragraph.mark else ()
+
+
+def wrap_paragraphs(
+    paragraphs: Iterable[Paragraph | Line], size: int, room: int = TEXT_WIDTH
+) -> list[Row]:
     """Wrap paragraphs to `room` pixels. List items get a hanging indent."""
-    rows: list[Row] = []
-    for paragraph in paragraphs:
-        cells = tuple(merge_cells((make_visible(text), tag) for text, tag in paragraph))
-        is_code = all(tag == "code" for _, tag in cells)
-        indent = 0
-        if not is_code and (mark := _ITEM_MARK.match(plain_text(cells))):
-            head = line((f"{mark[1].replace(BULLET, '•')}  ", "key"))
-            cells = (*head, *slice_line(cells, mark.end(), len(plain_text(cells))))
-            indent = round(measure(head, size))
-        gap = 0 if is_code else round(size * PARAGRAPH_SPACING)
-        breaks = _find_breaks(cells, size, room, indent)
-        first, *rest = (slice_line(cells, start, end) for start, end in breaks)
-        rows += [Row(first, size, gap=gap), *(Row(each, size, indent) for each in rest)]
-    return rows
+    return [row for each in paragraphs for row in _wrap_paragraph(as_paragraph(each), size, room)]
+
+
+def _wrap_paragraph(paragraph: Paragraph, size: int, room: int) -> list[Row]:
+    mark = _style_mark(paragraph)
+    cells = (*mark, *_clean(paragraph.cells))
+    indent = measure_indent(paragraph, size)
+    hang = round(measure(mark, size))
+    gap = 0 if paragraph.form == "code" else round(size * PARAGRAPH_SPACING)
+    breaks = _find_breaks(cells, size, room - indent, hang)
+    first, *rest = (slice_line(cells, start, end) for start, end in breaks)
+    return [Row(first, size, indent, gap), *(Row(each, size, indent + hang) for each in rest)]
+
+
+def _clean(cells: Line) -> Line:
+    return tuple(merge_cells((make_visible(text), tag) for text, tag in cells))
 
 
 def _find_breaks(cells: Line, size: int, room: int, indent: int) -> Iterator[tuple[int, int]]:
@@ -168,16 +204,21 @@ def measure_height(rows: Sequence[Row]) -> int:
     return sum(row.height for row in rows) - (rows[0].gap if rows else 0)
 
 
-def split_paragraph(paragraph: Line, size: int, room: int, height: int) -> list[Line]:
-    """Return a paragraph in parts that each fit a box, which is one part if it fits as it is."""
+def split_paragraph(paragraph: Paragraph, size: int, room: int, height: int) -> list[Paragraph]:
+    """Return a paragraph in parts that each fit a box. Only the first has an item's mark."""
     most = max(height // Row((), size).height, 1)
-    if len(wrap_paragraphs([paragraph], size, room)) <= most:
+    if len(_wrap_paragraph(paragraph, size, room)) <= most:
         return [paragraph]
-    cells = tuple(merge_cells((make_visible(text), tag) for text, tag in paragraph))
-    # A part may begin with a list item's mark, and then gets an indent.
-    starts = [start for start, _ in _find_breaks(cells, size, room - MAX_INDENT * size, 0)]
-    ends = [*starts[most::most], len(plain_text(cells))]
-    return [slice_line(cells, start, end) for start, end in zip(starts[::most], ends, strict=True)]
+    cells = _clean(paragraph.cells)
+    rest = paragraph
+    if paragraph.mark:
+        rest = paragraph._replace(depth=paragraph.depth + 1, mark="", number=None)
+    first_indent = measure_indent(paragraph, size) + round(measure(_style_mark(paragraph), size))
+    room -= max(first_indent, measure_indent(rest, size)) + 1  # one pixel for errors of rounding
+    starts = [start for start, _ in _find_breaks(cells, size, room, 0)][::most]
+    ends = [*starts[1:], len(plain_text(cells))]
+    first, *others = (slice_line(cells, *span) for span in zip(starts, ends, strict=True))
+    return [paragraph._replace(cells=first), *(rest._replace(cells=each) for each in others)]
 
 
 def place_rows(rows: Sequence[Row], x: int, top: int) -> Iterator[Text]:

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from playground.teaching.slides.geometry import Outline
+from playground.text.blocks import Image
 from playground.text.styled_text import Line
 
 WIDTH, HEIGHT, MARGIN = 1920, 1080, 56
@@ -84,7 +85,17 @@ class Shape(NamedTuple):
     faded: bool = False
 
 
-Element = Grid | Text | Band | Shape
+class Bitmap(NamedTuple):
+    """An image of a page of text, by its top left corner and the size at which it is shown."""
+
+    x: int
+    y: int
+    width: int
+    height: int
+    image: Image
+
+
+Element = Grid | Text | Band | Shape | Bitmap
 
 
 class Figure(NamedTuple):

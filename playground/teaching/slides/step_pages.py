@@ -13,10 +13,12 @@ from playground.catalog.scenario import Question
 from playground.teaching.slides.figure_page import divide_text, make_figure_page
 from playground.teaching.slides.frames import Frame
 from playground.teaching.slides.lane_shots import shoot_lanes
-from playground.teaching.slides.narration import drop_instructions, parse_narration
+from playground.teaching.slides.narration import drop_instructions
+from playground.teaching.slides.narration_blocks import read_narration
 from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.shots import Shot, shoot
 from playground.teaching.slides.snapshots import Snapshot
+from playground.text.blocks import as_paragraph
 from playground.text.styled_text import Line, line, plain_text, style_prose
 
 _NO_PREDICTION = re.compile(r"\b(why|would|could|should|what if)\b", re.IGNORECASE)
@@ -25,7 +27,7 @@ _NO_PREDICTION = re.compile(r"\b(why|would|could|should|what if)\b", re.IGNORECA
 def make_step_pages(title: str, frame: Frame, following: Frame | None) -> list[Page]:
     """Return a step's pages. The first has its notes."""
     shots = _list_shots(frame, asking=frame.question is not None)
-    narration = [*map(Paragraph, frame.narration)]
+    narration = [*map(as_paragraph, frame.narration)]
     question = _describe_question(frame.question) if frame.question else []
     pairs = [(shot, divide_text(narration)[0]) for shot in shots[:-1]]
     pairs += [(shots[-1], text) for text in divide_text(narration, question)]
@@ -75,7 +77,7 @@ def _withhold(run: Snapshot, frame: Frame) -> Snapshot:
     """Return a run without the verdicts that might answer a question. What an earlier slide or the
     narration has revealed stays.
     """
-    said = " ".join(map(plain_text, frame.narration)).lower()
+    said = _join_narration(frame).lower()
     named = [row for row in run.verdicts if "violat" in said and row.caption.lower() in said]
     known = [r for r in run.verdicts if r in run.known or (r.word == "violated" and r in named)]
     return run.paused or run._replace(verdicts=known, outside=())
@@ -86,8 +88,12 @@ def _is_prediction(frame: Frame, question: Question, following: Frame) -> bool:
     if question.proof or any(run.paused for run in frame.runs):
         return False
     moves = any(run.state.step > run.before.step for run in following.runs)
-    supposed = any("Suppose" in plain_text(paragraph) for paragraph in frame.narration)
+    supposed = "Suppose" in _join_narration(frame)
     return moves and not supposed and not _NO_PREDICTION.search(question.question)
+
+
+def _join_narration(frame: Frame) -> str:
+    return " ".join(plain_text(as_paragraph(each).cells) for each in frame.narration)
 
 
 def _style_question(question: Question) -> Line:
@@ -103,5 +109,5 @@ def _describe_question(question: Question) -> list[Paragraph]:
 
 def _describe_answer(question: Question, run: Snapshot) -> list[Paragraph]:
     answer = line(*_style_question(question), "  ", (f"✓ {question.answer}", "right"))
-    why = [run.track.hues.paint(each, prose=True) for each in parse_narration(question.why)]
-    return [Paragraph(cells, "answer") for cells in (answer, *why)]
+    why = read_narration(question.why, run.track.hues)
+    return [each._replace(role="answer") for each in (Paragraph(answer), *why)]

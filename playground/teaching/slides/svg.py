@@ -7,14 +7,26 @@ placed at its own column, so that columns line up whatever monospace font the vi
 from __future__ import annotations
 
 import re
+from base64 import b64encode
 from collections.abc import Iterator
 from html import escape
 from itertools import groupby
 
 from playground.teaching.slides.geometry import Circle, Cross, Outline, Polyline, Rectangle
 from playground.teaching.slides.prose import BOLD_TAGS, measure
-from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, Shape, Slide, Text
+from playground.teaching.slides.slide import (
+    HEIGHT,
+    MARGIN,
+    WIDTH,
+    Band,
+    Bitmap,
+    Grid,
+    Shape,
+    Slide,
+    Text,
+)
 from playground.teaching.slides.strokes import Point, draw_strokes, is_drawn
+from playground.text.blocks import split_tag
 from playground.text.styled_text import (
     FILL_SEPARATOR,
     Line,
@@ -27,6 +39,9 @@ from playground.text.styled_text import (
 
 SANS = "Arial, Helvetica, 'Liberation Sans', 'DejaVu Sans Condensed', sans-serif"
 MONOSPACE = "Consolas, Menlo, 'DejaVu Sans Mono', 'Liberation Mono', 'Courier New', monospace"
+
+XLINK = 'xmlns:xlink="http://www.w3.org/1999/xlink"'
+"""Presentation programs read SVG 1.1, whose `href` needs this namespace."""
 
 INK = "#1c1f24"
 
@@ -99,7 +114,17 @@ def _render_document(slide: Slide, width: int, height: int, more: str, style: li
                 parts.append(_render_text(element, width))
             case Grid():
                 parts += _render_grid(element)
+            case Bitmap():
+                parts.append(_render_bitmap(element))
     return "\n".join([*parts, "</g></svg>\n"])
+
+
+def _render_bitmap(bitmap: Bitmap) -> str:
+    image = bitmap.image
+    box = f'x="{bitmap.x}" y="{bitmap.y}" width="{bitmap.width}" height="{bitmap.height}"'
+    source = f"data:image/{image.format};base64,{b64encode(image.data).decode()}"
+    title = f"<title>{escape(image.description)}</title>"
+    return f'<image {box} {XLINK} xlink:href="{source}">{title}</image>'
 
 
 def _render_shape(shape: Shape) -> str:
@@ -139,12 +164,19 @@ def _stretch(length: float) -> str:
     return f' textLength="{length:.0f}" lengthAdjust="spacingAndGlyphs"'
 
 
+def _render_span(words: str, tag: str) -> str:
+    tag, target = split_tag(tag)
+    style = _style(tag) + (f' font-family="{MONOSPACE}"' if tag == "code" else "")
+    content = escape(words, quote=False)
+    if target:
+        span = f'<tspan{style} text-decoration="underline">{content}</tspan>'
+        link = f'{XLINK} xlink:href="{escape(target)}" target="_blank"'
+        return f'<a {link} fill="{COLOURS["key"]}">{span}</a>'
+    return f"<tspan{style}>{content}</tspan>" if style else content
+
+
 def _render_text(text: Text, page_width: int) -> str:
-    spans = []
-    for words, tag in text.cells:
-        style = _style(tag) + (f' font-family="{MONOSPACE}"' if tag == "code" else "")
-        content = escape(words, quote=False)
-        spans.append(f"<tspan{style}>{content}</tspan>" if style else content)
+    spans = [_render_span(words, tag) for words, tag in text.cells]
     length = measure(text.cells, text.size)
     place = (
         f'x="{text.x + length / 2:.0f}" text-anchor="middle"' if text.centred else f'x="{text.x}"'

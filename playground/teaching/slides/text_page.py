@@ -5,15 +5,27 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from playground.teaching.slides.page import Block, Page, Paragraph
+from playground.teaching.slides.page import Page
 from playground.teaching.slides.prose import (
+    PARAGRAPH_SPACING,
     Row,
     measure_height,
+    measure_indent,
     place_rows,
     split_paragraph,
     wrap_paragraphs,
 )
-from playground.teaching.slides.slide import HEADING_HEIGHT, HEIGHT, MARGIN, WIDTH, Element
+from playground.teaching.slides.slide import (
+    HEADING_HEIGHT,
+    HEIGHT,
+    MARGIN,
+    MIN_SIZE,
+    WIDTH,
+    Bitmap,
+    Element,
+)
+from playground.teaching.slides.text_table import draw_table, fit_columns, measure_rows, split_table
+from playground.text.blocks import Block, Image, Paragraph, Table, convert_to_list
 
 PAGE_MARGIN = 140
 PAGE_WIDTH = WIDTH - 2 * PAGE_MARGIN
@@ -23,55 +35,167 @@ PAGE_HEIGHT = HEIGHT - PAGE_TOP - MARGIN
 PAGE_SIZES = (48, 44, 40, 36)
 """The font sizes of a page of text. It gets the largest at which it fits on one slide."""
 
+MIN_IMAGE_HEIGHT = PAGE_HEIGHT // 2
+"""An image shrinks to this height to share a slide with text, and no further."""
+
+MAX_IMAGE_ZOOM = 2
+"""An image that is enlarged more looks blurred."""
+
 
 class PlacedBlock(NamedTuple):
+    """A block and its box. A list item's box includes its mark."""
+
     block: Block
     top: int
     height: int
+    left: int
+    width: int
 
 
 def make_text_pages(title: str, place: str, blocks: Sequence[Block]) -> list[Page]:
     """Return one page, or several if the text does not fit at the smallest size."""
-    fitting = (size for size in PAGE_SIZES if _measure_blocks(blocks, size) <= PAGE_HEIGHT)
-    size = next(fitting, PAGE_SIZES[-1])
-    texts: list[list[Block]] = [[]]
-    for part in (part for block in blocks for part in _split(block, size)):
-        if texts[-1] and _measure_blocks([*texts[-1], part], size) > PAGE_HEIGHT:
-            texts.append([])
-        texts[-1].append(part)
+    blocks = [*_replace_oversized_tables(blocks)]
+    size = _choose_size(blocks)
+    texts = _paginate(_fit_tables(blocks, size), size)
     continued = " · ".join(filter(None, [place, "continued"]))
     return [
         Page("text", title, continued if n else place, text, size) for n, text in enumerate(texts)
     ]
 
 
+def fits_slide(table: Table, size: int = MIN_SIZE) -> bool:
+    """Check that a slide has room for all columns, and for any one row under the heading."""
+    fitted = fit_columns(table, size, PAGE_WIDTH)
+    if fitted is None:
+        return False
+    heading, *body = measure_rows(fitted, size)
+    return heading + max(body, default=0) <= PAGE_HEIGHT
+
+
+def _replace_oversized_tables(blocks: Sequence[Block]) -> Iterator[Block]:
+    for block in blocks:
+        if isinstance(block, Table) and not fits_slide(block):
+            yield from convert_to_list(block)
+        else:
+            yield block
+
+
+def _choose_size(blocks: Sequence[Block]) -> int:
+    """Return the font size. Only a wide table makes it smaller than those of `PAGE_SIZES`."""
+    tables = [block for block in blocks if isinstance(block, Table)]
+    sizes = [size for size in PAGE_SIZES if all(fits_slide(table, size) for table in tables)]
+    for size in sizes:
+        if _measure_blocks(_fit_tables(blocks, size), size) <= PAGE_HEIGHT:
+            return size
+    return min(sizes, default=MIN_SIZE)
+
+
+def _fit_tables(blocks: Sequence[Block], size: int) -> list[Block]:
+    return [
+        (fit_columns(block, size, PAGE_WIDTH) or block) if isinstance(block, Table) else block
+        for block in blocks
+    ]
+
+
+def _paginate(blocks: Sequence[Block], size: int) -> list[list[Block]]:
+    """Fill one slide after the other. A heading moves to the next with what follows it."""
+    texts: list[list[Block]] = [[]]
+    for block in blocks:
+        used = _measure_blocks(texts[-1], size) + _measure_gap(block, size) if texts[-1] else 0
+        for part in _split(block, size, PAGE_HEIGHT - used):
+            if texts[-1] and not _fits([*texts[-1], part], size):
+                last = texts[-1][-1]
+                is_heading = isinstance(last, Paragraph) and last.form == "heading"
+                moves = is_heading and len(texts[-1]) > 1 and _fits([last, part], size)
+                texts.append([texts[-1].pop()] if moves else [])
+            texts[-1].append(part)
+    return texts
+
+
+def _split(block: Block, size: int, free: int) -> Sequence[Block]:
+    """Return a block in parts that fit a slide. A long table begins in the `free` height."""
+    match block:
+        case Paragraph():
+            return split_paragraph(block, size, PAGE_WIDTH, PAGE_HEIGHT)
+        case Table() if not _fits([block], size):
+            return split_table(block, size, free, PAGE_HEIGHT)
+    return [block]
+
+
 def place_blocks(page: Page) -> Iterator[PlacedBlock]:
     """Say where a page's blocks stand. Without a figure, they are a little above the middle."""
+    heights = [_measure_block(block, page.size) for block in page.text]
     spare = PAGE_HEIGHT - _measure_blocks(page.text, page.size)
+    images = [(n, block) for n, block in enumerate(page.text) if isinstance(block, Image)]
+    for served, (n, image) in enumerate(images):
+        growth = min(_measure_full_height(image) - heights[n], spare // (len(images) - served))
+        heights[n] += growth
+        spare -= growth
     y = PAGE_TOP if page.figure.elements else PAGE_TOP + spare // 3
-    for n, block in enumerate(page.text):
-        rows = _wrap(block, page.size)
-        y += rows[0].gap if n else 0
-        yield PlacedBlock(block, y, measure_height(rows))
-        y += measure_height(rows)
+    for n, (block, height) in enumerate(zip(page.text, heights, strict=True)):
+        y += _measure_gap(block, page.size) if n else 0
+        yield PlacedBlock(block, y, height, *_place_across(block, page.size, height))
+        y += height
+
+
+def _place_across(block: Block, size: int, height: int) -> tuple[int, int]:
+    """Return a block's left edge and its width."""
+    match block:
+        case Paragraph():
+            indent = measure_indent(block, size)
+            return PAGE_MARGIN + indent, PAGE_WIDTH - indent
+        case Table():
+            return PAGE_MARGIN, sum(block.widths)
+        case Image():
+            width = min(max(height * block.width // block.height, 1), PAGE_WIDTH)
+            return (WIDTH - width) // 2, width
 
 
 def draw_blocks(page: Page) -> Iterator[Element]:
-    for block, top, _ in place_blocks(page):
-        yield from place_rows(_wrap(block, page.size), PAGE_MARGIN, top)
+    for block, top, height, left, width in place_blocks(page):
+        match block:
+            case Paragraph():
+                yield from place_rows(_wrap(block, page.size), PAGE_MARGIN, top)
+            case Table():
+                yield from draw_table(block, page.size, left, top)
+            case Image():
+                yield Bitmap(left, top, width, height, block)
 
 
-def _wrap(block: Block, size: int) -> list[Row]:
-    assert isinstance(block, Paragraph)
-    rows = wrap_paragraphs([block.cells], size, PAGE_WIDTH)
-    return [row._replace(gap=2 * row.gap) for row in rows]
+def _wrap(paragraph: Paragraph, size: int) -> list[Row]:
+    return wrap_paragraphs([paragraph], size, PAGE_WIDTH)
 
 
-def _split(block: Block, size: int) -> Sequence[Block]:
-    assert isinstance(block, Paragraph)
-    parts = split_paragraph(block.cells, size, PAGE_WIDTH, PAGE_HEIGHT)
-    return [block._replace(cells=cells) for cells in parts]
+def _fits(blocks: Sequence[Block], size: int) -> bool:
+    return _measure_blocks(blocks, size) <= PAGE_HEIGHT
 
 
 def _measure_blocks(blocks: Sequence[Block], size: int) -> int:
-    return measure_height([row for block in blocks for row in _wrap(block, size)])
+    gaps = sum(_measure_gap(block, size) for block in blocks[1:])
+    return gaps + sum(_measure_block(block, size) for block in blocks)
+
+
+def _measure_block(block: Block, size: int) -> int:
+    """Return the least height of a block."""
+    match block:
+        case Paragraph():
+            return measure_height(_wrap(block, size))
+        case Table():
+            return sum(measure_rows(block, size))
+        case Image():
+            return min(_measure_full_height(block), MIN_IMAGE_HEIGHT)
+
+
+def _measure_full_height(image: Image) -> int:
+    zoom = min(PAGE_WIDTH / image.width, PAGE_HEIGHT / image.height, MAX_IMAGE_ZOOM)
+    return max(int(image.height * zoom), 1)
+
+
+def _measure_gap(block: Block, size: int) -> int:
+    """Return the space above a block: twice that of narration, except within a list's item."""
+    gap = round(size * PARAGRAPH_SPACING)
+    if not isinstance(block, Paragraph):
+        return 2 * gap
+    if block.form == "code":
+        return 0
+    return gap if block.depth else 2 * gap

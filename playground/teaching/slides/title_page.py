@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from playground.teaching.slides.compose import wrap_title
-from playground.teaching.slides.narration import parse_narration
-from playground.teaching.slides.page import Page, PageKind, Paragraph
+from playground.teaching.slides.narration_blocks import read_narration
+from playground.teaching.slides.page import Page, PageKind
 from playground.teaching.slides.prose import measure_height, wrap_paragraphs
 from playground.teaching.slides.text_page import PAGE_HEIGHT, PAGE_WIDTH, make_text_pages
 
@@ -13,9 +13,8 @@ SUBTITLE_SIZE = 44
 
 def make_title_pages(kind: PageKind, title: str, caption: str, summary: str = "") -> list[Page]:
     """Return a title page. A `summary` that does not fit on it follows as text."""
-    paragraphs = parse_narration(summary)
-    text = [*map(Paragraph, paragraphs)]
-    rows = [*wrap_title(title, caption), *wrap_paragraphs(paragraphs, SUBTITLE_SIZE, PAGE_WIDTH)]
+    text = read_narration(summary)
+    rows = [*wrap_title(title, caption), *wrap_paragraphs(text, SUBTITLE_SIZE, PAGE_WIDTH)]
     if measure_height(rows) + SUBTITLE_SIZE <= PAGE_HEIGHT:
         return [Page(kind, title, caption, text, SUBTITLE_SIZE)]
     return [Page(kind, title, caption, (), SUBTITLE_SIZE), *make_text_pages(title, "", text)]

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import product
 from typing import NamedTuple
 
-from playground.text.markdown import BULLET
+from playground.text.blocks import BULLET
 from playground.text.styled_text import Line, line, line_width, plain_text, slice_line, wrap
 from playground.tui.widgets.large import FIXED_SPACE, FONTS, MEDIUM_FONT, Font, draw_large
 from playground.tui.widgets.prose import measure_hanging_indent
