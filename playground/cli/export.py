@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
@@ -17,35 +17,45 @@ from playground.catalog import comparisons, courses
 from playground.catalog.parts import Until
 from playground.cli import names
 from playground.cli.compare import comparison_json, open_comparison
+from playground.cli.export_names import describe_misleading_name
 from playground.cli.options import UntilOption, argument, complete_among, option
-from playground.cli.out import is_terminal, print_error, print_text
+from playground.cli.out import is_terminal, print_error, print_text, print_warning
 from playground.cli.play import open_playback, scenario_json
+from playground.cli.table import DECK_FORMATS
 from playground.formats.export.recognition import is_export
+from playground.text.english import format_count
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.writing import refuse_overwrite, write_text
 
 if TYPE_CHECKING:
     from playground.session.playback.playback import Playback
     from playground.teaching.compare.lanes import SideBySide
+    from playground.teaching.slides.deck import Deck
+    from playground.teaching.slides.page import Page
+
+    DeckWriter = Callable[[Sequence[Page], Path, bool], None]
+
+_DECK_CHOICE = "slides, markdown or pptx"
 
 
 @dataclass(frozen=True)
 class ExportSubject:
-    """The subject of an export: a scenario or comparison, optionally up to a given step."""
+    """The subject of an export: a script up to a step, or a course or one of its weeks."""
 
     name: str
     until: Until | None = None
     output: Path | None = None
+    week: int | None = None
 
     @cached_property
     def playback(self) -> Playback:
         """The scenario's playback, played up to `until` or to its end. Raises BadInput."""
         if self.compared:
             raise BadInput(
-                f"{self.name} is a comparison; export it as svg, text or json, or as slides"
+                f"{self.name} is a comparison; export it as svg, text or json, or as {_DECK_CHOICE}"
             )
         if courses.exists(self.name):
-            raise BadInput(f"{self.name} is a course; export it as slides")
+            raise BadInput(f"{self.name} is a course; export it as {_DECK_CHOICE}")
         playback = open_playback(self.name)
         for _ in playback.play(self.until):
             pass
@@ -166,61 +176,62 @@ FORMATS: dict[str, Callable[[ExportSubject], str]] = {
 }
 """The formats that are a single text."""
 
-FORMAT_NAMES = (*FORMATS, "slides")
+FORMAT_NAMES = (*FORMATS, *DECK_FORMATS)
 
 
-def export_slides(wanted: ExportSubject, force: bool) -> int:
-    """Write the slides into the output folder and return the exit status. Raises BadInput."""
-    from playground.catalog.course import load
-    from playground.teaching.slides.deck import Deck
-    from playground.teaching.slides.folder import INDEX_NAME, write_slides
-
-    name, deck = wanted.name, Deck()
-    if wanted.output is None:
+def export_deck(wanted: ExportSubject, to: str, force: bool) -> int:
+    """Write the pages in one of DECK_FORMATS, and return the exit status. Raises BadInput."""
+    output = wanted.output
+    if output is None and to == "pptx":
+        raise BadInput("a presentation is not text; name its file with -o, such as -o slides.pptx")
+    if output is None:
         raise BadInput("slides are several files; name their folder with -o, such as -o slides")
-    if courses.exists(name) and not wanted.compared:
-        if wanted.until is not None:
-            raise BadInput(f"--until counts the steps of one script, and {name} is a course")
-        deck.add_course(load(courses.find(name)))
-    else:
-        script = open_comparison(name) if wanted.compared else open_playback(name)
-        deck.add_script(script, wanted.until)
-    write_slides(deck.pages, wanted.output, force)
-    print_text(f"Wrote {len(deck.pages):,} slides; open {wanted.output / INDEX_NAME}")
+    write, advice = _choose_writer(to, output)
+    deck = _make_deck(wanted)
+    write(deck.pages, output, force)
+    print_text(f"Wrote {format_count(len(deck.pages), 'slide')}{advice}")
     for sentence in deck.unmet:
         print_error(sentence, 1)
     return int(bool(deck.unmet))
 
 
-def command(
-    scenario: Annotated[
-        str,
-        argument(
-            "SCENARIO",
-            "A name or a file (.toml); slides, svg, text and json also accept a comparison, "
-            "and slides a course.",
-            names.complete_scenario,
-        ),
-    ],
-    to: Annotated[
-        str,
-        option("--to FORMAT", f"One of {', '.join(FORMAT_NAMES)}.", complete_among(FORMAT_NAMES)),
-    ],
-    output: Annotated[
-        Path | None, option("-o --output PATH", "Write to this file; for slides, this folder.")
-    ] = None,
-    until: UntilOption = None,
-    force: Annotated[
-        bool, typer.Option("--force", help="Let -o replace a file that is not an export.")
-    ] = False,
-) -> int:
-    """Export a scenario's run as slides, a diagram, a recording, or a trace for other tools."""
-    if to not in FORMAT_NAMES:
-        raise BadInput(describe_unknown("format", to, FORMAT_NAMES))
-    wanted = ExportSubject(scenario, until, output)
-    if to == "slides":
-        return export_slides(wanted, force)
+def _choose_writer(to: str, output: Path) -> tuple[DeckWriter, str]:
+    """Return a format's writer, and the words that say where its result is."""
+    if to == "pptx":
+        from playground.teaching.slides.powerpoint import write_presentation
+
+        return write_presentation, f" to {output}"
+    if to == "markdown":
+        from playground.teaching.slides.markdown import HANDOUT_NAME, SLIDES_NAME, write_markdown
+
+        return write_markdown, f" to {output / SLIDES_NAME}, and {output / HANDOUT_NAME}"
+    from playground.teaching.slides.folder import INDEX_NAME, write_slides
+
+    return write_slides, f"; open {output / INDEX_NAME}"
+
+
+def _make_deck(wanted: ExportSubject) -> Deck:
+    from playground.catalog.course import load
+    from playground.teaching.slides.deck import Deck
+
+    name = wanted.name
+    deck = Deck()
+    if courses.exists(name) and not wanted.compared:
+        if wanted.until is not None:
+            raise BadInput(f"--until counts the steps of one script, and {name} is a course")
+        deck.add_course(load(courses.find(name)), wanted.week)
+    elif wanted.week is not None:
+        raise BadInput(f"--week selects a week of a course, and {name} is not a course")
+    else:
+        script = open_comparison(name) if wanted.compared else open_playback(name)
+        deck.add_script(script, wanted.until)
+    return deck
+
+
+def export_text(wanted: ExportSubject, to: str, force: bool) -> int:
+    """Write or print one of FORMATS, and return the exit status. Raises BadInput."""
     written = FORMATS[to](wanted)
+    output = wanted.output
     if output is None:
         if not is_terminal() and (reconfigure := getattr(sys.stdout, "reconfigure", None)):
             reconfigure(encoding="utf-8")  # these formats require UTF-8 in any locale
@@ -230,3 +241,42 @@ def command(
         refuse_overwrite(output, lambda old: old == written or is_export(old), "an earlier export")
     write_text(written, output, in_place=True)
     return 0
+
+
+def command(
+    scenario: Annotated[
+        str,
+        argument(
+            "SCENARIO",
+            "A name or a file (.toml). slides, markdown and pptx also accept a comparison or a "
+            "course, and svg, text and json a comparison.",
+            names.complete_exportable,
+        ),
+    ],
+    to: Annotated[
+        str,
+        option("--to FORMAT", f"One of {', '.join(FORMAT_NAMES)}.", complete_among(FORMAT_NAMES)),
+    ],
+    output: Annotated[
+        Path | None,
+        option("-o --output PATH", "Write to this file; for slides and markdown, this folder."),
+    ] = None,
+    until: UntilOption = None,
+    week: Annotated[int | None, option("--week N", "Export only week N of a course.")] = None,
+    force: Annotated[
+        bool, typer.Option("--force", help="Let -o replace a file that is not an export.")
+    ] = False,
+) -> int:
+    """Export a run as slides (SVG, Markdown or PPTX), a diagram, a recording, or a trace."""
+    if to not in FORMAT_NAMES:
+        raise BadInput(describe_unknown("format", to, FORMAT_NAMES))
+    if week is not None and to not in DECK_FORMATS:
+        raise BadInput(f"--week selects a week of a course; export that as {_DECK_CHOICE}")
+    if week is not None and until is not None:
+        raise BadInput("--week is for a course, and --until for one script; leave out one of them")
+    wanted = ExportSubject(scenario, until, output, week)
+    export = export_deck if to in DECK_FORMATS else export_text
+    status = export(wanted, to, force)
+    if output is not None:
+        print_warning(describe_misleading_name(output, to))
+    return status

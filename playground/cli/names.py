@@ -22,8 +22,17 @@ def complete_protocol(incomplete: str) -> list[Completion]:
 
 
 def complete_lane(incomplete: str) -> list[Completion]:
+    return [*complete_protocol(incomplete), *_complete_comparison(incomplete)]
+
+
+def _complete_comparison(incomplete: str) -> list[Completion]:
     sides = {f"compare/{name}": title for name, title in comparisons.titles().items()}
-    return [*complete_protocol(incomplete), *_match_prefix(incomplete, sides)]
+    return _match_prefix(incomplete, sides)
+
+
+def complete_exportable(incomplete: str) -> list[Completion]:
+    lectures = _match_prefix(incomplete, courses.titles())
+    return [*complete_scenario(incomplete), *_complete_comparison(incomplete), *lectures]
 
 
 def complete_any_name(incomplete: str) -> list[Completion]:

@@ -11,7 +11,7 @@ from typing import Any
 from playground.catalog import comparisons, entries, not_included, resolver
 from playground.catalog.entries import KINDS
 from playground.cli.out import print_error, print_text
-from playground.cli.table import COMMANDS
+from playground.cli.table import COMMANDS, DECK_FORMATS
 from playground.text.errors import BadInput
 
 MAX_CANDIDATES = 20
@@ -33,7 +33,7 @@ def resolve_arguments(command: str, argument: str, values: dict[str, Any]) -> No
         return  # the target is a program
     if command == "compare":
         _resolve_comparison(values, argument)
-    elif command == "export" and values["to"] == "slides":
+    elif command == "export" and (values["to"] in DECK_FORMATS or values["week"] is not None):
         values[argument] = resolve_name(given, (*kinds, "course"))
     elif isinstance(given, list | tuple):
         values[argument] = [resolve_name(name, kinds) for name in given]

@@ -7,6 +7,9 @@ from typing import NamedTuple
 COMPLETION_VARIABLE = "_PLAYGROUND_COMPLETE"
 """The environment variable that is set during shell completion."""
 
+DECK_FORMATS = ("slides", "markdown", "pptx")
+"""The formats of `export` that hold pages, and so also accept a course."""
+
 
 class CommandEntry(NamedTuple):
     """A command's location, as module:function, and its one-line help.
@@ -82,7 +85,7 @@ COMMAND_GROUPS = {
         "grade": CommandEntry("grade:command", "Grade saved solutions of challenges."),
         "export": CommandEntry(
             "export:command",
-            "Export a scenario's run as slides, a diagram or for other tools.",
+            "Export a run as slides, Markdown, PPTX, a diagram or a trace.",
             accepts=("scenario", "comparison"),
         ),
         "serve": CommandEntry(
