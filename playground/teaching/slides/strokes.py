@@ -10,9 +10,11 @@ import unicodedata
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from functools import cache
+from itertools import product
 from typing import NamedTuple
 
-from playground.teaching.slides.slide import GridFont
+from playground.teaching.slides.geometry import Outline, trace_box, trace_circle, trace_line
+from playground.teaching.slides.slide import Grid, GridFont, Shape
 
 Point = tuple[int, int]
 
@@ -64,52 +66,47 @@ def is_drawn(char: str) -> bool:
     return char in SHAPES or bool(read_arms(char))
 
 
-def draw_strokes(cells: Mapping[Point, tuple[str, str]], font: GridFont) -> Iterator[str]:
-    """Yield the SVG elements for characters and their colours, given by column and row."""
-    w, h = font.cell_width, font.cell_height
-    paths: dict[Pen, list[str]] = defaultdict(list)
-    halves: dict[tuple[Pen, bool, float], set[int]] = defaultdict(set)
-    shapes = []
-
-    def add_arm(column: int, row: int, arm: Point, pen: Pen) -> None:
-        """Record the half of a cell that a line covers, so that neighbours can be merged."""
-        across = (row + 0.5) * h if arm[0] else (column + 0.5) * w
-        half = 2 * (column if arm[0] else row) + (sum(arm) > 0)
-        for offset in (-w / 6, w / 6) if pen.weight == "DOUBLE" else (0,):
-            halves[pen, bool(arm[0]), across + offset].add(half)
-
+def draw_strokes(cells: Mapping[Point, tuple[str, str]], grid: Grid) -> Iterator[Shape]:
+    """Yield the shapes for characters and the tags of their colours, given by column and row."""
+    yield from _draw_lines(cells, grid)
     for (column, row), (char, colour) in cells.items():
-        x, y, name = (column + 0.5) * w, (row + 0.5) * h, unicodedata.name(char)
-        arms = read_arms(char)
-        if " ARC " in name:
-            dx, dy = map(sum, zip(*arms, strict=True))
-            paths[Pen(colour, "LIGHT", False)].append(
-                f"M{x + dx * w / 2:g} {y:g}Q{x:g} {y:g} {x:g} {y + dy * w / 2:g}V{y + dy * h / 2:g}"
-            )
-            continue
-        if not arms:
-            shapes.append(_draw_shape(char, x, y, font, colour))
-        for arm, weight in arms.items():
-            pen = Pen(colour, weight, "DASH" in name)
-            add_arm(column, row, arm, pen)
-            beside = column + arm[0], row + arm[1]
+        x = grid.x + (column + 0.5) * grid.font.cell_width
+        y = grid.y + (row + 0.5) * grid.font.cell_height
+        if not read_arms(char):
+            yield _draw_symbol(char, x, y, grid.font, colour)
+
+
+def _draw_lines(cells: Mapping[Point, tuple[str, str]], grid: Grid) -> Iterator[Shape]:
+    """Draw box-drawing characters. The arms of neighbouring cells merge into one line."""
+    half_width = grid.font.cell_width / 2
+    half_height = grid.font.cell_height / 2
+    halves: dict[tuple[Pen, bool, int], set[int]] = defaultdict(set)
+    for (column, row), (dx, dy), pen in _list_arms(cells):
+        along, across = (column, row) if dx else (row, column)
+        halves[pen, bool(dx), across].add(2 * along + (dx + dy > 0))
+    for (pen, is_horizontal, across), covered in halves.items():
+        width = round(grid.font.size / (6 if pen.weight == "HEAVY" else 12), 1)
+        dashes = f"{half_width / 2:g} {half_width:g}" if pen.dashed else ""
+        offsets = (-half_width / 3, half_width / 3) if pen.weight == "DOUBLE" else (0,)
+        for (start, end), offset in product(_find_runs(covered), offsets):
+            if is_horizontal:
+                y = grid.y + (2 * across + 1) * half_height + offset
+                ends = [(grid.x + half * half_width, y) for half in (start, end)]
+            else:
+                x = grid.x + (2 * across + 1) * half_width + offset
+                ends = [(x, grid.y + half * half_height) for half in (start, end)]
+            yield Shape("stroke", trace_line(*ends), pen.colour, width=width, dashes=dashes)
+
+
+def _list_arms(cells: Mapping[Point, tuple[str, str]]) -> Iterator[tuple[Point, Point, Pen]]:
+    """Yield each half of a cell that a line covers, as the cell and a direction."""
+    for (column, row), (char, colour) in cells.items():
+        for (dx, dy), weight in read_arms(char).items():
+            pen = Pen(colour, weight, "DASH" in unicodedata.name(char))
+            yield (column, row), (dx, dy), pen
+            beside = column + dx, row + dy
             if cells.get(beside, "  ")[0] in "▲▼▶◀●○":  # the line runs on into that symbol
-                add_arm(*beside, (-arm[0], -arm[1]), pen)
-    for (pen, horizontal, across), covered in halves.items():
-        for start, end in _find_runs(covered):
-            paths[pen].append(
-                f"M{start * w / 2:g} {across:g}H{end * w / 2:g}"
-                if horizontal
-                else f"M{across:g} {start * h / 2:g}V{end * h / 2:g}"
-            )
-    for pen, parts in paths.items():
-        thickness = font.size / (6 if pen.weight == "HEAVY" else 12)
-        dashes = f' stroke-dasharray="{w / 4:g} {w / 2:g}"' if pen.dashed else ""
-        yield (
-            f'<path d="{"".join(parts)}" fill="none" stroke="{pen.colour}" '
-            f'stroke-width="{thickness:.1f}" stroke-linecap="square"{dashes}/>'
-        )
-    yield from shapes
+                yield beside, (-dx, -dy), pen
 
 
 def _find_runs(numbers: set[int]) -> Iterator[tuple[int, int]]:
@@ -119,19 +116,19 @@ def _find_runs(numbers: set[int]) -> Iterator[tuple[int, int]]:
     return zip(starts, ends, strict=True)
 
 
-def _draw_shape(char: str, x: float, y: float, font: GridFont, colour: str) -> str:
+def _draw_symbol(char: str, x: float, y: float, font: GridFont, colour: str) -> Shape:
     """Draw an arrowhead, a dot or a piece of a bar around the centre of its cell."""
     r = font.cell_width / 2
     if char in ARROWHEADS:
         dx, dy = (each * r * (0.6 if char in "▸◂▾" else 1) for each in ARROWHEADS[char])
         corners = (x + dx, y + dy), (x - dx - dy, y - dy - dx), (x - dx + dy, y - dy + dx)
-        points = " ".join(f"{a:g},{b:g}" for a, b in corners)
-        return f'<polygon points="{points}" fill="{colour}"/>'
-    paint = f'fill="{"#fff" if char in "○▱" else colour}" stroke="{colour}" stroke-width="1.5"'
+        return Shape("symbol", trace_line(*corners, closed=True), fill=colour)
+    outline: Outline
     if char in "●○":
-        return f'<circle cx="{x:g}" cy="{y:g}" r="{r - 1:g}" {paint}/>'
-    if char in BLOCKS:
-        left, wide, tall = x - r, r * (BLOCKS.index(char) + 1) / 4, font.size
+        outline = trace_circle(x, y, round(r - 1))
+    elif char in BLOCKS:
+        wide = r * (BLOCKS.index(char) + 1) / 4
+        outline = trace_box(x - r, y - font.size / 2, wide, font.size, radius=0)
     else:
-        left, wide, tall = x - r + 2, 2 * r - 4, font.size // 4
-    return f'<rect x="{left:g}" y="{y - tall / 2:g}" width="{wide:g}" height="{tall}" {paint}/>'
+        outline = trace_box(x - r + 2, y - font.size / 8, 2 * r - 4, font.size / 4, radius=0)
+    return Shape("symbol", outline, colour, "paper" if char in "○▱" else colour, 1.5)

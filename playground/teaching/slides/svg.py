@@ -9,21 +9,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from html import escape
-from itertools import groupby
 
 from playground.teaching.slides.geometry import Circle, Cross, Outline, Polyline, Rectangle
+from playground.teaching.slides.grid import Word, expand_grid
 from playground.teaching.slides.prose import BOLD_TAGS, measure
 from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, Shape, Slide, Text
-from playground.teaching.slides.strokes import Point, draw_strokes, is_drawn
-from playground.text.styled_text import (
-    FILL_SEPARATOR,
-    Line,
-    line,
-    make_visible,
-    plain_text,
-    split_characters,
-    width,
-)
+from playground.text.styled_text import line, make_visible, plain_text
 
 SANS = "Arial, Helvetica, 'Liberation Sans', 'DejaVu Sans Condensed', sans-serif"
 MONOSPACE = "Consolas, Menlo, 'DejaVu Sans Mono', 'Liberation Mono', 'Courier New', monospace"
@@ -159,62 +150,12 @@ def _render_text(text: Text, page_width: int) -> str:
 
 
 def _render_grid(grid: Grid) -> Iterator[str]:
-    font = grid.font
-    yield (
-        f'<g transform="translate({grid.x} {grid.y})" font-family="{MONOSPACE}" '
-        f'font-size="{font.size}">'
-    )
-    yield from _render_fills(grid)
-    drawn: dict[Point, tuple[str, str]] = {}
-    words = []
-    for row, cells in enumerate(grid.rows):
-        y = round((row + 0.5) * font.cell_height + 0.35 * font.size)
-        for column, word, tag in _split_words(cells):
-            x, length = column * font.cell_width, width(word) * font.cell_width
-            if is_drawn(word):
-                drawn[column, row] = word, COLOURS.get("wire" if tag == "dim" else tag, INK)
-                continue
-            if len(split_characters(word)) > 1:
-                place = f'x="{x}" y="{y}"{_stretch(length)}'
-            else:  # a symbol may come from another font, with another width
-                place = f'x="{x + length / 2:g}" y="{y}" text-anchor="middle"'
-            words.append(f"<text {place}{_style(tag)}>{escape(word, quote=False)}</text>")
-    yield from (*draw_strokes(drawn, font), *words, "</g>")
+    yield f'<g font-family="{MONOSPACE}" font-size="{grid.font.size}">'
+    for piece in expand_grid(grid):
+        yield _render_shape(piece) if isinstance(piece, Shape) else _render_word(piece)
+    yield "</g>"
 
 
-def _split_words(cells: Line) -> Iterator[tuple[int, str, str]]:
-    """Yield each word with its column and tag. A symbol or a wide character is a word by itself."""
-    column = 0
-    for text, tag in cells:
-        words: list[str] = []
-        for char in split_characters(text):
-            joins = words and (not width(char) or (_is_plain(char) and _is_plain(words[-1][0])))
-            if joins:
-                words[-1] += char
-            else:
-                words.append(char)
-        for word in words:
-            if word.strip():
-                yield column, word, tag.partition(FILL_SEPARATOR)[0]
-            column += width(word)
-
-
-def _is_plain(char: str) -> bool:
-    is_letter = (char.isalpha() and width(char) == 1) or char == "\xad"  # a soft hyphen
-    return char != " " and (char.isascii() or is_letter)
-
-
-def _render_fills(grid: Grid) -> Iterator[str]:
-    """Yield a rectangle for each background. Equal ones in consecutive rows become one."""
-    boxes: dict[tuple[int, int, str, int], int] = {}  # the first row, by columns, fill and last row
-    for row, cells in enumerate(grid.rows):
-        column = 0
-        for fill, run in groupby(cells, lambda cell: cell[1].partition(FILL_SEPARATOR)[2]):
-            columns = sum(width(text) for text, _ in run)
-            if fill in FILLS:
-                boxes[column, columns, fill, row] = boxes.pop((column, columns, fill, row - 1), row)
-            column += columns
-    w, h = grid.font.cell_width, grid.font.cell_height
-    for (column, columns, fill, last), first in boxes.items():
-        size = f'width="{columns * w}" height="{(last - first + 1) * h - 2}"'
-        yield f'<rect x="{column * w}" y="{first * h + 1}" {size} rx="4" fill="{FILLS[fill]}"/>'
+def _render_word(word: Word) -> str:
+    content = escape(word.text, quote=False)
+    return f'<text x="{word.x}" y="{word.y}"{_style(word.tag)}>{content}</text>'
