@@ -23,7 +23,6 @@ from playground.cli.out import is_terminal, print_error, print_text, print_warni
 from playground.cli.play import open_playback, scenario_json
 from playground.cli.table import DECK_FORMATS
 from playground.formats.export.recognition import is_export
-from playground.text.english import format_count
 from playground.text.errors import BadInput, describe_unknown
 from playground.text.writing import refuse_overwrite, write_text
 
@@ -32,8 +31,6 @@ if TYPE_CHECKING:
     from playground.teaching.compare.lanes import SideBySide
     from playground.teaching.slides.deck import Deck
     from playground.teaching.slides.page import Page
-
-    DeckWriter = Callable[[Sequence[Page], Path, bool], None]
 
 _DECK_CHOICE = "slides, markdown or pptx"
 
@@ -186,28 +183,44 @@ def export_deck(wanted: ExportSubject, to: str, force: bool) -> int:
         raise BadInput("a presentation is not text; name its file with -o, such as -o slides.pptx")
     if output is None:
         raise BadInput("slides are several files; name their folder with -o, such as -o slides")
-    write, advice = _choose_writer(to, output)
+    if to == "pptx":
+        from playground.teaching.slides.powerpoint import check_installed
+
+        check_installed()  # before a course is played, which takes a while
     deck = _make_deck(wanted)
+    write = {"slides": _write_slides, "markdown": _write_markdown, "pptx": _write_pptx}[to]
     write(deck.pages, output, force)
-    print_text(f"Wrote {format_count(len(deck.pages), 'slide')}{advice}")
     for sentence in deck.unmet:
         print_error(sentence, 1)
     return int(bool(deck.unmet))
 
 
-def _choose_writer(to: str, output: Path) -> tuple[DeckWriter, str]:
-    """Return a format's writer, and the words that say where its result is."""
-    if to == "pptx":
-        from playground.teaching.slides.powerpoint import write_presentation
+def _write_slides(pages: Sequence[Page], folder: Path, force: bool) -> None:
+    from playground.teaching.slides.folder import INDEX_NAME, NOTES_NAME, write_slides
 
-        return write_presentation, f" to {output}"
-    if to == "markdown":
-        from playground.teaching.slides.markdown import HANDOUT_NAME, SLIDES_NAME, write_markdown
+    write_slides(pages, folder, force)
+    print_text(f"Wrote {_count_slides(pages)}; open {folder / INDEX_NAME}")
+    if any(page.speaker_notes for page in pages):
+        print_text(f"Your notes are in {folder / NOTES_NAME}; leave it out when you publish.")
 
-        return write_markdown, f" to {output / SLIDES_NAME}, and {output / HANDOUT_NAME}"
-    from playground.teaching.slides.folder import INDEX_NAME, write_slides
 
-    return write_slides, f"; open {output / INDEX_NAME}"
+def _write_markdown(pages: Sequence[Page], folder: Path, force: bool) -> None:
+    from playground.teaching.slides.markdown import HANDOUT_NAME, SLIDES_NAME, write_markdown
+
+    write_markdown(pages, folder, force)
+    slides = folder / SLIDES_NAME
+    print_text(f"Wrote {slides} with your notes, and {folder / HANDOUT_NAME} without them")
+
+
+def _write_pptx(pages: Sequence[Page], path: Path, force: bool) -> None:
+    from playground.teaching.slides.powerpoint import write_presentation
+
+    write_presentation(pages, path, force)
+    print_text(f"Wrote {_count_slides(pages)} to {path}")
+
+
+def _count_slides(pages: Sequence[Page]) -> str:
+    return "1 slide" if len(pages) == 1 else f"{len(pages):,} slides"
 
 
 def _make_deck(wanted: ExportSubject) -> Deck:

@@ -1,14 +1,12 @@
-"""Writes slides into a folder, as SVG files and as one page that shows them all.
+"""Writes slides into a folder: SVG files, one page that shows them all, and the speaker notes.
 
-Each file ends with a checksum of its content. A later export thereby recognises what it may replace
-or delete: neither other files, nor slides that the user has edited since.
+The notes are a file of their own, because lecturers publish the others.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
-from hashlib import sha256
+from collections.abc import Iterator, Sequence
 from html import escape
 from importlib.resources import files
 from pathlib import Path
@@ -16,16 +14,14 @@ from string import Template
 
 from playground.teaching.slides.compose import compose
 from playground.teaching.slides.page import Page
+from playground.teaching.slides.signed_files import write_signed
 from playground.teaching.slides.svg import render
-from playground.text.encodings import try_read_text
-from playground.text.errors import BadInput
-from playground.text.styled_text import make_visible
-from playground.text.writing import has_content, write_folder
+from playground.text.styled_text import make_visible, plain_text
 
 INDEX_NAME = "index.html"
+NOTES_NAME = "speaker-notes.txt"
 
-_SLIDE_NAME = re.compile(r"slide-\d{3,}\.svg")
-_SIGNATURE = "<!-- playground slides "
+_OWN_NAMES = re.compile(rf"slide-\d{{3,}}\.svg|{re.escape(NOTES_NAME)}")
 
 
 def write_slides(pages: Sequence[Page], folder: Path, force: bool = False) -> None:
@@ -36,21 +32,11 @@ def write_slides(pages: Sequence[Page], folder: Path, force: bool = False) -> No
     """
     pictures = [render(compose(page)) for page in pages]
     digits = max(len(str(len(pages))), 3)
-    contents = {folder / f"slide-{n:0{digits}}.svg": svg for n, svg in enumerate(pictures, 1)}
-    contents[folder / INDEX_NAME] = _render_index(pages[0].title, pictures)
-    try:
-        if folder.exists() and not folder.is_dir():
-            raise BadInput(f"{folder} is not a folder; slides need one, such as -o slides")
-        earlier = (path for path in sorted(folder.glob("*")) if _SLIDE_NAME.fullmatch(path.name))
-        stale = [path for path in earlier if path not in contents and _is_signed(path)]
-        for path in (*contents, *stale):
-            _check_replaceable(path, force)
-        data = {p.name: _sign(c).encode(errors="backslashreplace") for p, c in contents.items()}
-        write_folder(folder, data, stale)
-    except OSError as error:
-        raise BadInput(f"{error.filename or folder} can't be written: {error.strerror}") from None
-    except ValueError:
-        raise BadInput(f"{str(folder)!r} is not a valid folder name") from None
+    contents = {f"slide-{n:0{digits}}.svg": svg for n, svg in enumerate(pictures, 1)}
+    contents[INDEX_NAME] = _render_index(pages[0].title, pictures)
+    if notes := "".join(_render_notes(pages)):
+        contents[NOTES_NAME] = notes
+    write_signed(folder, contents, _OWN_NAMES, force)
 
 
 def _render_index(title: str, pictures: Sequence[str]) -> str:
@@ -59,20 +45,11 @@ def _render_index(title: str, pictures: Sequence[str]) -> str:
     return template.substitute(title=escape(make_visible(title)), slides=sections)
 
 
-def _sign(content: str) -> str:
-    return f"{content}{_SIGNATURE}{sha256(content.encode()).hexdigest()[:16]} -->\n"
-
-
-def _is_signed(path: Path) -> bool:
-    return has_content(path) and _SIGNATURE in try_read_text(path)
-
-
-def _check_replaceable(path: Path, force: bool) -> None:
-    if path.exists() and not path.is_file():
-        raise BadInput(f"{path} exists and is not a file; move it, or choose another folder")
-    if force or not has_content(path):
-        return
-    found = try_read_text(path).replace("\r\n", "\n")  # as Git may have converted it
-    if found != _sign(found.rpartition(_SIGNATURE)[0]):
-        what = "was edited after its export" if _SIGNATURE in found else "is not an earlier export"
-        raise BadInput(f"{path} {what}; choose another folder, or pass --force")
+def _render_notes(pages: Sequence[Page]) -> Iterator[str]:
+    for number, page in enumerate(pages, 1):
+        if not page.speaker_notes:
+            continue
+        heading = " · ".join(filter(None, [page.title, page.place]))
+        yield f"Slide {number}: {make_visible(heading)}\n"
+        yield from (f"  {make_visible(plain_text(note))}\n" for note in page.speaker_notes)
+        yield "\n"

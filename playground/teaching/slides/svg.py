@@ -1,18 +1,20 @@
 """Renders a slide as a self-contained SVG.
 
-Presentation programs support little of CSS, so every style is an attribute. In a grid, each word is
-placed at its own column, so that columns line up whatever monospace font the viewer has.
+Presentation programs support little of CSS, so every style is an attribute. LibreOffice stretches
+each bare run of a line to the length of the whole line, and centres a line by its first run. So
+every run is a <tspan>, and lines are placed by their left end.
 """
 
 from __future__ import annotations
 
 import re
 from base64 import b64encode
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from html import escape
 
 from playground.teaching.slides.geometry import Circle, Cross, Outline, Polyline, Rectangle
 from playground.teaching.slides.grid import Word, expand_grid
+from playground.teaching.slides.page import Page
 from playground.teaching.slides.prose import BOLD_TAGS, measure
 from playground.teaching.slides.slide import (
     HEIGHT,
@@ -70,7 +72,13 @@ _PAINTS = COLOURS | FILLS
 
 
 def render(slide: Slide) -> str:
-    return _render_document(slide, WIDTH, HEIGHT, "", [])
+    return _render_document(slide, WIDTH, HEIGHT)
+
+
+def render_bare_figure(page: Page) -> str:
+    """Render only a page's figure, cropped to its `top` and `bottom`."""
+    figure = Slide(page.title, page.figure.elements)
+    return _render_document(figure, WIDTH, page.bottom - page.top, top=page.top)
 
 
 def render_figure(figure: Slide, width: int, height: int) -> str:
@@ -84,7 +92,10 @@ def render_figure(figure: Slide, width: int, height: int) -> str:
     return _render_document(figure, width, height, ' class="playground-figure" role="img"', style)
 
 
-def _render_document(slide: Slide, width: int, height: int, more: str, style: list[str]) -> str:
+def _render_document(
+    slide: Slide, width: int, height: int, more: str = "", style: Sequence[str] = (), top: int = 0
+) -> str:
+    shift = f' transform="translate(0 {-top})"' if top else ""
     parts = [
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" '
         f'viewBox="0 0 {width} {height}" font-family="{SANS}" '
@@ -92,7 +103,7 @@ def _render_document(slide: Slide, width: int, height: int, more: str, style: li
         f"  <title>{escape(make_visible(slide.title))}</title>",
         *style,
         f'<rect width="{width}" height="{height}" fill="{FILLS["paper"]}"/>',
-        f'<g fill="{INK}">',
+        f'<g fill="{INK}"{shift}>',
     ]
     for element in slide.elements:
         match element:
@@ -163,16 +174,15 @@ def _render_span(words: str, tag: str) -> str:
         span = f'<tspan{style} text-decoration="underline">{content}</tspan>'
         link = f'{XLINK} xlink:href="{escape(target)}" target="_blank"'
         return f'<a {link} fill="{COLOURS["key"]}">{span}</a>'
-    return f"<tspan{style}>{content}</tspan>" if style else content
+    return f"<tspan{style}>{content}</tspan>"
 
 
 def _render_text(text: Text, page_width: int) -> str:
     spans = [_render_span(words, tag) for words, tag in text.cells]
     length = measure(text.cells, text.size)
-    place = (
-        f'x="{text.x + length / 2:.0f}" text-anchor="middle"' if text.centred else f'x="{text.x}"'
-    )
-    place += f' y="{text.y}" font-size="{text.size}"' + (' opacity="0.68"' if text.faded else "")
+    place = f'x="{text.x}" y="{text.y}" font-size="{text.size}"'
+    if text.faded:
+        place += ' opacity="0.68"'
     # A line is held to its measured length, so that a wider font overlaps nothing. That of other
     # scripts is only an estimate, which is used only to keep them within the margin.
     latin = measure(line(re.sub(r"[^ -~]", "", plain_text(text.cells))), text.size)

@@ -1,0 +1,23 @@
+"""The alternative text of a page's figure, for screen readers."""
+
+from __future__ import annotations
+
+from playground.teaching.slides.page import Page
+from playground.teaching.slides.slide import Grid, Text
+from playground.text.styled_text import Line, clip, plain_text
+
+MAX_LABELS_LENGTH = 240
+"""A screen reader speaks the text in one go, and the narration explains the figure anyway."""
+
+
+def describe_figure(page: Page) -> str:
+    """Name the figure's subject, and list its labels, without the faded ones of earlier steps."""
+    rows: list[Line] = []
+    for element in page.figure.elements:
+        if isinstance(element, Grid):
+            rows += element.rows
+        elif isinstance(element, Text) and not element.faded:
+            rows.append(element.cells)
+    labels = dict.fromkeys(" ".join(plain_text(row).split()) for row in rows)
+    listed = clip("; ".join(filter(None, labels)), MAX_LABELS_LENGTH)
+    return f"Figure for {page.title}: {listed}" if listed else f"Figure for {page.title}"

@@ -1,0 +1,29 @@
+"""Writes pages as Markdown for Pandoc and Quarto: slides, a handout, and their figures."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+from playground.teaching.slides.markdown.handout import render_handout
+from playground.teaching.slides.markdown.pictures import PICTURE_NAMES, Pictures
+from playground.teaching.slides.markdown.slides import render_slides
+from playground.teaching.slides.page import Page
+from playground.teaching.slides.signed_files import write_signed
+
+SLIDES_NAME = "slides.md"
+HANDOUT_NAME = "handout.md"
+
+
+def write_markdown(pages: Sequence[Page], folder: Path, force: bool = False) -> None:
+    """Write the slides and the handout, and delete the figures that remain from an earlier export.
+
+    Raises BadInput, and changes nothing, if that fails or, without `force`, would destroy the
+    user's work.
+    """
+    pictures = Pictures(pages)
+    documents = {
+        SLIDES_NAME: render_slides(pages, pictures),
+        HANDOUT_NAME: render_handout(pages, pictures),
+    }
+    write_signed(folder, {**documents, **pictures.files}, PICTURE_NAMES, force)

@@ -1,0 +1,129 @@
+"""Paragraphs, lists, code, tables and images as Pandoc's Markdown."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Sequence
+from itertools import groupby
+from textwrap import indent
+
+from playground.teaching.slides.markdown.inline import clean, render_code, render_image, render_line
+from playground.teaching.slides.markdown.pictures import locate_image
+from playground.teaching.slides.page import Block, Image, Paragraph, Table
+from playground.text.styled_text import Line, line_width, plain_text
+
+NO_CAPTION = "<!-- -->"
+"""After an image, this keeps its alternative text from becoming a caption."""
+
+MAX_LISTS = 3
+"""Beamer refuses lists that are nested more deeply."""
+
+MAX_FENCED_COLUMNS = 72
+"""A longer row would run off a Beamer frame, because fenced code does not wrap."""
+
+MIN_COLUMN_DASHES = 3
+MAX_COLUMN_DASHES = 40
+
+_UNSAFE_IN_FENCE = re.compile(r"```|\{\{|:::|\\end|^\s*---")
+"""Quarto finds its cells, shortcodes, divs and YAML even in code, and TeX the end of a frame."""
+
+_ALIGNMENT_RULES = {"left": ":{}-", "center": ":{}:", "right": "-{}:"}
+
+# Most decks have answers and alarms. Their signs are replaced by text that TeX knows, so that these
+# slides need no preamble in a lecturer's own deck.
+_ANSWER_SIGN = re.compile("^✓")
+_ALARM_SIGN = re.compile(r"^[^\x00-\x7f\w](?= )")
+
+
+def render_blocks(blocks: Sequence[Block], measure_image: Callable[[Image], int]) -> str:
+    """Render blocks. `measure_image` returns an image's width as a percentage."""
+    parts: list[str] = []
+    margins: list[int] = []  # the column at which the text of each open list item begins
+    for block, rows in _group_code(blocks):
+        depth = block.depth if isinstance(block, Paragraph) else 0
+        mark = _choose_mark(block)
+        continues_list = bool(mark and margins)
+        del margins[min(depth, MAX_LISTS - 1) if mark else depth :]
+        margin = margins[-1] if margins else 0
+        if mark:
+            margins.append(margin + len(mark))
+        text = mark + _render_block(block, rows, measure_image)
+        parts += ["\n" if continues_list else "\n\n", indent(text, " " * margin)]
+    return "".join(parts[1:])
+
+
+def _group_code(blocks: Sequence[Block]) -> Iterator[tuple[Block, list[str]]]:
+    """Yield each block. Neighbouring rows of code are yielded once: the first, and all texts."""
+
+    def find_code_depth(block: Block) -> int | None:
+        is_code = isinstance(block, Paragraph) and block.form == "code" and not block.mark
+        return block.depth if isinstance(block, Paragraph) and is_code else None
+
+    for depth, group in groupby(blocks, find_code_depth):
+        if depth is None:
+            yield from ((block, []) for block in group)
+        else:
+            rows = [block for block in group if isinstance(block, Paragraph)]
+            yield rows[0], [clean(plain_text(row.cells)).rstrip() for row in rows]
+
+
+def _choose_mark(block: Block) -> str:
+    if not isinstance(block, Paragraph):
+        return ""
+    if block.role == "choice" and block.cells and block.cells[0][1] == "key":
+        return block.cells[0][0]  # "(1) " begins a list in Pandoc's Markdown too
+    if block.number is not None:
+        return f"{block.number}. "
+    return "- " if block.mark else ""
+
+
+def _render_block(block: Block, code: list[str], measure_image: Callable[[Image], int]) -> str:
+    match block:
+        case Table():
+            return _render_table(block)
+        case Image():
+            percent = measure_image(block)
+            return render_image(block.description, locate_image(block), percent) + NO_CAPTION
+        case Paragraph() if code:
+            return _render_code_block(code)
+        case Paragraph(cells=((_, "key"), *choice), role="choice"):
+            return render_line(tuple(choice))
+        case _:
+            return render_line(_spell_answer_sign(block.cells))
+
+
+def _spell_answer_sign(cells: Line) -> Line:
+    return tuple(
+        (_ANSWER_SIGN.sub("Answer:", text) if tag == "right" else text, tag) for text, tag in cells
+    )
+
+
+def render_alarm(alarm: Line) -> str:
+    """Render a line of failing verdicts. A dot replaces the gaps, which Markdown would close."""
+    cells = []
+    for text, tag in alarm:
+        plain = _ALARM_SIGN.sub("\N{MULTIPLICATION SIGN}", text) if tag else text
+        cells.append((" · " if text.isspace() else plain, tag))
+    return render_line(tuple(cells))
+
+
+def _render_code_block(rows: Sequence[str]) -> str:
+    """Fence code where that is safe. Otherwise each row is inline code, in a line block."""
+    if not any(len(row) > MAX_FENCED_COLUMNS or _UNSAFE_IN_FENCE.search(row) for row in rows):
+        return "\n".join(["```", *rows, "```"])
+    lines = []
+    for row in rows:
+        code = row.lstrip()
+        lines.append(f"| {row.removesuffix(code)}{render_code(code)}" if code else "|")
+    return "\n".join(lines)
+
+
+def _render_table(table: Table) -> str:
+    """Render a pipe table. If it is wide, Pandoc divides the width as the dashes do."""
+    rules = []
+    for column, alignment in zip(zip(*table.rows, strict=True), table.alignments, strict=True):
+        widest = max(map(line_width, column))
+        dashes = "-" * min(max(widest, MIN_COLUMN_DASHES), MAX_COLUMN_DASHES)
+        rules.append(_ALIGNMENT_RULES[alignment].format(dashes))
+    heading, *body = ([*map(render_line, row)] for row in table.rows)
+    return "\n".join(f"| {' | '.join(row)} |" for row in [heading, rules, *body])

@@ -1,0 +1,40 @@
+"""A Markdown file: its YAML header, and its parts."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from textwrap import indent
+
+from playground.teaching.slides.markdown.inline import render_line, render_plain
+from playground.teaching.slides.markdown.symbols import declare_symbols
+from playground.teaching.slides.page import Page
+
+
+def render_document(
+    cover: Page, parts: Sequence[str], settings: str, latex: Sequence[str] = (), html: str = ""
+) -> str:
+    """Render a document under the title of `cover`.
+
+    `settings` are lines of YAML. `latex` and `html` go into the head of these formats.
+    """
+    below = [render_plain(cover.place), *(render_line(each.cells) for each in cover.paragraphs)]
+    titles = {"title": render_plain(cover.title), "subtitle": "\\\n".join(filter(None, below))}
+    header = [f"{key}: {_quote(value)}" for key, value in titles.items() if value]
+    body = "".join(f"{part}\n\n" for part in parts if part)
+    preamble = "\n".join([*latex, *declare_symbols("".join([*header, body]))])
+    heads = {"latex": preamble, "html": html}
+    includes = "\n".join(f"```{{={name}}}\n{head}\n```" for name, head in heads.items() if head)
+    header.append(settings)
+    if includes:
+        header += ["header-includes: |", indent(includes, "  ")]
+    return "\n".join(["---", *header, "---", "", body])
+
+
+def _quote(markdown: str) -> str:
+    """JSON's strings are also YAML's."""
+    return json.dumps(markdown, ensure_ascii=False)
+
+
+def render_heading(level: int, *names: str) -> str:
+    return f"{'#' * level} {render_plain(' · '.join(filter(None, names)))}"

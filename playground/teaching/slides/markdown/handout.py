@@ -1,0 +1,187 @@
+"""Pages as a handout for students: running text without notes, and with the answers last.
+
+Slides repeat a step's narration under each of its figures, and a figure over each part of a long
+text. A handout prints each once. Figures are numbered, so that text can refer to an earlier one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Sequence
+from functools import partial
+from itertools import dropwhile
+
+from playground.teaching.slides.alt_text import describe_figure
+from playground.teaching.slides.markdown.blocks import render_alarm, render_blocks
+from playground.teaching.slides.markdown.document import render_document, render_heading
+from playground.teaching.slides.markdown.fitting import measure_share
+from playground.teaching.slides.markdown.inline import render_image, render_plain
+from playground.teaching.slides.markdown.pictures import Pictures
+from playground.teaching.slides.page import Block, Image, Page, Paragraph
+from playground.teaching.slides.slide import Grid, Shape, Text
+from playground.text.styled_text import Line, line
+
+_SETTINGS = "geometry: margin=2cm"
+
+PICTURE_PERCENT = 80
+"""Of the text's width. Three figures then fit on a sheet, and their labels are about 6 pt."""
+
+
+def render_handout(pages: Sequence[Page], pictures: Pictures) -> str:
+    """Render a handout. The first page is its title."""
+    cover, *rest = pages
+    handout = _Handout(pictures, cover)
+    for page, following in zip(rest, _list_following_kinds(rest), strict=True):
+        handout.add(page, is_within_lesson=following == "figure")
+    return render_document(cover, handout.finish(), _SETTINGS)
+
+
+def _list_following_kinds(pages: Sequence[Page]) -> list[str]:
+    """Return for each page the kind of the next one that is not text."""
+    kinds = []
+    kind = ""
+    for page in reversed(pages):
+        kinds.append(kind)
+        kind = kind if page.kind == "text" else page.kind
+    return kinds[::-1]
+
+
+class _Handout:
+    def __init__(self, pictures: Pictures, cover: Page) -> None:
+        self._pictures = pictures
+        self._parts: list[str] = []
+        self._level = 1  # of the headings of lessons
+        self._title = cover.title  # the last heading
+        self._answers: list[list[Page]] = []  # the pages that answer each question
+        self._printed: list[Page] = []  # the page of each figure
+        self._numbers: dict[str, int] = {}  # of the figures, by path
+        self._numbers_by_content: dict[Hashable, int] = {}
+        self._last_number = 0  # of the figure that the reader has last been shown or sent to
+        self._narration: list[Paragraph] = []  # of the last page with a figure
+        self._alarms: Sequence[Line] = ()
+
+    def add(self, page: Page, is_within_lesson: bool) -> None:
+        if any(paragraph.role == "answer" for paragraph in page.paragraphs):
+            self._answers[-1].append(page)
+        elif page.kind == "figure":
+            self._add_step(page)
+        else:
+            self._add_heading(page, is_within_lesson)
+            self._add_blocks(page, page.text)
+            self._add_figure(page)
+
+    def finish(self) -> list[str]:
+        """Add the answers, and return all parts."""
+        if self._answers:
+            self._parts += ["```{=latex}\n\\clearpage\n```", render_heading(1, "Answers")]
+        for number, pages in enumerate(self._answers, 1):
+            self._add_answer(number, pages)
+        return self._parts
+
+    def _add_heading(self, page: Page, is_within_lesson: bool) -> None:
+        if page.kind == "text" and page.title == self._title:
+            return
+        self._title = page.title
+        if page.kind == "text" and is_within_lesson:  # a heading would claim the steps after it
+            self._parts.append(f"**{render_plain(page.title)}**")
+            return
+        self._parts.append(render_heading(1 if page.kind == "week" else self._level, page.title))
+        if page.kind == "week":
+            self._level = 2
+        self._narration = []
+        self._alarms = ()
+
+    def _add_step(self, page: Page) -> None:
+        narration = [each for each in page.paragraphs if each.role == "narration"]
+        if narration != self._narration:
+            self._add_blocks(page, narration)
+        self._narration = narration
+        self._add_figure(page)
+        self._add_alarms(page)
+        question = [each for each in page.paragraphs if each.role != "narration"]
+        is_open = self._answers and not self._answers[-1]  # a long question takes several pages
+        if question and not is_open:
+            self._answers.append([])
+            question = _label(f"Question {len(self._answers)}.", question)
+        self._add_blocks(page, question)
+
+    def _add_answer(self, number: int, pages: Sequence[Page]) -> None:
+        text: list[Paragraph] = []
+        for page, before in zip(pages, [None, *pages], strict=False):
+            if before is None or page.text != before.text:
+                text += page.paragraphs
+        self._add_blocks(pages[0], _label(f"Question {number}.", _drop_question(text)))
+        self._last_number = 0
+        self._alarms = ()
+        for page in pages:
+            self._add_figure(page, is_answer=True)
+            self._add_alarms(page)
+
+    def _add_blocks(self, page: Page, blocks: Sequence[Block]) -> None:
+        self._parts.append(render_blocks(blocks, partial(_measure_image, page)))
+
+    def _add_alarms(self, page: Page) -> None:
+        self._parts += [render_alarm(each) for each in page.alarms if each not in self._alarms]
+        self._alarms = page.alarms
+
+    def _add_figure(self, page: Page, is_answer: bool = False) -> None:
+        if not page.figure.elements:
+            return
+        path = self._pictures.locate_figure(page)
+        number = self._numbers.get(path) or self._find_redrawn(page, is_answer)
+        if not number:
+            number = self._print_figure(page, path)
+        elif number != self._last_number:
+            self._parts.append(f"*See figure {number}.*")
+            self._alarms = self._printed[number - 1].alarms
+        self._numbers[path] = number
+        self._last_number = number
+
+    def _print_figure(self, page: Page, path: str) -> int:
+        self._printed.append(page)
+        number = len(self._printed)
+        self._numbers_by_content[_list_contents(page)] = number
+        image = render_image(describe_figure(page), path, PICTURE_PERCENT)
+        caption = render_plain(f"Figure {number}: {page.title} · {page.place}")
+        self._parts.append(f"{image}\\\n*{caption}*")
+        return number
+
+    def _find_redrawn(self, page: Page, is_answer: bool) -> int:
+        """Return the number of the figure that this one repeats at another height, or 0.
+
+        A step may repeat the last figure, and an answer any of its lesson.
+        """
+        number = self._numbers_by_content.get(_list_contents(page), 0)
+        if not number or self._printed[number - 1].bottom == page.bottom:
+            return 0  # at the same height, a different file is a different figure
+        return number if is_answer or number == self._last_number else 0
+
+
+def _list_contents(page: Page) -> Hashable:
+    """Return what a figure shows, without the positions."""
+    contents: list[Hashable] = [page.title]
+    for element in page.figure.elements:
+        match element:
+            case Text():
+                contents.append((element.cells, element.faded))
+            case Shape():
+                contents.append((element.name, element.stroke, element.fill, element.dashes))
+            case Grid():
+                contents += element.rows
+    return tuple(contents)
+
+
+def _measure_image(page: Page, image: Image) -> int:
+    return max(int(PICTURE_PERCENT * measure_share(page, image)), 1)
+
+
+def _label(label: str, text: Sequence[Paragraph]) -> list[Paragraph]:
+    first, *rest = text
+    return [first._replace(cells=line((f"{label} ", "strong"), *first.cells)), *rest]
+
+
+def _drop_question(answer: Sequence[Paragraph]) -> Sequence[Paragraph]:
+    """Return an answer from the right choice on. A slide repeats the question before that."""
+    for index, paragraph in enumerate(answer):
+        if cells := tuple(dropwhile(lambda cell: cell[1] != "right", paragraph.cells)):
+            return [paragraph._replace(cells=cells), *answer[index + 1 :]]
+    return answer

@@ -1,0 +1,60 @@
+"""The files that the Markdown refers to: the pages' figures, and a course's images."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Sequence
+
+from playground.teaching.slides.page import Image, Page
+from playground.teaching.slides.signed_files import name_image
+from playground.teaching.slides.svg import render_bare_figure
+
+PICTURE_NAMES = re.compile(r"fig/(\d{2,}-[a-z0-9-]+-\d{2,}\.svg|image-\w+\.\w+)")
+
+MAX_STEM_LENGTH = 32
+
+
+class Pictures:
+    """The content of each file by its path. Equal figures share a file.
+
+    A figure is named as in `fig/03-dueling-leaders-07.svg`: the third lesson's seventh. So an edit
+    of one lesson renames no figure of another.
+    """
+
+    def __init__(self, pages: Sequence[Page]) -> None:
+        self.files: dict[str, str | bytes] = {}
+        self._figure_paths: dict[int, str] = {}  # by the id of the page
+        paths: dict[str, str] = {}  # by content
+        lessons = 0
+        figures = 0
+        stem = "00-figure"
+        for page in pages:
+            if page.kind == "lesson":
+                lessons += 1
+                figures = 0
+                stem = f"{lessons:02}-{_make_stem(page.title)}"
+            images = [block for block in page.text if isinstance(block, Image)]
+            self.files |= {locate_image(image): image.data for image in images}
+            if not page.figure.elements:
+                continue
+            svg = render_bare_figure(page)
+            if svg not in paths:
+                figures += 1
+                paths[svg] = f"fig/{stem}-{figures:02}.svg"
+                self.files[paths[svg]] = svg
+            self._figure_paths[id(page)] = paths[svg]
+
+    def locate_figure(self, page: Page) -> str:
+        return self._figure_paths[id(page)]
+
+
+def locate_image(image: Image) -> str:
+    return f"fig/{name_image(image.data, f'.{image.format}')}"
+
+
+def _make_stem(title: str) -> str:
+    """Return a title's first words in ASCII, which TeX and every file system accept."""
+    letters = unicodedata.normalize("NFKD", title).encode("ascii", "ignore").decode()
+    words = re.findall(r"[a-z0-9]+", letters.lower())
+    return "-".join(words)[:MAX_STEM_LENGTH].rstrip("-") or "figure"

@@ -1,0 +1,89 @@
+"""Writes an export of several files, without destroying the user's work.
+
+Each text ends with a checksum of its content, and an image has one in its name. A later export
+thereby recognises what it may replace or delete: neither other files, nor those that the user has
+edited since.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from hashlib import sha256
+from pathlib import Path
+
+from playground.text.encodings import try_read_text
+from playground.text.errors import BadInput
+from playground.text.writing import has_content, write_folder
+
+_SIGNATURE = "<!-- playground slides "
+_IMAGE_NAME = re.compile(r"image-[0-9a-f]{16}\.\w+")
+
+
+def name_image(data: bytes, suffix: str) -> str:
+    """Return the name that signs an image."""
+    return f"image-{_compute_checksum(data)}{suffix}"
+
+
+def write_signed(
+    folder: Path, files: Mapping[str, str | bytes], own_names: re.Pattern[str], force: bool
+) -> None:
+    """Write texts and images, and delete the signed files with `own_names` that are left over.
+
+    Names are relative to `folder`, and at most one folder deep. Raises BadInput, and changes
+    nothing, if writing fails or, without `force`, would destroy the user's work.
+    """
+    try:
+        if folder.exists() and not folder.is_dir():
+            raise BadInput(f"{folder} is not a folder; slides need one, such as -o slides")
+        earlier = [name for name in _list_names(folder) if own_names.fullmatch(name)]
+        left_over = [folder / name for name in earlier if name not in files]
+        stale = [path for path in left_over if _is_signed(path)]
+        for path in [*(folder / name for name in files), *stale]:
+            _check_replaceable(path, force)
+        write_folder(folder, {name: _encode(each) for name, each in files.items()}, stale)
+    except OSError as error:
+        raise BadInput(f"{error.filename or folder} can't be written: {error.strerror}") from None
+    except ValueError:
+        raise BadInput(f"{str(folder)!r} is not a valid folder name") from None
+
+
+def _list_names(folder: Path) -> list[str]:
+    paths = [*folder.glob("*"), *folder.glob("*/*")]
+    return sorted(path.relative_to(folder).as_posix() for path in paths)
+
+
+def _encode(content: str | bytes) -> bytes:
+    if isinstance(content, bytes):
+        return content
+    return _sign(content).encode(errors="backslashreplace")
+
+
+def _compute_checksum(data: bytes) -> str:
+    return sha256(data).hexdigest()[:16]
+
+
+def _sign(content: str) -> str:
+    return f"{content}{_SIGNATURE}{_compute_checksum(content.encode())} -->\n"
+
+
+def _is_signed(path: Path) -> bool:
+    if not has_content(path):
+        return False
+    return bool(_IMAGE_NAME.fullmatch(path.name)) or _SIGNATURE in try_read_text(path)
+
+
+def _is_unedited(path: Path) -> bool:
+    if _IMAGE_NAME.fullmatch(path.name):
+        return path.name == name_image(path.read_bytes(), path.suffix)
+    found = try_read_text(path).replace("\r\n", "\n")  # as Git may have converted it
+    return found == _sign(found.rpartition(_SIGNATURE)[0])
+
+
+def _check_replaceable(path: Path, force: bool) -> None:
+    if path.exists() and not path.is_file():
+        raise BadInput(f"{path} exists and is not a file; move it, or choose another folder")
+    if force or not has_content(path) or _is_unedited(path):
+        return
+    what = "was edited after its export" if _is_signed(path) else "is not an earlier export"
+    raise BadInput(f"{path} {what}; choose another folder, or pass --force")
