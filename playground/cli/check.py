@@ -13,7 +13,7 @@ from playground.cli import names
 from playground.cli.compare import open_comparison
 from playground.cli.interrupts import PartialResult
 from playground.cli.options import JSON, argument
-from playground.cli.out import print_error, print_json, print_text
+from playground.cli.out import print_error, print_json, print_text, print_warning
 from playground.cli.play import open_playback
 from playground.cli.resolving import resolve_name
 from playground.consent import NotAllowed
@@ -31,7 +31,8 @@ def command(file: Files, as_json: JSON = False) -> int:
 
     A course is valid if all its lessons are. No expectation is checked, and a script is played only
     to look for a card's row that `fields` names. If a challenge asks whether its goal is possible,
-    a search checks the answer. Exits with 0 if all files are valid, and with 2 otherwise.
+    a search checks the answer. Markdown that will not be drawn gets a warning. Exits with 0 if all
+    files are valid, and with 2 otherwise.
     """
     checker, printed = _Checker(), set[str]()
     results: list[_Checked] = []
@@ -56,11 +57,17 @@ class _Checked(NamedTuple):
     names_checked: bool = True
     mask: Mask = Mask()
     lessons: tuple[_Checked, ...] | None = None  # of a course
+    undrawn: tuple[BadInput, ...] = ()
 
     @property
     def errors(self) -> list[BadInput]:
         """The file's own error, and those of its lessons."""
         return [each.error for each in (self, *(self.lessons or ())) if each.error]
+
+    @property
+    def warnings(self) -> list[BadInput]:
+        """The file's own warnings, and those of its lessons."""
+        return [warning for each in (self, *(self.lessons or ())) for warning in each.undrawn]
 
 
 class _Checker:
@@ -85,13 +92,19 @@ class _Checker:
             return _Checked(name, bad)
 
     def _check_once(self, name: str, script: Path) -> _Checked:
+        from playground.teaching.undrawn import check_narration
+
         path = script.resolve()
         if path not in self._scripts:
-            self._scripts[path] = _check_script(name)
+            result = _check_script(name)
+            undrawn = () if result.error else check_narration(script)
+            self._scripts[path] = result._replace(undrawn=(*undrawn,))
         return self._scripts[path]._replace(file=name)
 
     def _check_course(self, name: str) -> _Checked:
         """Check a course and its lessons. Raises BadInput if its file can't be read."""
+        from playground.teaching.undrawn import check_course
+
         file = course.parse(courses.find(name))
         lessons: dict[object, _Checked] = {}
         for place in file.places:
@@ -102,6 +115,7 @@ class _Checker:
                 lessons.setdefault(place.part.play, _Checked(place.part.play, missing))
         names_checked = all(lesson.names_checked for lesson in lessons.values())
         result = _Checked(name, names_checked=names_checked, lessons=(*lessons.values(),))
+        result = result._replace(undrawn=(*check_course(file),))
         try:
             course.load(file.path)
         except BadInput as bad:
@@ -133,7 +147,11 @@ def _check_script(name: str) -> _Checked:
 
 
 def _print_result(result: _Checked, printed: set[str]) -> None:
-    """Print a file's result, without the errors in `printed`, to which its own are added."""
+    """Print a file's result, without the messages in `printed`, to which its own are added."""
+    for warning in map(str, result.warnings):
+        if warning not in printed:
+            printed.add(warning)
+            print_warning(warning)
     for error in map(str, result.errors):
         if error not in printed:
             printed.add(error)
@@ -148,11 +166,13 @@ def _print_result(result: _Checked, printed: set[str]) -> None:
 
 
 def _describe_success(result: _Checked) -> str:
+    count = len(result.warnings)
+    proviso = f", with {format_count(count, 'warning')}" if count else ""
     if result.names_checked:
-        return "fine"
+        return f"fine{proviso}"
     unchecked = [lesson.file for lesson in result.lessons or () if not lesson.names_checked]
     what = f"the names in {join_words(unchecked)}" if unchecked else "its names"
-    return f"fine in form; {what} are not checked, as check never starts a program"
+    return f"fine in form{proviso}; {what} are not checked, as check never starts a program"
 
 
 def _report(results: list[_Checked]) -> dict[str, Any]:
@@ -170,6 +190,11 @@ def _report_file(result: _Checked) -> dict[str, Any]:
         "names_checked": result.names_checked,
         **result.mask.report(),
     }
+    if result.warnings:
+        row["undrawn"] = [
+            {"why": each.sentence, "place": each.place._asdict() if each.place else None}
+            for each in result.warnings
+        ]
     if result.lessons is not None:
         row["lessons"] = [*map(_report_file, result.lessons)]
     return row

@@ -6,10 +6,13 @@ import shlex
 
 from playground.catalog import comparisons, courses
 from playground.catalog.course import CourseFile, CoursePlace, load
-from playground.cli.out import print_text
+from playground.cli.out import print_text, terminal_width
+from playground.cli.styled_out import PIPE_COLUMNS, StyledPrinter
+from playground.text.blocks import LEVEL_COLUMNS, Table
 from playground.text.english import add_full_stop, format_count
 from playground.text.markdown import parse_paragraphs
-from playground.text.styled_text import plain_text
+from playground.text.pages.terminal import format_table, read_for_terminal, replace_wide_tables
+from playground.text.styled_text import line, plain_text
 
 COMMAND_WIDTH = 46
 
@@ -35,7 +38,7 @@ def print_course(name: str, verbose: bool = False) -> int:
         heading = f"Part {number + 1} of {len(parts)}, {format_count(part.minutes, 'minute')}"
         print_text(f"{heading}: {file.title(number)}", "bold")
         print_text()
-        _print_paragraphs(part.text)
+        _print_page(part.text)
         if part.play:
             status |= _play(CoursePlace(file, number), verbose)
     return status
@@ -64,7 +67,7 @@ def _print_index(file: CourseFile) -> None:
             print_text()
             print_text(part.slide, "bold")
         if place.script is None:
-            _print_paragraphs(part.text, indent=2)
+            _print_page(part.text, indent=2)
             continue
         name = str(place.script) if part.play.lower().endswith(".toml") else part.play
         until = f" --until {part.start}" if part.start else ""
@@ -82,6 +85,19 @@ def _play(place: CoursePlace, verbose: bool) -> int:
     if comparisons.exists(script):
         return ComparisonPrinter(open_comparison(script), verbose=verbose, place=place).play()
     return PlaybackPrinter(open_playback(script), verbose=verbose, place=place).play()
+
+
+def _print_page(text: str, indent: int = 0) -> None:
+    columns = (terminal_width() or PIPE_COLUMNS) - indent
+    for block in replace_wide_tables(read_for_terminal(text), columns):
+        if isinstance(block, Table):
+            printer = StyledPrinter()
+            for row in ((), *format_table(block, columns), ()):
+                printer.print_row(line(" " * indent, *row) if row else ())
+        else:
+            margin = indent + LEVEL_COLUMNS * block.depth
+            hang = len(block.mark) + 1 if block.mark else 0
+            print_text(plain_text(block.marked_cells), indent=margin, hang=hang)
 
 
 def _print_paragraphs(text: str, indent: int = 0) -> None:

@@ -14,6 +14,9 @@ from playground.text.styled_text import LINK_PREFIX, Line, line
 BULLET = "·"
 """The bullet of list items. The large font has a glyph for it too."""
 
+LEVEL_COLUMNS = 2
+"""The indent of each level of a list in a terminal: a bullet and its space."""
+
 Role = Literal["narration", "question", "choice", "answer"]
 Form = Literal["prose", "heading", "code"]
 Alignment = Literal["left", "center", "right"]

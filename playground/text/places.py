@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from itertools import pairwise
 
 Path = tuple[str | int, ...]
 
@@ -16,6 +17,9 @@ _TOKEN = re.compile(
     r"""|(?P<comment>\#[^\n]*)|(?P<mark>[\[\]{}=,.\n])|(?P<word>[^\s\[\]{}=,.\#"']+)|(?P<blank>\s)""",
     re.DOTALL,
 )
+
+_BREAK_OR_ESCAPE = r"\n|\\\s+|\\."
+"""A backslash before white space joins lines of the source."""
 
 
 def locate(source: str, path: Sequence[str | int]) -> tuple[int, int] | None:
@@ -30,6 +34,29 @@ def locate(source: str, path: Sequence[str | int]) -> tuple[int, int] | None:
         return None
     at = places[wanted]
     return source.count("\n", 0, at) + 1, at - source.rfind("\n", 0, at)
+
+
+def locate_lines(source: str, path: Sequence[str | int]) -> list[int]:
+    """Return the line in the source (from 1) of each line of the string at a key path."""
+    scanner = _TomlScanner(source)
+    key = scanner.read_document().get(tuple(path), 0)
+    strings = (
+        (string, at)
+        for (_, before, _), (kind, string, at) in pairwise(scanner.tokens)
+        if at > key and before == "=" and kind == "string"
+    )
+    string, at = next(strings, ("", key))
+    number = source.count("\n", 0, at) + 1
+    if string[3:4] == "\n":  # TOML drops a line break after the opening quotes
+        string = string.replace("\n", "", 1)
+        number += 1
+    lines = [number]
+    has_escapes = string.startswith('"')
+    for piece in re.findall(_BREAK_OR_ESCAPE if has_escapes else "\n", string):
+        number += piece.count("\n")
+        if piece in ("\n", r"\n"):
+            lines.append(number)
+    return lines
 
 
 class _TomlScanner:

@@ -30,14 +30,17 @@ class LectureNotes(NamedTuple):
     minute: int = 0
 
 
-def notes_at(here: LecturePlace) -> LectureNotes:
-    """Build the notes for a position. Raises BadInput, or IndexError if a file has since shrunk."""
+def notes_at(here: LecturePlace, columns: int = 76) -> LectureNotes:
+    """Build the notes for a position. A page's tables are at most `columns` wide.
+
+    Raises BadInput, or IndexError if a file has since shrunk.
+    """
     if not (here.script or here.course):
         return LectureNotes("", "", [line("This run has no script, and so no notes.")], [])
     place = CoursePlace(course.load(Path(here.course)), here.part) if here.course else None
     if not here.script:
         assert place is not None, "a page is part of a course"
-        now = parse_paragraphs(place.part.notes) or _add_label("on the screen", place.part.text)
+        now = parse_paragraphs(place.part.notes) or _quote_page(place.part.text, columns)
         return LectureNotes(place.title, _describe_plan(place), now, _next_part(place), place.began)
     script = course.load_script(Path(here.script))
     now = _join_blocks(*_current_notes(script, here.step, place.part.notes if place else ""))
@@ -49,6 +52,12 @@ def notes_at(here: LecturePlace) -> LectureNotes:
     following = _join_blocks(*_upcoming_notes(script, here, place))
     plan = f"step {numbering.place(here.step)}" + (f" · {_describe_plan(place)}" if place else "")
     return LectureNotes(script.title, plan, now, following, place.began if place else 0)
+
+
+def _quote_page(text: str, columns: int) -> list[Line]:
+    from playground.text.pages.terminal import format_page  # imported late: only pages need it
+
+    return [line(("on the screen:", "dim")), *format_page(text, columns)]
 
 
 def _current_notes(script: Script, done: int, of_part: str) -> Iterator[list[Line]]:

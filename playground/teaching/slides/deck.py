@@ -20,6 +20,7 @@ from playground.teaching.slides.step_pages import make_step_pages
 from playground.teaching.slides.text_page import make_text_pages
 from playground.teaching.slides.title_page import make_title_pages
 from playground.teaching.slides.why_slides import make_why_pages
+from playground.teaching.undrawn import check_page
 from playground.text.english import format_count
 from playground.text.errors import BadInput
 from playground.text.styled_text import line, style_prose
@@ -28,11 +29,15 @@ from playground.views.rules import RuleSheet
 
 
 class Deck:
-    """Pages in order, and a sentence for each expectation that their scripts did not meet."""
+    """Pages in order, and a sentence for each expectation that their scripts did not meet.
+
+    The `warnings` name what is not drawn on a course's pages.
+    """
 
     def __init__(self) -> None:
         self.pages: list[Page] = []
         self.unmet: list[str] = []
+        self.warnings: list[BadInput] = []
 
     def add_script(
         self,
@@ -97,6 +102,7 @@ class Deck:
             script = place.script
             if script is None:
                 self._add_part(make_course_pages(place, caption), place)
+                self.warnings += check_page(place)
             elif place.file.is_index and script in first_pages:
                 pointer = f"This lesson begins on slide {first_pages[script]}."
                 self._add_part(make_title_pages("lesson", place.title, caption, pointer), place)

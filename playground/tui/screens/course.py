@@ -24,14 +24,16 @@ from playground.tui.session.first_lessons import read_completed, record_name
 from playground.tui.session.scores import ScorePage, find_score_after, list_score_pages
 from playground.tui.widgets.backdrop import Backdrop, set_height
 from playground.tui.widgets.bars import KeyBar, SplitBar
-from playground.tui.widgets.lines import CursorLines, Lines
+from playground.tui.widgets.lines import FRAME_COLUMNS, CursorLines, Lines
 from playground.tui.widgets.narration import Narration
 from playground.tui.widgets.narration_layout import NarrationText
 from playground.tui.widgets.prose import Prose
 
 if TYPE_CHECKING:
+    from playground.text.pages import terminal
     from playground.tui.session import leading
 else:
+    terminal = lazy_import("playground.text.pages.terminal")
     leading = lazy_import("playground.tui.session.leading")
 
 BAR_ROWS = 2
@@ -143,6 +145,7 @@ class Contents(ListScreen):
         lesson = self.query_one("#lesson", Prose)
         set_height(lesson, lesson.count() + 1)
         self._show_parts()
+        self._describe_highlighted()
         parts = self.query_one(PartList)
         self.call_after_refresh(lambda: parts.reveal(parts.cursor))
 
@@ -163,9 +166,11 @@ class Contents(ListScreen):
     def _describe_highlighted(self) -> None:
         if self._is_long:
             place, about = self._highlighted, self.query_one("#about", Prose)
-            describe = _describe_lesson if place.file.is_index else _describe_week
+            columns = self.app.size.width - FRAME_COLUMNS
+            is_index = place.file.is_index
+            lines = _describe_lesson(place, columns) if is_index else _describe_week(place)
             name = "" if isinstance(place, ScorePage) else place.part.play
-            about.set_paragraphs(describe(place), about=make_visible(name))
+            about.set_paragraphs(lines, about=make_visible(name))
             title = place.part.slide or place.file.name_week(place.part.week)
             if page := self._scores.get(place.part.week):
                 title += f" · {page.score}"
@@ -217,18 +222,20 @@ def _format_slides(places: list[CoursePlace], columns: int) -> list[Line]:
     return rows
 
 
-def _describe_lesson(place: CoursePlace) -> list[Line]:
+def _describe_lesson(place: CoursePlace, columns: int) -> list[Line]:
     """Return what a part of an index shows: its full title, and its lesson's first words or, once
     the user has finished it, its conclusion.
     """
     try:
-        about = place.part.text
-        if place.script:
+        if place.script is None:
+            lines = terminal.format_page(place.part.text, columns)
+        else:
             script, done = load_script(place.script), record_name(place.script) in read_completed()
             about = script.lesson if done else "".join(step.say for step in script.step[:1])
+            lines = parse_paragraphs(about)
     except BadInput as error:
         return [line(("✗ ", "bad"), make_visible(str(error)))]
-    return [line((make_visible(place.title), "strong")), *parse_paragraphs(about)]
+    return [line((make_visible(place.title), "strong")), *lines]
 
 
 class Page(CourseScreen, CommandScreen):
@@ -268,7 +275,7 @@ class Page(CourseScreen, CommandScreen):
     def on_resize(self) -> None:
         columns, rows = self.app.size
         title = line((make_visible(self.place.title), "now"))
-        content = NarrationText([title, *parse_paragraphs(self.place.part.text)])
+        content = NarrationText([title], page=terminal.read_for_terminal(self.place.part.text))
         narration = self.query_one(Narration)
         height = narration.set_content(content, (columns, rows), rows - BAR_ROWS, True)
         set_height(narration, min(height, rows - BAR_ROWS))

@@ -15,6 +15,7 @@ from playground.teaching.lecture.place import LecturePlace
 from playground.text.errors import BadInput
 from playground.text.styled_text import line, make_visible
 from playground.tui.widgets.bars import SplitBar
+from playground.tui.widgets.lines import FRAME_COLUMNS
 from playground.tui.widgets.prose import Prose
 
 POLL_SECONDS = 0.2
@@ -66,7 +67,7 @@ class Notes(Screen[None]):
     def _show(self, here: LecturePlace) -> None:
         self._here = here
         try:
-            self._notes = notes_at(here)
+            self._notes = notes_at(here, self.app.size.width - FRAME_COLUMNS)
         except (BadInput, IndexError) as error:
             why = str(error) if isinstance(error, BadInput) else "The file has been changed."
             self._notes = LectureNotes("", "", [line(make_visible(why))], [])

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import chain
 from typing import ClassVar
 
+from playground.text.blocks import Table
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, line, plain_text, width
 from playground.tui.widgets.bars import Hint, Title
@@ -60,7 +62,9 @@ class Narration(Lines, can_focus=False):
     @property
     def text(self) -> str:
         """The narration as plain text."""
-        content = (*self._content.paragraphs, self._content.asked, *self._content.choices)
+        content = [*self._content.paragraphs, self._content.asked, *self._content.choices]
+        for block in self._content.page:
+            content += chain(*block.rows) if isinstance(block, Table) else [block.marked_cells]
         return "\n".join(plain_text(each) for each in content if each)
 
 

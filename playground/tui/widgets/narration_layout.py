@@ -5,18 +5,29 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from itertools import product
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
-from playground.text.blocks import BULLET
+from playground.text.blocks import BULLET, LEVEL_COLUMNS, Paragraph, Table, split_tag
 from playground.text.styled_text import Line, line, line_width, plain_text, slice_line, wrap
+from playground.tui.lazy import lazy_import
 from playground.tui.widgets.large import FIXED_SPACE, FONTS, MEDIUM_FONT, Font, draw_large
 from playground.tui.widgets.prose import measure_hanging_indent
+
+if TYPE_CHECKING:
+    from playground.text.pages import terminal
+else:
+    terminal = lazy_import("playground.text.pages.terminal")
 
 TEXT_COLUMNS, WIDE_TEXT_COLUMNS = 68, 92
 """A comfortable line width, and a wider one that saves rows for large letters."""
 
+MIN_MARGIN = 2
+
 MIN_HEADLINE_WORDS = 3
 """The minimum number of words for setting the start of a paragraph in large letters."""
+
+LARGE_LEVEL_COLUMNS = 6
+"""The indent of each level of a list in large letters."""
 
 CHOICE_GAP = f"{FIXED_SPACE * 3} "
 """The gap between choices on one line."""
@@ -32,18 +43,25 @@ def vote_bar(votes: int, most: int) -> str:
 
 
 class NarrationText(NamedTuple):
-    """A step's paragraphs, its question (`asked`) and the question's choices."""
+    """A step's paragraphs, its question (`asked`) and the question's choices.
+
+    On a course's `page`, the only paragraph is its title.
+    """
 
     paragraphs: Sequence[Line]
     asked: Line = ()
     choices: Sequence[Line] = ()
+    page: Sequence[Paragraph | Table] = ()
 
 
 class Block(NamedTuple):
-    """Lines, and the rows and columns of each choice among them."""
+    """Lines, and the rows and columns of each choice among them. One that `clings` has no blank
+    line before it.
+    """
 
     lines: list[Line]
     choices: Sequence[tuple[range, range]] = ()
+    clings: bool = False
 
 
 BLANK_BLOCK = Block([()])
@@ -51,11 +69,9 @@ BLANK_BLOCK = Block([()])
 
 def arrange(content: NarrationText, columns: int, most: int, enlarge: bool) -> Block:
     """Return the largest layout within `most` rows, or else one in normal letters."""
-    setter = _Typesetter(columns, max(columns // 25, 2), WIDE_TEXT_COLUMNS)
+    setter = _Typesetter(columns, max(columns // 25, MIN_MARGIN), WIDE_TEXT_COLUMNS)
     settings = (
-        setter.question_layouts(content)
-        if content.choices
-        else setter.statement_layouts(content.paragraphs)
+        setter.question_layouts(content) if content.choices else setter.statement_layouts(content)
     )
     tight = None  # without blank lines: the last resort before plain letters
     for blocks in settings if enlarge and most >= MEDIUM_FONT.rows else ():
@@ -75,9 +91,10 @@ def arrange(content: NarrationText, columns: int, most: int, enlarge: bool) -> B
 
 
 def _plain_layouts(content: NarrationText, columns: int, measure: int) -> list[Block]:
-    setter = _Typesetter(columns, max((columns - measure) // 2, 2), measure)
+    setter = _Typesetter(columns, max((columns - measure) // 2, MIN_MARGIN), measure)
     asked = [_stack([setter.set_small(content.asked), setter.list_choices(content.choices)])]
-    return [*map(setter.set_small, content.paragraphs), *(asked if content.choices else ())]
+    paragraphs = [*map(setter.set_small, content.paragraphs), *setter.set_small_page(content.page)]
+    return [*paragraphs, *(asked if content.choices else ())]
 
 
 class _Typesetter(NamedTuple):
@@ -87,11 +104,13 @@ class _Typesetter(NamedTuple):
     margin: int
     measure: int
 
-    def statement_layouts(self, paragraphs: Sequence[Line]) -> Iterator[Sequence[Block | None]]:
+    def statement_layouts(self, content: NarrationText) -> Iterator[Sequence[Block | None]]:
         """Yield layouts that enlarge everything, the first paragraph, or its first sentences."""
+        paragraphs = content.paragraphs
         for font in FONTS:
-            yield [self.set_large(each, font) for each in paragraphs]
-        others = [*map(self.set_small, paragraphs[1:])]
+            page = [self._set_large_block(block, font) for block in content.page]
+            yield [*(self.set_large(each, font) for each in paragraphs), *page]
+        others = [*map(self.set_small, paragraphs[1:]), *self.set_small_page(content.page)]
         for font in FONTS if others else ():
             yield [self.set_large(paragraphs[0], font), *others]
         for head, tail in _split_headlines(paragraphs[0] if paragraphs else ()):
@@ -135,14 +154,39 @@ class _Typesetter(NamedTuple):
 
     def set_small(self, paragraph: Line, indent: int = 0) -> Block:
         """Set a paragraph in normal letters, but bold."""
-        brighter = {"": "strong", "strong": "now", "code": "kind"}
-        bold = tuple((text, brighter.get(tag, tag)) for text, tag in paragraph)
+        bold = _brighten(paragraph)
         indent = indent or (2 if plain_text(paragraph).startswith(BULLET) else 0)
         indent = indent or measure_hanging_indent(paragraph)
         return self._indent(wrap(bold, min(self.measure, self.columns - 2 * self.margin), indent))
 
+    def _set_large_block(self, block: Paragraph | Table, font: Font) -> Block | None:
+        if isinstance(block, Table):
+            return None
+        cells = tuple((text, split_tag(tag)[0]) for text, tag in block.marked_cells)
+        return self._narrow(LARGE_LEVEL_COLUMNS * block.depth).set_large(cells, font)
+
+    def set_small_page(self, page: Sequence[Paragraph | Table]) -> Iterator[Block]:
+        """Set a page in normal letters. A table may be wider than the text."""
+        room = self.columns - self.margin - MIN_MARGIN
+        for block in terminal.replace_wide_tables(page, room) if page else ():
+            if isinstance(block, Table):
+                yield self._indent([*map(_brighten, terminal.format_table(block, room))])
+            else:
+                setter = self._narrow(LEVEL_COLUMNS * block.depth)
+                hang = len(block.mark) + 1 if block.mark else 0
+                yield setter.set_small(block.marked_cells, hang)._replace(clings=block.depth > 0)
+
+    def _narrow(self, indent: int) -> _Typesetter:
+        """Return a typesetter whose left margin is wider, and whose right edge stays."""
+        return _Typesetter(self.columns + indent, self.margin + indent, self.measure - indent)
+
     def _indent(self, lines: Sequence[Line]) -> Block:
         return Block([line(" " * self.margin, *each) for each in lines])
+
+
+def _brighten(cells: Line) -> Line:
+    brighter = {"": "strong", "strong": "now", "code": "kind"}
+    return tuple((text, brighter.get(tag, tag)) for text, tag in cells)
 
 
 def _split_headlines(paragraph: Line) -> Iterator[tuple[Line, Line]]:
@@ -160,7 +204,10 @@ def _join_choices(choices: Sequence[Line]) -> Line:
 
 def _stack_with_gaps(blocks: Sequence[Block]) -> Block:
     """Stack the blocks with blank lines around and between them."""
-    return _stack([BLANK_BLOCK, *(each for block in blocks for each in (block, BLANK_BLOCK))])
+    spaced = []
+    for block in blocks:
+        spaced += [block] if block.clings else [BLANK_BLOCK, block]
+    return _stack([*spaced, BLANK_BLOCK])
 
 
 def _stack(blocks: Sequence[Block]) -> Block:

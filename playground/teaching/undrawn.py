@@ -1,0 +1,97 @@
+"""Finds what an author wrote in Markdown and will not see drawn, with its place in the file."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+
+import tomli
+
+from playground.catalog.course import CourseFile, CoursePlace
+from playground.teaching.slides.text_page import fits_slide
+from playground.text.blocks import Table
+from playground.text.encodings import read_text
+from playground.text.errors import BadInput, Place
+from playground.text.pages.images import load_image
+from playground.text.pages.inline import ImageReference, Remark
+from playground.text.pages.reader import read_page
+from playground.text.places import locate_lines
+
+Keys = tuple[str | int, ...]
+
+NARRATION_KEYS = frozenset({"say", "lesson", "why", "notes", "recap", "about", "question"})
+
+NARRATED_TABLES = frozenset({"step", "ask", "part", "week", "exercise"})
+"""The tables that have such keys. Others, such as `setup`, have keys of the user's choice."""
+
+
+def check_course(file: CourseFile) -> list[BadInput]:
+    """Return the warnings for a course's own file, in the order of its lines."""
+    warnings = check_narration(file.path)
+    warnings += [warning for place in file.places for warning in check_page(place)]
+    return sorted(warnings, key=lambda warning: warning.place or ())
+
+
+def check_page(place: CoursePlace) -> list[BadInput]:
+    """Return a warning for each thing on a course's page that its slides do not draw."""
+    page = read_page(place.part.text)
+    remarks = [*page.findings.foreign, *page.findings.warnings]
+    for block in page.blocks:
+        if isinstance(block, Table) and not fits_slide(block):
+            sentence = (
+                "this table is too wide for a slide, or one of its rows too high, and is shown as "
+                "a list; split it, or shorten its cells"
+            )
+            remarks.append(Remark(block.source_line, sentence))
+        elif isinstance(block, ImageReference):
+            try:
+                load_image(block, place.file.path.parent)
+            except BadInput as bad:
+                sentence = f"the image {block.name} is not drawn: {bad.sentence}"
+                remarks.append(Remark(block.source_line, sentence))
+    return _locate(remarks, place.file.source, place.file.path, ("part", place.number, "text"))
+
+
+def check_narration(path: Path) -> list[BadInput]:
+    """Return a warning for each thing in a valid file's narration that is shown as its source."""
+    source = read_text(path)
+    return [
+        warning
+        for keys, text in _list_narration(tomli.loads(source), ())
+        for warning in _locate(_check_text(text, keys[-1]), source, path, keys)
+    ]
+
+
+def _list_narration(value: object, keys: Keys) -> Iterator[tuple[Keys, str]]:
+    if isinstance(value, list):
+        for index, item in enumerate(value):
+            yield from _list_narration(item, (*keys, index))
+    elif isinstance(value, dict):
+        for key, item in value.items():
+            if key in NARRATION_KEYS and isinstance(item, str):
+                yield (*keys, key), item
+            elif key in NARRATED_TABLES:
+                yield from _list_narration(item, (*keys, key))
+
+
+def _check_text(text: str, key: str | int) -> Iterator[Remark]:
+    page = read_page(text)
+    found = [(source_line, "a link") for source_line in page.findings.links]
+    found += [(source_line, "a nested list") for source_line in page.findings.nested_lists]
+    for block in page.blocks:
+        if isinstance(block, Table):
+            found.append((block.source_line, "a table"))
+        elif isinstance(block, ImageReference):
+            found.append((block.source_line, "an image"))
+    for source_line, what in found:
+        yield Remark(source_line, f"{what} is not drawn in `{key}`; put it on a page of a course")
+    yield from page.findings.foreign
+
+
+def _locate(remarks: Iterable[Remark], source: str, path: Path, keys: Keys) -> list[BadInput]:
+    ordered = sorted(set(remarks))
+    lines = locate_lines(source, keys) if ordered else []
+    return [
+        BadInput(sentence, Place(str(path), lines[min(source_line, len(lines) - 1)]))
+        for source_line, sentence in ordered
+    ]

@@ -1,0 +1,127 @@
+r"""The dialect of pages: CommonMark with tables, and with the conventions of narration.
+
+It departs from CommonMark where that would misread a text about protocols. `log[1](x)`, `2*f*n` and
+`<put:x>` are plain text; indentation makes no code, because TOML strings are often indented; and a
+row that begins with `>` within a paragraph is a comparison, not a quotation.
+
+What is recognised but not drawn, such as a formula, becomes a token of the type "undrawn". Its
+content is the source, which is shown as it is, and its `info` is a key of `UNDRAWN`.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from typing import NamedTuple
+
+from markdown_it import MarkdownIt, rules_block, rules_inline
+from markdown_it.rules_block import StateBlock
+from markdown_it.rules_inline import StateInline
+
+
+class Undrawn(NamedTuple):
+    pattern: re.Pattern[str]
+    warning: str
+
+
+def _describe(pattern: str, warning: str) -> Undrawn:
+    return Undrawn(re.compile(pattern, re.DOTALL), warning)
+
+
+UNDRAWN = {
+    "html": _describe(
+        r"<!--|</[a-zA-Z]\w*>|<(?:br|hr) ?/?>|<[a-zA-Z]\w*\s+[\w-]+=[\"'][^<>]*>",
+        "HTML is not drawn, and is shown as it is written; use Markdown",
+    ),
+    "formula": _describe(
+        r"\$\$[^$]+\$\$|\$(?=\S)[^$`]+(?<=\S)\$(?!\w)|\\\(.{1,500}?\\\)|\\\[\s.{1,500}?\\\]",
+        "a formula is not drawn, and is shown as it is written; use signs such as ≤, or an image",
+    ),
+    "footnote": _describe(
+        r"(?<!\[)\[\^[\w-]+\]",
+        "a footnote is not drawn, and is shown as it is written; put it into the text",
+    ),
+    "strikethrough": _describe(
+        r"~~(?=\S)[^~]+(?<=\S)~~", "struck text is not drawn, and is shown between its tildes"
+    ),
+    "checkbox": _describe(
+        r"(?<!.)\[[ x]\](?= [A-Za-z]{2})", "a checkbox is not drawn, and is shown as brackets"
+    ),
+    "address": _describe(
+        r"(?<![\w\])])!?\[[^\[\]]*\]\([^()<>\"]* [^()<>\"]*\.[A-Za-z]{3,4}\)",
+        "an address with a space is not read; write it between < and >",
+    ),
+    "reference": _describe(
+        r"(?<![\w\])])!?\[[^\[\]]*[a-z] [a-z][^\[\]]*\]\[[\w-]*\]",
+        "this link has no definition; add a line such as [name]: https://example.org",
+    ),
+}
+
+LIKE_LINKS = ("checkbox", "address", "reference")
+"""These count only where there is no valid link, and may also be a list in brackets."""
+
+_INDEXED = re.compile(r"(?<=[\w\])])\[", re.ASCII)
+_PRODUCT = re.compile(r"(?<=[^\W_])\*(?=[^\W_])", re.ASCII)
+_AUTOLINK = re.compile(r"<(?:https?://|mailto:|[\w.+-]+@[\w-]+\.[a-z])", re.IGNORECASE)
+
+
+class _Dialect(MarkdownIt):
+    def validateLink(self, url: str) -> bool:
+        """Accept any address, so that the reader can say why a link is not live."""
+        return True
+
+
+@cache
+def make_parser() -> MarkdownIt:
+    parser = _Dialect("commonmark", {"html": False}).enable("table").disable("code")
+    parser.block.ruler.at("blockquote", rules_block.blockquote, {"alt": ["blockquote", "list"]})
+    parser.block.ruler.at("reference", _read_definition)
+    parser.inline.ruler.after("text", "undrawn", _read_undrawn)
+    parser.inline.ruler.before("emphasis", "product", _read_product)
+    parser.inline.ruler.at("link", _read_link)
+    parser.inline.ruler.at("autolink", _read_autolink)
+    parser.inline.ruler.after("image", "faulty_link", _read_faulty_link)
+    return parser
+
+
+def _read_definition(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """Read a link's definition, but not a footnote's, which would vanish."""
+    is_footnote = state.src.startswith("[^", state.bMarks[start] + state.tShift[start])
+    return not is_footnote and rules_block.reference(state, start, end, silent)
+
+
+def _read_link(state: StateInline, silent: bool) -> bool:
+    return not _INDEXED.match(state.src, state.pos) and rules_inline.link(state, silent)
+
+
+def _read_autolink(state: StateInline, silent: bool) -> bool:
+    return bool(_AUTOLINK.match(state.src, state.pos)) and rules_inline.autolink(state, silent)
+
+
+def _read_product(state: StateInline, silent: bool) -> bool:
+    if not _PRODUCT.match(state.src, state.pos):
+        return False
+    if not silent:
+        state.pending += "*"
+    state.pos += 1
+    return True
+
+
+def _read_undrawn(state: StateInline, silent: bool) -> bool:
+    return any(_take(name, state, silent) for name in UNDRAWN if name not in LIKE_LINKS)
+
+
+def _read_faulty_link(state: StateInline, silent: bool) -> bool:
+    return any(_take(name, state, silent) for name in LIKE_LINKS)
+
+
+def _take(name: str, state: StateInline, silent: bool) -> bool:
+    found = UNDRAWN[name].pattern.match(state.src, state.pos, state.posMax)
+    if found is None:
+        return False
+    if not silent:
+        token = state.push("undrawn", "", 0)
+        token.content = found[0]
+        token.info = name
+    state.pos = found.end()
+    return True
