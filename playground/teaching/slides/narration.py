@@ -1,39 +1,151 @@
-"""Narration as slides show it: without the hints about keys, which only work on the screen."""
+"""Narration as slides show it: without the instructions that work only on the screen or in a shell.
+
+An instruction takes along what would dangle without it: the rest of its sentence, a following "Then
+watch what happens", and the words that introduce a block of commands.
+"""
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Sequence
+from itertools import groupby
 
-from playground.text.markdown import parse_paragraphs
+from playground.teaching.slides.instructions import find_instruction, is_command, mask_code
+from playground.text.markdown import BULLET, parse_paragraphs
 from playground.text.styled_text import Line, line, plain_text, slice_line
 
-_KEY = re.compile(r".|:why|space|enter|tab|esc(ape)?|(ctrl|shift)\+\w+", re.IGNORECASE)
+_SENTENCE = re.compile(r".+?(?:(?<!\b\w\.\w)(?<!\bFig)[.?!]['\")]*\s+(?![a-z]{2,}\b|\d)|$)")
+"""A sentence may begin with the name of a node, such as c or p1, but with no other small letter."""
 
-# These match text in which each character of a key is "\0", and that of any other code is "X".
-_HINT = re.compile(r"\b(?:press(?:ing)?|hit|type) (?:\0+|Enter\b|Space\b)(?!-)", re.IGNORECASE)
-_SENTENCE = re.compile(r".+?(?:(?<!\b\w\.\w)(?<!\bFig)[.?!]['\")]*\s+(?![a-z\d])|$)")
-_LAST_CLAUSE = re.compile(r"[,;] (?:and|so|then)(?: then)? $")
+_LABEL = re.compile(rf"(?:{BULLET} |\d+[.)] )?(?:(?:Hint|Note|Tip|Task|Exercise)(?: \d+)?: )?")
+_ASIDE = re.compile(r" \([^()]*\)")
+_JOINT = re.compile(r", (?:and|so|but|then|or) |; ")
+
+_NO_STATEMENT = re.compile(
+    r"(?:if|when|once|after|before|while|to|select|open|mark|move|go|now|then)\b", re.IGNORECASE
+)
+"""The beginning of a clause that only leads up to an instruction."""
+
+_SEQUEL = re.compile(
+    r"(?:(?:then|now|and),? )*(?:watch|see|notice|observe|look) (?:what|how|whether|at what)\b"
+    r"|(?:(?:then|now|and),? )*(?:you(?: will|'ll| should| can)? see|what happens\?|do (?:it|so) )"
+    r"|(?:it|this|that|the answer) (?:opens|lists|displays|explains|names|takes you|undoes)\b",
+    re.IGNORECASE,
+)
+_CONSEQUENCE = re.compile(r"(?:then|afterwards|after that|or)\b", re.IGNORECASE)
+_GO_ON = re.compile(r"\b(?:press|hit) space\b", re.IGNORECASE)
+_MEANS = re.compile(r"\b(?:Press|Hit|Type|Use) \S+ to (?=[a-z])")
 
 
 def parse_narration(text: str) -> list[Line]:
-    """Return the paragraphs of Markdown, without those that only tell the user to press a key."""
-    pairs = ((cells, drop_instructions(cells)) for cells in parse_paragraphs(text))
-    return [rest for cells, rest in pairs if rest == cells or plain_text(rest).strip()]
+    """Return the paragraphs of Markdown, without instructions."""
+    paragraphs: list[Line] = []
+    follows_instruction = False
+    for is_code, group in groupby(parse_paragraphs(text), _is_code):
+        rows = [*group]
+        if is_code and _are_commands(rows):
+            paragraphs[-1:] = _drop_lead_in(paragraphs[-1]) if paragraphs else []
+            follows_instruction = True
+        elif is_code:
+            paragraphs += rows
+            follows_instruction = False
+        else:
+            for cells in rows:
+                rest, follows_instruction = _drop_sentences(cells, follows_instruction)
+                paragraphs += [rest] if rest else []
+    return paragraphs
 
 
 def drop_instructions(cells: Line) -> Line:
-    """Remove each sentence that names a key to press, or only its last clause if that does."""
-    masked = "".join(
-        words if tag != "code" else ("\0" if _KEY.fullmatch(words) else "X") * len(words)
-        for words, tag in cells
-    )
-    if not _HINT.search(masked):
-        return cells
-    kept: Line = ()
-    for sentence in _SENTENCE.finditer(masked):
-        start, end = sentence.span()
-        if not (hint := _HINT.search(sentence[0])):
-            kept += slice_line(cells, start, end)
-        elif clause := _LAST_CLAUSE.search(sentence[0], 0, hint.start()):
-            kept += line(*slice_line(cells, start, start + clause.start()), ". ")
-    return kept
+    """Return a paragraph without its instructions. It is empty if nothing else remains."""
+    return _drop_sentences(cells, follows_instruction=False)[0]
+
+
+def reword_question(cells: Line) -> Line:
+    """Return a question without instructions, but with the premise that one of them states.
+
+    "Press `x` to drop it. Is A chosen?" becomes "Drop it. Is A chosen?" A question that cannot do
+    without its instruction stays as it is.
+    """
+    while means := _MEANS.search(plain_text(cells)):
+        text = plain_text(cells)
+        if find_instruction(mask_code(cells)[means.start() :], text[means.start() :]) is None:
+            break
+        before = slice_line(cells, 0, means.start())
+        after = slice_line(cells, means.end() + 1, len(text))
+        cells = line(*before, text[means.end()].upper(), *after)
+    rest = drop_instructions(cells)
+    return rest if plain_text(rest).count("?") == plain_text(cells).count("?") and rest else cells
+
+
+def _is_code(cells: Line) -> bool:
+    return all(tag == "code" for _, tag in cells)
+
+
+def _are_commands(rows: Sequence[Line]) -> bool:
+    """Check whether a block of code is to be typed. What follows a shell's prompt is its output."""
+    texts = [text for row in rows if (text := plain_text(row).strip())]
+    if texts and texts[0].startswith("$ "):
+        return is_command(texts[0])
+    return bool(texts) and all(map(is_command, texts))
+
+
+def _drop_lead_in(cells: Line) -> list[Line]:
+    """Remove a last sentence that ends in a colon."""
+    if not plain_text(cells).endswith(":"):
+        return [cells]
+    rest = _join([*_split_sentences(cells)][:-1])
+    return [rest] if rest else []
+
+
+def _drop_sentences(cells: Line, follows_instruction: bool) -> tuple[Line, bool]:
+    """Return what remains of a paragraph, and whether it ended with an instruction."""
+    text = plain_text(cells)
+    label = _LABEL.match(text)
+    start = label.end() if label else 0
+    sentences = [*_split_sentences(slice_line(cells, start, len(text)))]
+    kept: list[Line] = []
+    leaves_script = follows_instruction  # so that what "then" happens is on no slide
+    for sentence in sentences:
+        words = plain_text(sentence)
+        if follows_instruction and _SEQUEL.match(words):
+            continue
+        if leaves_script and _CONSEQUENCE.match(words):
+            continue
+        rest = _drop_asides(sentence)
+        position = find_instruction(mask_code(rest), plain_text(rest))
+        kept.append(rest if position is None else _keep_statement(rest, position))
+        follows_instruction = position is not None
+        leaves_script = follows_instruction and not _GO_ON.search(words)
+    if kept == sentences:
+        return cells, follows_instruction
+    rest = _join(kept)
+    return (slice_line(cells, 0, start) + rest if rest else ()), follows_instruction
+
+
+def _split_sentences(cells: Line) -> Iterator[Line]:
+    return (slice_line(cells, *match.span()) for match in _SENTENCE.finditer(mask_code(cells)))
+
+
+def _join(sentences: Sequence[Line]) -> Line:
+    cells = tuple(cell for sentence in sentences for cell in sentence)
+    return slice_line(cells, 0, len(plain_text(cells).rstrip()))
+
+
+def _drop_asides(sentence: Line) -> Line:
+    """Remove each parenthesis that holds an instruction."""
+    mask, text = mask_code(sentence), plain_text(sentence)
+    for aside in reversed([*_ASIDE.finditer(mask)]):
+        start, end = aside.span()
+        if find_instruction(mask[start:end], text[start:end]) is not None:
+            sentence = slice_line(sentence, 0, start) + slice_line(sentence, end, len(text))
+    return sentence
+
+
+def _keep_statement(sentence: Line, position: int) -> Line:
+    """Return the clauses before the instruction at `position`, if they can stand alone."""
+    mask = mask_code(sentence)
+    joints = [*_JOINT.finditer(mask, 0, position)]
+    if not joints or _NO_STATEMENT.match(mask):
+        return ()
+    return line(*slice_line(sentence, 0, joints[-1].start()), ". ")
