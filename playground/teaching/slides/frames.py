@@ -37,6 +37,7 @@ class Frame(NamedTuple):
     unmet     the expectations that failed since the previous frame
     notes     the private notes of the steps since the previous frame
     failures  at the end of a lesson, the explanation of each run that has failed
+    is_blank  the step needs no slide, and has a frame only because it is the last
     """
 
     place: str
@@ -50,6 +51,7 @@ class Frame(NamedTuple):
     unmet: Sequence[str] = ()
     notes: Sequence[Line] = ()
     failures: Sequence[tuple[Snapshot, Explanation]] = ()
+    is_blank: bool = False
 
     @property
     def is_comparison(self) -> bool:
@@ -126,6 +128,7 @@ def record_scenario(playback: Playback, until: Until | None) -> Iterator[Frame]:
                 playback.place, number, [*narration, *rules], step.ask, [run], unmet=unmet
             )
             notes = collect_notes(steps, shown, number)
+            frame = frame._replace(is_blank=len(shown) > 1 and _is_blank(step, frame, notes))
             yield frame._replace(figures=list_figures(step), notes=notes, failures=failures)
             unmet = unmet if number == last else []  # the last frame also reports on the tail
 
@@ -138,8 +141,8 @@ def choose_steps(
     In a script without narration, such as a saved run, every step gets one.
     """
     steps = steps[: numbering.last if until is None else numbering.count(until)]
-    if any(step.say.strip() or step.ask for step in steps):
-        chosen = (n for n, s in enumerate(steps, 1) if s.say.strip() or s.ask or s.figure)
+    if any(map(_is_narrated, steps)):
+        chosen = (n for n, step in enumerate(steps, 1) if _is_narrated(step) or step.figure)
         return {*chosen, len(steps)}
     if len(steps) > MAX_UNNARRATED_STEPS:
         raise BadInput(
@@ -147,6 +150,17 @@ def choose_steps(
             f"need a slide, or export up to {MAX_UNNARRATED_STEPS} with --until"
         )
     return {*range(1, len(steps) + 1)}
+
+
+def _is_narrated(step: ScriptStep) -> bool:
+    """Check whether a step has words for a slide, which an instruction is not."""
+    return bool(step.ask or parse_narration(step.say))
+
+
+def _is_blank(step: ScriptStep, frame: Frame, notes: Sequence[Line]) -> bool:
+    """Check whether a step's slide would only repeat the previous figure, with nothing to say."""
+    has_moved = any(run.state is not run.before for run in frame.runs)
+    return not (_is_narrated(step) or step.figure or has_moved or notes or frame.unmet)
 
 
 def collect_notes(steps: Sequence[ScriptStep], shown: Collection[int], number: int) -> list[Line]:
@@ -192,7 +206,7 @@ def describe_commands(step: ScriptStep, run: Snapshot | None = None) -> list[Lin
         return []
     if run and run.only_event:
         return [run.track.hues.paint(describe_step(run.only_event))]
-    return [line((" · ".join(step.do), "code"))]
+    return [line((" · ".join(step.do), "code"))] if step.do else []
 
 
 def _describe_challenge(playback: Playback) -> list[Line]:

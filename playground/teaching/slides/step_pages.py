@@ -13,7 +13,7 @@ from playground.catalog.scenario import Question
 from playground.teaching.slides.figure_page import divide_text, make_figure_page
 from playground.teaching.slides.frames import Frame
 from playground.teaching.slides.lane_shots import shoot_lanes
-from playground.teaching.slides.narration import drop_instructions, parse_narration
+from playground.teaching.slides.narration import parse_narration, reword_question
 from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.shots import Shot, shoot
 from playground.teaching.slides.snapshots import Snapshot
@@ -24,6 +24,8 @@ _NO_PREDICTION = re.compile(r"\b(why|would|could|should|what if)\b", re.IGNORECA
 
 def make_step_pages(title: str, frame: Frame, following: Frame | None) -> list[Page]:
     """Return a step's pages. The first has its notes."""
+    if frame.is_blank:
+        return []
     shots = _list_shots(frame, asking=frame.question is not None)
     narration = [*map(Paragraph, frame.narration)]
     question = _describe_question(frame.question) if frame.question else []
@@ -91,8 +93,8 @@ def _is_prediction(frame: Frame, question: Question, following: Frame) -> bool:
 
 
 def _style_question(question: Question) -> Line:
-    cells = style_prose(question.question)
-    return tuple((text, tag or "title") for text, tag in drop_instructions(cells) or cells)
+    cells = reword_question(style_prose(question.question))
+    return tuple((text, tag or "title") for text, tag in cells)
 
 
 def _describe_question(question: Question) -> list[Paragraph]:
