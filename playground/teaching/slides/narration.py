@@ -7,17 +7,21 @@ watch what happens", and the words that introduce a block of commands.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
+from typing import TypeVar
 
 from playground.teaching.slides.instructions import find_instruction, is_command, mask_code
-from playground.text.markdown import BULLET, parse_paragraphs
+from playground.text.blocks import Block, Paragraph
+from playground.text.markdown import read_paragraphs
 from playground.text.styled_text import Line, line, plain_text, slice_line
+
+B = TypeVar("B", bound=Block)
 
 _SENTENCE = re.compile(r".+?(?:(?<!\b\w\.\w)(?<!\bFig)[.?!]['\")]*\s+(?![a-z]{2,}\b|\d)|$)")
 """A sentence may begin with the name of a node, such as c or p1, but with no other small letter."""
 
-_LABEL = re.compile(rf"(?:{BULLET} |\d+[.)] )?(?:(?:Hint|Note|Tip|Task|Exercise)(?: \d+)?: )?")
+_LABEL = re.compile(r"(?:Hint|Note|Tip|Task|Exercise)(?: \d+)?: ")
 _ASIDE = re.compile(r" \([^()]*\)")
 _JOINT = re.compile(r", (?:and|so|but|then|or) |; ")
 
@@ -38,22 +42,29 @@ _MEANS = re.compile(r"\b(?:Press|Hit|Type|Use) \S+ to (?=[a-z])")
 
 
 def parse_narration(text: str) -> list[Line]:
-    """Return the paragraphs of Markdown, without instructions."""
-    paragraphs: list[Line] = []
+    """Return the paragraphs of Markdown as lines, without instructions."""
+    return [paragraph.marked_cells for paragraph in omit_instructions(read_paragraphs(text))]
+
+
+def omit_instructions(blocks: Iterable[B]) -> list[B | Paragraph]:
+    """Return the blocks of a text without its instructions. Tables and images stay as they are."""
+    kept: list[B | Paragraph] = []
     follows_instruction = False
-    for is_code, group in groupby(parse_paragraphs(text), _is_code):
-        rows = [*group]
-        if is_code and _are_commands(rows):
-            paragraphs[-1:] = _drop_lead_in(paragraphs[-1]) if paragraphs else []
+    for is_code, group in groupby(blocks, _is_code):
+        run = [*group]
+        if is_code and _are_commands(run):
+            _drop_lead_in(kept)
             follows_instruction = True
-        elif is_code:
-            paragraphs += rows
-            follows_instruction = False
-        else:
-            for cells in rows:
-                rest, follows_instruction = _drop_sentences(cells, follows_instruction)
-                paragraphs += [rest] if rest else []
-    return paragraphs
+            continue
+        for block in run:
+            if is_code or not isinstance(block, Paragraph):
+                kept.append(block)
+                follows_instruction = False
+                continue
+            rest, follows_instruction = _drop_sentences(block.cells, follows_instruction)
+            if rest or not block.cells:
+                kept.append(block._replace(cells=rest))
+    return kept
 
 
 def drop_instructions(cells: Line) -> Line:
@@ -78,24 +89,25 @@ def reword_question(cells: Line) -> Line:
     return rest if plain_text(rest).count("?") == plain_text(cells).count("?") and rest else cells
 
 
-def _is_code(cells: Line) -> bool:
-    return all(tag == "code" for _, tag in cells)
+def _is_code(block: Block) -> bool:
+    return isinstance(block, Paragraph) and block.form == "code"
 
 
-def _are_commands(rows: Sequence[Line]) -> bool:
+def _are_commands(rows: Sequence[Block]) -> bool:
     """Check whether a block of code is to be typed. What follows a shell's prompt is its output."""
-    texts = [text for row in rows if (text := plain_text(row).strip())]
+    texts = [plain_text(row.cells).strip() for row in rows if isinstance(row, Paragraph)]
+    texts = [text for text in texts if text]
     if texts and texts[0].startswith("$ "):
         return is_command(texts[0])
     return bool(texts) and all(map(is_command, texts))
 
 
-def _drop_lead_in(cells: Line) -> list[Line]:
-    """Remove a last sentence that ends in a colon."""
-    if not plain_text(cells).endswith(":"):
-        return [cells]
-    rest = _join([*_split_sentences(cells)][:-1])
-    return [rest] if rest else []
+def _drop_lead_in(blocks: list[B | Paragraph]) -> None:
+    """Remove the last sentence, if it ends in a colon."""
+    last = blocks[-1] if blocks else None
+    if isinstance(last, Paragraph) and plain_text(last.cells).endswith(":"):
+        rest = _join([*_split_sentences(last.cells)][:-1])
+        blocks[-1:] = [last._replace(cells=rest)] if rest else []
 
 
 def _drop_sentences(cells: Line, follows_instruction: bool) -> tuple[Line, bool]:
