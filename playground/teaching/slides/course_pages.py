@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from pathlib import Path
 
 from playground.catalog.course import CoursePlace
-from playground.teaching.slides.narration_blocks import trim_paragraph
+from playground.teaching.slides.narration import omit_instructions
 from playground.teaching.slides.page import Page
 from playground.teaching.slides.text_page import make_text_pages
-from playground.text.blocks import Block, Paragraph, Table
+from playground.text.blocks import Block, Paragraph
 from playground.text.errors import BadInput
 from playground.text.pages.images import load_image
 from playground.text.pages.inline import ImageReference
@@ -16,18 +16,16 @@ from playground.text.pages.reader import read_page
 
 
 def make_course_pages(place: CoursePlace, caption: str) -> list[Page]:
-    return make_text_pages(place.title, caption, [*_list_blocks(place)])
+    folder = place.file.path.parent
+    blocks = [
+        _load(block, folder) if isinstance(block, ImageReference) else block
+        for block in read_page(place.part.text).blocks
+    ]
+    return make_text_pages(place.title, caption, omit_instructions(blocks))
 
 
-def _list_blocks(place: CoursePlace) -> Iterator[Block]:
-    for block in read_page(place.part.text).blocks:
-        match block:
-            case Paragraph():
-                yield from trim_paragraph(block)
-            case Table():
-                yield block
-            case ImageReference():
-                try:
-                    yield load_image(block, place.file.path.parent)
-                except BadInput:  # `undrawn.check_page` says why
-                    yield Paragraph(block.stand_in)
+def _load(reference: ImageReference, folder: Path) -> Block:
+    try:
+        return load_image(reference, folder)
+    except BadInput:  # `undrawn.check_page` says why
+        return Paragraph(reference.stand_in)

@@ -130,10 +130,9 @@ class InlineReader:
 
     def _add(self, text: str, style: str = "") -> None:
         style = style or ("strong" if self._emphases else "")
+        tag = make_link_tag(style, self._target) if self._target else style
         if text:
-            self._cells.append(
-                (text, make_link_tag(style, self._target) if self._target else style)
-            )
+            self._cells.append((text, tag))
 
     def _flush(self) -> Iterator[Line]:
         merged = merge_cells(self._cells)

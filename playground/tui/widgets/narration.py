@@ -39,9 +39,10 @@ class Narration(Lines, can_focus=False):
         self._content = content
         columns, rows = size
         letters = enlarge and columns >= MIN_LARGE_COLUMNS and rows >= MIN_LARGE_ROWS
-        found, self._choices = arrange(content, columns, most, letters)
-        self.show(found)
-        return len(found)
+        layout = arrange(content, columns, most, letters)
+        self._choices = layout.choices
+        self.show(layout.lines)
+        return len(layout.lines)
 
     def show_status(self, status: Sequence[Line], columns: int) -> None:
         """Show status lines instead of narration, one row each, to keep the layout stable."""
