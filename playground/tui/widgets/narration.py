@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import chain
 from typing import ClassVar
 
+from playground.text.blocks import Table
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, line, plain_text, width
 from playground.tui.widgets.bars import Hint, Title
@@ -37,9 +39,10 @@ class Narration(Lines, can_focus=False):
         self._content = content
         columns, rows = size
         letters = enlarge and columns >= MIN_LARGE_COLUMNS and rows >= MIN_LARGE_ROWS
-        found, self._choices = arrange(content, columns, most, letters)
-        self.show(found)
-        return len(found)
+        layout = arrange(content, columns, most, letters)
+        self._choices = layout.choices
+        self.show(layout.lines)
+        return len(layout.lines)
 
     def show_status(self, status: Sequence[Line], columns: int) -> None:
         """Show status lines instead of narration, one row each, to keep the layout stable."""
@@ -60,7 +63,9 @@ class Narration(Lines, can_focus=False):
     @property
     def text(self) -> str:
         """The narration as plain text."""
-        content = (*self._content.paragraphs, self._content.asked, *self._content.choices)
+        content = [*self._content.paragraphs, self._content.asked, *self._content.choices]
+        for block in self._content.page:
+            content += chain(*block.rows) if isinstance(block, Table) else [block.marked_cells]
         return "\n".join(plain_text(each) for each in content if each)
 
 
