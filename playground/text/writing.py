@@ -36,12 +36,16 @@ def refuse_overwrite(path: Path, is_own: Callable[[str], object], what: str) -> 
 
 
 def write_text(content: str, path: Path, in_place: bool = False) -> None:
+    """Write text as UTF-8, in the way of `write_bytes`."""
+    write_bytes(content.encode("utf-8", "backslashreplace"), path, in_place)
+
+
+def write_bytes(data: bytes, path: Path, in_place: bool = False) -> None:
     """Write a file completely or not at all, keeping its permissions and symbolic links to it.
 
     `in_place` keeps hard links and open handles, and works in a read-only folder. It is not atomic,
     but restores the earlier content after a failure. Raises BadInput.
     """
-    data = content.encode("utf-8", "backslashreplace")
     try:
         if (descriptor := _descriptor(path)) is not None:  # reopening would truncate a log
             with os.fdopen(descriptor, "wb", closefd=False) as stream:
