@@ -1,0 +1,38 @@
+"""Writes pages as a PowerPoint file, in which all text and every shape can be edited.
+
+python-pptx is an extra, and this module can be imported without it. It manages the file's parts,
+placeholders, tables, pictures and links. Paragraphs and figures are written as XML, because it has
+no API for bullets, arrowheads or transparency, and measures a whole group for each shape added.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from importlib.util import find_spec
+from pathlib import Path
+
+from playground.teaching.slides.page import Page
+from playground.teaching.slides.powerpoint.signature import check_replaceable
+from playground.text.errors import BadInput
+from playground.text.writing import write_bytes
+
+
+def check_installed() -> None:
+    """Raise BadInput if python-pptx is missing."""
+    if not find_spec("pptx"):
+        raise BadInput("--to pptx needs python-pptx, from the extra 'pptx': pip install '.[pptx]'")
+
+
+def write_presentation(pages: Sequence[Page], path: Path, force: bool = False) -> None:
+    """Write a slide for each page.
+
+    Raises BadInput, and changes nothing, if that fails or, without `force`, would destroy the
+    user's work.
+    """
+    check_installed()
+    from playground.teaching.slides.powerpoint.presentation import render_presentation
+
+    data = render_presentation(pages)
+    if not force:
+        check_replaceable(path)
+    write_bytes(data, path)

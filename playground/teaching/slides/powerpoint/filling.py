@@ -1,0 +1,186 @@
+"""Fills a slide with a page, in the order in which a screen reader should read it.
+
+Each placeholder states its own place and font size. Otherwise it would take those of the deck into
+which the slide is pasted, and cover the figure.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from io import BytesIO
+from itertools import groupby, pairwise
+
+from pptx.slide import Slide
+
+from playground.teaching.slides.compose import (
+    ALARM_PADDING,
+    ALARM_SIZE,
+    CAPTION_SIZE,
+    TITLE_SIZE,
+    draw_heading,
+    measure_alarms,
+    pack_choices,
+    wrap_alarms,
+    wrap_title,
+)
+from playground.teaching.slides.page import Page
+from playground.teaching.slides.powerpoint.figure import render_figure
+from playground.teaching.slides.powerpoint.markup import Area, parse, render_insets, to_emu
+from playground.teaching.slides.powerpoint.paragraphs import (
+    render_body,
+    render_line,
+    render_paragraphs,
+)
+from playground.teaching.slides.powerpoint.shapes import render_text_box
+from playground.teaching.slides.powerpoint.table import add_table
+from playground.teaching.slides.powerpoint.template import (
+    HEADING_AREA,
+    NARRATION_INSETS,
+    TEXT_AREA,
+    move,
+    set_body,
+)
+from playground.teaching.slides.prose import Row, measure_height, wrap_paragraphs
+from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Text
+from playground.teaching.slides.text_page import PAGE_MARGIN, PAGE_WIDTH, PlacedBlock, place_blocks
+from playground.text.blocks import Image, Paragraph, Table
+from playground.text.errors import BadInput
+from playground.text.styled_text import Line, line, make_visible, plain_text
+
+
+def fill_slide(slide: Slide, page: Page) -> None:
+    if page.kind == "figure":
+        _fill_heading(slide, page)
+        _add(slide, render_figure(page))
+        _fill_below_figure(slide, page)
+    elif page.kind == "text":
+        _fill_heading(slide, page)
+        _fill_blocks(slide, page)
+        _add(slide, render_figure(page))
+    else:
+        _fill_title(slide, page)
+    for holder in [*slide.placeholders]:
+        if not holder.text_frame.text:  # it would show a prompt
+            holder.element.getparent().remove(holder.element)
+    for number, name in enumerate(slide.element.xpath("//p:cNvPr"), 1):
+        name.set("id", str(number))
+
+
+def _add(slide: Slide, xml: str) -> None:
+    slide.shapes.element.extend(parse(xml))
+
+
+def _fill_placeholder(slide: Slide, index: int, area: Area, body: str) -> None:
+    holder = slide.placeholders[index]
+    move(holder, area)
+    set_body(holder, body)
+    slide.shapes.element.append(holder.element)
+
+
+def _fill_heading(slide: Slide, page: Page) -> None:
+    title, *places = (e for e in draw_heading(page.title, page.place) if isinstance(e, Text))
+    area = HEADING_AREA
+    if places:
+        area = area._replace(width=places[0].x - MARGIN - title.size)
+    heading = render_line(line(plain_text(title.cells)), title.size, slide)
+    _fill_placeholder(slide, 0, area, render_body([heading], render_insets(), "ctr"))
+    for place in places:
+        rest = area._replace(x=area.x + area.width, width=HEADING_AREA.width - area.width)
+        text = render_line(place.cells, place.size, slide, "r")
+        _add(slide, render_text_box("Position", rest, render_body([text], render_insets(), "ctr")))
+
+
+def _fill_title(slide: Slide, page: Page) -> None:
+    """Stack the caption, the title and the summary a little above the middle."""
+    rows = wrap_title(page.title, page.place)
+    caption = [row for row in rows if row.size == CAPTION_SIZE]
+    title = rows[len(caption) :]
+    summary = wrap_paragraphs(page.paragraphs, page.size, PAGE_WIDTH)
+    gap = page.size if summary else 0
+    top = (HEIGHT - measure_height(rows) - gap - measure_height(summary)) * 9 // 20
+    bottom = top + measure_height(rows)
+    area = Area(PAGE_MARGIN, bottom - measure_height(title), PAGE_WIDTH, measure_height(title))
+    text = render_line(line(plain_text(_unwrap(title, page.title))), TITLE_SIZE, slide)
+    _fill_placeholder(slide, 0, area, render_body([text], render_insets(), "t"))
+    if caption:
+        area = Area(PAGE_MARGIN, top, PAGE_WIDTH, measure_height(caption))
+        cells = line((plain_text(_unwrap(caption, page.place)), "dim"))
+        body = render_body([render_line(cells, CAPTION_SIZE, slide, "l")], render_insets(), "b")
+        _add(slide, render_text_box("Caption", area, body))
+    if summary:
+        area = Area(PAGE_MARGIN, bottom + gap, PAGE_WIDTH, measure_height(summary))
+        body = _render_text(slide, page.paragraphs, page.size, render_insets())
+        _fill_placeholder(slide, 1, area, body)
+
+
+def _unwrap(rows: Sequence[Row], whole: str) -> Line:
+    """Return a text as one line, without what its rows had no room for."""
+    visible = " ".join(make_visible(whole).split())
+    shown = "".join(plain_text(row.cells) for row in rows)
+    if shown.replace(" ", "") == visible.replace(" ", ""):
+        return line(visible)
+    return line(" ".join(plain_text(row.cells) for row in rows))
+
+
+def _fill_below_figure(slide: Slide, page: Page) -> None:
+    height = measure_alarms(page.alarms)
+    if page.alarms:
+        is_bad = any(tag == "bad" for alarm in page.alarms for _, tag in alarm)
+        rows = [render_line(row.cells, ALARM_SIZE, slide, "l") for row in wrap_alarms(page.alarms)]
+        body = render_body(rows, render_insets(MARGIN, ALARM_PADDING, 0, ALARM_PADDING), "ctr")
+        area = Area(0, page.bottom, WIDTH, height)
+        _add(slide, render_text_box("Verdicts", area, body, "alarm" if is_bad else "card"))
+    top = page.bottom + height
+    paragraphs = [*pack_choices(page.paragraphs, page.size)]
+    body = _render_text(slide, paragraphs, page.size, NARRATION_INSETS)
+    _fill_placeholder(slide, 1, Area(0, top, WIDTH, HEIGHT - top), body)
+
+
+def _render_text(slide: Slide, paragraphs: Sequence[Paragraph], size: int, insets: str) -> str:
+    gaps = [wrap_paragraphs([each], size)[0].gap if n else 0 for n, each in enumerate(paragraphs)]
+    spaced = zip(paragraphs, gaps, strict=True)
+    return render_body(render_paragraphs(spaced, size, slide), insets, "t")
+
+
+def _fill_blocks(slide: Slide, page: Page) -> None:
+    """The first paragraphs go into the placeholder, and those after a table or image into boxes."""
+    is_first = True
+    for is_text, group in groupby(place_blocks(page), lambda p: isinstance(p.block, Paragraph)):
+        placed = [*group]
+        if not is_text:
+            for each in placed:
+                _add_object(slide, each, page.size)
+            continue
+        top = placed[0].top
+        area = TEXT_AREA._replace(y=top, height=placed[-1].top + placed[-1].height - top)
+        body = _render_placed_text(slide, placed, page.size)
+        if is_first:
+            _fill_placeholder(slide, 1, area, body)
+        else:
+            _add(slide, render_text_box("Text", area, body))
+        is_first = False
+
+
+def _render_placed_text(slide: Slide, placed: Sequence[PlacedBlock], size: int) -> str:
+    paragraphs = [each.block for each in placed if isinstance(each.block, Paragraph)]
+    gaps = [0, *(below.top - above.top - above.height for above, below in pairwise(placed))]
+    spaced = zip(paragraphs, gaps, strict=True)
+    return render_body(render_paragraphs(spaced, size, slide), render_insets(), "t")
+
+
+def _add_object(slide: Slide, placed: PlacedBlock, size: int) -> None:
+    area = Area(placed.left, placed.top, placed.width, placed.height)
+    match placed.block:
+        case Table() as table:
+            add_table(slide, table, size, area)
+        case Image() as image:
+            _add_image(slide, image, area)
+
+
+def _add_image(slide: Slide, image: Image, area: Area) -> None:
+    try:
+        picture = slide.shapes.add_picture(BytesIO(image.data), *map(to_emu, area))
+    except (OSError, ValueError, SyntaxError):  # Pillow's ways to refuse a file
+        problem = f"{image.path} can't be put into a PowerPoint file"
+        raise BadInput(f"{problem}; save it again as a PNG or JPEG image") from None
+    picture.element.xpath(".//p:cNvPr")[0].set("descr", make_visible(image.description))

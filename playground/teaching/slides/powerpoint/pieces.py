@@ -1,0 +1,105 @@
+"""Joins a figure's elements into the pieces that a user wants to move as one.
+
+A figure lists a label as a plate, a border and rows of text, and an arrow as a line and a triangle.
+They are recognised by their geometry, so this works for every kind of figure. What is not
+recognised stays a piece of its own, and looks the same.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from math import dist
+
+from playground.teaching.slides.geometry import Polyline, Rectangle
+from playground.teaching.slides.prose import measure
+from playground.teaching.slides.slide import MIN_SIZE, Shape, Text
+
+TOLERANCE = 2
+"""The pixels by which rounding may have moved two points apart."""
+
+MAX_ROW_DISTANCE = 1.6
+"""Rows that are further apart, in units of their font size, do not belong together."""
+
+
+@dataclass
+class Box:
+    """A rectangle with evenly spaced rows of text. Its border may be fainter than its plate."""
+
+    outline: Rectangle
+    plate: Shape
+    border: Shape
+    rows: list[Text] = field(default_factory=list)
+
+    def takes_row(self, text: Text) -> bool:
+        x, y, width, height, _ = self.outline
+        end = text.x + measure(text.cells, text.size)
+        is_inside = x <= text.x and end <= x + width + TOLERANCE and y < text.y <= y + height
+        return is_inside and (not self.rows or _continues(self.rows, text))
+
+    def takes_border(self, shape: Shape) -> bool:
+        is_bare = not self.rows and not self.border.stroke
+        return is_bare and shape.outline == self.outline and not shape.fill
+
+
+@dataclass
+class Arrow:
+    """A line that runs on to the tip of its head."""
+
+    line: Shape
+    is_hollow: bool
+
+
+Piece = Box | Arrow | Shape | Text
+
+
+def join_pieces(elements: Iterable[Shape | Text]) -> list[Piece]:
+    """Return the pieces from back to front."""
+    pieces: list[Piece] = []
+    box = None  # the last box, while nothing that was drawn since could cover its text
+    for element in elements:
+        if isinstance(element, Text):
+            if box and box.takes_row(element):
+                box.rows.append(element)
+            else:
+                pieces.append(element)
+        elif box and box.takes_border(element):
+            box.border = element
+        elif isinstance(element.outline, Rectangle):
+            pieces.append(new := Box(element.outline, element, element))
+            if element.outline.width >= MIN_SIZE:  # a narrower one is a mark beside a row
+                box = new
+        else:
+            box = None
+            if pieces and (arrow := _join_head(pieces[-1], element)):
+                pieces[-1] = arrow
+            else:
+                pieces.append(element)
+    return pieces
+
+
+def find_anchor(text: Text) -> float:
+    """Return the x that a row keeps in a font of other widths."""
+    return text.x + measure(text.cells, text.size) / 2 if text.centred else text.x
+
+
+def _continues(rows: list[Text], text: Text) -> bool:
+    last = rows[-1]
+    distance = text.y - last.y
+    is_alike = text.size == last.size and text.centred == last.centred
+    is_aligned = abs(find_anchor(text) - find_anchor(last)) <= TOLERANCE
+    is_even = len(rows) == 1 or distance == last.y - rows[-2].y
+    return is_alike and is_aligned and is_even and 0 < distance <= MAX_ROW_DISTANCE * text.size
+
+
+def _join_head(line: Piece, head: Shape) -> Arrow | None:
+    """Return an arrow, if `head` is a triangle on whose base the line ends."""
+    if not isinstance(line, Shape) or line.stroke not in (head.stroke, head.fill):
+        return None
+    match line.outline, head.outline:
+        case Polyline((*start, end), False), Polyline((tip, one, other), True):
+            base = (one[0] + other[0]) / 2, (one[1] + other[1]) / 2
+            if dist(end, base) <= TOLERANCE:
+                longer = line._replace(outline=Polyline((*start, tip)))
+                return Arrow(longer, is_hollow=head.fill != line.stroke)
+    return None
