@@ -168,7 +168,7 @@ def _describe_sides(partition_status: PartitionStatus, named: bool) -> Iterator[
         wrong = [c.who for c in clients if c.consistent is False]
         whom = f" ({join_words(wrong)})" if wrong and named else ""
         cut = len(partition_status.sides) > 1
-        who = f"side {status.side + 1}" if cut and not named else status.who
+        who = status.place if cut and not named else status.who
         yield f"{who}: {status.verdict}{whom}"
 
 

@@ -20,7 +20,7 @@ class Partition(Record):
     """The connectivity of a cluster.
 
     sides    groups with no link between them; a single group if there is no partition
-    bridges  clients that still reach every side
+    bridges  the clients and crashed servers that have links to several sides, and join none
     links    the other cuts: "p1>p2" in one direction, "p1<>p2" in both
     labels   a word or two for each node that is affected
     """
@@ -47,12 +47,10 @@ _partition_cache: dict[object, Partition] = {}
 def partition_of(world: World) -> Partition:
     if not world.cuts:
         return Partition((world.rules.pids,))
-    key = world.rules, world.cuts
+    key = world.rules, world.cuts, world.down
     if key not in _partition_cache:
         _partition_cache.clear()
-        _partition_cache[key] = _compute_partition(
-            world.rules.pids, world.cuts, list_servers(world)
-        )
+        _partition_cache[key] = _compute_partition(world)
     return _partition_cache[key]
 
 
@@ -61,28 +59,52 @@ def list_servers(world: World) -> frozenset[Pid]:
     return frozenset(pid for pid in counted_nodes(world) if not is_client(type(nodes[pid])))
 
 
-def _compute_partition(
-    pids: tuple[Pid, ...], cuts: frozenset[Link], servers: frozenset[Pid]
-) -> Partition:
-    def size(nodes: Sequence[Pid]) -> int:
-        return len(servers.intersection(nodes))
-
-    mutual = {(src, dst) for src, dst in cuts if (dst, src) in cuts}
-    ends = {src for src, _ in mutual}
-    sides = find_sides([pid for pid in pids if pid in ends], mutual)
-    bridges = tuple(pid for pid in pids if pid not in ends)
-    # A client that reaches every side leaves the servers split; a server that does joins them.
-    if len(sides) < 2 or size(bridges):
-        sides, bridges = (pids,), ()
-    side_of = {pid: number for number, side in enumerate(sides, 1) for pid in side}
-    rest = {(a, b) for a, b in cuts if (a, b) not in mutual or side_of[a] == side_of[b]}
+def _compute_partition(world: World) -> Partition:
+    pids = world.rules.pids
+    servers = list_servers(world)
+    mutual = {(src, dst) for src, dst in world.cuts if (dst, src) in world.cuts}
+    sides, bridges = _divide(pids, mutual, servers - world.down)
+    side_of = {pid: side for side in sides for pid in side}
+    walls = {(a, b) for a, b in mutual if a in side_of and b in side_of and b not in side_of[a]}
+    rest = {*world.cuts} - walls
     labels = {pid: LINK_CUT_LABEL for link in rest for pid in link}
-    most = max(map(size, sides))
-    tie = sum(size(side) == most for side in sides) > 1
-    for number, side in enumerate(sides, 1):
-        if tie or size(side) < most:
-            labels |= dict.fromkeys(side, f"side {number}" if size(side) == most else CUT_OFF_LABEL)
+    sizes = [len(servers.intersection(side)) for side in sides]
+    most = max(sizes)
+    for number, (side, size) in enumerate(zip(sides, sizes, strict=True), 1):
+        if size < most:
+            labels |= dict.fromkeys(side, CUT_OFF_LABEL)
+        elif sizes.count(most) > 1:
+            labels |= dict.fromkeys(side, f"side {number}")
     return Partition(sides, bridges, tuple(_format_links(pids, rest)), Map(labels))
+
+
+def _divide(
+    pids: tuple[Pid, ...], mutual: set[Link], running_servers: frozenset[Pid]
+) -> tuple[tuple[tuple[Pid, ...], ...], tuple[Pid, ...]]:
+    """Return the sides and the bridges that these cuts leave.
+
+    Only a running server passes news on, so the connected groups of those are the cores of the
+    sides. Nodes that reach none of them form further cores. Every other node belongs to the one
+    core that it reaches, or is a bridge if it reaches several.
+    """
+
+    def reaches(pid: Pid, group: Iterable[Pid]) -> bool:
+        return any((pid, other) not in mutual for other in group)
+
+    relays = running_servers or {src for src, _ in mutual}
+    strays = [pid for pid in pids if not reaches(pid, relays)]
+    cores = find_sides([pid for pid in pids if pid in relays or pid in strays], mutual)
+    members: dict[tuple[Pid, ...], list[Pid]] = {}
+    bridges = []
+    for pid in pids:
+        reached = [core for core in cores if reaches(pid, core)]
+        if len(reached) == 1:
+            members.setdefault(reached[0], []).append(pid)
+        else:
+            bridges.append(pid)
+    if len(members) < 2:
+        return (pids,), ()
+    return tuple(map(tuple, members.values())), tuple(bridges)
 
 
 def _format_links(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[str]:

@@ -3,34 +3,38 @@
 Both apply to one client or to one side. *Available* means that no client there is waiting for a
 reply. *Consistent* means that all writes, together with the reads made there, are linearizable.
 Reads elsewhere are ignored, which shows on which side a read was stale.
+
+A client that reaches several sides belongs to none, and such clients are judged as a further group.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Hashable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from playground.core import Cut, Heal, World
-from playground.core.network import find_sides
+from playground.core import Crash, Cut, Heal, Recover, World
 from playground.protocol import Crashed, Event, Input, Pid, registers, services
 from playground.protocol.consistency import registers as kinds
 from playground.protocol.consistency.causality import convergent
-from playground.protocol.consistency.history import UNKNOWN, History, format_value
+from playground.protocol.consistency.history import UNKNOWN, History, Operation, format_value
 from playground.protocol.labels import describe_in_full
-from playground.protocol.observations import Trace
 from playground.session.session import Session
+from playground.session.transitions import CrashInStep
 from playground.values import text
+from playground.views.partitions import partition_of
 from playground.views.view import format_positional
 
 Events = tuple[tuple[Pid, Event], ...]
+
+BETWEEN_SIDES = "between the sides"
 
 
 @dataclass(frozen=True)
 class ClientStatus:
     """The status of one client, or of a whole side (then `asked` is "").
 
-    side        the index of its side, from 0
+    side        the index of its side, from 0; None for clients that reach several sides
     asked       its last request
     answer      its last reply (for a read, the value); "" while it waits
     notation    the same reply in the notation, for programs
@@ -40,13 +44,17 @@ class ClientStatus:
     """
 
     who: str
-    side: int
+    side: int | None
     asked: str
     answer: str
     available: bool | None
     consistent: bool | None
     stale: bool = False
     notation: str = ""
+
+    @property
+    def place(self) -> str:
+        return BETWEEN_SIDES if self.side is None else f"side {self.side + 1}"
 
     @property
     def verdict(self) -> str:
@@ -61,7 +69,7 @@ class PartitionStatus:
     """The sides of a partition (one if there is none) and, for a register, their status.
 
     clients  the status of each client
-    totals   the status of each side
+    totals   the status of each side, and then of the clients between them if one has asked
     agreed   whether the last reads after all writes agree; None if there are too few
 
     `events` are the invocations and responses so far, of which `earlier` came before the partition.
@@ -81,7 +89,8 @@ class PartitionStatus:
 
     def judge_sides(self) -> Iterator[ClientStatus]:
         """Yield `totals`, without credit for the replies from before the partition."""
-        for side, total in zip(self.sides, self.totals, strict=False):
+        for total in self.totals:
+            side = {client.who for client in self.clients if client.side == total.side}
             own = (event for pid, event in self.events[self.earlier :] if pid in side)
             replies = [event for event in own if not isinstance(event, Input | Crashed)]
             has_read = any(isinstance(reply, registers.Returned) for reply in replies)
@@ -108,7 +117,7 @@ def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]
     found: list[tuple[str, ClientStatus]] = []
     for number, end in enumerate(ends):
         whole = "after" if number else "before" if len(ends) > 1 else "overall"
-        names = [f"side {s.side + 1}" if len(end.sides) > 1 else whole for s in end.totals]
+        names = [s.place if len(end.sides) > 1 else whole for s in end.totals]
         found += zip(names, end.judge_sides(), strict=True)
     return found
 
@@ -116,49 +125,73 @@ def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]
 def partition_status(session: Session, last: PartitionStatus | None = None) -> PartitionStatus:
     """Return the current partition status of a session. `last` is the one before, if any."""
     world = session.world
-    parts = partition_sides(world)
-    sees = {observation for p in session.properties for observation in p.sees}
-    operations: Trace[Any]
-    if (operations := registers.operations) in sees:
-        events, busy = world.told(operations), registers.waiting(world)
-    elif (operations := services.operations) in sees and (calls := _as_register(world)):
-        events, busy = calls, [client.pid for client in world.up(services.Client) if client.asked]
-    else:
-        return PartitionStatus(parts)
+    sides = partition_of(world).sides
+    events = read_register_events(session, world)
+    if events is None:
+        return PartitionStatus(sides)
     history = registers.history_of(events)
-    latest, stale = dict(events), _find_stale_readers(history)
-    asked = {pid: event for pid, event in events if isinstance(event, Input)}
-    clients = [
-        ClientStatus(
-            pid,
-            side,
-            format_positional(asked[pid]),
-            _format_answer(latest[pid], describe_in_full),
-            _is_available(latest[pid], pid in busy, pid in world.down),
-            is_consistent(history, {pid}),
-            isinstance(latest[pid], registers.Returned) and pid in stale,
-            _format_answer(latest[pid], text),
-        )
-        for side, part in enumerate(parts)
-        for pid in part
-        if pid in asked
-    ]
-    totals = tuple(_side_totals(parts, clients, history))
-    if last and last.sides == parts:
+    clients = tuple(_judge_clients(session, events, history))
+    totals = tuple(_judge_groups(world, clients, history))
+    if last and last.sides == sides:
         earlier = min(last.earlier, len(events))
+    elif len(sides) > 1:
+        earlier = len(read_register_events(session, _find_last_split(session)) or ())
     else:
-        earlier = len(_find_last_split(session).told(operations)) if parts[1:] else 0
-    agreed = convergent(history).holds
-    return PartitionStatus(parts, tuple(clients), totals, agreed, events, earlier)
+        earlier = 0
+    return PartitionStatus(sides, clients, totals, convergent(history).holds, events, earlier)
+
+
+def read_register_events(session: Session, world: World) -> Events | None:
+    """Return the invocations and responses in a world of a session; None if it has no register."""
+    if _is_observed(session, registers.operations):
+        return world.told(registers.operations)
+    if _is_observed(session, services.operations):
+        return _as_register(world) or None
+    return None
+
+
+def _is_observed(session: Session, trace: object) -> bool:
+    return any(trace in each.sees for each in session.properties)
+
+
+def _group_nodes(world: World) -> dict[int | None, tuple[Pid, ...]]:
+    """Return the nodes of each side by its index, and under None those between the sides."""
+    partition = partition_of(world)
+    return {**dict(enumerate(partition.sides)), None: partition.bridges}
+
+
+def _judge_clients(session: Session, events: Events, history: History) -> Iterator[ClientStatus]:
+    world = session.world
+    if _is_observed(session, registers.operations):
+        busy = registers.waiting(world)
+    else:
+        busy = [client.pid for client in world.up(services.Client) if client.asked]
+    latest = dict(events)
+    asked = {pid: event for pid, event in events if isinstance(event, Input)}
+    last_operations = {op.process: op for op in sorted(history, key=lambda op: op.invoked)}
+    stale = find_stale_reads(history)
+    for side, group in _group_nodes(world).items():
+        for pid in filter(asked.__contains__, group):
+            yield ClientStatus(
+                pid,
+                side,
+                format_positional(asked[pid]),
+                _format_answer(latest[pid], describe_in_full),
+                _is_available(latest[pid], pid in busy, pid in world.down),
+                is_consistent(history, {pid}),
+                last_operations.get(pid) in stale,
+                _format_answer(latest[pid], text),
+            )
 
 
 def _find_last_split(session: Session) -> World:
     """Return the last world before the present sides formed."""
-    history, sides = session.history, partition_sides(session.world)
+    history = session.history
+    sides = partition_of(session.world).sides
     for step in range(session.state.step, 0, -1):
-        if isinstance(history.action(step), Cut | Heal):
+        if isinstance(history.action(step), Cut | Heal | Crash | CrashInStep | Recover):
             before = history.at(step - 1).world
-            if partition_sides(before) != sides:
+            if partition_of(before).sides != sides:
                 return before
     return history.at(0).world
 
@@ -200,10 +233,6 @@ def _format_answer(last: Event, show: Callable[[Any], str]) -> str:
     return format_positional(last)
 
 
-def partition_sides(world: World) -> tuple[tuple[Pid, ...], ...]:
-    return find_sides(world.rules.pids, world.cuts)
-
-
 def is_consistent(history: History, readers: Collection[Pid]) -> bool | None:
     """Check that all writes and these clients' reads are linearizable; None without any reads."""
     reads = {op for op in history if kinds.is_read(op)}
@@ -213,29 +242,34 @@ def is_consistent(history: History, readers: Collection[Pid]) -> bool | None:
     return kinds.atomic([op for op in history if op in own or op not in reads]).holds
 
 
-def _find_stale_readers(history: History) -> set[Hashable]:
-    """Return the clients whose last read contradicts the writes and the consistent earlier reads.
+def find_stale_reads(history: History) -> set[Operation]:
+    """Return the reads that contradict the writes and the consistent earlier reads.
 
     An earlier stale read does not count against a later one, so equal results get equal marks.
     """
     if kinds.atomic(history).holds:
         return set()
     kept = [op for op in history if not kinds.is_read(op)]
-    stale = {}
-    for read in sorted(filter(kinds.is_read, history), key=lambda op: op.responded or 0):
-        if read.responded is not None:
-            tried = sorted([*kept, read], key=lambda op: op.invoked)
-            stale[read.process] = kinds.atomic(tried).holds is False
-            kept = kept if stale[read.process] else tried
-    return {client for client, wrong in stale.items() if wrong}
+    answered = (op for op in history if kinds.is_read(op) and op.responded is not None)
+    stale = set()
+    for read in sorted(answered, key=lambda op: op.responded or 0):
+        tried = sorted([*kept, read], key=lambda op: op.invoked)
+        if kinds.atomic(tried).holds is False:
+            stale.add(read)
+        else:
+            kept = tried
+    return stale
 
 
-def _side_totals(
-    parts: tuple[tuple[Pid, ...], ...], clients: list[ClientStatus], history: History
+def _judge_groups(
+    world: World, clients: Sequence[ClientStatus], history: History
 ) -> Iterator[ClientStatus]:
-    for side, part in enumerate(parts):
-        served = [s.available for s in clients if s.side == side and s.available is not None]
-        name = f"side {side + 1} ({' '.join(part)})" if len(parts) > 1 else "everybody"
-        yield ClientStatus(
-            name, side, "", "", all(served) if served else None, is_consistent(history, part)
-        )
+    is_split = partition_of(world).split
+    for side, group in _group_nodes(world).items():
+        own = [client for client in clients if client.side == side]
+        if side is None and not own:
+            continue
+        served = [client.available for client in own if client.available is not None]
+        available = all(served) if served else None
+        total = ClientStatus("everybody", side, "", "", available, is_consistent(history, group))
+        yield replace(total, who=f"{total.place} ({' '.join(group)})") if is_split else total

@@ -11,7 +11,6 @@ from playground.protocol.services import Executed
 from playground.session.outlook import STUCK
 from playground.teaching.compare.lane_table import SERVICE_WORDS, list_verdicts
 from playground.teaching.compare.lanes import SideBySide, summarize
-from playground.teaching.compare.partition_status import partition_sides
 from playground.teaching.compare.verdict_table import Service, tabulate_phases
 from playground.teaching.slides.diagram.record import Step
 from playground.teaching.slides.diagram.wording import spell_none
@@ -20,7 +19,7 @@ from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, Figure
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.tables import TableRow, draw_table, measure_padding, measure_row
 from playground.text.styled_text import Line, line, plain_text, slice_line
-from playground.views.partitions import list_servers, node_list
+from playground.views.partitions import list_servers, node_list, partition_of
 from playground.views.view import event_text, group_by_fact, node_view
 
 VerdictRows = Sequence[tuple[str, Sequence[Sequence[Line]]]]
@@ -171,7 +170,7 @@ def _list_entries(step: Step, earlier: Sequence[_Entry]) -> Iterator[_Entry]:
     """Yield a step's new entries, and add its replies to the `earlier` ones."""
     world, record = step.state.world, step.record
     assert record
-    groups = partition_sides(world)
+    groups = partition_of(world).sides
     sides = {pid: f"side {n}" for n, side in enumerate(groups, 1) for pid in side if groups[1:]}
     if step.action == "cut" and sides:
         servers = ([pid for pid in side if pid in list_servers(world)] or side for side in groups)

@@ -105,10 +105,12 @@ class Scene:
     @property
     def network_note(self) -> Line:
         """The cuts that no wall can show."""
-        links, bridges = self.partition.links, self.partition.bridges
+        links = self.partition.links
+        bridges = [pid for pid in self.partition.bridges if pid not in self.state.world.down]
+        reach = "several sides" if links and len(self.partition.sides) > 2 else "every side"
         return line(
             (f"═ cut {'  '.join(links)} " if links else "", "bad"),
-            (f"{node_list(bridges)} can reach every side " if bridges else "", "dim"),
+            (f"{node_list(bridges)} can reach {reach} " if bridges else "", "dim"),
         )
 
     def list_past(self, most: int) -> list[Row]:
