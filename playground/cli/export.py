@@ -190,6 +190,8 @@ def export_deck(wanted: ExportSubject, to: str, force: bool) -> int:
     deck = _make_deck(wanted)
     write = {"slides": _write_slides, "markdown": _write_markdown, "pptx": _write_pptx}[to]
     write(deck.pages, output, force)
+    for warning in deck.warnings:
+        print_warning(str(warning))
     for sentence in deck.unmet:
         print_error(sentence, 1)
     return int(bool(deck.unmet))

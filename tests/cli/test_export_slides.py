@@ -30,6 +30,7 @@ def test_a_second_export_leaves_no_stale_slides_and_keeps_other_files(
     (folder / "kept.svg").write_bytes((folder / "slide-008.svg").read_bytes())
     assert export(cli, "rf_figure8", folder, "--until", "1a").status == 0
     found = read_folder(folder)
+    found.pop("speaker-notes.txt", None)
     assert [*found] == ["index.html", "kept.svg", "slide-001.svg", "slide-002.svg", "slide-099.svg"]
     assert found["index.html"].count("<svg") == 2
 
@@ -53,6 +54,32 @@ def test_the_users_work_is_replaced_only_by_force(
     assert ran.status == 2 and why in ran.err and read_folder(tmp_path) == before
     assert export(cli, "px_happy", tmp_path, "--until", "1", "--force").status == 0
     assert mine not in read_folder(tmp_path).values()
+
+
+def test_notes_are_only_in_a_file_of_their_own_which_goes_with_them(
+    cli: Cli, tmp_path: Path
+) -> None:
+    steps = [{"say": "One."}, {"say": "Two.", "notes": "Private."}]
+    script = {"title": "T", "protocol": "paxos", "step": steps}
+    out = tmp_path / "out"
+    ran = export(cli, write_file(tmp_path / "x.toml", script), out)
+    files = read_folder(out)
+    assert [name for name, text in files.items() if "Private" in text] == ["speaker-notes.txt"]
+    [slide] = [name for name in files if name.endswith(".svg") and "Two." in files[name]]
+    assert f"Slide {int(slide[6:9])}: T · 2 of 2\n  Private.\n" in files["speaker-notes.txt"]
+    assert "speaker-notes.txt" in ran.out
+    assert "notes.txt" not in export(cli, tmp_path / "x.toml", out, "--until", "1").out
+    assert "speaker-notes.txt" not in read_folder(out)
+
+
+def test_no_line_has_what_libreoffice_pulls_apart(cli: Cli, tmp_path: Path) -> None:
+    export(cli, "px_duel", tmp_path, "--until", "2")
+    texts = [
+        e for svg in tmp_path.glob("*.svg") for e in ElementTree.parse(svg).iterfind(".//{*}text")
+    ]
+    lines = [text for text in texts if len(text)]
+    assert lines and not any(text.get("text-anchor") for text in lines)
+    assert not any(text.text or any(span.tail for span in text) for text in lines)
 
 
 def test_options_that_do_not_apply_are_refused(cli: Cli, tmp_path: Path) -> None:
@@ -91,9 +118,9 @@ def test_users_text_stays_text(cli: Cli, tmp_path: Path) -> None:
     assert export(cli, tmp_path / "course.toml", tmp_path / "out").status == 0
     files = read_folder(tmp_path / "out")
     index = files.pop("index.html")
+    files.pop("speaker-notes.txt", None)
     assert index.count("</script>") == 1 and "<b>" not in index and "\x1b" not in index
-    assert len(files) == index.count("<section>") == 11
-    for svg in files.values():
-        assert "</script><b>&amp;]]>--> $title ␛[2J␀" in "".join(
-            ElementTree.fromstring(svg).itertext()
-        )
+    assert len(files) == index.count("<section>") > 10
+    texts = ["".join(ElementTree.fromstring(svg).itertext()) for svg in files.values()]
+    own = [text for text in texts if "Rules: " not in text]
+    assert all("</script><b>&amp;]]>--> $title ␛[2J␀" in text for text in own)

@@ -10,7 +10,7 @@ from textwrap import indent
 from playground.teaching.slides.markdown.inline import clean, render_code, render_image, render_line
 from playground.teaching.slides.markdown.pictures import locate_image
 from playground.teaching.slides.page import Block, Image, Paragraph, Table
-from playground.text.styled_text import Line, line_width, plain_text
+from playground.text.styled_text import Line, plain_text
 
 NO_CAPTION = "<!-- -->"
 """After an image, this keeps its alternative text from becoming a caption."""
@@ -21,8 +21,8 @@ MAX_LISTS = 3
 MAX_FENCED_COLUMNS = 72
 """A longer row would run off a Beamer frame, because fenced code does not wrap."""
 
-MIN_COLUMN_DASHES = 3
-MAX_COLUMN_DASHES = 40
+PIXELS_PER_DASH = 30
+"""In the rule of a table. The widest is then as long as a line of Markdown usually is."""
 
 _UNSAFE_IN_FENCE = re.compile(r"```|\{\{|:::|\\end|^\s*---")
 """Quarto finds its cells, shortcodes, divs and YAML even in code, and TeX the end of a frame."""
@@ -121,9 +121,8 @@ def _render_code_block(rows: Sequence[str]) -> str:
 def _render_table(table: Table) -> str:
     """Render a pipe table. If it is wide, Pandoc divides the width as the dashes do."""
     rules = []
-    for column, alignment in zip(zip(*table.rows, strict=True), table.alignments, strict=True):
-        widest = max(map(line_width, column))
-        dashes = "-" * min(max(widest, MIN_COLUMN_DASHES), MAX_COLUMN_DASHES)
+    for width, alignment in zip(table.widths, table.alignments, strict=True):
+        dashes = "-" * (width // PIXELS_PER_DASH)
         rules.append(_ALIGNMENT_RULES[alignment].format(dashes))
     heading, *body = ([*map(render_line, row)] for row in table.rows)
     return "\n".join(f"| {' | '.join(row)} |" for row in [heading, rules, *body])

@@ -32,7 +32,12 @@ aspectratio: 169
 classoption: 10pt"""
 """`fontsize` would also reach Quarto's reveal.js, and make its text tiny."""
 
-_LATEX = [r"\ifdefined\setbeamersize\setbeamersize{text margin left=4mm, text margin right=4mm}\fi"]
+_LATEX = [
+    r"\ifdefined\setbeamersize",
+    r"  \setbeamersize{text margin left=4mm, text margin right=4mm}",
+    r"  \addtobeamertemplate{frametitle}{}{\vspace{1mm}}",
+    r"\fi",
+]
 
 _STYLE = f"""\
 <style>

@@ -17,7 +17,7 @@ _SYMBOL = re.compile("[\u0391-\u03c9\u2000-\u2bff\ufe0e\ufe0f\ufffd\U0001f000-\U
 
 _KNOWN_TO_TEX = frozenset("\u2013\u2014\u2018\u2019\u201a\u201c\u201d\u201e\u2039\u203a†‡•…‰€™←↑→↓")
 
-_MATH_COMMANDS = {
+MATH_COMMANDS = {
     "checkmark": "✓✔✅", "times": "✗✘✕✖❌", "leq": "≤", "geq": "≥", "neq": "≠", "approx": "≈",
     "equiv": "≡", "ll": "≪", "gg": "≫", "prec": "≺", "succ": "≻", "preceq": "≼⪯", "succeq": "≽",
     "sqsubseteq": "⊑", "sqcup": "⊔", "sqcap": "⊓", "parallel": "∥‖", "in": "∈",
@@ -30,23 +30,25 @@ _MATH_COMMANDS = {
     "Leftarrow": "⇐", "Leftrightarrow": "⇔⟺", "leftrightarrow": "↔", "rightleftarrows": "⇄",
     "longrightarrow": "⟶", "mapsto": "↦", "leadsto": "⇝↝", "square": "□", "blacksquare": "■▪",
     "lozenge": "◇◊", "blacklozenge": "◆", "blacktriangleright": "▶▸", "blacktriangleleft": "◀◂",
-    "blacktriangle": "▲", "blacktriangledown": "▼▾", "bigstar": "★", "prime": "\N{PRIME}",
+    "blacktriangle": "▲", "blacktriangledown": "▼▾", "bigstar": "★",
     "ell": "\N{SCRIPT SMALL L}", "mathbb{N}": "\N{DOUBLE-STRUCK CAPITAL N}", "lambda": "λ",
     "Lambda": "Λ", "varsigma": "ς", "Delta": "∆", "mid": "\N{DIVIDES}", "circlearrowright": "↻",
 }  # fmt: skip
 """The characters that each command of amssymb stands for. Greek ones mostly follow from names."""
 
-_COMMANDS = {char: name for name, chars in _MATH_COMMANDS.items() for char in chars}
+_COMMANDS = {char: name for name, chars in MATH_COMMANDS.items() for char in chars}
 
 _GREEK_BY_NAME = "αβγδεζηθικμνξπρστυφχψωΓΔΘΞΠΣΦΨΩ"
 
 _DEFINITION = r"""\newcommand{\playgroundsymbol}[2]{%
   \ifdefined\Umathcode
     \catcode"#1=13
-    \begingroup\lccode`\~="#1 \lowercase{\endgroup\protected\def~}%
-    {\iffontchar\font"#1 \char"#1\relax\else#2\fi}%
+    \AtBeginDocument{\begingroup\lccode`\~="#1 \lowercase{\endgroup\protected\def~}%
+      {\iffontchar\font"#1 \char"#1\relax\else#2\fi}}%
   \else\DeclareUnicodeCharacter{#1}{#2}\fi}"""
-"""xelatex and lualatex, which have \\Umathcode, print the font's own symbol if there is one."""
+"""xelatex and lualatex, which have \\Umathcode, print the font's own symbol if there is one. Their
+definitions wait until unicode-math has made its own, which only work in formulas.
+"""
 
 
 def declare_symbols(text: str) -> list[str]:
@@ -62,6 +64,8 @@ def _spell(char: str) -> str:
     plain = unicodedata.normalize("NFKC", char).replace("\N{MINUS SIGN}", "-")
     if char in _COMMANDS:
         return rf"\ensuremath{{\{_COMMANDS[char]}}}"
+    if char == "\N{PRIME}":
+        return r"\textquotesingle{}"  # xelatex would expand \prime to this character, endlessly
     if char in _GREEK_BY_NAME:
         letter = name.split()[-1]
         return rf"\ensuremath{{\{letter.title() if char.isupper() else letter}}}"

@@ -1,0 +1,243 @@
+"""The Markdown writer: its slides, its handout and its folder. Pandoc reads what it writes."""
+
+from __future__ import annotations
+
+import random
+import re
+import string
+from pathlib import Path
+from typing import Any
+from xml.etree import ElementTree
+
+import pytest
+
+from playground.catalog import comparisons
+from playground.teaching.slides.markdown import write_markdown
+from playground.teaching.slides.page import Image, Page, Paragraph, Table
+from playground.teaching.slides.slide import Figure, Text
+from playground.text import writing
+from playground.text.blocks import BULLET, make_link_tag
+from playground.text.errors import BadInput
+from playground.text.styled_text import Line, line, plain_text
+from tests.teaching.slides.checks import make_deck, write_file
+from tests.teaching.slides.pandoc import find, needs, parse, read_text, walk
+
+MARKUP = [
+    *string.punctuation, "<b>", "<!--", "-->", "</style>", "\\input{x}", "\\end{frame}",
+    "\\end{verbatim}", "$x$", "@key", "[^1]", "^[x]", "[a](b)", "![a](b)", "{{< meta title >}}",
+    "{{< include x >}}", "```{python}", "```", "`{python} 1`", "::: notes", ":::", "---", "...",
+    "===", "1.", "a)", "(iv)", "(@)", "Table:", "{.class}", "{#id}", "{=latex}", "&amp;", "&#35;",
+    "**", "__", "~~", "x_y", "it's", "title: x", ". . .", "http://a.b", "word", "5", " ", " ", " ",
+]  # fmt: skip
+
+COVER = Page("lesson", "Title")
+IMAGE = Image(Path("a b.png"), "Two sides", 200, 100, "png", b"pixels")
+
+
+def make_figure_page(label: str, *text: Paragraph, **fields: Any) -> Page:
+    figure = Figure([Text(100, 200, 30, line(label))])
+    return Page("figure", "Title", "", text, 36, figure, 88, 800)._replace(**fields)
+
+
+def make_text_page(*blocks: Any) -> Page:
+    return Page("text", "Page", "", blocks, 36)
+
+
+def read_folder(folder: Path) -> dict[str, bytes]:
+    paths = sorted(path for path in folder.rglob("*") if path.is_file())
+    return {path.relative_to(folder).as_posix(): path.read_bytes() for path in paths}
+
+
+def invent_text(chance: random.Random) -> str:
+    return "".join(chance.choices(MARKUP, k=chance.randint(1, 4))).strip() or "x"
+
+
+def invent_line(chance: random.Random) -> Line:
+    tags = ["", "", "strong", "code", make_link_tag("", "https://a.b/(c)")]
+    return tuple((invent_text(chance), chance.choice(tags)) for _ in range(chance.randint(1, 3)))
+
+
+def make_hostile_pages(count: int) -> tuple[list[Page], str]:
+    """Return pages that have markup in every place, and the text of their slides in order."""
+    chance = random.Random(count)
+    pages = [Page("lesson", '--- $a$ <b>: "@x" \\z {{< meta a >}}', "# [a](b)\n...")]
+    expected = ""
+    for _ in range(count):
+        title = invent_text(chance)
+        lines = [invent_line(chance) for _ in range(7)]
+        code = [line((invent_text(chance), "code")) for _ in range(2)]
+        blocks = [
+            Paragraph(lines[0], mark=BULLET),
+            Paragraph(lines[1]),
+            Table([lines[2:4]], ["left", "right"], widths=[800, 800]),
+            Paragraph(lines[4]),
+            *(Paragraph(row, form="code") for row in code),
+        ]
+        pages.append(Page("text", title, "", blocks, 36, notes=lines[5:]))
+        expected += title + "".join(map(plain_text, [*lines[:5], *code, *lines[5:]]))
+    return pages, expected.replace(" ", "")
+
+
+@needs("pandoc")
+def test_users_text_stays_text(tmp_path: Path) -> None:
+    pages, expected = make_hostile_pages(300)
+    write_markdown(pages, tmp_path)
+    tree = parse(tmp_path / "slides.md")
+    assert read_text(tree["meta"]["title"]) == pages[0].title.replace(" ", "")
+    assert read_text(tree["meta"]["subtitle"]) == "#[a](b)..."
+    *blocks, _signature = tree["blocks"]
+    assert read_text(blocks) == expected
+    kinds = [block["t"].replace("LineBlock", "CodeBlock") for block in blocks]
+    assert kinds == ["Header", "BulletList", "Para", "Table", "Para", "CodeBlock", "Div"] * 300
+    unwanted = {"RawInline", "RawBlock", "Math", "Cite", "Note", "Image", "Emph", "OrderedList"}
+    assert not unwanted & {node["t"] for node in walk(blocks)}
+    assert {target for _, _, (target, _) in find(blocks, "Link")} == {"https://a.b/%28c%29"}
+    assert {name for _, (_, names, _), _ in find(blocks, "Header") for name in names} <= {"compact"}
+
+
+def test_nothing_is_left_for_quarto_to_expand_or_run(tmp_path: Path) -> None:
+    write_markdown(make_hostile_pages(300)[0], tmp_path)
+    for name in ("slides.md", "handout.md"):
+        text = (tmp_path / name).read_text("utf-8")
+        assert "{{<" not in text and not re.search(r"(?m)^[ >]*```+ *\{\w", text)
+
+
+@needs("pandoc")
+def test_lists_tables_links_and_images_keep_their_structure(tmp_path: Path) -> None:
+    page = make_text_page(
+        Paragraph(line("inner"), depth=2, mark=BULLET),  # a continued page may begin so
+        Paragraph(line("tenth"), mark="10.", number=10),
+        Paragraph(line("sub"), depth=1, mark=BULLET),
+        Paragraph(line(("  x = 1", "code")), depth=1, form="code"),
+        Paragraph(line(("paper", make_link_tag("strong", "a%20b.pdf"))), mark="11.", number=11),
+        Table([[line("h"), line("i")], [line("1"), ()]], ["center", "right"], widths=[80, 80]),
+        IMAGE,
+    )
+    write_markdown([COVER, page], tmp_path)
+    _, bullets, numbers, table, picture, _ = parse(tmp_path / "slides.md")["blocks"]
+    assert bullets["t"] == "BulletList"
+    (start, *_), (tenth, eleventh) = numbers["c"]
+    assert start == 10 and [block["t"] for block in tenth[1:]] == ["BulletList", "CodeBlock"]
+    assert find(tenth, "CodeBlock")[0][1] == "  x = 1"
+    assert find(eleventh, "Link")[0][2][0] == "a%20b.pdf"
+    assert [alignment["t"] for alignment, _ in table["c"][2]] == ["AlignCenter", "AlignRight"]
+    [(_, description, (path, _))] = find(picture, "Image")
+    assert picture["t"] == "Para" and read_text(description) == "Twosides"
+    assert (tmp_path / path).read_bytes() == IMAGE.data
+
+
+@needs("pandoc")
+def test_weeks_and_lessons_are_sections_with_nothing_under_their_headings(tmp_path: Path) -> None:
+    pages = [
+        Page("course", "Term"),
+        Page("week", "Week 1: Time", "Term", [Paragraph(line("About."))]),
+        Page("lesson", "Clocks", "Part 1 of 1", notes=[line("Private.")]),
+        make_figure_page("a"),
+    ]
+    write_markdown(pages, tmp_path)
+    blocks = parse(tmp_path / "slides.md")["blocks"]
+    assert [(level, read_text(words)) for level, _, words in find(blocks, "Header")] == [
+        (1, "Week1:Time"), (2, "Thisweek"), (1, "Clocks·Part1of1"), (2, "Title"),
+    ]  # fmt: skip
+    assert [block["t"] for block in blocks[:5]] == ["Header", "Header", "Para", "Header", "Header"]
+    assert read_text(find(blocks, "Div")) == "Private."
+
+
+def test_a_figure_is_bare_and_written_once_and_its_alarms_stay_on_the_slide(tmp_path: Path) -> None:
+    alarm = line(("✗ Agreement is violated", "bad"))
+    pages = [make_figure_page("label", Paragraph(line(said)), alarms=[alarm]) for said in "XY"]
+    write_markdown([COVER, *pages], tmp_path)
+    [figure] = (tmp_path / "fig").iterdir()
+    root = ElementTree.parse(figure).getroot()
+    assert root.get("viewBox") == "0 0 1920 712"
+    assert ["".join(text.itertext()) for text in root.iterfind(".//{*}text")] == ["label"]
+    slides = (tmp_path / "slides.md").read_text("utf-8")
+    assert slides.count(f"![Figure for Title: label](fig/{figure.name})") == 2
+    assert slides.count("Agreement is violated") == 2 and "::: notes" not in slides
+
+
+def test_a_handout_has_no_notes_and_nothing_twice_and_the_answers_last(tmp_path: Path) -> None:
+    def ask(name: str) -> dict[str, Any]:
+        why = f"Because {name}."
+        return {"question": f"Why {name}?", "choices": ["no", name], "answer": name, "why": why}
+
+    first = {"say": "Alpha.", "notes": "Private.", "do": ["ask p1 Propose value=A", "finish"]}
+    steps = [first | {"figure": ["diagram", "picture"], "ask": ask("one")}, {"ask": ask("two")}]
+    script = {"title": "T", "protocol": "paxos", "step": steps, "lesson": "Omega."}
+    write_markdown(make_deck(write_file(tmp_path / "x.toml", script)).pages, tmp_path)
+    handout = (tmp_path / "handout.md").read_text("utf-8")
+    assert "Private." in (tmp_path / "slides.md").read_text("utf-8") and "Private" not in handout
+    order = [
+        "Alpha.", "Question 1. Why one?", "(2) one", "Question 2. Why two?", "Omega.", "# Answers",
+        "Question 1. Answer: one", "Because one.", "Question 2. Answer: two", "Because two.",
+    ]  # fmt: skip
+    assert sorted(order, key=handout.index) == order
+    assert all(handout.count(text) == 1 for text in [*order, "Why one?"])
+    figures = re.findall(r"\]\((fig/.*?)\)", handout)
+    assert len(figures) == len(set(figures)) >= 2
+
+
+def test_a_figure_that_only_an_answer_shows_comes_with_the_answers(tmp_path: Path) -> None:
+    question = make_figure_page("before", Paragraph(line("Who?"), "question"))
+    answer = Paragraph(line(("✓ p1", "right")), "answer")
+    revealed = make_figure_page("after", answer, alarms=[line(("✗ Broken", "bad"))])
+    write_markdown([COVER, question, revealed, make_figure_page("end")], tmp_path)
+    body, answers = (tmp_path / "handout.md").read_text("utf-8").split("# Answers")
+    assert all(word in answers and word not in body for word in ("after", "Broken", "p1"))
+
+
+def test_a_handout_refers_to_a_figure_that_comes_again(tmp_path: Path) -> None:
+    again = make_figure_page("a", bottom=700)  # under a longer text
+    pages = [make_figure_page("a"), again, make_figure_page("b"), make_figure_page("a")]
+    write_markdown([COVER, *pages], tmp_path)
+    handout = (tmp_path / "handout.md").read_text("utf-8")
+    assert re.findall(r"\*(Figure \d|See figure \d)", handout) == [
+        "Figure 1", "Figure 2", "See figure 1",
+    ]  # fmt: skip
+
+
+@pytest.mark.parametrize("name", ["cap_tour", "om1_n4_commander"])
+def test_each_figure_of_the_folder_is_used(tmp_path: Path, name: str) -> None:
+    write_markdown(make_deck(comparisons.find(name)).pages, tmp_path)
+    used = re.findall(r"\]\((fig/.*?)\)", (tmp_path / "slides.md").read_text("utf-8"))
+    assert {*used, "slides.md", "handout.md"} == set(read_folder(tmp_path))
+
+
+def test_stale_pictures_go_and_the_lecturers_own_stay(tmp_path: Path) -> None:
+    write_markdown([COVER, *map(make_figure_page, "ab"), make_text_page(IMAGE)], tmp_path)
+    (tmp_path / "fig/01-title-07.svg").write_text("mine")
+    (tmp_path / "fig/copy-02.svg").write_bytes((tmp_path / "fig/01-title-02.svg").read_bytes())
+    write_markdown([COVER, make_figure_page("a")], tmp_path)
+    names = sorted(path.name for path in (tmp_path / "fig").iterdir())
+    assert names == ["01-title-01.svg", "01-title-07.svg", "copy-02.svg"]
+
+
+@pytest.mark.parametrize("edited", ["slides.md", "handout.md", "fig/*-02.svg", "fig/*.png"])
+def test_an_edited_file_is_replaced_or_deleted_only_by_force(tmp_path: Path, edited: str) -> None:
+    write_markdown([COVER, *map(make_figure_page, "ab"), make_text_page(IMAGE)], tmp_path)
+    [path] = tmp_path.glob(edited)
+    path.write_bytes(path.read_bytes() + b"Mine\n")
+    before = read_folder(tmp_path)
+    with pytest.raises(BadInput, match="was edited after its export"):
+        write_markdown([COVER, make_figure_page("c")], tmp_path)
+    assert read_folder(tmp_path) == before
+    write_markdown([COVER, make_figure_page("c")], tmp_path, force=True)
+    assert not any(b"Mine" in content for content in read_folder(tmp_path).values())
+
+
+def test_a_failed_export_leaves_the_old_one_whole(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    write_markdown([COVER, *map(make_figure_page, "ab")], tmp_path)
+    before = read_folder(tmp_path)
+    write_draft = writing._write_draft
+
+    def fill_disk(data: bytes, path: Path, undo: Any) -> Path:
+        if path.suffix == ".svg":
+            raise OSError(28, "No space left on device")
+        return write_draft(data, path, undo)
+
+    monkeypatch.setattr(writing, "_write_draft", fill_disk)
+    with pytest.raises(BadInput, match="is unchanged: No space"):
+        write_markdown([COVER, make_figure_page("c")], tmp_path)
+    assert read_folder(tmp_path) == before

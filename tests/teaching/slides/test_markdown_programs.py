@@ -1,0 +1,101 @@
+"""Exported Markdown in the real Pandoc and TeX."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from collections.abc import Sequence
+from pathlib import Path
+
+import pytest
+
+from playground.catalog import comparisons
+from playground.teaching.slides.markdown import write_markdown
+from playground.teaching.slides.markdown.symbols import MATH_COMMANDS
+from playground.teaching.slides.page import Page, Paragraph
+from playground.text.styled_text import line, plain_text
+from tests.teaching.slides.checks import make_deck, write_file
+from tests.teaching.slides.pandoc import needs, run_pandoc
+from tests.teaching.slides.test_markdown import make_hostile_pages, make_text_page
+
+pytestmark = [pytest.mark.slow, needs("pandoc")]
+
+ENGINES = [
+    pytest.param(name, marks=needs(name, "kpsewhich", "rsvg-convert", "pdftotext"))
+    for name in ("pdflatex", "xelatex")
+]
+
+
+def print_pdf(path: Path, engine: str, form: str) -> tuple[list[str], str]:
+    """Return the text of each page, and the log."""
+    if subprocess.run(["kpsewhich", "beamer.cls"], capture_output=True).returncode:
+        pytest.skip("needs Beamer")
+    log = run_pandoc(path, "-t", form, "--pdf-engine", engine, "-o", "out.pdf", "--verbose").stderr
+    command = ["pdftotext", path.with_name("out.pdf"), "-"]
+    text = subprocess.run(command, capture_output=True, check=True, encoding="utf-8").stdout
+    return [" ".join(page.split()) for page in text.split("\f")[:-1]], log
+
+
+def check_frames(pages: Sequence[Page], folder: Path, engine: str) -> list[str]:
+    """Check that each page becomes one frame that holds it, and return their texts."""
+    write_markdown(pages, folder)
+    frames, log = print_pdf(folder / "slides.md", engine, "beamer")
+    assert len(frames) == len(pages)
+    assert "Overfull" not in log and "Missing character" not in log
+    shrunk = re.findall(r"shrunk by a factor of ([\d.]+) percent", " ".join(log.split()))
+    assert all(float(percent) < 20 for percent in shrunk)  # no more than the headings ask for
+    return frames
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+def test_beamer_shows_each_page_on_a_frame_without_its_notes(tmp_path: Path, engine: str) -> None:
+    name = "px_duel" if engine == "pdflatex" else "om1_n4_commander"
+    pages = make_deck(comparisons.find(name)).pages
+    frames = check_frames(pages, tmp_path, engine)
+    assert "Answer:" in " ".join(frames) and "Figure for" not in " ".join(frames)
+    notes = [plain_text(note) for page in pages for note in page.notes]
+    assert notes and not any(note[:60] in frame for note in notes for frame in frames)
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+def test_full_pages_of_text_fit_and_every_symbol_is_printed(tmp_path: Path, engine: str) -> None:
+    symbols = " ".join("".join(MATH_COMMANDS.values()) + "αΩ\u2126\u2032₁ⁿ⁻☠␛─┼é\u2011🎉") + " e\u0301"
+    items = "".join(f"{'  ' * (n % 6)}- item {n}\n" for n in range(30))
+    table = "a | b\n-- | --\n" + f"cell | {'long text ' * 12}\n" * 12
+    texts = [f"{symbols}\n\n`≤`\n\n```\na ≤ b\n```", "Some words. " * 200, items, table]
+    parts = [{"title": "x ≤ y", "text": text, "minutes": 1} for text in texts]
+    course = write_file(tmp_path / "course.toml", {"title": "◇S", "part": parts})
+    frames = check_frames(make_deck(course).pages, tmp_path, engine)
+    assert "[party popper]" in frames[1]
+
+
+@pytest.mark.parametrize("engine", ENGINES[:1])
+def test_markup_in_users_text_does_not_stop_tex(tmp_path: Path, engine: str) -> None:
+    pages, _ = make_hostile_pages(60)
+    pages.append(make_text_page(Paragraph(line("\\input{missing} $x$"))))
+    write_markdown(pages, tmp_path)
+    frames, _ = print_pdf(tmp_path / "slides.md", engine, "beamer")
+    assert len(frames) == len(pages) and "\\input{missing} $x$" in frames[-1]
+
+
+@pytest.mark.parametrize("engine", ENGINES[:1])
+def test_the_handout_is_shorter_and_its_answers_begin_a_sheet(tmp_path: Path, engine: str) -> None:
+    pages = make_deck(comparisons.find("om1_n4_commander")).pages
+    write_markdown(pages, tmp_path)
+    sheets, log = print_pdf(tmp_path / "handout.md", engine, "latex")
+    assert len(sheets) < len(pages) and "Overfull" not in log
+    first = next(sheet for sheet in sheets if "Answer:" in sheet)
+    assert first.startswith("Answers Question 1.")
+
+
+def test_reveal_js_has_a_slide_for_each_page_and_keeps_the_notes(tmp_path: Path) -> None:
+    pages = make_deck(comparisons.find("px_duel")).pages
+    write_markdown(pages, tmp_path)
+    html = run_pandoc(tmp_path / "slides.md", "-s", "-t", "revealjs", "--wrap=none").stdout
+    slides = html.split("<section")[1:]
+    assert len(slides) == len(pages) and "<figcaption" not in html
+    for slide, page in zip(slides, pages, strict=True):
+        shown, _, notes = slide.partition('<aside class="notes">')
+        assert bool(notes) == bool(page.speaker_notes)
+        assert ('alt="Figure for' in shown) == bool(page.figure.elements)
+    assert "three promises, and no acceptance" in html
