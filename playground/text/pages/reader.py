@@ -7,6 +7,7 @@ import textwrap
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
+from markdown_it.token import Token
 from markdown_it.tree import SyntaxTreeNode
 
 from playground.text.blocks import BULLET, Alignment, Form, Paragraph, Table, embolden
@@ -41,9 +42,12 @@ class _PageReader:
 
     def read(self) -> PageText:
         found: dict[str, Any] = {}
-        tree = SyntaxTreeNode(make_parser().parse("\n".join(self._rows), found))
-        blocks = [*self._read_children(tree, 0)]
-        self._check_definitions(tree, found.get("references", {}))
+        tokens = make_parser().parse("\n".join(self._rows), found)
+        self._check_definitions(tokens, found.get("references", {}))
+        for token in tokens:  # emphasis can nest more deeply than a tree can be built
+            token.meta["inline"] = token.children or []
+            token.children = None
+        blocks = [*self._read_children(SyntaxTreeNode(tokens), 0)]
         return PageText(blocks, self._findings)
 
     def _read_children(self, parent: SyntaxTreeNode, depth: int) -> Iterator[PageBlock]:
@@ -66,9 +70,7 @@ class _PageReader:
                     yield from self._read_children(node, depth)
 
     def _read_inline(self, node: SyntaxTreeNode, first: int) -> Iterator[Line | ImageReference]:
-        [inline] = node.children[0].to_tokens()
-        reader = InlineReader(first, self._findings)
-        return reader.read(inline.children or ())
+        return InlineReader(first, self._findings).read(node.children[0].meta["inline"])
 
     def _read_paragraph(self, node: SyntaxTreeNode, depth: int, form: Form) -> Iterator[PageBlock]:
         for part in self._read_inline(node, _find_line(node)):
@@ -130,13 +132,10 @@ class _PageReader:
             fix = "its heading and the row of dashes need the same number of cells"
             self._warn(paragraph, f"this table is not drawn; {fix}")
 
-    def _check_definitions(self, tree: SyntaxTreeNode, definitions: dict[str, Any]) -> None:
+    def _check_definitions(self, tokens: list[Token], definitions: dict[str, Any]) -> None:
         """Warn of a row such as "[1]: Lamport", which is a link's definition and so not shown."""
-        used = {
-            node.attrs.get("href", node.attrs.get("src"))
-            for node in tree.walk()
-            if node.type in ("link", "image")
-        }
+        inline = (child for token in tokens for child in token.children or ())
+        used = {token.attrs.get("href") or token.attrs.get("src") for token in inline}
         for definition in definitions.values():
             if definition["href"] not in used:
                 sentence = r"this line defines a link that is not used; to show it, begin with \["

@@ -255,10 +255,14 @@ class Page(CourseScreen, CommandScreen):
         yield KeyBar(COURSE_ACTIONS)
 
     def on_mount(self) -> None:
+        self._show_position(overflows=False)
+        self.publish_position()
+
+    def _show_position(self, overflows: bool) -> None:
         place, parts = self.place, len(self.place.file.course.part)
         plan = "" if place.file.is_index else f" · {place.began}′ · {place.part.minutes} min"
-        self.set_title(f"{place.number + 1} of {parts}{plan}")
-        self.publish_position()
+        more = "↓ more · " if overflows else ""
+        self.set_title(f"{more}{place.number + 1} of {parts}{plan}")
 
     async def on_key(self, event: events.Key) -> None:
         """Open the command line on its key, so that a typed command does not trigger shortcuts."""
@@ -279,6 +283,7 @@ class Page(CourseScreen, CommandScreen):
         narration = self.query_one(Narration)
         height = narration.set_content(content, (columns, rows), rows - BAR_ROWS, True)
         set_height(narration, min(height, rows - BAR_ROWS))
+        self._show_position(overflows=height > rows - BAR_ROWS)
 
     def action_forward(self) -> None:
         self._open_part(self.following)
