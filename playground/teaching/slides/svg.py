@@ -113,7 +113,7 @@ def _render_document(
             case Shape():
                 parts.append(_render_shape(element))
             case Text():
-                parts.append(_render_text(element, width))
+                parts += [_render_text(element, width), *_render_links(element)]
             case Grid():
                 parts += _render_grid(element)
             case Bitmap():
@@ -171,9 +171,8 @@ def _render_span(words: str, tag: str) -> str:
     style = _style(tag) + (f' font-family="{MONOSPACE}"' if tag == "code" else "")
     content = escape(words, quote=False)
     if target:
-        span = f'<tspan{style} text-decoration="underline">{content}</tspan>'
-        link = f'{XLINK} xlink:href="{escape(target)}" target="_blank"'
-        return f'<a {link} fill="{COLOURS["key"]}">{span}</a>'
+        style += "" if tag in COLOURS else f' fill="{COLOURS["key"]}"'
+        style += ' text-decoration="underline"'
     return f"<tspan{style}>{content}</tspan>"
 
 
@@ -189,6 +188,19 @@ def _render_text(text: Text, page_width: int) -> str:
     if latin > 0.7 * length or text.x + length * 1.3 > page_width - MARGIN:
         place += _stretch(length)
     return f'<text {place} xml:space="preserve">{"".join(spans)}</text>'
+
+
+def _render_links(text: Text) -> Iterator[str]:
+    """Yield an invisible box over each link, because LibreOffice drops the text within an `<a>`."""
+    x = float(text.x)
+    for words, tag in text.cells:
+        length = measure([(words, tag)], text.size)
+        if target := split_tag(tag)[1]:
+            size = f'width="{length:.0f}" height="{text.size * 5 // 4}"'
+            box = f'<rect x="{x:.0f}" y="{text.y - text.size}" {size} fill-opacity="0"/>'
+            link = f'{XLINK} xlink:href="{escape(target)}" aria-label="{escape(words)}"'
+            yield f'<a {link} target="_blank">{box}</a>'
+        x += length
 
 
 def _render_grid(grid: Grid) -> Iterator[str]:

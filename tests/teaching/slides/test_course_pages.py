@@ -113,9 +113,12 @@ def test_a_table_that_is_too_wide_becomes_a_list_with_a_warning(count, is_table)
 
 def test_a_link_is_live_and_its_text_stays_text() -> None:
     [page] = make_pages("""[a <b> & c](https://a.org/?x="1"&y=2) and [no](javascript:go())""")
-    [link] = ET.fromstring(svg.render(compose(page))).iter(f"{SVG}a")
+    root = ET.fromstring(svg.render(compose(page)))
+    [link] = root.iter(f"{SVG}a")
     assert link.get(HREF) == "https://a.org/?x=%221%22&y=2"
-    assert "".join(link.itertext()) == "a <b> & c"
+    assert not "".join(link.itertext()), "LibreOffice drops the text within a link"
+    [underlined] = root.iterfind(".//*[@text-decoration]")
+    assert underlined.text == link.get("aria-label") == "a <b> & c"
 
 
 @pytest.mark.parametrize(
