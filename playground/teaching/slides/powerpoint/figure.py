@@ -69,7 +69,7 @@ def _simplify(elements: Sequence[Element]) -> Iterator[Shape | Text]:
                         yield each
             case Text() if not plain_text(element.cells).strip():
                 pass
-            case _:
+            case Text() | Shape():
                 yield element
 
 

@@ -13,7 +13,6 @@ from itertools import groupby, pairwise
 from pptx.slide import Slide
 
 from playground.teaching.slides.compose import (
-    ALARM_PADDING,
     ALARM_SIZE,
     CAPTION_SIZE,
     TITLE_SIZE,
@@ -40,7 +39,7 @@ from playground.teaching.slides.powerpoint.template import (
     move,
     set_body,
 )
-from playground.teaching.slides.prose import Row, measure_height, wrap_paragraphs
+from playground.teaching.slides.prose import Row, measure_height, space_out, wrap_paragraphs
 from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Text
 from playground.teaching.slides.text_page import PAGE_MARGIN, PAGE_WIDTH, PlacedBlock, place_blocks
 from playground.text.blocks import Image, Paragraph, Table
@@ -100,11 +99,11 @@ def _fill_title(slide: Slide, page: Page) -> None:
     top = (HEIGHT - measure_height(rows) - gap - measure_height(summary)) * 9 // 20
     bottom = top + measure_height(rows)
     area = Area(PAGE_MARGIN, bottom - measure_height(title), PAGE_WIDTH, measure_height(title))
-    text = render_line(line(plain_text(_unwrap(title, page.title))), TITLE_SIZE, slide)
+    text = render_line(line(plain_text(_unwrap(title, line(page.title)))), TITLE_SIZE, slide)
     _fill_placeholder(slide, 0, area, render_body([text], render_insets(), "t"))
     if caption:
         area = Area(PAGE_MARGIN, top, PAGE_WIDTH, measure_height(caption))
-        cells = line((plain_text(_unwrap(caption, page.place)), "dim"))
+        cells = _unwrap(caption, line((page.place, "dim")))
         body = render_body([render_line(cells, CAPTION_SIZE, slide, "l")], render_insets(), "b")
         _add(slide, render_text_box("Caption", area, body))
     if summary:
@@ -113,21 +112,24 @@ def _fill_title(slide: Slide, page: Page) -> None:
         _fill_placeholder(slide, 1, area, body)
 
 
-def _unwrap(rows: Sequence[Row], whole: str) -> Line:
-    """Return a text as one line, without what its rows had no room for."""
-    visible = " ".join(make_visible(whole).split())
-    shown = "".join(plain_text(row.cells) for row in rows)
-    if shown.replace(" ", "") == visible.replace(" ", ""):
-        return line(visible)
-    return line(" ".join(plain_text(row.cells) for row in rows))
+def _unwrap(rows: Sequence[Row], whole: Line) -> Line:
+    """Return a wrapped text as one line, without what its rows had no room for."""
+    shown = space_out((row.cells for row in rows), 1)
+    is_complete = _list_letters(shown) == _list_letters(whole)
+    return whole if is_complete else shown
+
+
+def _list_letters(cells: Line) -> str:
+    return make_visible(plain_text(cells)).replace(" ", "")
 
 
 def _fill_below_figure(slide: Slide, page: Page) -> None:
     height = measure_alarms(page.alarms)
     if page.alarms:
         is_bad = any(tag == "bad" for alarm in page.alarms for _, tag in alarm)
-        rows = [render_line(row.cells, ALARM_SIZE, slide, "l") for row in wrap_alarms(page.alarms)]
-        body = render_body(rows, render_insets(MARGIN, ALARM_PADDING, 0, ALARM_PADDING), "ctr")
+        alarms = (_unwrap(wrap_alarms([alarm]), alarm) for alarm in page.alarms)
+        lines = [render_line(alarm, ALARM_SIZE, slide, "l") for alarm in alarms]
+        body = render_body(lines, render_insets(left=MARGIN, right=MARGIN // 2), "ctr")
         area = Area(0, page.bottom, WIDTH, height)
         _add(slide, render_text_box("Verdicts", area, body, "alarm" if is_bad else "card"))
     top = page.bottom + height

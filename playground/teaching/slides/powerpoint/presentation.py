@@ -1,4 +1,8 @@
-"""Assembles a presentation: a slide for each page, speaker notes, and sections."""
+"""Assembles a presentation: a slide for each page, speaker notes, and sections.
+
+For each new slide and page of notes, python-pptx searches all earlier ones for a free name and id.
+That takes quadratic time, so both are added here, under the number of their page.
+"""
 
 from __future__ import annotations
 
@@ -8,9 +12,9 @@ from io import BytesIO
 from pptx.opc.constants import CONTENT_TYPE, RELATIONSHIP_TYPE
 from pptx.opc.packuri import PackURI
 from pptx.oxml.slide import CT_NotesSlide
-from pptx.parts.slide import NotesSlidePart
+from pptx.parts.slide import NotesSlidePart, SlidePart
 from pptx.presentation import Presentation
-from pptx.slide import NotesMaster, Slide
+from pptx.slide import NotesMaster, Slide, SlideLayout
 
 from playground.teaching.slides.page import Page
 from playground.teaching.slides.powerpoint.filling import fill_slide
@@ -22,6 +26,8 @@ from playground.text.styled_text import Line, make_visible
 
 MAX_PROPERTY_LENGTH = 255
 
+FIRST_SLIDE_ID = 256
+
 SECTIONS_EXTENSION = "{521415D9-36F7-43E2-AB2F-B90AF26B5E84}"
 POWERPOINT_2010 = "http://schemas.microsoft.com/office/powerpoint/2010/main"
 
@@ -30,11 +36,12 @@ def render_presentation(pages: Sequence[Page]) -> bytes:
     """Return the content of the file. Raises BadInput."""
     presentation, layouts = create_presentation()
     layout_of = {"figure": layouts.figure, "text": layouts.text}
+    notes_master = presentation.notes_master
     for number, page in enumerate(pages, 1):
-        slide = presentation.slides.add_slide(layout_of.get(page.kind, layouts.title))
+        slide = _add_slide(presentation, number, layout_of.get(page.kind, layouts.title))
         fill_slide(slide, page)
         if page.speaker_notes:
-            _add_notes(slide, number, page.speaker_notes, presentation.notes_master)
+            _add_notes(slide, number, page.speaker_notes, notes_master)
     _add_sections(presentation, pages)
     presentation.core_properties.title = make_visible(pages[0].title)[:MAX_PROPERTY_LENGTH]
     presentation.core_properties.identifier = UNSIGNED
@@ -43,8 +50,18 @@ def render_presentation(pages: Sequence[Page]) -> bytes:
     return sign(file.getvalue())
 
 
+def _add_slide(presentation: Presentation, number: int, layout: SlideLayout) -> Slide:
+    name = PackURI(f"/ppt/slides/slide{number}.xml")
+    part = SlidePart.new(name, presentation.part.package, layout.part)
+    link = presentation.part.rels._add_relationship(RELATIONSHIP_TYPE.SLIDE, part)
+    entry = f'<p:sldId id="{FIRST_SLIDE_ID + number - 1}" r:id="{link}"/>'
+    presentation.element.get_or_add_sldIdLst().extend(parse(entry))
+    slide: Slide = part.slide
+    slide.shapes.clone_layout_placeholders(layout)
+    return slide
+
+
 def _add_notes(slide: Slide, number: int, notes: Sequence[Line], master: NotesMaster) -> None:
-    """Do what `Slide.notes_slide` does, which visits all parts of the file to find a free name."""
     name = PackURI(f"/ppt/notesSlides/notesSlide{number}.xml")
     part = NotesSlidePart(
         name, CONTENT_TYPE.PML_NOTES_SLIDE, slide.part.package, CT_NotesSlide.new()

@@ -21,8 +21,8 @@ def add_table(slide: Slide, table: Table, size: int, area: Area) -> None:
     frame = slide.shapes.add_table(len(table.rows), len(table.widths), *map(to_emu, area))
     frame.element.xpath(".//a:tableStyleId")[0].text = PLAIN_STYLE
     frame.table.horz_banding = False
-    for column, width in zip(frame.table.columns, table.widths, strict=True):
-        column.width = to_emu(width)
+    for column, width in enumerate(table.widths):
+        frame.table.columns[column].width = to_emu(width)
     for row, height in zip(frame.table.rows, measure_rows(table, size), strict=True):
         row.height = to_emu(height)
     for number, row in enumerate(frame.element.xpath(".//a:tr")):

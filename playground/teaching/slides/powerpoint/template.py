@@ -15,6 +15,7 @@ from pptx.oxml.ns import nsdecls
 from pptx.presentation import Presentation
 from pptx.shapes.base import BaseShape
 from pptx.slide import SlideLayout, SlideMaster
+from pptx.util import Emu
 
 from playground.teaching.slides.compose import HEADING_SIZES, TEXT_PADDING, TITLE_SIZE
 from playground.teaching.slides.figure_page import NARRATION_SIZES, USUAL_TEXT_HEIGHT
@@ -108,11 +109,12 @@ def _drop_leftovers(presentation: Presentation) -> None:
 def _remake_master(master: SlideMaster) -> None:
     theme: Part = master.part.part_related_by(RELATIONSHIP_TYPE.THEME)
     theme.blob = _render_theme().encode()
-    title, body, *footers = master.placeholders
+    title, body, *footers = master.shapes
     move(title, HEADING_AREA)
     move(body, TEXT_AREA)
-    for holder in (title, body):
-        holder.text_frame.margin_left = holder.text_frame.margin_right = 0
+    for margins in master.element.xpath(".//a:bodyPr"):
+        margins.set("lIns", "0")
+        margins.set("rIns", "0")
     width = HEADING_AREA.width / len(footers)
     for n, footer in enumerate(footers):
         move(footer, Area(MARGIN + n * width, HEIGHT - MARGIN, width, MARGIN))
@@ -125,7 +127,7 @@ def _remake_master(master: SlideMaster) -> None:
 
 
 def _remake_title_layout(layout: SlideLayout) -> None:
-    title, subtitle, *_ = layout.placeholders
+    title, subtitle, *_ = layout.shapes
     middle = HEIGHT // 2
     move(title, Area(PAGE_MARGIN, PAGE_TOP, PAGE_WIDTH, middle - PAGE_TOP))
     move(subtitle, Area(PAGE_MARGIN, middle, PAGE_WIDTH, middle - MARGIN))
@@ -138,7 +140,7 @@ def _remake_title_layout(layout: SlideLayout) -> None:
 def _remake_figure_layout(layout: SlideLayout) -> None:
     layout.name = "Figure and Narration"
     del layout.element.attrib["type"]  # or PowerPoint takes it for the header of a section
-    title, narration, *_ = layout.placeholders
+    title, narration, *_ = layout.shapes
     height = USUAL_TEXT_HEIGHT + 2 * TEXT_PADDING
     move(title, HEADING_AREA)
     move(narration, Area(0, HEIGHT - height, WIDTH, height))
@@ -159,9 +161,9 @@ def _restyle(holder: BaseShape, insets: str, anchor: str, levels: str) -> None:
 def _add_notes_master(presentation: Presentation) -> None:
     """python-pptx shows a 4:3 slide above the notes, and does not list their master."""
     master = presentation.notes_master
-    for holder in master.placeholders:
+    for holder in master.shapes:
         if holder.placeholder_format.type == PP_PLACEHOLDER.SLIDE_IMAGE:
-            holder.height = holder.width * HEIGHT // WIDTH
+            holder.height = Emu(holder.width * HEIGHT // WIDTH)
     link = presentation.part.relate_to(master.part, RELATIONSHIP_TYPE.NOTES_MASTER)
     listed = f'<p:notesMasterIdLst><p:notesMasterId r:id="{link}"/></p:notesMasterIdLst>'
     presentation.element.sldMasterIdLst.addnext(*parse(listed))
