@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from playground.teaching.slides.alt_text import describe_figure
 from playground.teaching.slides.geometry import trace_box
-from playground.teaching.slides.grid import Word, expand_grid
 from playground.teaching.slides.page import Page
 from playground.teaching.slides.powerpoint.markup import (
     Area,
@@ -24,7 +24,7 @@ from playground.teaching.slides.powerpoint.shapes import (
     render_text_box,
 )
 from playground.teaching.slides.prose import measure
-from playground.teaching.slides.slide import WIDTH, Band, Element, Grid, Shape, Text
+from playground.teaching.slides.slide import WIDTH, Band, Element, Shape, Text
 from playground.text.styled_text import plain_text
 
 ROW_HEIGHT = 1.2
@@ -41,19 +41,13 @@ def render_figure(page: Page) -> str:
         return ""
     areas = [*map(_find_piece_area, pieces)]
     whole = enclose(p for x, y, w, h in areas for p in ((x, y), (x + w, y + h)))
+    name = render_name("Figure", describe_figure(page))
     transform = render_area(whole) + render_area(whole, "a:chOff", "a:chExt")
     return (
-        f"<p:grpSp><p:nvGrpSpPr>{render_name('Figure', _describe(page))}<p:cNvGrpSpPr/><p:nvPr/>"
+        f"<p:grpSp><p:nvGrpSpPr>{name}<p:cNvGrpSpPr/><p:nvPr/>"
         f"</p:nvGrpSpPr><p:grpSpPr><a:xfrm>{transform}</a:xfrm></p:grpSpPr>"
         f"{''.join(map(_render_piece, pieces))}</p:grpSp>"
     )
-
-
-def _describe(page: Page) -> str:
-    """Return the alternative text: the figure's subject, and the words on it."""
-    rows = (each for each in _simplify(page.figure.elements) if isinstance(each, Text))
-    words = "; ".join(dict.fromkeys(plain_text(row.cells) for row in rows))
-    return f"Figure for {page.title}: {words}"
 
 
 def _simplify(elements: Sequence[Element]) -> Iterator[Shape | Text]:
@@ -61,15 +55,9 @@ def _simplify(elements: Sequence[Element]) -> Iterator[Shape | Text]:
         match element:
             case Band(y, height, fill):
                 yield Shape("band", trace_box(0, y, WIDTH, height, 0), fill=fill)
-            case Grid():
-                for each in expand_grid(element):
-                    if isinstance(each, Word):
-                        yield Text(round(each.x), each.y, each.size, ((each.text, "code"),))
-                    else:
-                        yield each
-            case Text() if not plain_text(element.cells).strip():
-                pass
-            case Text() | Shape():
+            case Shape():
+                yield element
+            case Text() if plain_text(element.cells).strip():
                 yield element
 
 

@@ -52,7 +52,8 @@ def render_presentation(pages: Sequence[Page]) -> bytes:
 
 def _add_slide(presentation: Presentation, number: int, layout: SlideLayout) -> Slide:
     name = PackURI(f"/ppt/slides/slide{number}.xml")
-    part = SlidePart.new(name, presentation.part.package, layout.part)
+    package = presentation.part.package
+    part = SlidePart.new(name, package, layout.part)  # type: ignore[no-untyped-call]
     link = presentation.part.rels._add_relationship(RELATIONSHIP_TYPE.SLIDE, part)
     entry = f'<p:sldId id="{FIRST_SLIDE_ID + number - 1}" r:id="{link}"/>'
     presentation.element.get_or_add_sldIdLst().extend(parse(entry))
