@@ -185,9 +185,17 @@ def test_tables_images_and_links_are_native(tmp_path: Path) -> None:
     assert before.top < frame.top < picture.top < after.top and after.text == "After"
 
 
-def test_a_damaged_image_is_named(tmp_path: Path) -> None:
-    with pytest.raises(BadInput, match=r"net\.png can't be put into a PowerPoint file"):
-        write_blocks(tmp_path, Image(Path("net.png"), "", 80, 40, "png", b"\x89PNG\r\n\x1a\n"))
+def test_each_image_is_stored_unchanged_even_if_a_camera_made_it(tmp_path: Path) -> None:
+    from PIL.Image import new
+
+    images = []
+    for colour in ("red", "blue"):
+        photo = BytesIO()
+        frame = new("RGB", (80, 40), colour)
+        frame.save(photo, "mpo", save_all=True, append_images=[frame])
+        images.append(Image(Path("photo.jpg"), "", 80, 40, "jpeg", photo.getvalue()))
+    _, *pictures = write_blocks(tmp_path, *images).shapes
+    assert [each.image.blob for each in pictures] == [each.data for each in images]
 
 
 @pytest.mark.parametrize(
@@ -298,7 +306,7 @@ def test_a_failed_export_leaves_the_old_file_whole(tmp_path: Path, monkeypatch) 
 
 def test_without_the_extra_the_command_names_it_before_it_plays_anything(tmp_path: Path) -> None:
     program = "import sys; sys.modules['pptx'] = None; from playground.cli import main; main()"
-    arguments = ["export", "no_such_lesson", "--to", "pptx", "-o", "deck.pptx"]
+    arguments = ["export", "semester", "--week", "99", "--to", "pptx", "-o", "deck.pptx"]
     ran = subprocess.run(
         [sys.executable, "-c", program, *arguments], cwd=tmp_path, capture_output=True, text=True
     )

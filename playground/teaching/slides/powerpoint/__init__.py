@@ -1,7 +1,7 @@
 """Writes pages as a PowerPoint file, in which all text and every shape can be edited.
 
 python-pptx is an extra, and this module can be imported without it. It manages the file's parts,
-placeholders, tables, pictures and links. Paragraphs and figures are written as XML, because it has
+placeholders, tables and links. Paragraphs and figures are written as XML, because it has
 no API for bullets, arrowheads or transparency, and measures a whole group for each shape added.
 """
 

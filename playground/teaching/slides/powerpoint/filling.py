@@ -7,7 +7,6 @@ which the slide is pasted, and cover the figure.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from io import BytesIO
 from itertools import groupby, pairwise
 
 from pptx.slide import Slide
@@ -24,12 +23,13 @@ from playground.teaching.slides.compose import (
 )
 from playground.teaching.slides.page import Page
 from playground.teaching.slides.powerpoint.figure import render_figure
-from playground.teaching.slides.powerpoint.markup import Area, parse, render_insets, to_emu
+from playground.teaching.slides.powerpoint.markup import Area, parse, render_insets
 from playground.teaching.slides.powerpoint.paragraphs import (
     render_body,
     render_line,
     render_paragraphs,
 )
+from playground.teaching.slides.powerpoint.picture import add_picture
 from playground.teaching.slides.powerpoint.shapes import render_text_box
 from playground.teaching.slides.powerpoint.table import add_table
 from playground.teaching.slides.powerpoint.template import (
@@ -43,7 +43,6 @@ from playground.teaching.slides.prose import Row, measure_height, space_out, wra
 from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Text
 from playground.teaching.slides.text_page import PAGE_MARGIN, PAGE_WIDTH, PlacedBlock, place_blocks
 from playground.text.blocks import Image, Paragraph, Table
-from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, make_visible, plain_text
 
 
@@ -176,13 +175,4 @@ def _add_object(slide: Slide, placed: PlacedBlock, size: int) -> None:
         case Table() as table:
             add_table(slide, table, size, area)
         case Image() as image:
-            _add_image(slide, image, area)
-
-
-def _add_image(slide: Slide, image: Image, area: Area) -> None:
-    try:
-        picture = slide.shapes.add_picture(BytesIO(image.data), *map(to_emu, area))
-    except (OSError, ValueError, SyntaxError):  # Pillow's ways to refuse a file
-        problem = f"{image.path} can't be put into a PowerPoint file"
-        raise BadInput(f"{problem}; save it again as a PNG or JPEG image") from None
-    picture.element.xpath(".//p:cNvPr")[0].set("descr", make_visible(image.description))
+            add_picture(slide, image, area)

@@ -33,7 +33,7 @@ POWERPOINT_2010 = "http://schemas.microsoft.com/office/powerpoint/2010/main"
 
 
 def render_presentation(pages: Sequence[Page]) -> bytes:
-    """Return the content of the file. Raises BadInput."""
+    """Return the content of the file."""
     presentation, layouts = create_presentation()
     layout_of = {"figure": layouts.figure, "text": layouts.text}
     notes_master = presentation.notes_master

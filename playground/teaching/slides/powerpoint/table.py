@@ -16,6 +16,9 @@ PLAIN_STYLE = "{2D5ABB26-0587-4C30-8999-92F81FD0307C}"
 
 RULE_WIDTH = 2
 
+SLACK = 4
+"""The pixels that a cell's text gains on each side, so that it wraps no sooner in any viewer."""
+
 
 def add_table(slide: Slide, table: Table, size: int, area: Area) -> None:
     frame = slide.shapes.add_table(len(table.rows), len(table.widths), *map(to_emu, area))
@@ -32,7 +35,7 @@ def add_table(slide: Slide, table: Table, size: int, area: Area) -> None:
 
 
 def _render_cell(paragraph: str, fill: str) -> str:
-    across = to_emu(CELL_PADDING_X)
+    across = to_emu(CELL_PADDING_X - SLACK)
     down = to_emu(CELL_PADDING_Y)
     return (
         f"<a:txBody><a:bodyPr/><a:lstStyle/>{paragraph}</a:txBody>"
