@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from itertools import accumulate
 
 from playground.teaching.slides.geometry import trace_box
@@ -24,9 +24,17 @@ def measure_row(row: TableRow, size: int) -> int:
 
 
 def draw_table(
-    rows: Sequence[TableRow], widths: Sequence[int], size: int, x: int, y: int
+    rows: Sequence[TableRow],
+    widths: Sequence[int],
+    size: int,
+    x: int,
+    y: int,
+    changed: Collection[tuple[int, int]] = (),
 ) -> Iterator[Element]:
-    """Draw a heading and rows, each of which begins with its name."""
+    """Draw a heading and rows, each of which begins with its name.
+
+    The cells in `changed`, given by row and column, get a frame.
+    """
     padding, lefts = measure_padding(size), [*accumulate(widths, initial=x)]
     for number, row in enumerate(rows):
         height = measure_row(row, size)
@@ -37,6 +45,8 @@ def draw_table(
             elif column:
                 bad = any(tag == "bad" for _, tag in lines[0][:1])
                 yield Shape("cell", box, fill="alarm" if bad else "card" if number else "head")
+            if (number, column) in changed:
+                yield Shape("changed", box, "now")
             for n, cells in enumerate(lines):
                 baseline = y + padding // 2 + n * round(size * LINE_SPACING) + size
                 yield from [Text(left + padding, baseline, size, cells)] if cells else []

@@ -1,74 +1,76 @@
-"""The slides that close a failed run: what `why` says, under a diagram of the cited steps."""
+"""The slide that closes a failed run: what failed and why, under a diagram of the cited events."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable
 from dataclasses import replace
 from functools import partial
 
-from playground.protocol import Pid
-from playground.session.state import State
 from playground.teaching.slides import figures
+from playground.teaching.slides.compose import NARRATION_WIDTH
 from playground.teaching.slides.diagram.drawing import Focus
 from playground.teaching.slides.diagram.summary import Beat, list_words
-from playground.teaching.slides.diagram.wording import spell_none
-from playground.teaching.slides.figure_page import divide_text, make_figure_page
+from playground.teaching.slides.figure_page import make_figure_page
 from playground.teaching.slides.page import Page, Paragraph
-from playground.teaching.slides.shots import MAX_LIFELINES, Shot
+from playground.teaching.slides.prose import shorten, wrap_paragraphs
+from playground.teaching.slides.shots import Shot, has_diagram
+from playground.teaching.slides.slide import MIN_SIZE
 from playground.teaching.slides.snapshots import Snapshot
-from playground.text.property_names import name_in_sentence
-from playground.text.styled_text import plain_text
-from playground.views.node_rows import VariableRow
-from playground.views.view import node_view
-from playground.why import Explanation
-from playground.why import rows as why_rows
-from playground.why.facts import list_changes
+from playground.text.styled_text import Line, plain_text
+from playground.why import EVENT_STYLE, Explanation
+from playground.why.summary import Point, list_causes, state_failure
+
+MAX_ROWS = 3
 
 
 def make_why_pages(title: str, run: Snapshot, found: Explanation) -> list[Page]:
-    """Return the pages that explain a failure."""
-    rows = found.rows(style=_choose_style(found, run))
-    text = [Paragraph(run.track.hues.paint(row.text, prose=True)) for row in rows]
-    shot = _shoot(run, found, rows)
-    return [make_figure_page(title, "why", shot, part) for part in divide_text(text)]
+    """Return the page that explains a failure. Its notes have the whole explanation."""
+    chosen = _choose_lines(run, found)
+    lines = [cells for cells, _ in chosen]
+    cited = frozenset(step for _, point in chosen for step in point.steps)
+    page = make_figure_page(
+        title, "why", _shoot(run, found, lines, cited), [*map(Paragraph, lines)]
+    )
+    return [page._replace(notes=[row.text for row in found.rows(style=EVENT_STYLE)])]
 
 
-def _choose_style(found: Explanation, run: Snapshot) -> why_rows.Style:
-    """Name the property, and show collections, as the other slides do.
-
-    `why` prints identifiers and exact values, which suit the author of a protocol.
-    """
-    values, contrasts = {}, {}
-    for fact in found.facts:
-        states = map(run.session.history.at, (max(fact.step - 1, 0), fact.step))
-        if row := _find_row(fact.pid, fact.name, *states):
-            values[fact] = spell_none(row.now)
-    if found.bug and found.bug.results:
-        wrong, right = (result.state for result in found.bug.results)
-        for variable, _, _ in list_changes(right.world, wrong.world):
-            if not variable.path and (row := _find_row(variable.pid, variable.name, right, wrong)):
-                now, was = spell_none(row.now), spell_none(row.was or "")
-                contrasts[variable] = f"is {now} instead of {was}"
-    title = name_in_sentence(found.failed, short=True)
-    return why_rows.Style(title, "Up to there, the run has no faults", values, contrasts, "event")
+def _choose_lines(run: Snapshot, found: Explanation) -> list[tuple[Line, Point]]:
+    """Return the failure and its first causes. Each gets one row, unless rows are left over."""
+    bug = run.session.bug
+    doc = bug.doc if bug and len(bug.changes) < 2 else ""
+    failure = _paint(run, state_failure(found))
+    chosen = []
+    spare = MAX_ROWS - 1
+    for point in (_paint(run, each) for each in list_causes(found, doc)):
+        cells = _fit(point.wordings, min(spare, 1)) or _fit(point.wordings[-1:], spare)
+        if cells:
+            chosen.append((cells, point))
+            spare -= _count_rows(cells)
+    headline = shorten(failure.wordings[-1], MIN_SIZE, NARRATION_WIDTH)
+    return [(_fit(failure.wordings, spare + 1) or headline, failure), *chosen]
 
 
-def _find_row(pid: Pid, name: str, before: State, after: State) -> VariableRow | None:
-    """Return the card's row for a field that has changed to a collection, a record or none."""
-    view = node_view(pid, before, after)
-    nested = any(row.name == name and row.now.endswith((")", "}", "-")) for row in view.fields)
-    return next((r for r in view.rows if nested and r.name == name and r.was is not None), None)
+def _paint(run: Snapshot, point: Point) -> Point:
+    painted = (run.track.hues.paint(cells, prose=True) for cells in point.wordings)
+    return point._replace(wordings=tuple(painted))
 
 
-def _shoot(run: Snapshot, found: Explanation, rows: Sequence[why_rows.Row]) -> Shot:
+def _fit(wordings: Iterable[Line], rows: int) -> Line:
+    """Return the first wording that fits into so many rows, or ()."""
+    return next((cells for cells in wordings if _count_rows(cells) <= rows), ())
+
+
+def _count_rows(cells: Line) -> int:
+    return len(wrap_paragraphs([cells], MIN_SIZE, NARRATION_WIDTH))
+
+
+def _shoot(run: Snapshot, found: Explanation, lines: list[Line], cited: frozenset[int]) -> Shot:
     """Return the run up to its failure on one page, which has the first decisive step if any."""
     old, bare = run.track, run._replace(verdicts=(), outside=())
-    if len(old.lanes) > MAX_LIFELINES:
+    if not has_diagram(run):
         return Shot(partial(figures.draw_stage, run), bare)
-    listed = (row for row in rows if row.indent == why_rows.MARGIN or found.verdict == "violated")
-    cited = frozenset(n for row in listed for n in (row.step, *row.also) if n)
     last = max(min(max(found.step, *cited, 0), run.state.step), old.start.step)
-    words = list_words(" ".join(plain_text(row.text) for row in rows))
+    words = list_words(" ".join(map(plain_text, lines)))
     beat = Beat(last, words, old.beats[run.beat].fields, 1, cited)
     moves = old.moves[: last - old.start.step]
     diagram = replace(old, moves=moves, beats=[beat], late=found.late).diagram

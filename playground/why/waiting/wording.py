@@ -62,7 +62,7 @@ def _describe_standstill(found: Explanation, standstill: Standstill) -> Iterator
 def _describe_waits(waits: list[Wait], standstill: Standstill) -> Iterator[Row]:
     waiting = defaultdict[str, set[str]](set)
     for wait in waits:
-        waiting[join_words(wait.kinds) + _describe_senders(wait)].update(wait.pids)
+        waiting[join_words(wait.kinds) + describe_senders(wait)].update(wait.pids)
     for request in standstill.awaited:
         if can_be_answered(request, standstill.state.world):
             waiting[f"the result of {format_value(request.input)}"].add(request.pid)
@@ -109,7 +109,7 @@ def _describe_input(ask: Ask) -> Row:
     return cite(None, f"{inputs} at {ask.pid}")
 
 
-def _describe_senders(wait: Wait) -> str:
+def describe_senders(wait: Wait) -> str:
     """Say which senders would do. If that is unknown, name none, since "and" could be false."""
     enough, sizes = wait.enough, {*map(len, wait.enough)}
     if wait.kinds[1:] and wait.senders[1:]:  # one list could not say who has to send which

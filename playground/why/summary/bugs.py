@@ -1,0 +1,99 @@
+"""Says what a known bug is, and what it makes a node do at the decisive event."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from playground.protocol import Event, Pid
+from playground.protocol.events import Emit, Send
+from playground.session.transitions import Transition
+from playground.views.view import node_view
+from playground.why.known_bug import Decisive
+from playground.why.phrases import name_nodes
+from playground.why.run import Move
+from playground.why.summary.events import describe_event, name_apart, name_in_full
+from playground.why.summary.point import Point, make_point
+
+SENTENCE_BREAK = re.compile(r"(?<=[\w)\"]{2}\.) (?=[A-Z])")
+
+Effects = dict[tuple[Pid, Event], set[Pid]]
+"""What each node sends or outputs, with the receivers. An output has none."""
+
+
+def describe_bug(bug: Decisive, doc: str, move: Move | None) -> Point:
+    """Quote the first two sentences of the bug's docstring, or else the first."""
+    sentences = SENTENCE_BREAK.split(" ".join(doc.replace("`", "").split()))
+    if re.match(r"(A|[A-Z][a-z]+)\b", sentences[0]):  # unlike a name such as S1
+        sentences[0] = sentences[0][0].lower() + sentences[0][1:]
+    clauses = [" ".join(sentences[:2]), sentences[0]] if doc else []
+    return make_point("The change" if bug.is_change else "The bug", clauses, [move and move.step])
+
+
+def describe_decision(bug: Decisive, move: Move) -> Point:
+    """Say what the decisive event does with the bug, and not with the correct code."""
+    event = describe_event(move)
+    code = "original" if bug.is_change else "correct"
+    differences = _list_differences(*bug.results, code) if bug.results else ()
+    clauses = [f"{event}; {difference}" for difference in differences]
+    clauses.append(f"{event}, where the {code} code acts differently")
+    return make_point("The decisive event", clauses, [move.step])
+
+
+def _list_differences(wrong: Transition, right: Transition, code: str) -> Iterator[str]:
+    """Yield differences, the most visible first: what is done, left undone, and stored."""
+    done = _list_effects(wrong)
+    due = _list_effects(right)
+    extra = _subtract(done, due)
+    missing = _subtract(due, done)
+    for (pid, event), receivers in extra.items():
+        verb = "sends" if receivers else "outputs"
+        replaced = [other for own, other in missing if own == pid and type(other) is type(event)]
+        if replaced and (pid, event) not in due:
+            what = name_apart(event, replaced[:1])
+            yield f"{pid} {verb} {what} instead of {name_apart(replaced[0], [event])}"
+        else:
+            what = _name_effect(event, receivers, [other for _, other in due])
+            yield f"{pid} {verb} {what}, unlike the {code} code"
+    for (pid, event), receivers in missing.items():
+        what = _name_effect(event, receivers, [other for _, other in done])
+        yield f"{pid} fails to {'send' if receivers else 'output'} {what}"
+    yield from _list_changed_rows(wrong, right)
+
+
+def _name_effect(event: Event, receivers: set[Pid], others: list[Event]) -> str:
+    if receivers:
+        return f"{name_apart(event, others)} to {name_nodes(receivers)}"
+    return name_in_full(event)
+
+
+def _list_changed_rows(wrong: Transition, right: Transition) -> Iterator[str]:
+    """Compare the rows of cards, which is how a diagram shows state."""
+    for pid, node in wrong.state.world.nodes.items():
+        if node == right.state.world.nodes.get(pid):
+            continue
+        for row in node_view(pid, right.state, wrong.state).rows:
+            if row.was is not None and row.was != row.now:
+                now, was = ("none" if text == "-" else text for text in (row.now, row.was))
+                yield f"{pid} has “{row.name}: {now}” instead of “{was}”"
+
+
+def _list_effects(result: Transition) -> Effects:
+    """Return the outputs of a step, and then its messages to other nodes."""
+    outputs: Effects = {}
+    messages: Effects = {}
+    for handled in result.step.node_steps:
+        for effect in handled.effects:
+            if isinstance(effect, Emit):
+                outputs[handled.pid, effect.output] = set()
+            elif isinstance(effect, Send) and effect.to != handled.pid:
+                messages.setdefault((handled.pid, effect.message), set()).add(effect.to)
+    return outputs | messages
+
+
+def _subtract(effects: Effects, others: Effects) -> Effects:
+    return {
+        key: receivers - others.get(key, set())
+        for key, receivers in effects.items()
+        if key not in others or receivers - others[key]
+    }

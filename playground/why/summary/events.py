@@ -1,0 +1,109 @@
+"""Names events, faults and messages with as few details as tell them apart in a diagram."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from playground.core import Ask, Corrupt, Crash, Cut, Deliver, Envelope, Fire, Recover
+from playground.core.assumptions import name_breaches
+from playground.protocol import Event, Pid
+from playground.protocol.detector import Oracle
+from playground.protocol.labels import SEPARATOR
+from playground.views.partitions import partition_of
+from playground.views.view import event_text
+from playground.why import phrases
+from playground.why.faults import Fault
+from playground.why.phrases import name_nodes
+from playground.why.races.ranking import is_timeout
+from playground.why.run import Move
+
+MESSAGE_FAULTS = phrases.MESSAGE_FAULTS | {"edit": "is altered"}
+
+
+def name_kind(event: Event) -> str:
+    return type(event).__name__
+
+
+def name_apart(event: Event, others: Collection[Event]) -> str:
+    """Name an event by its kind, and by the first part in which others of that kind differ."""
+    rivals = [_split(other) for other in others if type(other) is type(event) and other != event]
+    telling = (part for part in _split(event) if any(part not in rival for rival in rivals))
+    return f"{name_kind(event)} {next(telling, '')}".strip()
+
+
+def name_in_full(event: Event) -> str:
+    return f"{name_kind(event)} {', '.join(_split(event))}".strip()
+
+
+def _split(event: Event) -> list[str]:
+    return event_text(event).removeprefix(name_kind(event)).strip().split(SEPARATOR)
+
+
+def describe_event(move: Move, others: Collection[Event] = ()) -> str:
+    """Say what happens in a move, as in "p1 receives Promise from a3"."""
+    match move.result.action:
+        case Deliver(envelope):
+            what = name_apart(envelope.message, others)
+            return f"{envelope.dst} receives {what} from {envelope.src}"
+        case Fire(pid, timer) if is_timeout(move):
+            return f"{pid}'s timer {name_kind(timer.bare)} fires"
+        case Fire(pid, timer):
+            return f"{pid} handles {name_kind(timer.bare)}"
+        case Ask(pid, asked) if not isinstance(asked, Oracle):
+            return f"{pid} gets the request {name_kind(asked)}"
+    return phrases.describe_move(move)
+
+
+def find_victim(fault: Fault) -> Pid | None:
+    """Return the node that crashes or loses its disk."""
+    action = fault.move.action
+    return action.pid if isinstance(action, Crash | Recover) else None
+
+
+def describe_faults(faults: Sequence[Fault]) -> list[str]:
+    """Return a clause for each fault. Like faults share one."""
+    groups: dict[object, list[Fault]] = {}
+    for fault in faults:
+        key: object = fault.kind if fault.kind in ("crash", "corrupt", "timing") else fault.position
+        if envelope := phrases.find_envelope(fault):
+            key = fault.kind, envelope.src, type(envelope.message)
+        groups.setdefault(key, []).append(fault)
+    return [*dict.fromkeys(map(_describe_group, groups.values()))]
+
+
+def _describe_group(faults: Sequence[Fault]) -> str:
+    first = faults[0]
+    actions = [each.move.action for each in faults]
+    pids = {action.pid for action in actions if isinstance(action, Crash | Corrupt)}
+    if envelopes := [envelope for each in faults if (envelope := phrases.find_envelope(each))]:
+        return _describe_fate(envelopes, MESSAGE_FAULTS[first.kind])
+    if first.kind == "crash" and faults[1:]:
+        return f"{name_nodes(pids)} {'crash' if len(pids) > 1 else 'crashes repeatedly'}"
+    if first.kind == "corrupt":
+        return f"{name_nodes(pids)} {'are traitors' if len(pids) > 1 else 'is a traitor'}"
+    if first.kind == "timing":
+        nouns = name_breaches([breach for each in faults for breach in each.move.breaches])
+        return nouns[0] if len(nouns) == 1 else "several bounds on timing are exceeded"
+    if isinstance(cut := first.move.result.action, Cut):
+        return _describe_cut(first.move, cut)
+    return phrases.describe_faults(faults)
+
+
+def _describe_fate(envelopes: Sequence[Envelope], fate: str) -> str:
+    first = envelopes[0]
+    receivers = name_nodes(envelope.dst for envelope in envelopes)
+    return f"{name_kind(first.message)} from {first.src} to {receivers} {fate}"
+
+
+def _describe_cut(move: Move, cut: Cut) -> str:
+    sides = partition_of(move.after.world).sides
+    if len(sides) == 2 and sides != partition_of(move.before.world).sides:
+        smaller, larger = sorted(sides, key=len)
+        return f"a partition separates {name_nodes(smaller)} from {name_nodes(larger)}"
+    if len(sides) > 2:
+        return f"a partition splits the nodes into {len(sides)} groups"
+    if len({frozenset(link) for link in cut.links}) > 1:
+        return "some links are cut"
+    src, dst = min(cut.links)
+    ends = f"between {src} and {dst}" if len(cut.links) > 1 else f"from {src} to {dst}"
+    return f"the link {ends} is cut"
