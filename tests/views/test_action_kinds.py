@@ -5,7 +5,6 @@ from typing import get_args
 import pytest
 
 from playground.session.transitions import SessionAction
-from playground.teaching.slides.diagram.layout import name_moment
 from playground.teaching.slides.diagram.record import record_run
 from playground.views.overview import Overview
 from tests.helpers import played
@@ -40,4 +39,4 @@ def test_each_kind_of_action_is_counted_in_the_overview_and_drawn_on_slides(kind
     assert [count for _, count in Overview(session).span(last, last).counts] == [1]
     moves = [(history.action(n), result) for n, result in history.walk(1, last)]
     step = record_run(history.at(0), moves)[-1]
-    assert step.events or step.sent or step.ended or name_moment(step)
+    assert step.events or step.sent or step.ended or step.is_moment

@@ -1,19 +1,54 @@
-"""The whole of a run so far, as one figure of a slide."""
+"""A run as one figure of a slide: all of it, or as far as it explains a failure."""
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import replace
 
-from playground.teaching.slides.diagram.drawing import Focus
-from playground.teaching.slides.slide import Figure
+from playground.core import Envelope
+from playground.protocol import Pid
+from playground.teaching.slides.diagram.summary import Beat, Focus, Page
+from playground.teaching.slides.slide import MARGIN, WIDTH, Figure
 from playground.teaching.slides.snapshots import Snapshot
 
+MAX_LEAD_IN = 16
+"""With more events than this before the first that is cited, a figure begins at that one."""
 
-def draw_run(run: Snapshot, top: int, bottom: int) -> Figure:
-    """Draw a run from its start up to the snapshot's state."""
+
+def draw_run(
+    run: Snapshot,
+    top: int,
+    bottom: int,
+    left: int = MARGIN,
+    right: int = WIDTH - MARGIN,
+    marked: Collection[Pid] = (),
+) -> Figure:
+    """Draw a run from its start up to the snapshot's state, highlighting the `marked` nodes."""
     track = run.track
-    beat = track.beats[run.beat]._replace(last=run.state.step, pages=1)
-    moves = track.moves[: run.state.step - track.start.step]
-    diagram = replace(track, moves=moves, beats=[beat]).diagram
+    beat = Beat(run.state.step, fields=track.beats[run.beat].fields)
+    page = Page(range(run.state.step - track.start.step + 1), beat)
     judged = max((row.step for row in run.verdicts), default=0)
-    return diagram.draw(diagram.pages[0][-1], top, bottom, Focus(alone=True, judged=judged))
+    focus = Focus("overview", judged=judged, marked=marked)
+    return track.diagram.draw(page, top, bottom, focus, left, right)
+
+
+def draw_cited(
+    run: Snapshot,
+    top: int,
+    bottom: int,
+    *,
+    last: int,
+    cited: Collection[int],
+    decisive: int | None = None,
+    late: Collection[tuple[int | None, Envelope]] = (),
+) -> Figure:
+    """Draw a run up to event `last`, with its `cited` events and `late` messages labelled."""
+    track = run.track
+    start = track.start.step
+    last = max(last, start)
+    beat = Beat(last, fields=track.beats[run.beat].fields)
+    lead_in = min([*cited, last]) - start
+    first = lead_in if lead_in > MAX_LEAD_IN else 0
+    page = Page(range(first, last - start + 1), beat)
+    diagram = replace(track, late=late).diagram if late else track.diagram
+    return diagram.draw(page, top, bottom, Focus("overview", cited=cited, decisive=decisive))

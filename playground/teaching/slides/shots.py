@@ -9,13 +9,15 @@ from typing import NamedTuple
 from playground.catalog.scenario import FigureName
 from playground.protocol.pictures import Network, Timeline
 from playground.teaching.slides import figures
-from playground.teaching.slides.diagram.drawing import Diagram, Focus
+from playground.teaching.slides.diagram.summary import Focus, list_messages
 from playground.teaching.slides.run_figure import draw_run
 from playground.teaching.slides.slide import Figure
 from playground.teaching.slides.snapshots import Snapshot
 
 MAX_LIFELINES = 12
 """The most nodes in a diagram. A larger run is shown on the stage."""
+
+MAX_TRACEABLE_ARROWS = 80
 
 
 class Shot(NamedTuple):
@@ -39,14 +41,14 @@ def shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[
         elif name == "run":
             yield Shot(partial(draw_run, run), run)
         else:
-            yield from _shoot_diagram(run, run.track.diagram, asking)
+            yield _shoot_diagram(run, asking)
 
 
 def _choose_figures(run: Snapshot) -> Sequence[FigureName]:
     """Choose the diagram of the step, unless that cannot explain it.
 
     A network or a given state needs the protocol's picture before anything has happened. So does
-    an exchange that was too dense for any arrow to be drawn. A livelock is a repetition, which
+    an exchange that was too dense for its arrows to be traced. A livelock is a repetition, which
     only the whole run shows.
     """
     if not run.state.step:
@@ -55,22 +57,21 @@ def _choose_figures(run: Snapshot) -> Sequence[FigureName]:
         return ["picture"] if any(telling) else ["diagram"]
     if any(row.word == "livelock" and row not in run.known for row in run.verdicts):
         return ["run"]
-    pages = run.track.diagram.pages[run.beat] if has_diagram(run) else []
-    if pages and pages[-1].remarks and not any(page.arrows for page in pages):
+    if has_diagram(run) and _count_arrows(run) > MAX_TRACEABLE_ARROWS:
         pictures = figures.list_pictures(run)
         if any(now != then and not isinstance(now, Timeline) for now, then in pictures):
             return ["diagram", "picture"]
     return ["diagram"]
 
 
-def _shoot_diagram(run: Snapshot, diagram: Diagram, asking: bool) -> Iterator[Shot]:
-    """Yield the pages of a step. Only the last has the verdicts that hold at the step's end."""
-    pages = diagram.pages[run.beat]
-    for page in pages:
-        is_last = page is pages[-1]
-        reached = diagram.steps[page.steps.stop - 1].n
-        violated = [row for row in run.verdicts if row.word == "violated" and row.step <= reached]
-        shown = run if is_last else run._replace(verdicts=violated, outside=())
-        judged = max((row.step for row in shown.verdicts), default=0)
-        focus = Focus(in_flight=asking and is_last, judged=judged)
-        yield Shot(partial(diagram.draw, page, focus=focus), shown)
+def _count_arrows(run: Snapshot) -> int:
+    diagram = run.track.diagram
+    page = diagram.pages[run.beat]
+    return 0 if page.is_still else len(list_messages(diagram.list_steps(page)))
+
+
+def _shoot_diagram(run: Snapshot, asking: bool) -> Shot:
+    diagram = run.track.diagram
+    judged = max((row.step for row in run.verdicts), default=0)
+    focus = Focus(is_question=asking, judged=judged)
+    return Shot(partial(diagram.draw, diagram.pages[run.beat], focus=focus), run)

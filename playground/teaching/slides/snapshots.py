@@ -18,7 +18,7 @@ from playground.session.playback.fields import split_field_name
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import Status
-from playground.teaching.slides.diagram.drawing import Diagram, order_lanes
+from playground.teaching.slides.diagram.pages import Diagram, order_lanes
 from playground.teaching.slides.diagram.record import Move, Step, record_run
 from playground.teaching.slides.diagram.summary import Beat, list_words
 from playground.views.hues import Hues
@@ -40,7 +40,6 @@ class Track:
     start: State
     hues: Hues
     expected: Collection[str]
-    steady: bool = True
     moves: list[Move] = field(default_factory=list)
     beats: list[Beat] = field(default_factory=list)
     late: Collection[tuple[int | None, Envelope]] = ()
@@ -58,7 +57,7 @@ class Track:
 
     @cached_property
     def diagram(self) -> Diagram:
-        return Diagram(self.steps, self.beats, self.hues, self.expected, self.steady)
+        return Diagram(self.steps, self.beats, self.hues, self.expected)
 
     def extend(self, session: Session, last: int) -> None:
         """Add the steps of the session's current branch up to `last`."""
@@ -120,7 +119,7 @@ class Recorder:
         self.session, self._name = session, name
         self._verdicts: list[PropertyRow] = []
         expected = {name for table in tables for name in self._list_checked(table)}
-        self._track = Track(session.history.at(0), hues, expected, steady=not name)
+        self._track = Track(session.history.at(0), hues, expected)
         self._before, self._branch = self._track.start, session.history.branch
         self._fields: Sequence[str] | None = None
         self.hues = hues
@@ -147,7 +146,7 @@ class Recorder:
         track = self._track
         track.extend(session, state.step)
         words = list_words(f"{step.say} {step.ask.question if step.ask else ''}")
-        beat = Beat(state.step, words, self._fields, 1 if step.summary else 3)
+        beat = Beat(state.step, words, self._fields)
         fields = self._fields or self._list_checked(expected)
         run = Snapshot(self._name, session, track, len(track.beats), before, state, fields)
         if step.ask and (answered := self._find_answer(step.ask, first)):

@@ -3,20 +3,33 @@
 from __future__ import annotations
 
 from playground.catalog.scenario import ScenarioStep
+from playground.session.outlook import STUCK
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.slides import figures
 from playground.teaching.slides.compose import wrap_alarms
-from playground.teaching.slides.diagram.drawing import Focus
+from playground.teaching.slides.diagram.lifelines import MARGINS
+from playground.teaching.slides.diagram.summary import Focus
 from playground.teaching.slides.frames import check_figures, explain_failure, follow, list_steps
-from playground.teaching.slides.prose import abridge, measure_height, place_rows
+from playground.teaching.slides.prose import (
+    Row,
+    abridge,
+    measure_height,
+    place_rows,
+    space_out,
+    wrap_paragraphs,
+)
 from playground.teaching.slides.slide import MARGIN, MIN_SIZE, WIDTH, Band, Element, Slide
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.svg import render_figure
 from playground.teaching.slides.verdicts import describe_alarms
 from playground.text.styled_text import line
+from playground.views.view import property_rows
 
-TITLE_SIZE, PICTURE_SIZE, SPACING = 36, 28, 16
+TITLE_SIZE, SPACING = 40, 16
+
+LIFELINES_HEIGHT, MIN_GAP, MAX_GAP = 640, 130, 260
+"""The height from the first lifeline to the last, within the limits of their gaps."""
 
 
 def draw_whole_run(script: Playback | SideBySide) -> str:
@@ -29,7 +42,6 @@ def draw_whole_run(script: Playback | SideBySide) -> str:
     for title, recorder in zip(titles, follow(script), strict=True):
         recorder.choose_fields([name for step in steps for name in step.fields or ()] or None)
         run = recorder.take(whole, {}, last=True)
-        run.track.beats[:] = [run.track.beats[0]._replace(pages=None)]
         for _, found in explain_failure(run):
             run.track.late = found.late
         heading = abridge(line((title, "title")), TITLE_SIZE, 2)
@@ -41,23 +53,29 @@ def draw_whole_run(script: Playback | SideBySide) -> str:
 def _add_run(elements: list[Element], run: Snapshot, y: int) -> int:
     """Add the diagram, the verdicts and the protocol's picture. Return where they end."""
     diagram = run.track.diagram
-    [pages], gaps = diagram.pages, len(diagram.lanes) - 1
-    height = 140 + gaps * min(max(560 // max(gaps, 1), 100), 240)
-    for page in pages:
-        figure = diagram.draw(page, y, y + height, Focus(alone=True))
-        remarks = (
-            abridge(line((" · ".join(figure.remarks), "dim")), MIN_SIZE, 2)
-            if figure.remarks
-            else []
-        )
-        elements += [*figure.elements, *place_rows(remarks, MARGIN, y + height)]
-        y += height + measure_height(remarks) + SPACING
+    gaps = len(diagram.lanes) - 1
+    gap = min(max(LIFELINES_HEIGHT // max(gaps, 1), MIN_GAP), MAX_GAP)
+    height = sum(MARGINS[0]) + gaps * gap
+    for page in diagram.list_rows(diagram.pages[0], gap):
+        elements += diagram.draw(page, y, y + height, Focus("row")).elements
+        y += height + SPACING
+    if passed := _wrap_passed(run):
+        elements += place_rows(passed, MARGIN, y)
+        y += measure_height(passed) + SPACING
     if alarms := wrap_alarms(describe_alarms(run, ())):
         tall = measure_height(alarms) + SPACING
         elements += [Band(y, tall, "alarm"), *place_rows(alarms, MARGIN, y + SPACING // 2)]
         y += tall + SPACING
     if run.session.protocol.pictures:
-        tall = figures.measure_picture(run, PICTURE_SIZE)
+        tall = figures.measure_picture(run, MIN_SIZE)
         elements += figures.draw_picture(run, y, y + tall).elements
         y += tall + SPACING
     return y
+
+
+def _wrap_passed(run: Snapshot) -> list[Row]:
+    """Return the verdicts that are no failures. Unlike a slide, this figure stands alone."""
+    rows = property_rows(run.session, run.session.verdicts())
+    passed = [row for row in rows if row.word not in ("violated", *STUCK)]
+    verdicts = [line((f"{row.sign} {row.caption}: {row.word}", row.verdict[1])) for row in passed]
+    return wrap_paragraphs([space_out(verdicts, 5)], MIN_SIZE) if verdicts else []

@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import replace
 from functools import partial
 
 from playground.teaching.slides import figures
 from playground.teaching.slides.compose import NARRATION_WIDTH
-from playground.teaching.slides.diagram.drawing import Focus
-from playground.teaching.slides.diagram.summary import Beat, list_words
 from playground.teaching.slides.figure_page import make_figure_page
 from playground.teaching.slides.page import Page, Paragraph
 from playground.teaching.slides.prose import shorten, wrap_paragraphs
+from playground.teaching.slides.run_figure import draw_cited
 from playground.teaching.slides.shots import Shot, has_diagram
 from playground.teaching.slides.slide import MIN_SIZE
 from playground.teaching.slides.snapshots import Snapshot
-from playground.text.styled_text import Line, plain_text
+from playground.text.styled_text import Line
 from playground.why import EVENT_STYLE, Explanation
 from playground.why.summary import Point, list_causes, state_failure
 
@@ -28,9 +26,7 @@ def make_why_pages(title: str, run: Snapshot, found: Explanation) -> list[Page]:
     chosen = _choose_lines(run, found)
     lines = [cells for cells, _ in chosen]
     cited = frozenset(step for _, point in chosen for step in point.steps)
-    page = make_figure_page(
-        title, "why", _shoot(run, found, lines, cited), [*map(Paragraph, lines)]
-    )
+    page = make_figure_page(title, "why", _shoot(run, found, cited), [*map(Paragraph, lines)])
     return [page._replace(notes=[row.text for row in found.rows(style=EVENT_STYLE)])]
 
 
@@ -64,23 +60,12 @@ def _count_rows(cells: Line) -> int:
     return len(wrap_paragraphs([cells], MIN_SIZE, NARRATION_WIDTH))
 
 
-def _shoot(run: Snapshot, found: Explanation, lines: list[Line], cited: frozenset[int]) -> Shot:
-    """Return the run up to its failure on one page, which has the first decisive step if any."""
-    old, bare = run.track, run._replace(verdicts=(), outside=())
+def _shoot(run: Snapshot, found: Explanation, cited: frozenset[int]) -> Shot:
+    """Return the run up to its failure, with a ring around the first decisive event if any."""
+    bare = run._replace(verdicts=(), outside=())
     if not has_diagram(run):
         return Shot(partial(figures.draw_stage, run), bare)
-    last = max(min(max(found.step, *cited, 0), run.state.step), old.start.step)
-    words = list_words(" ".join(map(plain_text, lines)))
-    beat = Beat(last, words, old.beats[run.beat].fields, 1, cited)
-    moves = old.moves[: last - old.start.step]
-    diagram = replace(old, moves=moves, beats=[beat], late=found.late).diagram
+    last = min(max(found.step, *cited, 0), run.state.step)
     decisive = next((n for n in found.decisive[:1] if n in cited), None)
-
-    def count_cited(steps: range) -> tuple[bool, int, int]:
-        own = {diagram.steps[index].n for index in steps}
-        return decisive in own, len(own & cited), steps.stop
-
-    page = max(diagram.pages[0], key=lambda page: count_cited(page.steps))
-    if last < run.state.step:
-        page = page._replace(remarks=(f"the run up to event {last}", *page.remarks))
-    return Shot(partial(diagram.draw, page, focus=Focus(alone=True, decisive=decisive)), bare)
+    draw = partial(draw_cited, run, last=last, cited=cited, decisive=decisive, late=found.late)
+    return Shot(draw, bare)

@@ -8,52 +8,61 @@ from typing import NamedTuple
 
 from playground.core import World
 from playground.protocol import Pid
+from playground.session.state import State
+from playground.teaching.slides.diagram.cuts import find_borders
+from playground.teaching.slides.diagram.layout import Layout
 from playground.teaching.slides.diagram.placement import Box
-from playground.teaching.slides.diagram.record import Mode, Step, find_mode
-from playground.teaching.slides.geometry import trace_line, trace_zigzag
+from playground.teaching.slides.diagram.positions import BREAK_WIDTH
+from playground.teaching.slides.diagram.record import Event, Mode, Step, find_mode
+from playground.teaching.slides.diagram.wording import ROW_HEIGHT
+from playground.teaching.slides.geometry import trace_box, trace_line, trace_zigzag
 from playground.teaching.slides.slide import Shape
-from playground.views.partitions import partition_of
 from playground.views.view import node_view
+
+MAX_GAP = 300
+
+MARGINS = ((104, 66), (76, 46), (58, 22))
+"""The room above the first lifeline and below the last, for fewer and fewer rows of labels."""
+
+ROOMY_GAP = 90
+"""Lifelines that would be closer get narrower margins."""
 
 
 class Window(NamedTuple):
-    """The part of a diagram that a slide shows: its area, and where lifelines and events go."""
+    """A figure's area for its lifelines, their heights, and where its events go."""
 
     area: Box
     ys: Mapping[Pid, int]
     gap: int
-    origin: float
-    zoom: float
+    layout: Layout
 
-    def to_x(self, position: float) -> float:
-        return self.origin + position * self.zoom
+    def locate(self, event: Event) -> float:
+        return self.layout.events.get(event, self.area.left)
 
     def list_walls(self, world: World) -> list[float]:
         """Return the heights at which a partition runs between two lifelines."""
-        side = number_sides(world)
-        pairs = pairwise(pid for pid in self.ys if pid in side)
-        return [self.ys[a] + self.gap / 2 for a, b in pairs if side[a] != side[b]]
+        return [self.ys[pid] + self.gap / 2 for pid in find_borders(world, [*self.ys])]
 
 
-def number_sides(world: World) -> dict[Pid, int]:
-    """Return each node's side. Cuts that separate the nodes that are up are a partition too."""
-    sides = partition_of(world).sides
-    if world.cuts and not sides[1:]:
-        up = [pid for pid in world.rules.pids if pid not in world.down]
-        reached = (*dict.fromkeys(tuple(b for b in up if (a, b) not in world.cuts) for a in up),)
-        sides = reached if sum(map(len, reached)) == len(up) else ()
-    return {pid: n for n, pids in enumerate(sides) for pid in pids}
+def space_lifelines(lanes: Sequence[Pid], top: int, bottom: int) -> tuple[dict[Pid, int], int]:
+    """Return the height of each lifeline, and the gap between them."""
+    gaps = max(len(lanes) - 1, 1)
+    roomy = (pair for pair in MARGINS if bottom - top - sum(pair) >= ROOMY_GAP * gaps)
+    above, below = next(roomy, MARGINS[-1])
+    gap = min((bottom - top - above - below) // gaps, MAX_GAP)
+    first = (top + above + bottom - below - gap * (len(lanes) - 1)) // 2
+    return {pid: first + gap * n for n, pid in enumerate(lanes)}, gap
 
 
-def draw_lifelines(window: Window, steps: Sequence[Step], now: float) -> Iterator[Shape]:
-    """Draw the lifelines from the first step's state on. What a node is doing ends `now`."""
+def draw_lifelines(window: Window, start: State, steps: Sequence[Step]) -> Iterator[Shape]:
+    """Draw the lifelines from the state `start` on. What a node is doing ends with the steps."""
     left, _, right, _ = window.area
-    start = steps[0].state
+    now = window.layout.end
     for pid, y in window.ys.items():
         joined = pid in start.world.nodes
         modes = [(left, find_mode(node_view(pid, None, start), start) if joined else "up")]
-        events = (step.events[pid] for step in steps[1:] if pid in step.events)
-        modes += [(min(max(window.to_x(event.x), left), now), event.mode) for event in events]
+        events = (step.events[pid] for step in steps if pid in step.events)
+        modes += [(window.locate(event), event.mode) for event in events]
         starts = [next(same) for _, same in groupby(modes, key=lambda each: each[1])]
         for (a, mode), (b, _) in pairwise([*starts, (right, starts[-1][1])]):
             yield from _draw_stretch(mode, a, b, min(b, now), y) if b > a else ()
@@ -74,11 +83,22 @@ def _draw_stretch(mode: Mode, left: float, right: float, now: float, y: int) -> 
     yield Shape(name, whole, "wire", dashes=dashes)
 
 
-def draw_partitions(window: Window, steps: Sequence[Step]) -> Iterator[Shape]:
+def draw_partitions(window: Window, start: State, steps: Sequence[Step]) -> Iterator[Shape]:
     left, _, right, _ = window.area
-    changes = [(left, steps[0].state.world)]
-    moments = (step for step in steps[1:] if step.action in ("cut", "heal"))
-    changes += [(max(window.to_x(step.x or 0), left), step.state.world) for step in moments]
+    xs = {step: x for x, omitted in window.layout.breaks for step in omitted}
+    xs |= window.layout.moments
+    changes = [(left, start.world)]
+    changes += [(xs[step], step.state.world) for step in steps if step.action in ("cut", "heal")]
     for (a, world), (b, _) in pairwise([*changes, (right, changes[-1][1])]):
         for y in window.list_walls(world) if b - a > 18 else ():
             yield Shape("partition", trace_zigzag((a, y), (b, y)), "bad")
+
+
+def draw_break(window: Window, x: float) -> Iterator[Shape]:
+    """Draw a gap through the whole figure, as in the broken axis of a chart."""
+    top = window.area.top + ROW_HEIGHT + 6
+    bottom = window.area.bottom - 4
+    half = BREAK_WIDTH / 4
+    yield Shape("break", trace_box(x - half, top, 2 * half, bottom - top, 0), fill="paper")
+    for edge in (x - half, x + half):
+        yield Shape("break-edge", trace_zigzag((edge, top), (edge, bottom), 40), "wire")

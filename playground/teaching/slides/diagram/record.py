@@ -35,13 +35,15 @@ Fate = Literal["in flight", "delivered", "lost", "withdrawn"]
 
 FATES: dict[str, Fate] = {"deliver": "delivered", "drop": "lost", "edit": "withdrawn"}
 
+FAULTS = ("crash", "recover", "corrupt")
+
 
 @dataclass(eq=False)
 class Event:
     """What happens at one node in one step.
 
     view    the node afterwards, with its changes since it was last up
-    status  its status, if that is new
+    status  its status, if that is new, or else a mishap, such as "ignored"
     action  the verb of the step if no message set it off, and `cause` says more
     """
 
@@ -50,17 +52,24 @@ class Event:
     view: NodeView
     mode: Mode
     status: str = ""
+    is_mishap: bool = False
     action: str = ""
     cause: str = ""
     outputs: list[str] = field(default_factory=list)
     received: list[Message] = field(default_factory=list)
     sent: list[Message] = field(default_factory=list)
-    # These are set by `wording` and `layout`.
-    hue: str = ""
-    heading: list[Line] = field(default_factory=list)
-    notes: list[Line] = field(default_factory=list)
-    shown: bool = False
-    x: float = 0
+    hue: str = ""  # which `wording` sets
+
+    @property
+    def is_forgery(self) -> bool:
+        return self.action == "forge" or any(message.origin == "forged" for message in self.sent)
+
+    @property
+    def is_visible(self) -> bool:
+        """Whether anything happens. Time may pass without effect."""
+        has_changed = any(row.was is not None for row in self.view.rows)
+        acts = self.received or self.sent or self.action or self.outputs
+        return bool(acts or self.status or has_changed)
 
 
 @dataclass(eq=False)
@@ -82,15 +91,8 @@ class Message:
     target: Event | None = None
     healed: Step | None = None
     late: bool = False
-    # These are set by `wording` and `layout`. `stub` is the width while it is in flight, and only a
-    # lost message has an `x` of its own.
-    hue: str = ""
+    hue: str = ""  # `wording` sets this and the label
     label: tuple[Line, ...] = ()
-    shown_in_flight: bool = True
-    shown_ended: bool = True
-    sketched: bool = False
-    stub: float = 0
-    x: float = 0
 
     @property
     def kind(self) -> str:
@@ -100,24 +102,20 @@ class Message:
     def link(self) -> tuple[Pid, Pid]:
         return self.envelope.src, self.envelope.dst
 
-    def is_shown(self, ended: bool) -> bool:
-        return self.shown_ended and self.fate != "withdrawn" if ended else self.shown_in_flight
+    @property
+    def is_tampered(self) -> bool:
+        return self.origin in ("forged", "edited")
 
 
 @dataclass(eq=False)
 class Step:
-    """A step with the state after it. The first of a diagram has no `record`: it is the start.
-
-    `x` is the position of a step that concerns all nodes, and `reach` the rightmost one so far.
-    """
+    """A step with the state after it. The first of a diagram has no `record`: it is the start."""
 
     state: State
     record: StepRecord | None = None
     events: dict[Pid, Event] = field(default_factory=dict)
     sent: list[Message] = field(default_factory=list)
     ended: list[Message] = field(default_factory=list)
-    x: float | None = None
-    reach: float = 0
 
     @property
     def n(self) -> int:
@@ -130,6 +128,15 @@ class Step:
     @property
     def violates(self) -> bool:
         return bool(self.record and self.record.broken)
+
+    @property
+    def is_moment(self) -> bool:
+        """Whether it concerns all nodes."""
+        return self.action in ("tick", "advance", "cut", "heal")
+
+    @property
+    def is_visible(self) -> bool:
+        return bool(self.is_moment or self.events or self.sent or self.ended)
 
 
 def find_operation(pid: Pid, state: State) -> Input | None:
@@ -175,7 +182,7 @@ class _Recorder:
             self._event(pid)  # a lease ends without any change to its holder
         ignored = record.mishap == "ignored"  # which is said once for each node
         if record.unheard and record.pid and not (ignored and record.pid in self._deaf):
-            self._event(record.pid).status = record.mishap or ""
+            self._note_mishap(record.pid, record.mishap or "")
             self._deaf |= {record.pid} if ignored else set()
         if record.action == "recover" and record.pid:
             self._last_up.pop(record.pid, None)
@@ -214,7 +221,7 @@ class _Recorder:
             self._end(message, "withdrawn")
         if unsent:
             receivers = node_list(dict.fromkeys(message.envelope.dst for message in unsent))
-            self._event(unsent[0].envelope.src).status = f"never sent to {receivers}"
+            self._note_mishap(unsent[0].envelope.src, f"never sent to {receivers}")
         for message in previous.sent:
             if message.fate == "lost" and message.envelope not in result.step.lost:
                 message.fate = "withdrawn"
@@ -223,6 +230,11 @@ class _Recorder:
                 e for done in result.step.node_steps if done.pid == pid for e in done.effects
             )
             event.outputs = [event_text(e.output) for e in effects if isinstance(e, Emit)]
+
+    def _note_mishap(self, pid: Pid, words: str) -> None:
+        event = self._event(pid)
+        event.status = words
+        event.is_mishap = True
 
     def _end(self, message: Message, fate: Fate) -> None:
         message.end, message.fate = self.step.n, fate

@@ -1,14 +1,19 @@
-"""Decides what a beat can do without when it is too dense to be drawn in full."""
+"""The stretch of a run that one figure shows, and what in it matters to the narration."""
 
 from __future__ import annotations
 
 import re
-from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Sequence
-from typing import NamedTuple
+from collections import Counter
+from collections.abc import Collection, Iterable, Sequence
+from functools import lru_cache
+from math import inf
+from typing import Literal, NamedTuple
 
 from playground.protocol import Pid
-from playground.teaching.slides.diagram.record import Event, Message, Step
+from playground.teaching.slides.diagram.record import Message, Step
+
+UNDER_WAY_WORDS = frozenset(["flight", "way", "delayed", "slow", "held", "late", "arrive"])
+"""Narration with one of these may be about messages that an earlier step sent."""
 
 
 class Beat(NamedTuple):
@@ -16,15 +21,51 @@ class Beat(NamedTuple):
 
     words   those of its narration
     fields  the fields to show, or None to choose them
-    pages   the most pages that it may take; None for as many as it needs, with nothing left out
-    cited   steps that are shown in any case, with their numbers
     """
 
     last: int
     words: frozenset[str] = frozenset()
     fields: Sequence[str] | None = None
-    pages: int | None = 3
-    cited: frozenset[int] = frozenset()
+
+    def mentions(self, name: str) -> bool:
+        """Check whether the narration has each word of a name, in any case and inflection."""
+        stems = {*map(_stem, re.findall(r"[^\W_]+", name))}
+        return bool(stems) and stems <= _list_stems(self.words)
+
+
+class Page(NamedTuple):
+    """The steps of one figure, by their indexes.
+
+    past      the index from which earlier steps are worth showing faintly
+    carried   the messages that are in flight before its first step
+    is_still  its beat has no events, and so it shows the steps of an earlier one
+    """
+
+    steps: range
+    beat: Beat
+    past: int = 0
+    carried: Sequence[Message] = ()
+    is_still: bool = False
+
+
+class Focus(NamedTuple):
+    """How a page is shown.
+
+    view         as a "step" after a little of the past, as an "overview" with only the labels that
+                 tell its story, or as a "row" of a larger figure, with all labels
+    is_question  it may be about any message in flight that it mentions
+    judged       the last step at which a violation is marked, if not all are
+    cited        steps that are shown and labelled in any case
+    decisive     a step to ring as the decisive one
+    marked       nodes whose lifelines are highlighted
+    """
+
+    view: Literal["step", "overview", "row"] = "step"
+    is_question: bool = False
+    judged: float = inf
+    cited: Collection[int] = ()
+    decisive: int | None = None
+    marked: Collection[Pid] = ()
 
 
 def list_words(text: str) -> frozenset[str]:
@@ -33,104 +74,81 @@ def list_words(text: str) -> frozenset[str]:
     return frozenset([*words, *(word.removesuffix("s") for word in words)])
 
 
-class Sort(NamedTuple):
-    """Messages that are shown or left out together. The greatest are the most telling."""
-
-    special: bool
-    busy: bool
-    narrated: bool
-    ends: bool
-    kind: str
+def _stem(word: str) -> str:
+    """Return what "vote", "Votes", "voted" and "voting" share. A short word stays as it is."""
+    return re.sub(r"(?<=...)(e|es|s|ed|ing)$", "", word.lower()) if len(word) > 1 else word
 
 
-Groups = list[tuple[Sort, list[Message]]]
+@lru_cache(maxsize=16)
+def _list_stems(words: frozenset[str]) -> frozenset[str]:
+    return frozenset(_stem(part) for word in words for part in word.split("_"))
 
 
-def rank_arrows(steps: Sequence[Step], beat: Beat) -> tuple[Groups, int]:
-    """Group a beat's arrows by sort and sender, the most telling first. Also count those before the
-    idle ones, which a timer sent, and which with their replies change nothing that is shown.
+def list_messages(steps: Sequence[Step]) -> list[Message]:
+    """Return the messages that these steps send or end, except those that they withdraw."""
+    messages = dict.fromkeys(m for step in steps for m in (*step.ended, *step.sent))
+    return [m for m in messages if m.fate != "withdrawn" or m.end > steps[-1].n]
+
+
+def find_idle(
+    messages: Sequence[Message], beat: Beat, changing: Collection[object]
+) -> set[Message]:
+    """Return the routine messages: a timer sent them, and they and their replies change nothing.
+
+    `changing` has the events that change something of interest.
     """
-    arrows = dict.fromkeys(m for step in steps for m in (*step.ended, *step.sent))
+    in_order = sorted(messages, key=lambda message: message.n)
     effective: set[Message] = set()
-    for m in sorted(arrows, key=lambda m: -m.n):
-        event = m.target if m.end <= beat.last else None
-        if event and (event.notes or not effective.isdisjoint(event.sent)):
-            effective.add(m)
+    for message in reversed(in_order):
+        event = message.target if message.end <= beat.last else None
+        if event and (event in changing or not effective.isdisjoint(event.sent)):
+            effective.add(message)
     idle: set[Message] = set()
-    groups: dict[Sort, dict[Pid, list[Message]]] = defaultdict(lambda: defaultdict(list))
-    for m in sorted(arrows, key=lambda m: m.n):
-        source, ends = m.source, m.end <= beat.last
-        if source.action == "fire" and not source.notes:
-            timer = source.cause.partition(" ")[0]
-            routine = effective.isdisjoint(source.sent) and timer not in beat.words
+    for message in in_order:
+        source = message.source
+        if source.action == "fire" and source not in changing:
+            has_arrived = any(each.end <= beat.last for each in source.sent)
+            is_named = source.cause.partition(" ")[0] in beat.words
+            is_routine = has_arrived and effective.isdisjoint(source.sent) and not is_named
         else:
-            routine = bool(source.received) and idle.issuperset(source.received)
-        faulty = bool(m.origin or (ends and m.fate == "lost"))
-        special = m.late or (
-            not beat.cited.isdisjoint((m.end, m.n if m.origin else 0)) if beat.cited else faulty
-        )
-        idle |= {m} if routine and not special and m.kind not in beat.words else set()
-        sort = Sort(special, m not in idle, m.kind in beat.words, ends, m.kind)
-        if not (ends and m.fate == "withdrawn" and m.n >= steps[0].n):
-            groups[sort][source.pid].append(m)
-
-    def weigh(sort: Sort) -> tuple[float, ...]:
-        own = [m for some in groups[sort].values() for m in some]
-        return *sort[:-1], sum(bool(m.target and m.target.notes) for m in own) / len(own), -len(own)
-
-    ranked = [
-        (sort, groups[sort][pid])
-        for sort in sorted(groups, key=weigh, reverse=True)
-        for pid in sorted(groups[sort], key=lambda pid: pid not in beat.words)
-    ]
-    return ranked, sum(sort.busy for sort, _ in ranked)
+            is_routine = bool(source.received) and idle.issuperset(source.received)
+        is_faulty = message.origin or (message.fate == "lost" and message.end <= beat.last)
+        if is_routine and not is_faulty and message.kind not in beat.words:
+            idle.add(message)
+    return idle
 
 
-def show_groups(
-    groups: Groups, kept: int, sketched: int, steps: Sequence[Step], beat: Beat
-) -> None:
-    """Show the first groups and their events, and sketch the others of the first `sketched`."""
-    for rank, (_, arrows) in enumerate(groups):
-        for message in arrows:
-            if message.n >= steps[0].n:
-                message.shown_in_flight = rank < kept
-            if message.end <= beat.last:
-                message.shown_ended = rank < kept
-                message.sketched = kept <= rank < sketched and message.fate == "delivered"
-    for step in steps:
-        for event in step.events.values():
-            event.shown = step.violates or _is_telling(event, beat)
+def find_mentioned(
+    flying: Sequence[Message], beat: Beat, nodes: Collection[Pid], is_question: bool
+) -> list[Message]:
+    """Return those of some earlier messages in flight that the narration talks about."""
+    is_about_flight = not beat.words.isdisjoint(UNDER_WAY_WORDS)
+    named_nodes = beat.words.intersection(nodes)
+    near = [m for m in flying if not named_nodes or not named_nodes.isdisjoint(m.link)]
+    named = [m for m in near if m.kind in beat.words]
+    if not named and (is_about_flight or is_question):
+        named = [m for m in near if beat.mentions(m.kind)]
+    if not named and not beat.words.isdisjoint(("flight", "delayed")):
+        return near
+    return named
 
 
-def _is_telling(event: Event, beat: Beat) -> bool:
-    """Check whether an event is worth a dot. A timer whose messages are all left out is not."""
-    receives = any(m.shown_ended for m in event.received)
-    sends = any(m.shown_in_flight for m in event.sent)
-    routine = event.action in ("fire", "choose") and event.n not in beat.cited
-    idle = routine and (not event.heading or bool(event.sent))
-    return bool(receives or sends or event.notes or (event.heading and not idle))
+def choose_shown(steps: Sequence[Step], most: int, needed: Collection[int]) -> set[int]:
+    """Return the numbers of about `most` steps: at both ends, and up to each `needed` one."""
+    first = steps[0].n
+    last = steps[-1].n
+    if len(steps) <= most:
+        return {*range(first, last + 1)}
+    ends = [*sorted(needed)[:most], last]
+    share = max(most // (len(ends) + 1), 1)
+    shown = {*range(first, first + share)}
+    for end in ends:
+        shown.update(range(max(end - share + 1, first), end + 1))
+    return shown
 
 
-def thin_out(events: Sequence[Event], beat: Beat) -> None:
-    """Remove the timers, and all changes but elections, cited ones and the last at each node."""
-    last = {event.pid: event for event in events if event.notes}
-    for event in events:
-        elected = event.status and event.view.leads
-        if not (event.n in beat.cited or elected or event is last.get(event.pid)):
-            event.notes = event.notes[: min(len(event.outputs), 2)]
-            event.heading = [] if event.action in ("fire", "choose", "") else event.heading
-
-
-def describe_omitted(messages: Sequence[Message], thinned: bool) -> Iterator[str]:
-    if sketched := count_kinds(m.kind for m in messages if m.sketched):
-        yield f"faint: {sketched}"
-    missing = count_kinds(m.kind for m in messages if not m.sketched)
-    if parts := [*filter(None, [missing, "some timers and changes" if thinned else ""])]:
-        yield f"not drawn: {', '.join(parts)}"
-
-
-def count_kinds(kinds: Iterable[str]) -> str:
-    counts = Counter(kinds)
+def count_kinds(messages: Iterable[Message]) -> str:
+    counts = Counter(message.kind for message in messages)
     if len(counts) > 3:
         return f"{counts.total()} messages"
     return ", ".join(f"{count} {kind}" for kind, count in counts.items())

@@ -4,21 +4,28 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 
+from playground.protocol import Pid
 from playground.protocol.execution import one_of_many
 from playground.protocol.labels import SEPARATOR
-from playground.teaching.slides.diagram.record import Event, Message, Step
+from playground.session.state import State
+from playground.teaching.slides.diagram.cuts import describe_cuts
+from playground.teaching.slides.diagram.record import Event, Message, Step, find_operation
 from playground.teaching.slides.prose import abridge, measure, shorten
+from playground.teaching.slides.slide import MIN_SIZE
 from playground.text.styled_text import Line, line
+from playground.values import text
 from playground.views.hues import Hues
 from playground.views.node_rows import VariableRow, fit_value
 from playground.views.view import REFUSAL_WORDS, NodeView, event_text, is_refusal, node_view
 
-SIZE, ROW_HEIGHT = 24, 28
+SIZE, ROW_HEIGHT = MIN_SIZE, 34
 
-PART_WIDTH, JOINED_WIDTH, NOTE_WIDTH = 220, 130, 290
+PART_WIDTH, JOINED_WIDTH, NOTE_WIDTH = 300, 170, 400
 """The widest part of a message, the widest row that holds two parts, and the widest note."""
+
+MAX_CUTS_WIDTH = 640
 
 _OMITTED_ENTRIES = re.compile(r"(?<![^ ])\+\d+(?=,? |$)")
 """The count of a listing's other entries, which an audience would read as a sum."""
@@ -35,11 +42,14 @@ class Wording:
     def __init__(
         self,
         steps: Sequence[Step],
+        lanes: Sequence[Pid],
         hues: Hues,
         expected: Collection[str],
         narrated: Collection[str],
     ) -> None:
-        self.hues, self._narrated = hues, narrated
+        self.hues = hues
+        self._lanes = lanes
+        self._narrated = narrated
         self._ranks = self._rank_rows(steps, expected, narrated)
         self._least: dict[str, int] = defaultdict(int)  # the rank that a note needs, by role
         for (role, _), rank in self._ranks.items():
@@ -53,6 +63,22 @@ class Wording:
 
     def is_narrated(self, *words: str) -> bool:
         return any(word in self._narrated for word in words)
+
+    def name_moment(self, step: Step) -> Line:
+        """Return the label of a step that concerns all nodes."""
+        world = step.state.world
+        if step.action == "tick":
+            ticks = step.state.ticks  # the last tick of a protocol begins no round
+            is_last = ticks > 1 and not step.sent
+            return line((f"end of round {ticks - 1}" if is_last else f"round {ticks}", "dim"))
+        if step.action == "advance":
+            return line(
+                (f"time {text(round(world.time.now, 2))}" if world.time else "later", "dim")
+            )
+        cuts = describe_cuts(world, self._lanes)
+        if step.action == "cut":
+            return wrap_cuts(cuts or "partition")
+        return line(("heal", "good"), *(wrap_cuts(f"; still {cuts}") if cuts else ()))
 
     # ---- messages
 
@@ -78,7 +104,7 @@ class Wording:
                 best = sorted((p for p in own if worth[p] > 0), key=lambda p: -worth[p])[:most]
                 best = best or [part for part in own if worth[part] == 0][:1]
                 message.label = self._stack(message, best)
-                tampered = "bad" if message.origin in ("forged", "edited") else ""
+                tampered = "bad" if message.is_tampered else ""
                 message.hue = self.hues.find(" ".join(own)) or tampered or message.source.hue
 
     def _weigh(self, part: str, message: Message, constant: set[str], echoed: set[str]) -> int:
@@ -105,7 +131,7 @@ class Wording:
                 rows += [row.cells for row in wrapped]
             else:
                 rows.append(shorten(cells, SIZE, PART_WIDTH))
-        return (line((message.origin, "bad")), *rows) if message.origin else tuple(rows)
+        return tuple(rows)
 
     # ---- nodes
 
@@ -139,34 +165,45 @@ class Wording:
     def rank(self, view: NodeView, row: VariableRow) -> int:
         return self._ranks.get((view.role, row.name), 0)
 
-    def annotate(self, event: Event, fields: Sequence[str] | None, most: int) -> None:
-        """Give an event its heading, which is its cause, and at most `most` rows of changes."""
-        view, lines = event.view, min(most, 2)
-        event.heading = self._wrap(event.cause, CAUSE_TAGS.get(event.action, "warn"), lines)
-        if fields is None:
-            rows = [r for r in view.rows if self.rank(view, r) >= self._least[view.role]]
-            # A client's fields only repeat its request and the reply.
-            rows = [] if event.action == "ask" and event.mode == "waits" else rows
-            said = {*re.findall(r"\w+", " ".join([event.cause, *event.outputs]).lower())}
-            said |= {"-"} if event.outputs else set()
-            rows = [r for r in rows if not {*re.findall(r"\w+|^\W+$", r.now.lower())} <= said]
-            rows.sort(key=lambda row: -self.rank(view, row))
-        else:
-            rows, most = self.choose_rows(view, fields), len(fields) + 1
-        changes = [self.format_row(row, "") for row in rows if row.was is not None and view.up]
-        status = self._wrap(event.status, "dim" if event.status == "ignored" else "now", 1)
-        notes = status + changes if view.leads else changes + status
-        texts = [f"→ {text}" for text in event.outputs]
+    def is_told(
+        self, view: NodeView, row: VariableRow, events: Sequence[Event], now: State
+    ) -> bool:
+        """Check whether a field only repeats what these events of its node say."""
+        said = [*(event.cause for event in events), *(o for event in events for o in event.outputs)]
+        if (operation := find_operation(view.pid, now)) is not None:
+            said.append(event_text(operation))
+        return _repeats(row, said)
+
+    def list_changes(self, event: Event, fields: Sequence[str] | None) -> list[VariableRow]:
+        """Return the fields of interest that an event changes, the most telling first."""
+        view = event.view
+        if not view.up:
+            return []
+        if fields is not None:
+            return [row for row in self.choose_rows(view, fields) if row.was is not None]
+        if event.action == "ask" and event.mode == "waits":
+            return []  # a client's fields only repeat its request
+        rows = [row for row in view.rows if row.was is not None]
+        rows = [row for row in rows if self.rank(view, row) >= self._least[view.role]]
+        rows = [row for row in rows if not _repeats(row, [event.cause, *event.outputs])]
+        return sorted(rows, key=lambda row: -self.rank(view, row))
+
+    def describe_cause(self, event: Event, most: int) -> list[Line]:
+        """Return an event's input, timer or fault, below its clock's reading if clocks differ."""
+        rows = self._wrap(event.cause, CAUSE_TAGS.get(event.action, "warn"), most)
+        is_timely = event.action in ("ask", "fire", "clock") or event.outputs or event.status
+        if self._skewed and event.view.clock and is_timely:
+            rows.insert(0, line((event.view.clock, "dim")))
+        return rows
+
+    def describe_outputs(self, event: Event, most: int) -> list[Line]:
+        texts = [f"→ {output}" for output in event.outputs]
         if len(texts) > 2:
             texts = [texts[-1], f"after {len(texts) - 1} other outputs"]
-        outputs = [
-            row for text in texts for row in self._wrap(text, "good", 1 if texts[1:] else lines)
-        ]
-        notes = outputs + notes[: most - bool(outputs)]
-        timely = event.action in ("ask", "fire", "clock") or event.outputs or event.status
-        if self._skewed and view.clock and timely:
-            event.heading.insert(0, line((view.clock, "dim")))
-        event.notes = notes
+        return [row for each in texts for row in self._wrap(each, "good", 1 if texts[1:] else most)]
+
+    def describe_status(self, event: Event) -> list[Line]:
+        return self._wrap(event.status, "dim" if event.status == "ignored" else "now", 1)
 
     def _wrap(self, text: str, tag: str, most: int) -> list[Line]:
         """Break a text that is too long between its parts, or else between its words."""
@@ -180,7 +217,7 @@ class Wording:
 
     def format_row(self, row: VariableRow, tag: str, room: int = NOTE_WIDTH) -> Line:
         """Return a field's name and as much of its value as fits."""
-        for columns in range(26, 5, -2):
+        for columns in range(32, 5, -2):
             value = spell_none(fit_value(row, columns))
             value = _OMITTED_ENTRIES.sub("…", value) if row.listing else value
             cells = self.hues.paint(line((f"{row.name}: ", tag), value))
@@ -194,6 +231,20 @@ class Wording:
         if not self._card_rows.issuperset(names):
             rows |= {row.name: row for row in view.fields if row.name not in self._card_rows}
         return [rows[name] for name in names if name in rows]
+
+
+def _repeats(row: VariableRow, texts: Iterable[str]) -> bool:
+    """Check whether some texts have every word of a field's value."""
+    words = {*re.findall(r"\w+", row.now.lower())}
+    return bool(words) and words <= {*re.findall(r"\w+", " ".join(texts).lower())}
+
+
+def measure_label(rows: Iterable[Line]) -> float:
+    return max((measure(row, SIZE) + 14 for row in rows), default=0)
+
+
+def wrap_cuts(cuts: str) -> Line:
+    return shorten(line((cuts, "bad")), SIZE, MAX_CUTS_WIDTH)
 
 
 def spell_none(value: str) -> str:

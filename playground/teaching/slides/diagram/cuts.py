@@ -1,0 +1,38 @@
+"""How a diagram shows cut links: as walls between lifelines, or else in words."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import pairwise
+
+from playground.core import World
+from playground.protocol import Pid
+from playground.views.partitions import node_list, partition_of
+
+
+def number_sides(world: World) -> dict[Pid, int]:
+    """Return each node's side. A node that reaches several sides has none."""
+    return {pid: n for n, side in enumerate(partition_of(world).sides) for pid in side}
+
+
+def find_borders(world: World, lanes: Sequence[Pid]) -> list[Pid]:
+    """Return the nodes below whose lifelines a wall runs."""
+    side = number_sides(world)
+    pairs = pairwise(pid for pid in lanes if pid in side)
+    return [upper for upper, lower in pairs if side[upper] != side[lower]]
+
+
+def describe_cuts(world: World, lanes: Sequence[Pid]) -> str:
+    """Return what the walls do not show, or would show wrongly. That is often nothing."""
+    partition = partition_of(world)
+    drawn_sides = {side for pid, side in number_sides(world).items() if pid in lanes}
+    is_scattered = len(find_borders(world, lanes)) >= len(drawn_sides)
+    parts = []
+    if partition.split and (is_scattered or len(drawn_sides) < len(partition.sides)):
+        parts.append(f"partition {' | '.join(map(node_list, partition.sides))}")
+    if bridges := [pid for pid in partition.bridges if pid in lanes and pid not in world.down]:
+        parts.append(f"not cut off: {node_list(bridges)}")
+    if partition.links:
+        links = " ".join(partition.links).replace("<>", "↔").replace(">", "→")
+        parts.append(f"cut {links}")
+    return " · ".join(parts)
