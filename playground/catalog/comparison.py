@@ -17,7 +17,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Annotated, Any
+from typing import Annotated, Any, Literal
 
 import msgspec
 from msgspec.structs import replace
@@ -28,7 +28,7 @@ from playground.catalog.scenario import (
     Conclusion,
     Continues,
     Fields,
-    Figures,
+    FigureName,
     Question,
     RulesAfter,
     Stop,
@@ -42,6 +42,9 @@ from playground.text.files import locate_key, read
 BESIDE_PATTERN = re.compile(r"^[ \t]*beside\s*=", re.MULTILINE)
 
 LaneVariables = dict[str, str | list[str]]
+
+LaneFigureName = Literal[FigureName, "overview"]
+LaneFigures = LaneFigureName | list[LaneFigureName] | None
 
 
 class Lane(msgspec.Struct, forbid_unknown_fields=True):
@@ -64,12 +67,16 @@ class ComparisonStep(msgspec.Struct, forbid_unknown_fields=True):
     continues: Continues = False
     summary: Summary = False
     stop: Stop = False
-    figure: Figures = None
+    figure: Annotated[LaneFigures, msgspec.Meta(description="what the step's slides show")] = None
     fields: Fields = None
     lanes: Annotated[
         list[str] | None,
         msgspec.Meta(description="the lanes that the step is about, the main one first"),
     ] = None
+
+    @property
+    def shows_overview(self) -> bool:
+        return "overview" in (self.figure if isinstance(self.figure, list) else [self.figure])
 
     def list_subjects(self, names: Sequence[str]) -> list[str]:
         """Return those of these lanes that the step is about, the main one first.
@@ -97,6 +104,13 @@ class Comparison(msgspec.Struct, forbid_unknown_fields=True):
     recap: Annotated[str, msgspec.Meta(description="what happened before the start")] = ""
     aliases: Annotated[list[str], msgspec.Meta(description="other names that open it")] = []
     rules_after: RulesAfter = 0
+    figure: Annotated[
+        Literal["overview"] | None, msgspec.Meta(description="for the steps that choose none")
+    ] = None
+
+    def complete_figure(self, step: ComparisonStep) -> ComparisonStep:
+        """Return a step with the default figure, unless it has its own."""
+        return step if step.figure else replace(step, figure=self.figure)
 
 
 class MoreLanes(msgspec.Struct, forbid_unknown_fields=True):

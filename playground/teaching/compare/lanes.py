@@ -17,6 +17,7 @@ from playground.session.playback import expectations
 from playground.session.playback.expectations import Expectation, flatten
 from playground.session.playback.waivers import find_waived
 from playground.session.session import Session
+from playground.session.verdicts import Status
 from playground.teaching.compare.lane_command import Turn, take_turn
 from playground.teaching.compare.partition_status import PartitionStatus, partition_status
 from playground.text.errors import BadInput, describe_unknown
@@ -45,7 +46,7 @@ class LaneSummary:
     For a register, `partition_status` has the availability and consistency that its clients see.
     """
 
-    goals: tuple[tuple[str, str], ...]
+    goals: tuple[tuple[str, Status], ...]
     outputs: tuple[tuple[str, str], ...]
     broken: tuple[str, ...]
     refused: tuple[str, ...]

@@ -22,7 +22,8 @@ def make_ending(title: str, last: Frame, conclusion: str) -> list[Page]:
     lines = parse_narration(conclusion)
     text = [Paragraph(run.track.hues.paint(cells, prose=True)) for cells in lines]
     if last.is_comparison:
-        return _conclude(title, shoot_last_lanes(last), text) if text else []
+        shots = shoot_last_lanes(last) if text else []
+        return [page for shot in shots for page in _conclude(title, shot, text)]
     if not run.state.step:
         return make_text_pages(title, "conclusion", text) if text else []
     settled = run._replace(before=run.state, known=run.verdicts)

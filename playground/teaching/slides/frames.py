@@ -12,7 +12,7 @@ from playground.session.playback.expectations import Expectation
 from playground.session.playback.playback import Playback
 from playground.teaching.compare.lanes import SideBySide
 from playground.teaching.grading.challenge import Task
-from playground.teaching.slides.lane_overview import VerdictRows
+from playground.teaching.slides.lane_standing import Standing
 from playground.teaching.slides.narration import parse_narration
 from playground.teaching.slides.snapshots import Recorder, ScriptStep, Snapshot
 from playground.text.english import format_count
@@ -33,7 +33,7 @@ class Frame(NamedTuple):
     done      the same, as the number of the script's tables that have been played
     runs      one for a scenario, and one for each lane of a comparison
     featured  the indexes of those that get `figures` of their own
-    table     the verdicts of a comparison
+    standing  how the lanes of a comparison stand
     unmet     the expectations that failed since the previous frame
     notes     the private notes of the steps since the previous frame
     failures  at the end of a lesson, the explanation of each run that has failed
@@ -46,7 +46,7 @@ class Frame(NamedTuple):
     runs: list[Snapshot]
     featured: Sequence[int] = (0,)
     figures: Sequence[FigureName] = ()
-    table: VerdictRows = ()
+    standing: Standing | None = None
     unmet: Sequence[str] = ()
     notes: Sequence[Line] = ()
     failures: Sequence[tuple[Snapshot, Explanation]] = ()
@@ -158,7 +158,9 @@ def collect_notes(steps: Sequence[ScriptStep], shown: Collection[int], number: i
 
 
 def list_figures(step: ScriptStep) -> Sequence[FigureName]:
-    return [step.figure] if isinstance(step.figure, str) else [*dict.fromkeys(step.figure or ())]
+    """Return the figures of single runs that a step chooses."""
+    names = [step.figure] if isinstance(step.figure, str) else step.figure or []
+    return [name for name in dict.fromkeys(names) if name != "overview"]
 
 
 def explain_expected(

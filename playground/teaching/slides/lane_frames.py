@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from playground.catalog.comparison import ComparisonStep
 from playground.catalog.parts import Until
 from playground.catalog.scenario import ScenarioStep
-from playground.teaching.compare.lanes import SideBySide
+from playground.session.state import State
+from playground.teaching.compare.lanes import LaneSummary, SideBySide, summarize
 from playground.teaching.slides.frames import (
     Frame,
     choose_steps,
@@ -20,7 +21,8 @@ from playground.teaching.slides.frames import (
     list_figures,
     narrate,
 )
-from playground.teaching.slides.lane_overview import tabulate_verdicts
+from playground.teaching.slides.lane_rows import COST_NOUNS
+from playground.teaching.slides.lane_standing import LaneRun, LaneStanding, Standing
 from playground.teaching.slides.snapshots import Snapshot
 from playground.text.styled_text import line
 
@@ -31,17 +33,22 @@ MAX_NAMED_LANES = 2
 def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]:
     """Play a comparison up to step `until`. Raises BadInput."""
     recorders = dict(zip(lanes.sessions, follow(lanes), strict=True))
-    steps, hues = lanes.comparison.step, recorders[lanes.lanes[0].name].hues
+    steps = lanes.comparison.step
+    hues = recorders[lanes.lanes[0].name].hues
     shown = choose_steps(steps, lanes.numbering, until)
     last = max(shown, default=0)
     unmet: list[str] = []
+    standing: Standing | None = None
+    fields: Sequence[str] | None = None
     if not shown:
         runs = [recorder.take(ScenarioStep(), {}) for recorder in recorders.values()]
-        yield Frame("", 0, [], None, runs, (), table=tabulate_verdicts(lanes))
+        summaries = {name: summarize(session) for name, session in lanes.sessions.items()}
+        yield Frame("", 0, [], None, runs, (), standing=_take_standing(runs, summaries, None))
     for row in lanes.play(until):
         step = steps[row.number - 1]
         checked = [*row.expectations, *(lanes.end() if row.number == len(steps) else ())]
         unmet += [f"{name}: {text}" for name, e in checked for text in describe_unmet([e])]
+        fields = fields if step.fields is None else step.fields
         for recorder in recorders.values():
             recorder.choose_fields(step.fields)
         if row.number not in shown:
@@ -52,22 +59,69 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
             for name, summary in row.views.items()
             for why in summary.refused
         ]
-        runs = [
-            r.take(step, step.expect.get(n, {}), row.number == last) for n, r in recorders.items()
-        ]
+        is_last = row.number == last
+        runs = [r.take(step, step.expect.get(name, {}), is_last) for name, r in recorders.items()]
         failures = [
             failure
             for run, lane in zip(runs, lanes.lanes, strict=True)
-            if row.number == last and lanes.over
+            if is_last and lanes.over
             for failure in explain_expected(run, lanes.list_expectations(lane))
         ]
-        featured, table = _choose_lanes(step, runs), tabulate_verdicts(lanes)
-        frame = Frame(
-            lanes.place, row.number, narration, step.ask, runs, featured, table=table, unmet=unmet
+        step = lanes.comparison.complete_figure(step)
+        standing = _take_standing(runs, row.views, standing)._replace(
+            fields=fields,
+            costs=_list_costs(step),
+            is_chosen=step.shows_overview,
+            has_own_lanes=step.lanes is not None,
         )
-        notes = collect_notes(steps, shown, row.number)
-        yield frame._replace(figures=list_figures(step), notes=notes, failures=failures)
-        unmet = unmet if row.number == last else []
+        yield Frame(
+            lanes.place,
+            row.number,
+            narration,
+            step.ask,
+            runs,
+            featured=_choose_lanes(step, runs),
+            figures=list_figures(step),
+            standing=standing,
+            unmet=unmet,
+            notes=collect_notes(steps, shown, row.number),
+            failures=failures,
+        )
+        unmet = unmet if is_last else []
+
+
+def _take_standing(
+    runs: Sequence[Snapshot], summaries: Mapping[str, LaneSummary], previous: Standing | None
+) -> Standing:
+    is_busy = any(map(_has_clients_news, runs))
+    lanes = []
+    for number, run in enumerate(runs):
+        earlier = previous.lanes[number] if previous else None
+        if earlier and earlier.run.track is run.track:
+            since = _find_start(run).step if is_busy else earlier.since
+            lanes.append(LaneStanding(run, earlier.whole, summaries[run.name], since))
+        else:  # the script has begun, or gone back and taken another path
+            whole = LaneRun(run.session, run.track)
+            lanes.append(LaneStanding(run, whole, summaries[run.name], run.track.start.step))
+    return Standing(lanes, previous)
+
+
+def _has_clients_news(run: Snapshot) -> bool:
+    """Return whether a step has had a request or an output."""
+    before = _find_start(run)
+    return run.state.asks != before.asks or run.state.told != before.told
+
+
+def _find_start(run: Snapshot) -> State:
+    """Return the state before a step, also if its question has divided it."""
+    return run.paused.before if run.paused else run.before
+
+
+def _list_costs(step: ComparisonStep) -> list[str]:
+    """Return the measures of cost that a step checks. One without narration counts messages."""
+    checked = {key for table in step.expect.values() for key in table}
+    measures = [measure for measure in COST_NOUNS if measure in checked]
+    return measures if measures or step.say.strip() or step.ask else ["total"]
 
 
 def _choose_lanes(step: ComparisonStep, runs: Sequence[Snapshot]) -> list[int]:

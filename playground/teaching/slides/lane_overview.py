@@ -1,200 +1,293 @@
-"""The figure of a comparison: a column for each lane, with its verdicts and its operations."""
+"""Draws the overview of a comparison: a row for each lane, and in it a box for each side.
+
+A box has its nodes at the left and its clients' answers at the right or, if it is narrow, below.
+"""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
-from functools import partial
+from itertools import groupby
+from typing import NamedTuple
 
-from playground.protocol import Pid
-from playground.protocol.services import Executed
-from playground.session.outlook import STUCK
-from playground.teaching.compare.lane_table import SERVICE_WORDS, list_verdicts
-from playground.teaching.compare.lanes import SideBySide, summarize
-from playground.teaching.compare.verdict_table import Service, tabulate_phases
-from playground.teaching.slides.diagram.record import Step
-from playground.teaching.slides.diagram.wording import spell_none
-from playground.teaching.slides.prose import LINE_SPACING, abridge, measure
-from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, Figure
-from playground.teaching.slides.snapshots import Snapshot
-from playground.teaching.slides.tables import TableRow, draw_table, measure_padding, measure_row
-from playground.text.styled_text import Line, line, plain_text, slice_line
-from playground.views.partitions import list_servers, node_list, partition_of
-from playground.views.view import event_text, group_by_fact, node_view
+from playground.teaching.compare.partition_status import BETWEEN_SIDES
+from playground.teaching.slides.geometry import trace_box, trace_line, trace_zigzag
+from playground.teaching.slides.lane_rows import LEADER, Chip, LaneRow, SideBox
+from playground.teaching.slides.prose import LINE_SPACING, abridge, measure, shorten
+from playground.teaching.slides.slide import (
+    MARGIN,
+    MIN_SIZE,
+    TEXT_WIDTH,
+    Element,
+    Figure,
+    Shape,
+    Text,
+)
+from playground.text.styled_text import Line, line, make_visible
 
-VerdictRows = Sequence[tuple[str, Sequence[Sequence[Line]]]]
-"""The name of each row, and its lines for each lane."""
+MAX_LANES = 5
+"""The most rows on a slide, which leaves each three lines of the smallest text."""
 
-MAX_COLUMNS, MAX_PHASES, MAX_STATE_ROWS = 5, 4, 3
+SIZES = (44, 40, 36, 34, 32, MIN_SIZE)
 
-SIZES = (30, 28, 26, 24, 22)
+NAME_SIZE = 36
 
-WAITED = "was pending"
+MIN_NAME_WIDTH, MAX_NAME_WIDTH = 300, 460
 
-FAULT_WORDS = {"drop": "lost", "forge": "forged", "edit": "edited"}
+MAX_ROW_HEIGHT = 260
 
+LABEL_HEIGHT, FLAG_HEIGHT = 44, 38
+"""The room for the name of a side above its box, and for a flag below its nodes."""
 
-def tabulate_verdicts(lanes: SideBySide) -> VerdictRows:
-    """Return the service that a register gives in each phase, and the verdicts on properties.
+ROW_GAP, WALL_WIDTH, PADDING, CHIP_GAP = 10, 44, 18, 8
 
-    Other protocols are also compared by their number of messages.
-    """
-    sessions = [*lanes.sessions.values()]
-    summaries = [*map(summarize, sessions)]
-    pairs = zip(summaries, sessions, strict=True)
-    verdicts = [[*map(line, list_verdicts(*pair, named=True))] for pair in pairs]
-    phases = tabulate_phases(lanes)[-MAX_PHASES:]
-    if not phases:
-        counts = [[line(f"{sum(session.state.sent.values())}")] for session in sessions]
-        return [("properties", verdicts), ("messages", counts)]
-    rows = [(name, [[_word_service(each)] for each in services]) for name, services in phases]
-    phase, last = phases[-1]
-    for n, (available, _) in enumerate(last if phase in ("overall", "after") else ()):
-        if available is False and not any(word in STUCK for _, word in summaries[n].goals):
-            rows[-1][1][n] = [line(("… a request is pending", "warn"))]
-    return [*rows, ("properties", [each[:1] for each in verdicts])]
+FLAG_TAGS = {LEADER: "good", "down": "dim"}
 
 
-def _word_service(service: Service) -> Line:
-    return line(("✓ available, consistent", "good") if all(service) else SERVICE_WORDS[service])
+class _Area(NamedTuple):
+    x: float
+    y: float
+    width: float
+    height: float
 
 
-def draw_overview(
-    runs: Sequence[Snapshot], table: VerdictRows, lanes: range, top: int, bottom: int
-) -> Figure:
-    """Draw some of the lanes, in the largest text in which all their operations fit."""
-    operations = [[*_word_entries(runs[n])] for n in lanes]
-    verdicts = [[row[n] for n in lanes] for _, row in table]
-    states = [_describe_state(runs[n]) for n in lanes]
-    verdicts += [[each or [line(("–", "dim"))] for each in states]] if any(states) else []
-    rest = ["state", "operations"] if any(states) else ["operations"]
-    names = [line((name, "dim")) for name in ("", *(name for name, _ in table), *rest)]
-    titles = [[line((f"{n + 1} ", "dim"), (runs[n].name, "title"))] for n in lanes]
-    cells: list[TableRow] = [titles, *verdicts]
-    for size in SIZES:
-        padding = 2 * measure_padding(size)
-        first = round(max(measure(name, size) for name in names)) + padding
-        width = (TEXT_WIDTH - first) // len(lanes)
-        wrap = partial(_wrap, size=size, room=width - padding)
-        rows: list[TableRow] = [
-            [[name], *map(wrap, row)] for name, row in zip(names, cells, strict=False)
-        ]
-        left = bottom - top - sum(measure_row(row, size) for row in rows) - padding // 2
-        most = max(left // round(size * LINE_SPACING), 2)
-        heights = [[len(wrap([cells])) for cells in each[-most - 1 :]] for each in operations]
-        if all(sum(each) <= most and max(each, default=0) <= 2 for each in heights):
-            break
-    columns = []
-    for each in operations:
-        kept = each[-most:]
-        while len(wrap(kept)) + (len(kept) < len(each)) > most:
-            del kept[0]
-        hidden = len(each) - len(kept)
-        earlier = [line((f"… {hidden} earlier", "dim"))] if hidden else []
-        columns.append(wrap([*earlier, *kept]))
-    widths = [first, *(width for _ in lanes)]
-    return Figure([*draw_table([*rows, [names[-1:], *columns]], widths, size, MARGIN, top)])
+class _Layout(NamedTuple):
+    """The contents of a box, with the nodes' width, and the number of things that do not fit."""
+
+    chips: Sequence[Sequence[Chip]]
+    lines: Sequence[Line]
+    indent: float
+    is_stacked: bool
+    lost: int
 
 
-def _wrap(lines: Sequence[Line], size: int, room: int) -> list[Line]:
-    """Wrap lines, if possible before a reply or the next side of a partition."""
+def draw_overview(rows: Sequence[LaneRow], caption: str, top: int, bottom: int) -> Figure:
+    """Draw the rows in the largest text at which the least is left out."""
+    name_width = _measure_names(rows)
+    labels = [[box.label for box in row.boxes] for row in rows]
+    is_labelled = [own != above for own, above in zip(labels, [[""], *labels], strict=False)]
+    room = bottom - top - LABEL_HEIGHT * sum(is_labelled)
+    pitch = min(room / len(rows), MAX_ROW_HEIGHT)
+    y = top + (room - pitch * len(rows)) / 3
+    elements: list[Element] = []
+    if caption:
+        elements.append(Text(MARGIN, round(y + MIN_SIZE), MIN_SIZE, line((caption, "dim"))))
+    placed: list[tuple[SideBox, _Area]] = []
+    for row, has_labels in zip(rows, is_labelled, strict=True):
+        y += LABEL_HEIGHT if has_labels else 0
+        areas = _divide_row(len(row.boxes), name_width, y, pitch - ROW_GAP)
+        elements += _draw_name(row, _Area(MARGIN, y, name_width - PADDING, pitch - ROW_GAP))
+        elements += _draw_walls(row, areas, has_labels)
+        placed += zip(row.boxes, areas, strict=True)
+        y += pitch
+    attempts = ((size, _lay_out_all(placed, size)) for size in SIZES)
+    size, layouts = min(attempts, key=lambda each: sum(layout.lost for layout in each[1]))
+    for (box, area), layout in zip(placed, layouts, strict=True):
+        elements += _draw_box(box, area, layout, size)
+    is_whole = not any(layout.lost for layout in layouts)
+    return Figure(elements, [] if is_whole else ["some values or earlier answers are left out"])
+
+
+# ---- names and walls
+
+
+def _split_name(name: str) -> list[Line]:
+    """Return a name, and below it what follows in brackets: "ABD" and "CP"."""
+    name = make_visible(name)
+    if found := re.fullmatch(r"(.+) \(([^()]+)\)", name):
+        return [line((found[1], "title")), line((found[2], "dim"))]
+    return [line((name, "title"))]
+
+
+def _measure_names(rows: Sequence[LaneRow]) -> int:
+    widths = [measure(cells, NAME_SIZE) for row in rows for cells in _split_name(row.name)]
+    widths += [measure(mark, MIN_SIZE) for row in rows for mark in row.marks]
+    return round(min(max(max(widths) + PADDING + 2, MIN_NAME_WIDTH), MAX_NAME_WIDTH))
+
+
+def _draw_name(row: LaneRow, area: _Area) -> Iterator[Text]:
+    name, *rest = _split_name(row.name)
+    width = round(area.width)
+    rows = abridge(name, NAME_SIZE, 2, width)
+    rows += [each for cells in (*rest, *row.marks) for each in abridge(cells, MIN_SIZE, 2, width)]
+    while len(rows) > 1 and sum(each.size * 1.2 for each in rows) > area.height + ROW_GAP:
+        rows[-2:] = [rows[-2]._replace(cells=line(*rows[-2].cells, (" …", "dim")))]
+    y = area.y + (area.height - sum(each.size * 1.2 for each in rows)) / 2
+    for each in rows:
+        cells = shorten(each.cells, each.size, area.width)
+        yield Text(round(area.x), round(y + each.size * 0.95), each.size, cells)
+        y += each.size * 1.2
+
+
+def _divide_row(count: int, name_width: int, y: float, height: float) -> list[_Area]:
+    pitch = (TEXT_WIDTH - name_width + WALL_WIDTH) / count
+    lefts = (MARGIN + name_width + n * pitch for n in range(count))
+    return [_Area(left, y, pitch - WALL_WIDTH, height) for left in lefts]
+
+
+def _draw_walls(row: LaneRow, areas: Sequence[_Area], has_labels: bool) -> Iterator[Element]:
+    """Draw a zigzag between each two sides, and their names."""
+    for number, (box, area) in enumerate(zip(row.boxes, areas, strict=True)):
+        if has_labels:
+            cells = shorten(line((box.label or "no partition", "dim")), MIN_SIZE, area.width)
+            yield Text(round(area.x + PADDING), round(area.y - 12), MIN_SIZE, cells)
+        if number and box.label != BETWEEN_SIDES:
+            x = area.x - WALL_WIDTH / 2
+            zigzag = trace_zigzag((x, area.y), (x, area.y + area.height + ROW_GAP), tooth=32)
+            yield Shape("partition", zigzag, "bad", width=4)
+
+
+# ---- the contents of boxes
+
+
+def _lay_out_all(placed: Sequence[tuple[SideBox, _Area]], size: int) -> list[_Layout]:
+    """Lay out all boxes. Where there is room, the answers of a column begin at the same place."""
+    layouts = [_lay_out(box, area, size) for box, area in placed]
+    indents: dict[tuple[float, float], float] = {}
+    for (_, area), layout in zip(placed, layouts, strict=True):
+        column = area.x, area.width
+        indents[column] = max(indents.get(column, 0), layout.indent)
+    aligned = []
+    for (_, area), layout in zip(placed, layouts, strict=True):
+        indent = indents[area.x, area.width]
+        needed = max((measure(cells, size) for cells in layout.lines), default=0)
+        fits = not layout.is_stacked and indent + needed <= area.width - 2 * PADDING
+        aligned.append(layout._replace(indent=indent) if fits else layout)
+    return aligned
+
+
+def _lay_out(box: SideBox, area: _Area, size: int) -> _Layout:
+    """Put the answers beside the nodes, or below them if less is lost that way."""
+    room = area.width - 2 * PADDING
+    height = area.height - CHIP_GAP
+    needed = max((measure(cells, size) + 2 * PADDING for cells in box.lines), default=0)
+    chips, lost_chips = _wrap_chips(box.chips, size, max(room - needed, room / 3), height)
+    indent = max((_measure_chips(row, size) + PADDING for row in chips), default=0)
+    lines, lost_lines = _wrap_lines(box.lines, size, room - indent, height)
+    beside = _Layout(chips, lines, indent, False, lost_chips + lost_lines)
+    chips, lost_chips = _wrap_chips(box.chips, size, room, height)
+    height -= sum(_measure_chip_height(row, size) for row in chips)
+    lines, lost_lines = _wrap_lines(box.lines, size, room, height)
+    stacked = _Layout(chips, lines, 0, True, lost_chips + lost_lines)
+    return stacked if stacked.lost < beside.lost else beside
+
+
+def _wrap_lines(
+    lines: Sequence[Line], size: int, room: float, height: float
+) -> tuple[list[Line], int]:
+    """Return the last lines that fit, and the number of those that are left out or broken."""
+    most = int(height // (size * LINE_SPACING))
     rows: list[Line] = []
-    for cells in lines:
-        text = plain_text(cells)
-        at = max(text.find(" → ", 4), text.rfind(" | ")) if measure(cells, size) > room else -1
-        halves = [slice_line(cells, 0, at), line("    ", *slice_line(cells, at, len(text)))]
-        for part in halves if at > 0 else [cells]:
-            rows += [row.cells for row in abridge(part, size, 2, room)]
-    return rows
+    lost = 0
+    for number in reversed(range(len(lines))):
+        wrapped = [row.cells for row in abridge(lines[number], size, 2, round(room))]
+        if len(rows) + len(wrapped) > most:
+            ellipsis = [line(("… ", "dim"), *rows[0])] if rows else []
+            rows[:1] = [shorten(cells, size, room) for cells in ellipsis]
+            return rows, lost + 2 * (number + 1)  # worse than a line that is only broken
+        lost += len(wrapped) - 1
+        rows[:0] = wrapped
+    return rows, lost
 
 
-@dataclass
-class _Entry:
-    """A request, an output or a fault. `n` is the last step that changed it."""
-
-    pids: list[Pid]
-    text: str
-    tag: str
-    n: int
-    side: str = ""
-    reply: str = ""
-
-
-def _describe_state(run: Snapshot) -> list[Line]:
-    """Return the fields that the step shows or checks, for the nodes that are up."""
-    views = (node_view(pid, None, run.state) for pid in run.state.world.rules.pids if run.fields)
-    facts = (
-        (view.pid, f"{row.name} {spell_none(row.now)}")
-        for view in views
-        for row in (run.track.diagram.wording.choose_rows(view, run.fields) if view.up else ())
-    )
-    lines = [
-        line((f"{node_list(pids.split(','))}: ", "dim"), fact)
-        for pids, fact in group_by_fact(facts)
-    ]
-    if len(lines) > MAX_STATE_ROWS + 1:
-        lines[MAX_STATE_ROWS:] = [line(("…", "dim"))]
-    return [*map(run.track.hues.paint, lines)]
+def _wrap_chips(
+    chips: Sequence[Chip], size: int, room: float, height: float
+) -> tuple[list[list[Chip]], int]:
+    """Return the rows of nodes that fit, and the number of nodes that are left out or cut."""
+    rows: list[list[Chip]] = []
+    lost = 0
+    for chip in chips:
+        if _measure_chip(chip, size) > room:
+            chip = chip._replace(cells=shorten(chip.cells, size, room - size))
+            lost += 2
+        if rows and _measure_chips([*rows[-1], chip], size) <= room:
+            rows[-1].append(chip)
+        else:
+            rows.append([chip])
+    while len(rows) > 1 and sum(_measure_chip_height(row, size) for row in rows) > height:
+        lost += 2 * len(rows.pop())
+        rows[-1][-1] = Chip(line(("…", "dim")))
+    is_tall = sum(_measure_chip_height(row, size) for row in rows) > height
+    return rows, lost + is_tall
 
 
-def _collect_entries(run: Snapshot) -> list[_Entry]:
-    """Return a run's requests with their replies, its other outputs and its faults."""
-    entries: list[_Entry] = []
-    for step in run.track.steps[1 : run.state.step - run.track.start.step + 1]:
-        for entry in _list_entries(step, entries):
-            last = entries[-1] if entries else None
-            if last and entry.tag and (last.text, last.tag) == (entry.text, entry.tag):
-                last.pids, last.n = [*dict.fromkeys(last.pids + entry.pids)], entry.n
-            else:
-                entries.append(entry)
-    return entries
+def _measure_chip(chip: Chip, size: int) -> float:
+    return max(measure(chip.cells, size) + size * 0.8, _measure_diameter(size))
 
 
-def _word_entries(run: Snapshot) -> Iterator[Line]:
-    pending = {(r.pid, event_text(r.input)) for r in run.state.requests if r.pending}
-    for entry in _collect_entries(run):
-        new = entry.n > run.before.step
-        who = ", ".join(filter(None, [node_list(entry.pids), entry.side]))
-        waits = not (entry.reply or entry.tag) and (entry.pids[0], entry.text) in pending
-        reply = "pending" if waits else entry.reply
-        cells = line(
-            ("▸ " if new else "", "now"),
-            (f"{who}: " if who else "", "dim"),
-            (entry.text, entry.tag or ("strong" if new else "")),
-            (f" → {reply}" if reply else "", "warn" if waits or reply == WAITED else "good"),
-        )
-        yield run.track.hues.paint(cells)
+def _measure_diameter(size: int) -> float:
+    return size * 1.7
 
 
-def _list_entries(step: Step, earlier: Sequence[_Entry]) -> Iterator[_Entry]:
-    """Yield a step's new entries, and add its replies to the `earlier` ones."""
-    world, record = step.state.world, step.record
-    assert record
-    groups = partition_of(world).sides
-    sides = {pid: f"side {n}" for n, side in enumerate(groups, 1) for pid in side if groups[1:]}
-    if step.action == "cut" and sides:
-        servers = ([pid for pid in side if pid in list_servers(world)] or side for side in groups)
-        named = (f"{sides[side[0]]}: {node_list(side)}" for side in servers)
-        yield _Entry([], "partition", "bad", step.n)
-        yield _Entry([], " | ".join(named), "dim", step.n)
-    elif step.action in ("cut", "heal"):
-        yield _Entry([], record.command, "bad" if step.action == "cut" else "good", step.n)
-    elif record.src and step.action in FAULT_WORDS:
-        yield _Entry([record.src], f"{record.kind} {FAULT_WORDS[step.action]}", "bad", step.n)
-    for pid, event in step.events.items():
-        if event.action == "ask":
-            yield _Entry([pid], event.cause, "", step.n, sides.get(pid, ""))
-        elif event.action in ("crash", "recover", "corrupt"):
-            yield _Entry([pid], event.cause, "warn" if event.action == "recover" else "bad", step.n)
-    for pid, output in record.told:
-        answered = (r for r in step.state.requests if (r.pid, r.reply) == (pid, output))
-        asked = {step.events[pid].cause, *(event_text(request.input) for request in answered)}
-        unanswered = (e for e in earlier if e.text in asked and e.pids == [pid] and not e.reply)
-        entry = next((each for each in unanswered if not each.tag), None)
-        if entry and entry.side and not sides:  # it was not answered during the partition
-            entry.reply = WAITED
-            yield _Entry([pid], entry.text, "", step.n, reply=event_text(output))
-        elif entry:
-            entry.reply, entry.n = event_text(output), step.n
-        elif not isinstance(output, Executed):  # the client reports it
-            yield _Entry([pid], f"→ {event_text(output)}", "good", step.n)
+def _measure_flagged(chips: Sequence[Chip], size: int) -> float:
+    """Return the width of neighbours that share a flag, with the gap after them."""
+    own = sum(_measure_chip(chip, size) + CHIP_GAP for chip in chips)
+    return max(own, measure(line(chips[0].flag), MIN_SIZE) + CHIP_GAP)
+
+
+def _group_by_flag(chips: Sequence[Chip]) -> list[list[Chip]]:
+    return [[*group] for _, group in groupby(chips, lambda chip: chip.flag)]
+
+
+def _measure_chips(chips: Sequence[Chip], size: int) -> float:
+    return sum(_measure_flagged(group, size) for group in _group_by_flag(chips))
+
+
+def _measure_chip_height(chips: Sequence[Chip], size: int) -> float:
+    flag = FLAG_HEIGHT if any(chip.flag for chip in chips) else 0
+    return _measure_diameter(size) + CHIP_GAP + flag
+
+
+def _draw_box(box: SideBox, area: _Area, layout: _Layout, size: int) -> Iterator[Element]:
+    yield Shape("side", trace_box(*area, radius=16), fill=box.fill)
+    chips_height = sum(_measure_chip_height(row, size) for row in layout.chips)
+    lines_height = len(layout.lines) * size * LINE_SPACING
+    below = lines_height if layout.is_stacked else 0
+    y = area.y + (area.height - chips_height - below + CHIP_GAP) / 2
+    for row in layout.chips:
+        yield from _draw_chips(row, area.x + PADDING, y, size)
+        y += _measure_chip_height(row, size)
+    if not layout.is_stacked:
+        y = area.y + (area.height - lines_height) / 2
+    for cells in layout.lines:
+        yield Text(round(area.x + PADDING + layout.indent), round(y + size), size, cells)
+        y += size * LINE_SPACING
+
+
+def _draw_chips(chips: Sequence[Chip], x: float, y: float, size: int) -> Iterator[Element]:
+    diameter = _measure_diameter(size)
+    for group in _group_by_flag(chips):
+        whole = _measure_flagged(group, size) - CHIP_GAP
+        own = sum(_measure_chip(chip, size) + CHIP_GAP for chip in group) - CHIP_GAP
+        left = x + (whole - own) / 2
+        if flag := group[0].flag:
+            yield from _draw_flag(flag, left, own, y + diameter, len(group) > 1)
+        for chip in group:
+            yield from _draw_chip(chip, _Area(left, y, _measure_chip(chip, size), diameter), size)
+            left += _measure_chip(chip, size) + CHIP_GAP
+        x += whole + CHIP_GAP
+
+
+def _draw_chip(chip: Chip, area: _Area, size: int) -> Iterator[Element]:
+    """Draw a node. Its outline is thick if its value is new, and dashed if it is down."""
+    outline = trace_box(*area, radius=round(area.height))
+    if chip.is_down:
+        yield Shape("down", outline, "wire", width=2, dashes="6 6")
+    elif chip.is_changed:
+        yield Shape("node", outline, "ink", "paper", width=4)
+    else:
+        yield Shape("node", outline, "wire", "paper", width=2)
+    if chip.cells:
+        x = area.x + (area.width - measure(chip.cells, size)) / 2
+        baseline = area.y + area.height / 2 + size * 0.35
+        yield Text(round(x), round(baseline), size, chip.cells, centred=True)
+
+
+def _draw_flag(flag: str, x: float, width: float, y: float, is_shared: bool) -> Iterator[Element]:
+    tag = FLAG_TAGS.get(flag, "warn")
+    cells = line((flag, tag))
+    if is_shared:
+        brace = trace_line((x, y - 2), (x, y + 7), (x + width, y + 7), (x + width, y - 2))
+        yield Shape("flag", brace, tag, width=2)
+    left = x + (width - measure(cells, MIN_SIZE)) / 2
+    yield Text(round(left), round(y + FLAG_HEIGHT - 3), MIN_SIZE, cells, centred=True)

@@ -1,0 +1,162 @@
+"""The requests, replies and other outputs that the overview of a comparison shows for a lane."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import takewhile
+from math import inf
+from typing import NamedTuple
+
+from playground.protocol import Output, Pid
+from playground.protocol.consistency.history import Operation, format_value
+from playground.protocol.replies import declared_reply, expects_reply, reply_rule
+from playground.protocol.services import Executed
+from playground.session.requests import ClientRequest, can_be_answered
+from playground.teaching.compare.partition_status import find_stale_reads
+from playground.teaching.slides.lane_standing import LaneStanding
+from playground.teaching.slides.snapshots import Snapshot
+from playground.text.styled_text import Cell, Line, line
+from playground.views.requests import is_refused
+from playground.views.view import event_text, group_by
+
+MAX_OUTPUTS = 5
+"""The most outputs of a node in one line, which is enough to show an order of delivery."""
+
+WAITS = ("waits", "warn")
+
+
+class Answer(NamedTuple):
+    """A request with its outcome, or the outputs of some nodes."""
+
+    pids: Sequence[Pid]
+    cells: Line
+    is_request: bool = True
+    waits: bool = False
+    is_stale: bool = False
+
+
+def list_answers(lane: LaneStanding, asking: bool) -> list[Answer]:
+    """Return what has happened during the present partition, or else in the last busy step."""
+    run = lane.run
+    phase_start = lane.whole.find_phase_start(run.state.step)
+    since = phase_start if lane.is_split else max(phase_start, lane.since)
+    since = min(since, run.state.step)  # a question may have paused the run before it
+    if lane.whole.store:
+        return [*_list_operations(lane, since, asking)]
+    requests = [each for each in run.state.requests if _is_current(each, run, since)]
+    outputs = _list_outputs(run, phase_start, since)
+    return [*(_describe_request(each, run) for each in requests), *outputs]
+
+
+def list_stale_reads(lane: LaneStanding, asking: bool) -> set[Operation]:
+    """Return a store's stale reads. A question may be about those of its own step."""
+    state = lane.run.before if asking else lane.run.state
+    return find_stale_reads(lane.whole.read_history(state.world))
+
+
+def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[Answer]:
+    world = lane.run.state.world
+    history = sorted(lane.whole.read_history(world), key=lambda op: op.invoked)
+    written = {None, *(op.value for op in history)}
+    earlier = set(lane.whole.read_history(lane.run.track.get_state(since).world))
+    # A set of siblings is no value of a register, but it is not out of date.
+    stale = {op for op in list_stale_reads(lane, asking) if op.result in written}
+    pending = {request.pid for request in lane.run.state.requests if _waits(request, lane.run)}
+    latest = {op.process: op for op in history}
+    has_keys = bool(lane.whole.store and lane.whole.store.has_keys)
+    for op in sorted(history, key=lambda op: inf if op.responded is None else op.responded):
+        waits = op.responded is None and op is latest[op.process] and op.process in pending
+        if waits or op not in earlier:
+            outcome = [WAITS] if waits else _describe_result(op, op in stale)
+            cells = line(_describe_call(op, has_keys), " → ", *outcome)
+            yield Answer([str(op.process)], cells, waits=waits, is_stale=op in stale)
+
+
+def _describe_call(op: Operation, has_keys: bool) -> str:
+    if op.f == "read":
+        return f"read {op.key}" if has_keys else "read"
+    value = format_value(op.value)
+    return f"write {op.key}={value}" if has_keys else f"write {value}"
+
+
+def _describe_result(op: Operation, is_stale: bool) -> list[Cell]:
+    if op.responded is None:
+        return [("no reply", "warn")]
+    if op.f == "write":
+        return [("ok", "good")]
+    value = (format_value(op.result), "strong")
+    return [value, (" ✗ stale", "bad")] if is_stale else [value]
+
+
+def _is_current(request: ClientRequest, run: Snapshot, since: int) -> bool:
+    if request.step > since:
+        return True
+    own = request.replies.get(request.pid)
+    if own:
+        return own.step > since and not _is_announced(own.output)
+    return _waits(request, run)
+
+
+def _waits(request: ClientRequest, run: Snapshot) -> bool:
+    """A proposal does not count: all nodes wait for the decision, and a goal says so."""
+    world = run.state.world
+    is_proposal = declared_reply(request.input) == "final"
+    is_open = request.pending and not is_proposal and can_be_answered(request, world)
+    return is_open and not request.crashed and request.pid not in world.down
+
+
+def _is_announced(reply: Output) -> bool:
+    """Return whether a reply is also news at other nodes, as a decision or a delivery is."""
+    rule = reply_rule(reply)
+    return bool(rule and (rule.final or rule.anywhere))
+
+
+def _describe_request(request: ClientRequest, run: Snapshot) -> Answer:
+    asked = event_text(request.input)
+    reply = request.reply
+    if reply is not None and not _is_announced(reply):
+        outcome = (event_text(reply), "bad" if is_refused(reply) else "good")
+        return Answer([request.pid], line(asked, " → ", outcome))
+    if _waits(request, run):
+        return Answer([request.pid], line(asked, " → ", WAITS), waits=True)
+    if request.ignored is not None and expects_reply(request.input):
+        return Answer([request.pid], line(asked, " → ", ("ignored", "warn")))
+    return Answer([request.pid], line(asked))
+
+
+def _list_outputs(run: Snapshot, first: int, since: int) -> Iterator[Answer]:
+    """Yield the nodes' latest outputs after step `first`, other than replies.
+
+    They are compared with each other, so all are shown if one has come `since` then.
+    """
+    replies = {
+        (request.pid, request.reply)
+        for request in run.state.requests
+        if request.reply is not None and not _is_announced(request.reply)
+    }
+    outputs: dict[Pid, list[Output]] = {}
+    for pid, output in _walk_outputs(run, first):
+        if (pid, output) not in replies and not isinstance(output, Executed):
+            outputs.setdefault(pid, []).append(output)
+    told = run.state.told
+    pids = [pid for pid in run.state.world.rules.pids if pid in outputs]
+    if any(told[pid].step > since for pid in pids if pid in told):
+        for text, group in group_by(lambda pid: _join_outputs(outputs[pid]), pids).items():
+            yield Answer(group, line((text, "strong")), is_request=False)
+
+
+def _walk_outputs(run: Snapshot, first: int) -> Iterator[tuple[Pid, Output]]:
+    start = run.track.start.step
+    for step in run.track.steps[first - start + 1 : run.state.step - start + 1]:
+        for pid, output in step.record.told if step.record else ():
+            if event_text(output) in step.events[pid].outputs:  # a crash may have taken it back
+                yield pid, output
+
+
+def _join_outputs(outputs: Sequence[Output]) -> str:
+    """Join the last outputs that are of one kind: "Delivered two, one"."""
+    kind = type(outputs[-1])
+    alike = [*takewhile(lambda output: type(output) is kind, reversed(outputs))]
+    labels = [event_text(output).removeprefix(kind.__name__).strip() for output in alike[::-1]]
+    shown = ["…", *labels[-MAX_OUTPUTS:]] if len(labels) > MAX_OUTPUTS else labels
+    return f"{kind.__name__} {', '.join(filter(None, shown))}".strip()

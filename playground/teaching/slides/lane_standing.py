@@ -1,0 +1,117 @@
+"""How the lanes of a comparison stand after a step: what has to be noted while the script plays."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from typing import NamedTuple
+
+from playground.core import World
+from playground.protocol import registers
+from playground.protocol.consistency.history import History
+from playground.session.outlook import STUCK
+from playground.session.session import Session
+from playground.session.verdicts import Status
+from playground.teaching.compare.lanes import LaneSummary
+from playground.session.verdicts import Status
+from playground.teaching.compare.partition_status import read_register_events
+from playground.teaching.slides.lane_store import Store
+from playground.teaching.slides.snapshots import Snapshot, Track
+from playground.views.partitions import partition_of
+
+
+@dataclass
+class LaneRun:
+    """What is found in the whole of a lane's track, which must be complete by then."""
+
+    session: Session
+    track: Track
+
+    @cached_property
+    def worlds(self) -> list[World]:
+        return [self.track.start.world, *(result.state.world for _, result in self.track.moves)]
+
+    @cached_property
+    def has_partition(self) -> bool:
+        return any(partition_of(world).split for world in self.worlds)
+
+    @cached_property
+    def store(self) -> Store | None:
+        history = self.read_history(self.worlds[-1])
+        return Store(self.worlds, history) if history else None
+
+    def read_history(self, world: World) -> History:
+        """Return the reads and writes so far. A protocol that is no store has none."""
+        return registers.history_of(read_register_events(self.session, world) or ())
+
+    def find_phase_start(self, step: int) -> int:
+        """Return the step that formed the sides which hold after `step`."""
+        first = self.track.start.step
+        sides = partition_of(self.worlds[step - first]).sides
+        while step > first and partition_of(self.worlds[step - first - 1]).sides == sides:
+            step -= 1
+        return step
+
+
+class LaneStanding(NamedTuple):
+    """A lane after a step.
+
+    since  the start of the last step in which any lane had a request or an output
+    """
+
+    run: Snapshot
+    whole: LaneRun
+    summary: LaneSummary
+    since: int
+
+    @property
+    def is_split(self) -> bool:
+        return partition_of(self.run.state.world).split
+
+    @property
+    def failures(self) -> dict[str, Status]:
+        """The verdict on each property that is violated or stuck."""
+        violated: dict[str, Status] = dict.fromkeys(self.summary.alarms, "violated")
+        return violated | {goal: word for goal, word in self.summary.goals if word in STUCK}
+
+
+class Standing(NamedTuple):
+    """All lanes after a step, and what the step asks to see of them.
+
+    previous      the standing after the narrated step before
+    fields        the fields that the script has chosen, if any
+    costs         the measures of cost that the step checks or names
+    is_chosen     the step's `figure` names the overview
+    has_own_lanes the step chooses its `lanes`, rather than only naming them in its narration
+    is_mirrored   the step argues that runs are indistinguishable
+    """
+
+    lanes: Sequence[LaneStanding]
+    previous: Standing | None = None
+    fields: Sequence[str] | None = None
+    costs: Sequence[str] = ()
+    is_chosen: bool = False
+    has_own_lanes: bool = False
+    is_mirrored: bool = False
+
+    @property
+    def has_partition(self) -> bool:
+        """Whether a lane has a partition at any time, also later."""
+        return any(lane.whole.has_partition for lane in self.lanes)
+
+    @property
+    def is_about_cap(self) -> bool:
+        return self.has_partition and all(lane.whole.store for lane in self.lanes)
+
+    def walk_back(self) -> Iterator[Standing]:
+        """Yield this standing and the earlier ones."""
+        standing: Standing | None = self
+        while standing:
+            yield standing
+            standing = standing.previous
+
+    def recall_failures(self, index: int) -> dict[str, Status]:
+        """Return those of a lane's failures that it had after the step before, too."""
+        earlier = self.previous.lanes[index].failures.items() if self.previous else ()
+        return dict(pair for pair in self.lanes[index].failures.items() if pair in earlier)

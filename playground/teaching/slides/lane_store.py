@@ -1,0 +1,127 @@
+"""Finds where the servers of a store keep its value, from what they do in a run.
+
+No protocol declares this. A variable is a copy of the store if it behaves like one:
+
+- it holds written values, under their keys if they have any, and only one at a time unless they
+  are a set of siblings under one key, which rules out logs;
+- it does not lose its value while its node is up, which rules out queues and requests;
+- some server has had in it whatever a read returned.
+
+Of such variables, those that the most servers use are kept. Where they disagree, as a tentative
+and a committed value do, the server's value is unknown.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from playground.core import World
+from playground.protocol import Pid, Role
+from playground.protocol.consistency.history import History
+from playground.protocol.roles import variables
+from playground.values import parts_of
+from playground.views.partitions import list_servers
+
+Contents = frozenset[tuple[Hashable, Any]]
+"""Pairs of a key and a value. A register's only key is None."""
+
+
+@dataclass
+class _Evidence:
+    """What one variable has held in a run, and at which servers."""
+
+    holders: set[Pid] = field(default_factory=set)
+    held: set[tuple[Hashable, Any]] = field(default_factory=set)
+    is_refuted: bool = False
+
+
+class Store:
+    """The copies of a store in a run. `worlds` are its states, and `history` its operations.
+
+    A store `has_keys` if the run uses more than one.
+    """
+
+    def __init__(self, worlds: Iterable[World], history: History) -> None:
+        self._written = frozenset((op.key, op.value) for op in history if op.f == "write")
+        self._keys = {key for key, _ in self._written}
+        self.has_keys = len({op.key for op in history}) > 1
+        returned = self._written & {(op.key, op.result) for op in history if op.f == "read"}
+        users = {
+            name: len(evidence.holders)
+            for name, evidence in self._gather_evidence(worlds).items()
+            if evidence.holders and not evidence.is_refuted and returned <= evidence.held
+        }
+        most = max(users.values(), default=0)
+        self._names = {name for name, count in users.items() if count == most}
+
+    def read(self, node: Role) -> Contents | None:
+        """Return what a server stores, or None if that is unknown."""
+        own = (value for name, value, _ in variables(node) if name in self._names)
+        copies = set(map(self._extract, own))
+        return copies.pop() if len(copies) == 1 else None
+
+    def _gather_evidence(self, worlds: Iterable[World]) -> dict[str, _Evidence]:
+        found: dict[str, _Evidence] = defaultdict(_Evidence)
+        nodes: dict[Pid, Role] = {}
+        filled: dict[Pid, set[str]] = defaultdict(set)
+        for world in worlds:
+            for pid in list_servers(world):
+                if pid in world.down:
+                    filled[pid].clear()
+                elif world.nodes[pid] is not nodes.get(pid):
+                    nodes[pid] = world.nodes[pid]
+                    self._observe(pid, nodes[pid], found, filled[pid])
+        return found
+
+    def _observe(
+        self, pid: Pid, node: Role, found: Mapping[str, _Evidence], filled: set[str]
+    ) -> None:
+        """Note what a node's variables hold. Those in `filled` have held a value before."""
+        for name, value, _ in variables(node):
+            evidence = found[name]
+            if evidence.is_refuted:
+                continue
+            contents = self._extract(value)
+            if contents:
+                filled.add(name)
+                evidence.holders.add(pid)
+                evidence.held |= contents
+            elif contents is None or name in filled:
+                evidence.is_refuted = True
+
+    def _extract(self, variable: Any) -> Contents | None:
+        """Return the written values in a variable, or None if it has more than a copy could."""
+        contents: set[tuple[Hashable, Any]] = set()
+        for key in self._keys:
+            if key is None:
+                entry = variable
+            elif isinstance(variable, Mapping):
+                entry = variable.get(key)
+            else:
+                continue
+            is_siblings = key is not None and isinstance(entry, frozenset)
+            for version in entry if is_siblings else [entry]:
+                pairs = set(_find_written(key, version, self._written))
+                if len(pairs) > 1:
+                    return None
+                contents |= pairs
+        return frozenset(contents)
+
+
+def _find_written(
+    key: Hashable, value: Any, written: Collection[tuple[Hashable, Any]]
+) -> Iterator[tuple[Hashable, Any]]:
+    """Yield the written values that a value is, or has as parts, as beside a timestamp."""
+    if isinstance(value, bool) or not isinstance(value, Hashable):  # True would equal 1
+        return
+    if (key, value) in written:
+        yield key, value
+    elif (fields := parts_of(value)) is not None:
+        for part in fields.values():
+            yield from _find_written(key, part, written)
+    elif isinstance(value, tuple):
+        for part in value:
+            yield from _find_written(key, part, written)
