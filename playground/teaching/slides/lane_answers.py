@@ -9,20 +9,25 @@ from typing import NamedTuple
 
 from playground.protocol import Output, Pid
 from playground.protocol.consistency.history import Operation, format_value
-from playground.protocol.replies import declared_reply, expects_reply, reply_rule
+from playground.protocol.labels import SEPARATOR
+from playground.protocol.replies import (
+    declared_reply,
+    expects_reply,
+    is_answered_remotely,
+    reply_rule,
+)
 from playground.protocol.services import Executed
 from playground.session.requests import ClientRequest, can_be_answered
 from playground.teaching.compare.partition_status import find_stale_reads
 from playground.teaching.slides.lane_standing import LaneStanding
 from playground.teaching.slides.snapshots import Snapshot
 from playground.text.styled_text import Cell, Line, line
+from playground.views.hues import Hues
 from playground.views.requests import is_refused
 from playground.views.view import event_text, group_by
 
 MAX_OUTPUTS = 5
 """The most outputs of a node in one line, which is enough to show an order of delivery."""
-
-WAITS = ("waits", "warn")
 
 
 class Answer(NamedTuple):
@@ -44,8 +49,8 @@ def list_answers(lane: LaneStanding, asking: bool) -> list[Answer]:
     if lane.whole.store:
         return [*_list_operations(lane, since, asking)]
     requests = [each for each in run.state.requests if _is_current(each, run, since)]
-    outputs = _list_outputs(run, phase_start, since)
-    return [*(_describe_request(each, run) for each in requests), *outputs]
+    outputs = _list_outputs(lane, phase_start, since)
+    return [*(_describe_request(each, lane) for each in requests), *outputs]
 
 
 def list_stale_reads(lane: LaneStanding, asking: bool) -> set[Operation]:
@@ -67,9 +72,14 @@ def _list_operations(lane: LaneStanding, since: int, asking: bool) -> Iterator[A
     for op in sorted(history, key=lambda op: inf if op.responded is None else op.responded):
         waits = op.responded is None and op is latest[op.process] and op.process in pending
         if waits or op not in earlier:
-            outcome = [WAITS] if waits else _describe_result(op, op in stale)
+            outcome = [_describe_wait(lane)] if waits else _describe_result(op, op in stale)
             cells = line(_describe_call(op, has_keys), " → ", *outcome)
             yield Answer([str(op.process)], cells, waits=waits, is_stale=op in stale)
+
+
+def _describe_wait(lane: LaneStanding) -> Cell:
+    """Without a partition or a failure, the reply may simply be on its way."""
+    return ("waits", "warn") if lane.is_split or lane.failures else ("…", "dim")
 
 
 def _describe_call(op: Operation, has_keys: bool) -> str:
@@ -89,6 +99,9 @@ def _describe_result(op: Operation, is_stale: bool) -> list[Cell]:
 
 
 def _is_current(request: ClientRequest, run: Snapshot, since: int) -> bool:
+    rule = reply_rule(request.reply) if request.reply is not None else None
+    if rule and rule.anywhere and not rule.final:  # its deliveries tell of it
+        return False
     if request.step > since:
         return True
     own = request.replies.get(request.pid)
@@ -98,11 +111,12 @@ def _is_current(request: ClientRequest, run: Snapshot, since: int) -> bool:
 
 
 def _waits(request: ClientRequest, run: Snapshot) -> bool:
-    """A proposal does not count: all nodes wait for the decision, and a goal says so."""
+    """Return whether a client waits for a reply. A decision is for all, and a goal tells of it."""
     world = run.state.world
-    is_proposal = declared_reply(request.input) == "final"
-    is_open = request.pending and not is_proposal and can_be_answered(request, world)
-    return is_open and not request.crashed and request.pid not in world.down
+    if declared_reply(request.input) == "final" or is_answered_remotely(request.input):
+        return False
+    is_alive = not request.crashed and request.pid not in world.down
+    return request.pending and is_alive and can_be_answered(request, world)
 
 
 def _is_announced(reply: Output) -> bool:
@@ -111,24 +125,25 @@ def _is_announced(reply: Output) -> bool:
     return bool(rule and (rule.final or rule.anywhere))
 
 
-def _describe_request(request: ClientRequest, run: Snapshot) -> Answer:
+def _describe_request(request: ClientRequest, lane: LaneStanding) -> Answer:
     asked = event_text(request.input)
     reply = request.reply
     if reply is not None and not _is_announced(reply):
         outcome = (event_text(reply), "bad" if is_refused(reply) else "good")
         return Answer([request.pid], line(asked, " → ", outcome))
-    if _waits(request, run):
-        return Answer([request.pid], line(asked, " → ", WAITS), waits=True)
+    if _waits(request, lane.run):
+        return Answer([request.pid], line(asked, " → ", _describe_wait(lane)), waits=True)
     if request.ignored is not None and expects_reply(request.input):
         return Answer([request.pid], line(asked, " → ", ("ignored", "warn")))
     return Answer([request.pid], line(asked))
 
 
-def _list_outputs(run: Snapshot, first: int, since: int) -> Iterator[Answer]:
+def _list_outputs(lane: LaneStanding, first: int, since: int) -> Iterator[Answer]:
     """Yield the nodes' latest outputs after step `first`, other than replies.
 
     They are compared with each other, so all are shown if one has come `since` then.
     """
+    run = lane.run
     replies = {
         (request.pid, request.reply)
         for request in run.state.requests
@@ -139,9 +154,11 @@ def _list_outputs(run: Snapshot, first: int, since: int) -> Iterator[Answer]:
         if (pid, output) not in replies and not isinstance(output, Executed):
             outputs.setdefault(pid, []).append(output)
     told = run.state.told
-    pids = [pid for pid in run.state.world.rules.pids if pid in outputs]
+    ignored = () if lane.summary.alarms else run.state.world.down  # it may share in a violation
+    pids = [pid for pid in run.state.world.rules.pids if pid in outputs and pid not in ignored]
     if any(told[pid].step > since for pid in pids if pid in told):
-        for text, group in group_by(lambda pid: _join_outputs(outputs[pid]), pids).items():
+        texts = {pid: _join_outputs(outputs[pid], run.track.hues) for pid in pids}
+        for text, group in group_by(texts.__getitem__, pids).items():
             yield Answer(group, line((text, "strong")), is_request=False)
 
 
@@ -153,10 +170,21 @@ def _walk_outputs(run: Snapshot, first: int) -> Iterator[tuple[Pid, Output]]:
                 yield pid, output
 
 
-def _join_outputs(outputs: Sequence[Output]) -> str:
-    """Join the last outputs that are of one kind: "Delivered two, one"."""
+def _join_outputs(outputs: Sequence[Output], hues: Hues) -> str:
+    """Return the last output or, where the order matters, the values of the last few of its kind.
+
+    The order matters for the values that the script has introduced: "Delivered two, one".
+    """
     kind = type(outputs[-1])
     alike = [*takewhile(lambda output: type(output) is kind, reversed(outputs))]
-    labels = [event_text(output).removeprefix(kind.__name__).strip() for output in alike[::-1]]
-    shown = ["…", *labels[-MAX_OUTPUTS:]] if len(labels) > MAX_OUTPUTS else labels
-    return f"{kind.__name__} {', '.join(filter(None, shown))}".strip()
+    values = [_find_value(output, hues) for output in reversed(alike)]
+    if not all(values):
+        return event_text(outputs[-1])
+    shown = ["…", *values[-MAX_OUTPUTS:]] if len(values) > MAX_OUTPUTS else values
+    return f"{kind.__name__} {', '.join(shown)}"
+
+
+def _find_value(output: Output, hues: Hues) -> str:
+    """Return the part of an output's label that has a value in it, or ""."""
+    label = event_text(output).removeprefix(type(output).__name__).strip()
+    return SEPARATOR.join(filter(hues.find, label.split(SEPARATOR)))

@@ -8,7 +8,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from playground.catalog.comparison import ComparisonStep
 from playground.catalog.parts import Until
 from playground.catalog.scenario import ScenarioStep
-from playground.session.state import State
 from playground.teaching.compare.lanes import LaneSummary, SideBySide, summarize
 from playground.teaching.slides.frames import (
     Frame,
@@ -93,28 +92,20 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
 def _take_standing(
     runs: Sequence[Snapshot], summaries: Mapping[str, LaneSummary], previous: Standing | None
 ) -> Standing:
-    is_busy = any(map(_has_clients_news, runs))
     lanes = []
     for number, run in enumerate(runs):
         earlier = previous.lanes[number] if previous else None
         if earlier and earlier.run.track is run.track:
-            since = _find_start(run).step if is_busy else earlier.since
-            lanes.append(LaneStanding(run, earlier.whole, summaries[run.name], since))
+            lanes.append(earlier._replace(run=run, summary=summaries[run.name]))
         else:  # the script has begun, or gone back and taken another path
             whole = LaneRun(run.session, run.track)
             lanes.append(LaneStanding(run, whole, summaries[run.name], run.track.start.step))
-    return Standing(lanes, previous)
-
-
-def _has_clients_news(run: Snapshot) -> bool:
-    """Return whether a step has had a request or an output."""
-    before = _find_start(run)
-    return run.state.asks != before.asks or run.state.told != before.told
-
-
-def _find_start(run: Snapshot) -> State:
-    """Return the state before a step, also if its question has divided it."""
-    return run.paused.before if run.paused else run.before
+    if any(lane.has_clients_news for lane in lanes):
+        lanes = [lane._replace(since=lane.start.step) for lane in lanes]
+    checked = [*dict.fromkeys(name for run in runs for name in run.fields)]
+    if previous and not checked and all(run.state is run.before for run in runs):
+        checked = [*previous.checked]
+    return Standing(lanes, previous, checked=checked)
 
 
 def _list_costs(step: ComparisonStep) -> list[str]:

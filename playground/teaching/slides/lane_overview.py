@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from playground.teaching.compare.partition_status import BETWEEN_SIDES
 from playground.teaching.slides.geometry import trace_box, trace_line, trace_zigzag
-from playground.teaching.slides.lane_rows import LEADER, Chip, LaneRow, SideBox
+from playground.teaching.slides.lane_rows import Chip, LaneRow, SideBox
 from playground.teaching.slides.prose import LINE_SPACING, abridge, measure, shorten
 from playground.teaching.slides.slide import (
     MARGIN,
@@ -24,6 +24,7 @@ from playground.teaching.slides.slide import (
     Text,
 )
 from playground.text.styled_text import Line, line, make_visible
+from playground.views.view import group_by
 
 MAX_LANES = 5
 """The most rows on a slide, which leaves each three lines of the smallest text."""
@@ -32,16 +33,17 @@ SIZES = (44, 40, 36, 34, 32, MIN_SIZE)
 
 NAME_SIZE = 36
 
-MIN_NAME_WIDTH, MAX_NAME_WIDTH = 300, 460
+MIN_NAME_WIDTH, MAX_NAME_WIDTH = 300, 500
 
-MAX_ROW_HEIGHT = 260
+NUMBER_WIDTH = 40
+"""Narration may refer to a lane by the number before its name."""
+
+MAX_ROW_HEIGHT = 300
 
 LABEL_HEIGHT, FLAG_HEIGHT = 44, 38
 """The room for the name of a side above its box, and for a flag below its nodes."""
 
 ROW_GAP, WALL_WIDTH, PADDING, CHIP_GAP = 10, 44, 18, 8
-
-FLAG_TAGS = {LEADER: "good", "down": "dim"}
 
 
 class _Area(NamedTuple):
@@ -102,20 +104,22 @@ def _split_name(name: str) -> list[Line]:
 def _measure_names(rows: Sequence[LaneRow]) -> int:
     widths = [measure(cells, NAME_SIZE) for row in rows for cells in _split_name(row.name)]
     widths += [measure(mark, MIN_SIZE) for row in rows for mark in row.marks]
-    return round(min(max(max(widths) + PADDING + 2, MIN_NAME_WIDTH), MAX_NAME_WIDTH))
+    return round(min(max(NUMBER_WIDTH + max(widths) + PADDING + 2, MIN_NAME_WIDTH), MAX_NAME_WIDTH))
 
 
 def _draw_name(row: LaneRow, area: _Area) -> Iterator[Text]:
     name, *rest = _split_name(row.name)
-    width = round(area.width)
+    width = round(area.width) - NUMBER_WIDTH
     rows = abridge(name, NAME_SIZE, 2, width)
     rows += [each for cells in (*rest, *row.marks) for each in abridge(cells, MIN_SIZE, 2, width)]
     while len(rows) > 1 and sum(each.size * 1.2 for each in rows) > area.height + ROW_GAP:
         rows[-2:] = [rows[-2]._replace(cells=line(*rows[-2].cells, (" …", "dim")))]
     y = area.y + (area.height - sum(each.size * 1.2 for each in rows)) / 2
+    number = line((str(row.number), "dim"))
+    yield Text(round(area.x), round(y + NAME_SIZE * 0.95), MIN_SIZE, number)
     for each in rows:
-        cells = shorten(each.cells, each.size, area.width)
-        yield Text(round(area.x), round(y + each.size * 0.95), each.size, cells)
+        cells = shorten(each.cells, each.size, width)
+        yield Text(round(area.x) + NUMBER_WIDTH, round(y + each.size * 0.95), each.size, cells)
         y += each.size * 1.2
 
 
@@ -143,17 +147,14 @@ def _draw_walls(row: LaneRow, areas: Sequence[_Area], has_labels: bool) -> Itera
 def _lay_out_all(placed: Sequence[tuple[SideBox, _Area]], size: int) -> list[_Layout]:
     """Lay out all boxes. Where there is room, the answers of a column begin at the same place."""
     layouts = [_lay_out(box, area, size) for box, area in placed]
-    indents: dict[tuple[float, float], float] = {}
-    for (_, area), layout in zip(placed, layouts, strict=True):
-        column = area.x, area.width
-        indents[column] = max(indents.get(column, 0), layout.indent)
-    aligned = []
-    for (_, area), layout in zip(placed, layouts, strict=True):
-        indent = indents[area.x, area.width]
-        needed = max((measure(cells, size) for cells in layout.lines), default=0)
-        fits = not layout.is_stacked and indent + needed <= area.width - 2 * PADDING
-        aligned.append(layout._replace(indent=indent) if fits else layout)
-    return aligned
+    columns = group_by(lambda n: (placed[n][1].x, placed[n][1].width), range(len(placed)))
+    for (_, width), numbers in columns.items():
+        beside = [n for n in numbers if layouts[n].lines and not layouts[n].is_stacked]
+        indent = max((layouts[n].indent for n in beside), default=0)
+        needed = max((measure(each, size) for n in beside for each in layouts[n].lines), default=0)
+        for n in beside if indent + needed <= width - 2 * PADDING else ():
+            layouts[n] = layouts[n]._replace(indent=indent)
+    return layouts
 
 
 def _lay_out(box: SideBox, area: _Area, size: int) -> _Layout:
@@ -222,7 +223,7 @@ def _measure_diameter(size: int) -> float:
 def _measure_flagged(chips: Sequence[Chip], size: int) -> float:
     """Return the width of neighbours that share a flag, with the gap after them."""
     own = sum(_measure_chip(chip, size) + CHIP_GAP for chip in chips)
-    return max(own, measure(line(chips[0].flag), MIN_SIZE) + CHIP_GAP)
+    return max(own, measure(chips[0].flag, MIN_SIZE) + 2 * CHIP_GAP)
 
 
 def _group_by_flag(chips: Sequence[Chip]) -> list[list[Chip]]:
@@ -283,11 +284,9 @@ def _draw_chip(chip: Chip, area: _Area, size: int) -> Iterator[Element]:
         yield Text(round(x), round(baseline), size, chip.cells, centred=True)
 
 
-def _draw_flag(flag: str, x: float, width: float, y: float, is_shared: bool) -> Iterator[Element]:
-    tag = FLAG_TAGS.get(flag, "warn")
-    cells = line((flag, tag))
+def _draw_flag(flag: Line, x: float, width: float, y: float, is_shared: bool) -> Iterator[Element]:
     if is_shared:
         brace = trace_line((x, y - 2), (x, y + 7), (x + width, y + 7), (x + width, y - 2))
-        yield Shape("flag", brace, tag, width=2)
-    left = x + (width - measure(cells, MIN_SIZE)) / 2
-    yield Text(round(left), round(y + FLAG_HEIGHT - 3), MIN_SIZE, cells, centred=True)
+        yield Shape("flag", brace, "wire", width=2)
+    left = x + (width - measure(flag, MIN_SIZE)) / 2
+    yield Text(round(left), round(y + FLAG_HEIGHT - 3), MIN_SIZE, flag, centred=True)

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
 from playground.protocol import Pid
 from playground.protocol.consistency.history import format_value
+from playground.protocol.labels import SEPARATOR
 from playground.protocol.roles import variables
 from playground.session.state import cost
-from playground.session.verdicts import Status
 from playground.teaching.compare.partition_status import BETWEEN_SIDES
 from playground.teaching.slides.lane_answers import Answer, list_answers, list_stale_reads
 from playground.teaching.slides.lane_standing import LaneStanding, Standing
@@ -25,9 +25,15 @@ from playground.views.view import VERDICT_SYMBOLS, NodeView, group_by, node_view
 MAX_COIN_LETTERS, MAX_COINS = 3, 7
 """The longest value, and the most servers of a lane, for which each server gets a circle."""
 
+MAX_MESSAGE_KINDS = 3
+
 COST_NOUNS = {"total": "message", "delays": "delay"}
 
-LEADER = "leader"
+MAX_FAILURES = 2
+"""Further failures of a lane mostly follow from the first."""
+
+_SELF_EXPLANATORY = re.compile(r"(?!true|false).*[^\W\d]{3}")
+"""A value with a word in it, such as "prepared", needs no name before it."""
 
 Sides = dict[str, tuple[Pid, ...]]
 
@@ -36,7 +42,7 @@ class Chip(NamedTuple):
     """One server's value, or the names of some nodes with what they have in common."""
 
     cells: Line
-    flag: str = ""
+    flag: Line = ()
     is_down: bool = False
     is_changed: bool = False
 
@@ -51,9 +57,14 @@ class SideBox(NamedTuple):
 
 
 class LaneRow(NamedTuple):
+    number: int
     name: str
     marks: Sequence[Line]
     boxes: Sequence[SideBox]
+
+    @property
+    def is_empty(self) -> bool:
+        return not self.marks and not any(box.chips or box.lines for box in self.boxes)
 
 
 def describe_lane(standing: Standing, index: int, asking: bool) -> LaneRow:
@@ -68,7 +79,7 @@ def describe_lane(standing: Standing, index: int, asking: bool) -> LaneRow:
     boxes = [_fill_box(standing, lane, label, pids, answers) for label, pids in groups.items()]
     marks = [*_judge(standing, index, answers, asking), *_describe_network(lane)]
     marks += _describe_cost(lane, () if asking else standing.costs)
-    return LaneRow(lane.run.name, marks, boxes)
+    return LaneRow(index + 1, lane.run.name, marks, boxes)
 
 
 def _align(sides: Sides, first: LaneStanding) -> Sides:
@@ -91,7 +102,7 @@ def _fill_box(
     answers: Sequence[Answer],
 ) -> SideBox:
     # The fields that a script chooses for a node stand for its outputs.
-    described = {pid for pid in pids if standing.fields and _choose_rows(lane, _view(lane, pid))}
+    described = {pid for pid in pids if _choose_rows(lane, pid, standing.fields or ())}
     own = []
     for answer in answers:
         shown = {*pids} if answer.is_request else {*pids} - described
@@ -101,8 +112,8 @@ def _fill_box(
     # In a comparison about a partition, a client's side says more than its name.
     lines = [paint(_word_answer(each, standing.has_partition)) for each in own]
     chips = [chip._replace(cells=paint(chip.cells)) for chip in _list_chips(standing, lane, pids)]
-    if not lines and not standing.has_partition:
-        lines = [*_describe_traffic(lane)]
+    if not (lane.has_clients_news or standing.has_partition):
+        lines += _describe_traffic(lane)
     if any(each.is_stale for each in own):
         return SideBox(label, chips, lines, "alarm")
     is_held_up = standing.has_partition and any(each.waits for each in own)
@@ -119,7 +130,10 @@ def _describe_traffic(lane: LaneStanding) -> Iterator[Line]:
     """Yield the messages of a step in which no client sees anything."""
     earlier = lane.run.before.sent
     counts = {kind: count - earlier.get(kind, 0) for kind, count in lane.run.state.sent.items()}
-    if sent := [f"{count} {kind}" for kind, count in counts.items() if count > 0]:
+    sent = [f"{count} {kind}" for kind, count in counts.items() if count > 0]
+    if len(sent) > MAX_MESSAGE_KINDS:
+        sent = [format_count(sum(counts.values()), "message")]
+    if sent:
         yield line(("sent: ", "dim"), ", ".join(sent))
 
 
@@ -129,7 +143,9 @@ def _describe_traffic(lane: LaneStanding) -> Iterator[Line]:
 def _list_chips(standing: Standing, lane: LaneStanding, pids: Sequence[Pid]) -> Iterator[Chip]:
     servers = [pid for pid in pids if pid in list_servers(lane.run.state.world)]
     if standing.fields or not lane.whole.store:
-        chips = {pid: _describe_fields(lane, _view(lane, pid)) for pid in pids}
+        chips = {
+            pid: _describe_fields(lane, pid, standing.fields or standing.checked) for pid in pids
+        }
     else:
         chips = {pid: _describe_server(lane, _view(lane, pid)) for pid in servers}
         if standing.has_partition and _has_short_values(lane):
@@ -163,11 +179,14 @@ def _has_short_values(lane: LaneStanding) -> bool:
 def _describe_server(lane: LaneStanding, view: NodeView) -> Chip:
     store = lane.whole.store
     assert store and view.node and view.before
+    flag = _find_fault(view) or _find_raised(lane, view)
+    if lane.whole.has_partition:  # it matters on which side the leader is
+        flag = flag or _name_office(view)
     contents = store.read(view.node)
     if not view.up or contents is None:
-        return Chip((), _find_flag(lane, view), not view.up)
+        return Chip((), flag, not view.up)
     cells = line((_word_contents(contents, store.has_keys), "strong"))
-    return Chip(cells, _find_flag(lane, view), is_changed=contents != store.read(view.before))
+    return Chip(cells, flag, is_changed=contents != store.read(view.before))
 
 
 def _word_contents(contents: Contents, has_keys: bool) -> str:
@@ -177,42 +196,54 @@ def _word_contents(contents: Contents, has_keys: bool) -> str:
     return make_visible(" ".join(words)) or "–"
 
 
-def _choose_rows(lane: LaneStanding, view: NodeView) -> list[VariableRow]:
-    """Return the fields of a node that the step shows or checks."""
-    run = lane.run
-    return run.track.diagram.wording.choose_rows(view, run.fields) if run.fields else []
+def _choose_rows(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> list[VariableRow]:
+    return lane.run.track.diagram.wording.choose_rows(_view(lane, pid), names) if names else []
 
 
-def _describe_fields(lane: LaneStanding, view: NodeView) -> Chip:
-    flag = _find_flag(lane, view)
+def _describe_fields(lane: LaneStanding, pid: Pid, names: Sequence[str]) -> Chip:
+    view = _view(lane, pid)
+    flag = _find_fault(view)
     if not view.up:
         return Chip((), flag, is_down=True)
-    chosen = _choose_rows(lane, view)
+    if view.leads and _is_office_news(lane, view):
+        flag = flag or _name_office(view)
+    chosen = _choose_rows(lane, pid, names)
     rows = [row for row in chosen if not row.is_empty]
     if not rows:
         return Chip((), flag)
-    is_word = len(chosen) == 1 and re.search(r"[^\W\d]{3}", rows[0].now)  # it explains itself
-    text = rows[0].now if is_word else " · ".join(f"{row.name}: {row.now}" for row in rows)
-    is_changed = any(row.was is not None for row in rows)
-    # Setting the leader apart would repeat the fields that it shares with the others.
-    return Chip(line(text), "" if flag == LEADER else flag, is_changed=is_changed)
+    if len(chosen) == 1 and _SELF_EXPLANATORY.match(rows[0].now):
+        text = rows[0].now
+    else:
+        text = " · ".join(f"{row.name}: {row.now}" for row in rows)
+    return Chip(line(text), flag, is_changed=any(row.was is not None for row in rows))
 
 
-def _find_flag(lane: LaneStanding, view: NodeView) -> str:
-    """Return a word for a node's condition: a fault, that it leads, or a raised flag.
-
-    A flag is a Boolean variable that the node's status names, or the script checks.
-    """
+def _find_fault(view: NodeView) -> Line:
     if not view.up:
-        return "down"
-    if view.corrupt:
-        return "traitor"
-    if view.leads:
-        return LEADER
-    noted = {*view.status.split(), *lane.run.track.expected}
-    own = variables(view.node) if view.node else ()
-    raised = (name for name, value, _ in own if value is True and name in noted)
-    return next(raised, "").replace("_", " ")
+        return line(("down", "dim"))
+    return line(("traitor", "bad")) if view.corrupt else ()
+
+
+def _find_raised(lane: LaneStanding, view: NodeView) -> Line:
+    """Return a Boolean variable that is true, if the node's status or the script names it."""
+    named = {*view.status.split(), *lane.run.track.expected}
+    for name, value, _ in variables(view.node) if view.node else ():
+        if value is True and name in named:
+            return line((name.replace("_", " "), "warn"))
+    return ()
+
+
+def _name_office(view: NodeView) -> Line:
+    """Return what a node calls itself if it leads: it may be a primary, or hold a lock."""
+    return line((view.status.partition(SEPARATOR)[0].lower(), "good")) if view.leads else ()
+
+
+def _is_office_news(lane: LaneStanding, leader: NodeView) -> bool:
+    """Return whether a node has just begun to lead, or is not the only one."""
+    run = lane.run
+    if leader.pid in run.before.world.nodes and not node_view(leader.pid, None, run.before).leads:
+        return True
+    return sum(_view(lane, pid).leads for pid in run.state.world.rules.pids) > 1
 
 
 # ---- marks
@@ -227,31 +258,33 @@ def _judge(
     """
     lane = standing.lanes[index]
     failures = standing.recall_failures(index) if asking else lane.failures
-    violated = {name: word for name, word in failures.items() if word == "violated"}
-    stuck = {name: word for name, word in failures.items() if word != "violated"}
+    violated = [name for name, word in failures.items() if word == "violated"]
+    stuck = [name for name in failures if name not in violated]
+    has_clients = lane.whole.store or any(answer.is_request for answer in answers)
+    is_about_service = standing.has_partition and has_clients
     if standing.is_about_cap and list_stale_reads(lane, asking):
         yield line(("✗ inconsistent", "bad"))
-    else:
-        yield from _name_failures(lane, violated)
-    has_clients = lane.whole.store or any(answer.is_request for answer in answers)
-    if not (standing.has_partition and has_clients):
-        yield from _name_failures(lane, stuck)
-    elif stuck and any(answer.waits for answer in answers):
+    elif violated:
+        for name in violated[:MAX_FAILURES]:
+            yield line((f"✗ {lane.summary.short_title(name)}", "bad"))
+    elif stuck and not is_about_service:
+        word = failures[stuck[0]]
+        yield line((f"{VERDICT_SYMBOLS[word]} {lane.summary.short_title(stuck[0])}: {word}", "bad"))
+    if stuck and is_about_service and any(answer.waits for answer in answers):
         yield line(("✗ unavailable", "warn"))
-    if not (asking or failures or standing.has_partition):
-        yield from _name_contrasts(standing, lane)
+    if not (asking or failures or is_about_service):
+        yield from _name_contrast(standing, lane)
 
 
-def _name_failures(lane: LaneStanding, failures: Mapping[str, Status]) -> Iterator[Line]:
-    for name, word in failures.items():
-        yield line((f"{VERDICT_SYMBOLS[word]} {lane.summary.short_title(name)}: {word}", "bad"))
-
-
-def _name_contrasts(standing: Standing, lane: LaneStanding) -> Iterator[Line]:
-    failed = {name for other in standing.lanes for name in other.failures}
-    for row in lane.run.verdicts:
-        if row.name in failed and row.word in ("holds", "reached"):
-            yield line((f"✓ {row.caption}", "good"))
+def _name_contrast(standing: Standing, lane: LaneStanding) -> Iterator[Line]:
+    """Yield the first property that another lane violates, if this lane keeps it."""
+    summary = lane.summary
+    goals = dict(summary.goals)
+    for other in standing.lanes:
+        for name in other.summary.alarms[:1]:
+            if name in summary.labels and name not in summary.broken and name not in goals:
+                yield line((f"✓ {summary.short_title(name)}", "good"))
+                return
 
 
 def _describe_network(lane: LaneStanding) -> Iterator[Line]:

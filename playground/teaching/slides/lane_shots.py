@@ -61,6 +61,7 @@ def _has_news(standing: Standing, featured: Sequence[int]) -> bool:
 
 def _shoot_overview(standing: Standing, asking: bool, caption: str = "") -> Iterator[Shot]:
     rows = [describe_lane(standing, n, asking) for n in range(len(standing.lanes))]
+    rows = [row for row in rows if not row.is_empty] or rows
     slides = -(-len(rows) // MAX_LANES)
     for n in range(slides):
         own = rows[n * len(rows) // slides : (n + 1) * len(rows) // slides]

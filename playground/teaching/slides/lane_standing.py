@@ -12,9 +12,9 @@ from playground.protocol import registers
 from playground.protocol.consistency.history import History
 from playground.session.outlook import STUCK
 from playground.session.session import Session
+from playground.session.state import State
 from playground.session.verdicts import Status
 from playground.teaching.compare.lanes import LaneSummary
-from playground.session.verdicts import Status
 from playground.teaching.compare.partition_status import read_register_events
 from playground.teaching.slides.lane_store import Store
 from playground.teaching.slides.snapshots import Snapshot, Track
@@ -70,6 +70,17 @@ class LaneStanding(NamedTuple):
         return partition_of(self.run.state.world).split
 
     @property
+    def has_clients_news(self) -> bool:
+        """Whether the step has had a request or an output."""
+        before, after = self.start, self.run.state
+        return after.asks != before.asks or after.told != before.told
+
+    @property
+    def start(self) -> State:
+        """The state before the step, also if its question has divided it."""
+        return (self.run.paused or self.run).before
+
+    @property
     def failures(self) -> dict[str, Status]:
         """The verdict on each property that is violated or stuck."""
         violated: dict[str, Status] = dict.fromkeys(self.summary.alarms, "violated")
@@ -81,6 +92,7 @@ class Standing(NamedTuple):
 
     previous      the standing after the narrated step before
     fields        the fields that the script has chosen, if any
+    checked       the fields that the step checks in any lane
     costs         the measures of cost that the step checks or names
     is_chosen     the step's `figure` names the overview
     has_own_lanes the step chooses its `lanes`, rather than only naming them in its narration
@@ -90,6 +102,7 @@ class Standing(NamedTuple):
     lanes: Sequence[LaneStanding]
     previous: Standing | None = None
     fields: Sequence[str] | None = None
+    checked: Sequence[str] = ()
     costs: Sequence[str] = ()
     is_chosen: bool = False
     has_own_lanes: bool = False
