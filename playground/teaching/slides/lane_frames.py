@@ -28,6 +28,13 @@ from playground.text.styled_text import line
 MAX_NAMED_LANES = 2
 """Narration that names more lanes than this is about the comparison as a whole."""
 
+_SAMENESS = re.compile(
+    r"indistinguishab|(?:not|n't|never|unable to) (?:\w+ )?distinguish|\btell\b[^.]*\bapart\b"
+    r"|(?:not|n't) tell (?:the difference|which)",
+    re.IGNORECASE,
+)
+"""Words with which a script argues that a node sees the same in two runs."""
+
 
 def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]:
     """Play a comparison up to step `until`. Raises BadInput."""
@@ -67,7 +74,10 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
             for failure in explain_expected(run, lanes.list_expectations(lane))
         ]
         step = lanes.comparison.complete_figure(step)
+        featured = _choose_lanes(step, runs)
+        twins = _find_twins(step, featured, len(runs), standing)
         standing = _take_standing(runs, row.views, standing)._replace(
+            twins=twins,
             fields=fields,
             costs=_list_costs(step),
             is_chosen=step.shows_overview,
@@ -79,7 +89,7 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
             narration,
             step.ask,
             runs,
-            featured=_choose_lanes(step, runs),
+            featured=twins or featured,
             figures=list_figures(step),
             standing=standing,
             unmet=unmet,
@@ -113,6 +123,17 @@ def _list_costs(step: ComparisonStep) -> list[str]:
     checked = {key for table in step.expect.values() for key in table}
     measures = [measure for measure in COST_NOUNS if measure in checked]
     return measures if measures or step.say.strip() or step.ask else ["total"]
+
+
+def _find_twins(
+    step: ComparisonStep, featured: Sequence[int], count: int, previous: Standing | None
+) -> Sequence[int]:
+    """Return the two lanes of a step if it calls them indistinguishable, or the last one did."""
+    is_about_both = count == 2 and step.lanes is None
+    pair = [0, 1] if is_about_both else featured
+    words = " ".join(f"{step.say} {step.ask.why if step.ask else ''}".split())
+    goes_on = previous is not None and {*pair} == {*previous.twins}
+    return pair if len(pair) == 2 and (goes_on or _SAMENESS.search(words)) else ()
 
 
 def _choose_lanes(step: ComparisonStep, runs: Sequence[Snapshot]) -> list[int]:

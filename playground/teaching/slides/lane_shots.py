@@ -5,39 +5,77 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import partial
 
+from playground.catalog.scenario import FigureName
+from playground.teaching.slides import lane_pair
 from playground.teaching.slides.frames import Frame
 from playground.teaching.slides.lane_overview import MAX_LANES, draw_overview
 from playground.teaching.slides.lane_rows import describe_lane
 from playground.teaching.slides.lane_standing import Standing
-from playground.teaching.slides.shots import Shot, shoot
+from playground.teaching.slides.shots import Shot, has_diagram, shoot
 from playground.teaching.slides.snapshots import Snapshot
+from playground.text.styled_text import Line
 
 
 def shoot_lanes(frame: Frame, runs: Sequence[Snapshot], asking: bool) -> list[Shot]:
     """Return the figures of the featured lanes, and then the overview if it adds anything."""
     assert frame.standing
-    lanes = [lane._replace(run=run) for lane, run in zip(frame.standing.lanes, runs, strict=True)]
-    standing = frame.standing._replace(lanes=lanes)
+    standing = frame.standing.show(runs)
     featured = _choose_featured(frame, standing)
-    shots = [shot for n in featured for shot in shoot(runs[n], frame.figures, asking)]
+    shots = _shoot_featured(standing, featured, frame.figures, asking)
     if not shots or standing.is_chosen or (not frame.figures and _has_news(standing, featured)):
         shots += _shoot_overview(standing, asking)
     return shots
 
 
 def shoot_last_lanes(frame: Frame) -> list[Shot]:
-    """Return the figures of a conclusion. Stores differ most in their last partition."""
+    """Return the figures of a conclusion.
+
+    These are the runs that the last step has called indistinguishable, or else the overview.
+    Stores are shown in their last partition, where they differ most.
+    """
     assert frame.standing
     standing = frame.standing
+    if standing.twins and _can_pair(standing, standing.twins):
+        return [_shoot_runs(standing, standing.twins, asking=False)]
     caption = ""
     if standing.is_about_cap:
         split = (each for each in standing.walk_back() if any(n.is_split for n in each.lanes))
         standing = next(split, standing)
         caption = "" if standing is frame.standing else "during the partition"
-    settled = [
-        lane._replace(run=lane.run._replace(before=lane.run.state)) for lane in standing.lanes
-    ]
-    return [*_shoot_overview(standing._replace(lanes=settled), False, caption)]
+    settled = [lane.run._replace(before=lane.run.state, paused=None) for lane in standing.lanes]
+    return [*_shoot_overview(standing.show(settled), False, caption)]
+
+
+def _shoot_featured(
+    standing: Standing, featured: Sequence[int], names: Sequence[FigureName], asking: bool
+) -> list[Shot]:
+    """Return a figure for each lane, or one for both if there are two and they fit."""
+    runs = [standing.lanes[n].run for n in featured]
+    if _can_pair(standing, featured) and [*names] in ([], ["diagram"], ["run"]):
+        if "run" in names or {*featured} == {*standing.twins}:
+            return [_shoot_runs(standing, featured, asking)]
+        if all(map(lane_pair.fits_half, runs)):
+            headings = _write_headings(standing, featured, asking)
+            return [Shot(partial(lane_pair.draw_steps, runs, headings, asking))]
+    return [shot for run in runs for shot in shoot(run, names, asking)]
+
+
+def _can_pair(standing: Standing, featured: Sequence[int]) -> bool:
+    return len(featured) == 2 and all(has_diagram(standing.lanes[n].run) for n in featured)
+
+
+def _shoot_runs(standing: Standing, pair: Sequence[int], asking: bool) -> Shot:
+    """Show two whole runs. A question may be about the node that cannot tell them apart."""
+    runs = [standing.lanes[n].run for n in pair]
+    is_claimed = {*pair} == {*standing.twins} and not asking
+    marked = lane_pair.find_blind_nodes(*runs) if is_claimed else []
+    headings = _write_headings(standing, pair, asking)
+    return Shot(partial(lane_pair.draw_runs, runs, headings, marked))
+
+
+def _write_headings(standing: Standing, pair: Sequence[int], asking: bool) -> list[Line]:
+    rows = (describe_lane(standing, n, asking) for n in pair)
+    return [lane_pair.write_heading(row.number, row.name, row.marks) for row in rows]
 
 
 def _choose_featured(frame: Frame, standing: Standing) -> Sequence[int]:
@@ -47,7 +85,8 @@ def _choose_featured(frame: Frame, standing: Standing) -> Sequence[int]:
     """
     if frame.figures:
         return frame.featured
-    if standing.is_chosen or (standing.has_partition and not standing.has_own_lanes):
+    is_asked_for = standing.has_own_lanes or standing.twins
+    if standing.is_chosen or (standing.has_partition and not is_asked_for):
         return ()
     return frame.featured
 

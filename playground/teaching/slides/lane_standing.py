@@ -90,13 +90,13 @@ class LaneStanding(NamedTuple):
 class Standing(NamedTuple):
     """All lanes after a step, and what the step asks to see of them.
 
-    previous      the standing after the narrated step before
-    fields        the fields that the script has chosen, if any
-    checked       the fields that the step checks in any lane
-    costs         the measures of cost that the step checks or names
-    is_chosen     the step's `figure` names the overview
-    has_own_lanes the step chooses its `lanes`, rather than only naming them in its narration
-    is_mirrored   the step argues that runs are indistinguishable
+    previous       the standing after the narrated step before
+    fields         the fields that the script has chosen, if any
+    checked        the fields that the step checks in any lane
+    costs          the measures of cost that the step checks
+    is_chosen      the step's `figure` names the overview
+    has_own_lanes  the step chooses its `lanes`, rather than only naming them in its narration
+    twins          the two lanes that it is about, if the script has called them indistinguishable
     """
 
     lanes: Sequence[LaneStanding]
@@ -106,7 +106,7 @@ class Standing(NamedTuple):
     costs: Sequence[str] = ()
     is_chosen: bool = False
     has_own_lanes: bool = False
-    is_mirrored: bool = False
+    twins: Sequence[int] = ()
 
     @property
     def has_partition(self) -> bool:
@@ -116,6 +116,11 @@ class Standing(NamedTuple):
     @property
     def is_about_cap(self) -> bool:
         return self.has_partition and all(lane.whole.store for lane in self.lanes)
+
+    def show(self, runs: Sequence[Snapshot]) -> Standing:
+        """Return the standing with other snapshots of the step, such as a question has."""
+        lanes = [lane._replace(run=run) for lane, run in zip(self.lanes, runs, strict=True)]
+        return self._replace(lanes=lanes)
 
     def walk_back(self) -> Iterator[Standing]:
         """Yield this standing and the earlier ones."""
