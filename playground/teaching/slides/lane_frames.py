@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from playground.catalog.comparison import ComparisonStep
 from playground.catalog.parts import Until
 from playground.catalog.scenario import ScenarioStep
-from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.compare.lanes import LaneSummary, SideBySide, summarize
 from playground.teaching.slides.frames import (
     Frame,
     choose_steps,
@@ -20,28 +20,41 @@ from playground.teaching.slides.frames import (
     list_figures,
     narrate,
 )
-from playground.teaching.slides.lane_overview import tabulate_verdicts
+from playground.teaching.slides.lane_rows import COST_NOUNS
+from playground.teaching.slides.lane_standing import LaneRun, LaneStanding, Standing
 from playground.teaching.slides.snapshots import Snapshot
 from playground.text.styled_text import line
 
 MAX_NAMED_LANES = 2
 """Narration that names more lanes than this is about the comparison as a whole."""
 
+_SAMENESS = re.compile(
+    r"indistinguishab|(?:not|n't|never|unable to) (?:\w+ )?distinguish|\btell\b[^.]*\bapart\b"
+    r"|(?:not|n't) tell (?:the difference|which)",
+    re.IGNORECASE,
+)
+"""Words with which a script argues that a node sees the same in two runs."""
+
 
 def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]:
     """Play a comparison up to step `until`. Raises BadInput."""
     recorders = dict(zip(lanes.sessions, follow(lanes), strict=True))
-    steps, hues = lanes.comparison.step, recorders[lanes.lanes[0].name].hues
+    steps = lanes.comparison.step
+    hues = recorders[lanes.lanes[0].name].hues
     shown = choose_steps(steps, lanes.numbering, until)
     last = max(shown, default=0)
     unmet: list[str] = []
+    standing: Standing | None = None
+    fields: Sequence[str] | None = None
     if not shown:
         runs = [recorder.take(ScenarioStep(), {}) for recorder in recorders.values()]
-        yield Frame("", 0, [], None, runs, (), table=tabulate_verdicts(lanes))
+        summaries = {name: summarize(session) for name, session in lanes.sessions.items()}
+        yield Frame("", 0, [], None, runs, (), standing=_take_standing(runs, summaries, None))
     for row in lanes.play(until):
         step = steps[row.number - 1]
         checked = [*row.expectations, *(lanes.end() if row.number == len(steps) else ())]
         unmet += [f"{name}: {text}" for name, e in checked for text in describe_unmet([e])]
+        fields = fields if step.fields is None else step.fields
         for recorder in recorders.values():
             recorder.choose_fields(step.fields)
         if row.number not in shown:
@@ -52,22 +65,75 @@ def record_comparison(lanes: SideBySide, until: Until | None) -> Iterator[Frame]
             for name, summary in row.views.items()
             for why in summary.refused
         ]
-        runs = [
-            r.take(step, step.expect.get(n, {}), row.number == last) for n, r in recorders.items()
-        ]
+        is_last = row.number == last
+        runs = [r.take(step, step.expect.get(name, {}), is_last) for name, r in recorders.items()]
         failures = [
             failure
             for run, lane in zip(runs, lanes.lanes, strict=True)
-            if row.number == last and lanes.over
+            if is_last and lanes.over
             for failure in explain_expected(run, lanes.list_expectations(lane))
         ]
-        featured, table = _choose_lanes(step, runs), tabulate_verdicts(lanes)
-        frame = Frame(
-            lanes.place, row.number, narration, step.ask, runs, featured, table=table, unmet=unmet
+        step = lanes.comparison.complete_figure(step)
+        featured = _choose_lanes(step, runs)
+        twins = _find_twins(step, featured, len(runs), standing)
+        standing = _take_standing(runs, row.views, standing)._replace(
+            twins=twins,
+            fields=fields,
+            costs=_list_costs(step),
+            is_chosen=step.shows_overview,
+            has_own_lanes=step.lanes is not None,
         )
-        notes = collect_notes(steps, shown, row.number)
-        yield frame._replace(figures=list_figures(step), notes=notes, failures=failures)
-        unmet = unmet if row.number == last else []
+        yield Frame(
+            lanes.place,
+            row.number,
+            narration,
+            step.ask,
+            runs,
+            featured=twins or featured,
+            figures=list_figures(step),
+            standing=standing,
+            unmet=unmet,
+            notes=collect_notes(steps, shown, row.number),
+            failures=failures,
+        )
+        unmet = unmet if is_last else []
+
+
+def _take_standing(
+    runs: Sequence[Snapshot], summaries: Mapping[str, LaneSummary], previous: Standing | None
+) -> Standing:
+    lanes = []
+    for number, run in enumerate(runs):
+        earlier = previous.lanes[number] if previous else None
+        if earlier and earlier.run.track is run.track:
+            lanes.append(earlier._replace(run=run, summary=summaries[run.name]))
+        else:  # the script has begun, or gone back and taken another path
+            whole = LaneRun(run.session, run.track)
+            lanes.append(LaneStanding(run, whole, summaries[run.name], run.track.start.step))
+    if any(lane.has_clients_news for lane in lanes):
+        lanes = [lane._replace(since=lane.start.step) for lane in lanes]
+    checked = [*dict.fromkeys(name for run in runs for name in run.fields)]
+    if previous and not checked and all(run.state is run.before for run in runs):
+        checked = [*previous.checked]
+    return Standing(lanes, previous, checked=checked)
+
+
+def _list_costs(step: ComparisonStep) -> list[str]:
+    """Return the measures of cost that a step checks. One without narration counts messages."""
+    checked = {key for table in step.expect.values() for key in table}
+    measures = [measure for measure in COST_NOUNS if measure in checked]
+    return measures if measures or step.say.strip() or step.ask else ["total"]
+
+
+def _find_twins(
+    step: ComparisonStep, featured: Sequence[int], count: int, previous: Standing | None
+) -> Sequence[int]:
+    """Return the two lanes of a step if it calls them indistinguishable, or the last one did."""
+    is_about_both = count == 2 and step.lanes is None
+    pair = [0, 1] if is_about_both else featured
+    words = " ".join(f"{step.say} {step.ask.why if step.ask else ''}".split())
+    goes_on = previous is not None and {*pair} == {*previous.twins}
+    return pair if len(pair) == 2 and (goes_on or _SAMENESS.search(words)) else ()
 
 
 def _choose_lanes(step: ComparisonStep, runs: Sequence[Snapshot]) -> list[int]:
