@@ -95,6 +95,16 @@ def test_users_text_stays_text(tmp_path: Path) -> None:
     assert {name for _, (_, names, _), _ in find(blocks, "Header") for name in names} <= {"compact"}
 
 
+@needs("pandoc")
+def test_symbols_become_formulas_and_scripts_but_greek_prose_stays(tmp_path: Path) -> None:
+    texts = ["n≤5 Ω₁₂ x_β and α_y", "η αρχή"]
+    write_markdown([COVER, make_text_page(*(Paragraph(line(each)) for each in texts))], tmp_path)
+    _, symbols, greek, _ = parse(tmp_path / "slides.md")["blocks"]
+    assert [tex for _, tex in find(symbols, "Math")] == [r"\leq", r"\Omega", r"\beta", r"\alpha"]
+    assert read_text(find(symbols, "Subscript")) == "12" and read_text(symbols) == "n512x_and_y"
+    assert read_text(greek) == "ηαρχή"
+
+
 def test_nothing_is_left_for_quarto_to_expand_or_run(tmp_path: Path) -> None:
     write_markdown(make_hostile_pages(300)[0], tmp_path)
     for name in ("slides.md", "handout.md"):

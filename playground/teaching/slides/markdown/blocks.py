@@ -29,8 +29,8 @@ _UNSAFE_IN_FENCE = re.compile(r"```|\{\{|:::|\\end|^\s*---")
 
 _ALIGNMENT_RULES = {"left": ":{}-", "center": ":{}:", "right": "-{}:"}
 
-# Most decks have answers and alarms. Their signs are replaced by text that TeX knows, so that these
-# slides need no preamble in a lecturer's own deck.
+# Most decks have answers and alarms. As formulas, their signs would make Quarto's slides load
+# MathJax from the web.
 _ANSWER_SIGN = re.compile("^✓")
 _ALARM_SIGN = re.compile(r"^[^\x00-\x7f\w](?= )")
 

@@ -10,6 +10,7 @@ import unicodedata
 from itertools import groupby
 from urllib.parse import quote
 
+from playground.teaching.slides.markdown.symbols import EMPTY_SPAN, replace_symbols
 from playground.teaching.slides.prose import BOLD_TAGS
 from playground.text.blocks import split_tag
 from playground.text.styled_text import Line, make_visible, merge_cells
@@ -17,7 +18,7 @@ from playground.text.styled_text import Line, make_visible, merge_cells
 _MARKUP = re.compile(
     r"""
       [\\`*\[\]<>$@^~\#|{}"]
-    | (?<![^\W_])_ | _(?![^\W_])  # emphasis, except within a word
+    | (?<![a-zA-Z0-9])_ | _(?![a-zA-Z0-9])  # emphasis, except within a word
     | &(?=[\w\#])                 # an entity
     | (?<![^\W_])'                # an opening quote, which could pair across a style's end
     | (?<=-)- | (?<=\.)\.         # these would become a dash and an ellipsis
@@ -40,9 +41,6 @@ _BLOCK_MARK = re.compile(
 _INSIDE_SHORTCODE = re.compile(r"(?<=\{)(?=\{)")
 """Quarto expands `{{< shortcodes >}}` even in code, unless it is cut here."""
 
-_EMPTY_SPAN = "[]{}"
-"""It keeps the backticks of two pieces of code apart."""
-
 
 def clean(text: str) -> str:
     """Make controls visible, and join letters with their accents, which pdflatex needs."""
@@ -52,6 +50,10 @@ def clean(text: str) -> str:
 def escape(text: str) -> str:
     """Escape text that does not begin a line."""
     return _MARKUP.sub(r"\\\g<0>", clean(text))
+
+
+def _render_prose(text: str) -> str:
+    return replace_symbols(escape(text))
 
 
 def render_plain(text: str) -> str:
@@ -81,18 +83,18 @@ def _choose_style(tag: str) -> str:
 
 def _render_cell(text: str, style: str) -> str:
     if not style:
-        return escape(text)
+        return _render_prose(text)
     visible = clean(text)
     core = visible.strip()
     if not core:
         return visible
     before, _, after = visible.partition(core)
-    marked = render_code(core) if style == "code" else f"**{escape(core)}**"
+    marked = render_code(core) if style == "code" else f"**{_render_prose(core)}**"
     return f"{before}{marked}{after}"
 
 
 def render_code(code: str) -> str:
-    return _EMPTY_SPAN.join(map(_quote_code, _INSIDE_SHORTCODE.split(code)))
+    return EMPTY_SPAN.join(map(_quote_code, _INSIDE_SHORTCODE.split(code)))
 
 
 def _quote_code(code: str) -> str:
@@ -104,4 +106,4 @@ def _quote_code(code: str) -> str:
 
 def render_image(description: str, path: str, percent: int) -> str:
     """Render an image, to which something must be added: alone, it gets a caption."""
-    return f"![{render_plain(description)}]({path}){{width={percent}%}}"
+    return f"![{escape(description)}]({path}){{width={percent}%}}"

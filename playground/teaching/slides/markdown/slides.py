@@ -7,6 +7,7 @@ has nothing under it, and its text and notes go to the next slide.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from textwrap import indent
 
 from playground.teaching.slides.alt_text import describe_figure
 from playground.teaching.slides.markdown.blocks import NO_CAPTION, render_alarm, render_blocks
@@ -23,15 +24,6 @@ from playground.teaching.slides.markdown.pictures import Pictures
 from playground.teaching.slides.page import Image, Page
 from playground.text.styled_text import Line
 
-_SETTINGS = """\
-format: revealjs
-width: 1920
-height: 1080
-navigationMode: linear
-aspectratio: 169
-classoption: 10pt"""
-"""`fontsize` would also reach Quarto's reveal.js, and make its text tiny."""
-
 _LATEX = [
     r"\ifdefined\setbeamersize",
     r"  \setbeamersize{text margin left=4mm, text margin right=4mm}",
@@ -46,6 +38,21 @@ _STYLE = f"""\
 .reveal .slides .level2 img {{ display: block; margin: 0 auto; max-width: 100%; }}
 .reveal .slides .compact {{ font-size: {COMPACT_SIZE}px; }}
 </style>"""
+
+_SETTINGS = f"""\
+width: 1920
+height: 1080
+navigationMode: linear
+aspectratio: 169
+classoption: 10pt
+format:
+  revealjs:
+    include-in-header:
+      text: |
+{indent(_STYLE, " " * 8)}"""
+"""`format` is for Quarto, which drops the raw blocks of `header-includes`. `fontsize` in place of
+`classoption` would also reach its reveal.js, and make the text tiny.
+"""
 
 _COMPACT = f" {{.compact shrink={round(100 - 100 * COMPACT_SIZE / TEXT_SIZE)}}}"
 """The attributes that make a slide's text smaller: the class in reveal.js, `shrink` in Beamer."""

@@ -1,19 +1,23 @@
-"""A LaTeX preamble for the symbols in a document.
+"""Symbols such as ≤ and ₁, at which pdflatex stops, and for which xelatex leaves a gap.
 
-pdflatex stops at a symbol such as ≤ or ₁, and xelatex leaves a gap if its font lacks one. The
-Markdown keeps the symbol, which browsers show, and the preamble tells TeX what to print instead:
-the same sign from its mathematics, or else the symbol's name. Other scripts need a font.
+In prose they become formulas, subscripts and superscripts, which every format has, so that a slide
+can move to any deck. For those in code, and those that TeX has no sign for, a preamble tells
+pdflatex what to print. Other scripts need a font.
 """
 
 from __future__ import annotations
 
 import re
 import unicodedata
+from itertools import groupby
 
 from playground.teaching.slides.strokes import read_arms
 
-_SYMBOL = re.compile("[\u0391-\u03c9\u2000-\u2bff\ufe0e\ufe0f\ufffd\U0001f000-\U0001faff]")
-"""Greek letters, the blocks of punctuation and symbols, and emoji."""
+EMPTY_SPAN = "[]{}"
+"""Markdown that shows nothing, and keeps two marks apart."""
+
+_SYMBOL = re.compile("[\u2000-\u2bff\ufe0e\ufe0f\ufffd\U0001f000-\U0001faff]")
+"""The blocks of punctuation and symbols, and emoji."""
 
 _KNOWN_TO_TEX = frozenset("\u2013\u2014\u2018\u2019\u201a\u201c\u201d\u201e\u2039\u203a†‡•…‰€™←↑→↓")
 
@@ -33,6 +37,7 @@ MATH_COMMANDS = {
     "blacktriangle": "▲", "blacktriangledown": "▼▾", "bigstar": "★",
     "ell": "\N{SCRIPT SMALL L}", "mathbb{N}": "\N{DOUBLE-STRUCK CAPITAL N}", "lambda": "λ",
     "Lambda": "Λ", "varsigma": "ς", "Delta": "∆", "mid": "\N{DIVIDES}", "circlearrowright": "↻",
+    "prime": "\N{PRIME}",
 }  # fmt: skip
 """The characters that each command of amssymb stands for. Greek ones mostly follow from names."""
 
@@ -40,47 +45,80 @@ _COMMANDS = {char: name for name, chars in MATH_COMMANDS.items() for char in cha
 
 _GREEK_BY_NAME = "αβγδεζηθικμνξπρστυφχψωΓΔΘΞΠΣΦΨΩ"
 
-_DEFINITION = r"""\newcommand{\playgroundsymbol}[2]{%
-  \ifdefined\Umathcode
-    \catcode"#1=13
-    \AtBeginDocument{\begingroup\lccode`\~="#1 \lowercase{\endgroup\protected\def~}%
-      {\iffontchar\font"#1 \char"#1\relax\else#2\fi}}%
-  \else\DeclareUnicodeCharacter{#1}{#2}\fi}"""
-"""xelatex and lualatex, which have \\Umathcode, print the font's own symbol if there is one. Their
-definitions wait until unicode-math has made its own, which only work in formulas.
-"""
+_GREEK_WORD = re.compile("[\u0386-\u03ce]{2}")
+
+_SCRIPTS = {"<sub>": ("~", r"\textsubscript"), "<super>": ("^", r"\textsuperscript")}
+"""By Unicode's name for a position, its mark in Markdown and its command in TeX."""
 
 
-def declare_symbols(text: str) -> list[str]:
-    """Return the lines of the preamble that a text needs."""
-    symbols = sorted(set(_SYMBOL.findall(text)) - _KNOWN_TO_TEX)
-    lines = [rf"\playgroundsymbol{{{ord(char):04X}}}{{{_spell(char)}}}" for char in symbols]
-    return [*_DEFINITION.splitlines(), *lines] if lines else []
+def replace_symbols(escaped: str) -> str:
+    """Replace the symbols in escaped prose. Greek prose needs a font anyway, and stays."""
+    if escaped.isascii() or _GREEK_WORD.search(escaped):
+        return escaped
+    result = ""
+    follows_formula = False
+    for mark, group in groupby(escaped, _choose_mark):
+        run = "".join(group)
+        if mark == "$":
+            result += f"${' '.join(map(_find_command, run))}$"
+        elif mark:
+            result += f"{mark}{_flatten(run)}{mark}"
+        else:  # before a digit, a dollar sign does not end a formula
+            result += f"{EMPTY_SPAN}{run}" if follows_formula and run[0].isdigit() else run
+        follows_formula = mark == "$"
+    return result
+
+
+def _choose_mark(char: str) -> str:
+    """Return what encloses a character's replacement in Markdown, or "" if it stays."""
+    if _find_command(char):
+        return "$"
+    position = _find_position(char)
+    return _SCRIPTS[position][0] if position else ""
+
+
+def _find_command(char: str) -> str:
+    if char in _GREEK_BY_NAME:
+        letter = unicodedata.name(char).split()[-1]
+        return f"\\{letter.title() if char.isupper() else letter.lower()}"
+    return f"\\{_COMMANDS[char]}" if char in _COMMANDS else ""
+
+
+def _find_position(char: str) -> str:
+    """Return the key in `_SCRIPTS` of a raised or lowered character that TeX lacks, or ""."""
+    position = unicodedata.decomposition(char).partition(" ")[0]
+    is_lacking = char > "\xff" and char not in _KNOWN_TO_TEX
+    return position if position in _SCRIPTS and is_lacking and _flatten(char).isascii() else ""
+
+
+def _flatten(text: str) -> str:
+    return unicodedata.normalize("NFKC", text).replace("\N{MINUS SIGN}", "-")
+
+
+def declare_symbols(document: str) -> list[str]:
+    """Return the lines of the preamble that pdflatex needs for the symbols that remain."""
+    lacking = {char for char in set(document) if _SYMBOL.match(char) or _choose_mark(char)}
+    lines = [
+        rf"  \DeclareUnicodeCharacter{{{ord(char):04X}}}{{{_spell(char)}}}"
+        for char in sorted(lacking - _KNOWN_TO_TEX)
+    ]
+    return [r"\ifPDFTeX", *lines, r"\fi"] if lines else []
 
 
 def _spell(char: str) -> str:
-    """Return TeX that stands for a character."""
-    name = unicodedata.name(char, "symbol").lower()
-    plain = unicodedata.normalize("NFKC", char).replace("\N{MINUS SIGN}", "-")
-    if char in _COMMANDS:
-        return rf"\ensuremath{{\{_COMMANDS[char]}}}"
-    if char == "\N{PRIME}":
-        return r"\textquotesingle{}"  # xelatex would expand \prime to this character, endlessly
-    if char in _GREEK_BY_NAME:
-        letter = name.split()[-1]
-        return rf"\ensuremath{{\{letter.title() if char.isupper() else letter}}}"
-    if plain.isascii():
-        position = unicodedata.decomposition(char).partition(" ")[0]
-        command = {"<sub>": r"\textsubscript", "<super>": r"\textsuperscript"}.get(position, "")
-        return f"{command}{{{plain}}}"
-    if plain != char and plain in _GREEK_BY_NAME:  # such as the sign of the ohm
-        return _spell(plain)
+    """Return TeX that stands for a character: a sign like it, or else its name."""
+    if command := _find_command(char):
+        return rf"\ensuremath{{{command}}}"
+    if position := _find_position(char):
+        return f"{_SCRIPTS[position][1]}{{{_flatten(char)}}}"
+    if _flatten(char).isascii():
+        return _flatten(char)
     if arms := read_arms(char):
         return _spell_box_drawing(set(arms))
     category = unicodedata.category(char)
     if category == "Pd":
         return "-"
-    return "" if category in ("Cf", "Mn") else f"[{name}]"
+    return "" if category in ("Cf", "Mn") else f"[{unicodedata.name(char, 'symbol').lower()}]"
 
 
 def _spell_box_drawing(arms: set[tuple[int, int]]) -> str:
