@@ -97,10 +97,10 @@ def test_users_text_stays_text(tmp_path: Path) -> None:
 
 @needs("pandoc")
 def test_symbols_become_formulas_and_scripts_but_greek_prose_stays(tmp_path: Path) -> None:
-    texts = ["n≤5 Ω₁₂ x_β and α_y", "η αρχή"]
+    texts = ["n≤5 Ω₁₂ x_β and δ_y", "η αρχή"]
     write_markdown([COVER, make_text_page(*(Paragraph(line(each)) for each in texts))], tmp_path)
     _, symbols, greek, _ = parse(tmp_path / "slides.md")["blocks"]
-    assert [tex for _, tex in find(symbols, "Math")] == [r"\leq", r"\Omega", r"\beta", r"\alpha"]
+    assert [tex for _, tex in find(symbols, "Math")] == [r"\leq", r"\Omega", r"\beta", r"\delta"]
     assert read_text(find(symbols, "Subscript")) == "12" and read_text(symbols) == "n512x_and_y"
     assert read_text(greek) == "ηαρχή"
 
