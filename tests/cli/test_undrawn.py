@@ -109,3 +109,9 @@ def test_the_included_files_draw_no_warning():
         assert not check_narration(path)
     for path in courses.files().values():
         assert not check_course(course.parse(path))
+
+
+def test_the_export_names_an_image_that_it_does_not_draw(cli):
+    result = cli("export", "course.toml", "--to", "slides", "-o", "deck")
+    assert result.status == 0
+    assert "course.toml:13: the image gone.png is not drawn" in result.err
