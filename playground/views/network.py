@@ -103,7 +103,7 @@ class _Graph:
 
     def __init__(self, now: Network, then: Network) -> None:
         self._now, self._then = now, then
-        self.arrows, self._old = _merge_arrows(now.arrows), _merge_arrows(then.arrows)
+        self.arrows, self._old = merge_arrows(now.arrows), merge_arrows(then.arrows)
         self.names = [*dict.fromkeys([*now.nodes, *(n for ends in self.arrows for n in ends)])]
         self.pairs = {frozenset(ends) for ends in self.arrows}
 
@@ -131,7 +131,7 @@ class _Graph:
         return arrow.mark or ("dim" if not arrow.text else "now" if new else "")
 
 
-def _merge_arrows(arrows: Sequence[Arrow]) -> dict[tuple[str, str], Arrow]:
+def merge_arrows(arrows: Sequence[Arrow]) -> dict[tuple[str, str], Arrow]:
     """Merge arrows that have the same source and destination."""
     found: dict[tuple[str, str], Arrow] = {}
     for arrow in arrows:

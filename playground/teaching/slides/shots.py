@@ -13,6 +13,7 @@ from playground.teaching.slides.diagram.drawing import Diagram, Focus
 from playground.teaching.slides.run_figure import draw_run
 from playground.teaching.slides.slide import Figure
 from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.slides.stage import draw_stage
 
 MAX_LIFELINES = 12
 """The most nodes in a diagram. A larger run is shown on the stage."""
@@ -35,7 +36,7 @@ def shoot(run: Snapshot, names: Sequence[FigureName], asking: bool) -> Iterator[
         if name == "picture" and run.session.protocol.pictures:
             yield Shot(partial(figures.draw_picture, run, unjudged=asking), run)
         elif name == "stage" or not has_diagram(run):
-            yield Shot(partial(figures.draw_stage, run), run)
+            yield Shot(partial(draw_stage, run), run)
         elif name == "run":
             yield Shot(partial(draw_run, run), run)
         else:

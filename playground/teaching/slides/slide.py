@@ -18,38 +18,6 @@ MIN_SIZE = 30
 """The smallest text that the back of a lecture hall can read."""
 
 
-class GridFont(NamedTuple):
-    """The monospace font at one size, and the cell that each character gets."""
-
-    size: int
-
-    @property
-    def cell_width(self) -> int:
-        return round(self.size * 0.6)
-
-    @property
-    def cell_height(self) -> int:
-        return round(self.size * 1.3)
-
-    @property
-    def columns(self) -> int:
-        """The columns between the margins."""
-        return TEXT_WIDTH // self.cell_width
-
-
-GRID_FONTS = tuple(map(GridFont, (32, 30, 27, 25, 22, 20, 18)))
-"""The sizes of pictures and stages. The last is the smallest that a lecture hall can read."""
-
-
-class Grid(NamedTuple):
-    """Rows of monospace text as the screen would show them, by their top left corner."""
-
-    x: int
-    y: int
-    font: GridFont
-    rows: Sequence[Line]
-
-
 class Text(NamedTuple):
     """A line of proportional text, by the start of its baseline.
 
@@ -84,7 +52,7 @@ class Shape(NamedTuple):
     faded: bool = False
 
 
-Element = Grid | Text | Band | Shape
+Element = Text | Band | Shape
 
 
 class Figure(NamedTuple):

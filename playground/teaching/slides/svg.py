@@ -1,19 +1,16 @@
 """Renders a slide as a self-contained SVG.
 
-Presentation programs support little of CSS, so every style is an attribute. In a grid, each word is
-placed at its own column, so that columns line up whatever monospace font the viewer has.
+Presentation programs support little of CSS, so every style is an attribute.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from html import escape
 
 from playground.teaching.slides.geometry import Circle, Cross, Outline, Polyline, Rectangle
-from playground.teaching.slides.grid import Word, expand_grid
 from playground.teaching.slides.prose import BOLD_TAGS, measure
-from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, Shape, Slide, Text
+from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Shape, Slide, Text
 from playground.text.styled_text import line, make_visible, plain_text
 
 SANS = "Arial, Helvetica, 'Liberation Sans', 'DejaVu Sans Condensed', sans-serif"
@@ -88,8 +85,6 @@ def _render_document(slide: Slide, width: int, height: int, more: str, style: li
                 parts.append(_render_shape(element))
             case Text():
                 parts.append(_render_text(element, width))
-            case Grid():
-                parts += _render_grid(element)
     return "\n".join([*parts, "</g></svg>\n"])
 
 
@@ -147,15 +142,3 @@ def _render_text(text: Text, page_width: int) -> str:
     if latin > 0.7 * length or text.x + length * 1.3 > page_width - MARGIN:
         place += _stretch(length)
     return f'<text {place} xml:space="preserve">{"".join(spans)}</text>'
-
-
-def _render_grid(grid: Grid) -> Iterator[str]:
-    yield f'<g font-family="{MONOSPACE}" font-size="{grid.font.size}">'
-    for piece in expand_grid(grid):
-        yield _render_shape(piece) if isinstance(piece, Shape) else _render_word(piece)
-    yield "</g>"
-
-
-def _render_word(word: Word) -> str:
-    content = escape(word.text, quote=False)
-    return f'<text x="{word.x}" y="{word.y}"{_style(word.tag)}>{content}</text>'

@@ -16,7 +16,7 @@ from playground.teaching.slides.svg import render_figure
 from playground.teaching.slides.verdicts import describe_alarms
 from playground.text.styled_text import line
 
-TITLE_SIZE, PICTURE_SIZE, SPACING = 36, 28, 16
+TITLE_SIZE, SPACING = 36, 16
 
 
 def draw_whole_run(script: Playback | SideBySide) -> str:
@@ -56,8 +56,6 @@ def _add_run(elements: list[Element], run: Snapshot, y: int) -> int:
         tall = measure_height(alarms) + SPACING
         elements += [Band(y, tall, "alarm"), *place_rows(alarms, MARGIN, y + SPACING // 2)]
         y += tall + SPACING
-    if run.session.protocol.pictures:
-        tall = figures.measure_picture(run, PICTURE_SIZE)
-        elements += figures.draw_picture(run, y, y + tall).elements
-        y += tall + SPACING
+    pictures, y = figures.draw_every_picture(run, y)
+    elements += pictures
     return y

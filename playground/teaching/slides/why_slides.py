@@ -6,7 +6,6 @@ from collections.abc import Iterable
 from dataclasses import replace
 from functools import partial
 
-from playground.teaching.slides import figures
 from playground.teaching.slides.compose import NARRATION_WIDTH
 from playground.teaching.slides.diagram.drawing import Focus
 from playground.teaching.slides.diagram.summary import Beat, list_words
@@ -16,6 +15,7 @@ from playground.teaching.slides.prose import shorten, wrap_paragraphs
 from playground.teaching.slides.shots import Shot, has_diagram
 from playground.teaching.slides.slide import MIN_SIZE
 from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.slides.stage import draw_stage
 from playground.text.styled_text import Line, plain_text
 from playground.why import EVENT_STYLE, Explanation
 from playground.why.summary import Point, list_causes, state_failure
@@ -68,7 +68,7 @@ def _shoot(run: Snapshot, found: Explanation, lines: list[Line], cited: frozense
     """Return the run up to its failure on one page, which has the first decisive step if any."""
     old, bare = run.track, run._replace(verdicts=(), outside=())
     if not has_diagram(run):
-        return Shot(partial(figures.draw_stage, run), bare)
+        return Shot(partial(draw_stage, run), bare)
     last = max(min(max(found.step, *cited, 0), run.state.step), old.start.step)
     words = list_words(" ".join(map(plain_text, lines)))
     beat = Beat(last, words, old.beats[run.beat].fields, 1, cited)

@@ -1,7 +1,7 @@
 """Ranks what an explanation has found by what a class learns from it.
 
-First comes the mechanism: a bug, a cycle, or who waits for whom. Then follows what sets it off: lost
-state, the needed faults, or a race. Last comes why the protocol is not to blame.
+First comes the mechanism: a bug, a cycle, or who waits for whom. Then follows what sets it off:
+lost state, the needed faults, or a race. Last comes why the protocol is not to blame.
 """
 
 from __future__ import annotations

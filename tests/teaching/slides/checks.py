@@ -16,9 +16,9 @@ from playground.teaching.slides.compose import compose
 from playground.teaching.slides.deck import Deck, open_script
 from playground.teaching.slides.geometry import Circle, Cross, Polyline
 from playground.teaching.slides.prose import measure
-from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Grid, Shape, Slide, Text
+from playground.teaching.slides.slide import HEIGHT, MARGIN, WIDTH, Band, Shape, Slide, Text
 from playground.teaching.slides.svg import render
-from playground.text.styled_text import line_width, plain_text
+from playground.text.styled_text import plain_text
 
 BARE = """from playground.protocol import Model, Role
 class Node(Role): pass
@@ -74,9 +74,7 @@ def read_figure(slide: Slide, faded: bool = True) -> str:
     """Return the rows of the figure. Without `faded`, leave out the labels of earlier steps."""
     rows = []
     for e in slide.figure.elements:
-        if isinstance(e, Grid):
-            rows += e.rows
-        elif isinstance(e, Text) and (faded or not e.faded):
+        if isinstance(e, Text) and (faded or not e.faded):
             rows.append(e.cells)
     return "\n".join(map(plain_text, rows))
 
@@ -102,13 +100,10 @@ def is_legible(slide: Slide) -> bool:
 
 
 def list_boxes(slide: Slide) -> Iterator[tuple[float, float, float, float]]:
-    """Yield the left, top, right and bottom of each text and grid."""
+    """Yield the left, top, right and bottom of each text."""
     for e in slide.elements:
         if isinstance(e, Text):
             yield e.x, e.y - 0.9 * e.size, e.x + measure(e.cells, e.size), e.y + 0.22 * e.size
-        elif isinstance(e, Grid) and e.rows:
-            wide = max(map(line_width, e.rows)) * e.font.cell_width
-            yield e.x, e.y, e.x + wide, e.y + len(e.rows) * e.font.cell_height
 
 
 def check_slide(slide: Slide) -> None:

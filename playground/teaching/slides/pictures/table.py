@@ -1,0 +1,194 @@
+"""Draws a picture that is a table."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Sequence
+from itertools import groupby
+from typing import NamedTuple
+
+from playground.protocol.pictures import DOWN, LEADS, Table
+from playground.teaching.slides.pictures.values import ELLIPSIS, paint_value
+from playground.teaching.slides.prose import abridge, measure
+from playground.teaching.slides.slide import MIN_SIZE, TEXT_WIDTH, WIDTH, Figure
+from playground.teaching.slides.tables import TableRow, draw_table, measure_padding, measure_row
+from playground.text.english import format_count
+from playground.text.styled_text import Line, line, make_visible, plain_text
+from playground.views.hues import Hues
+from playground.views.marks import mark_of, text_of
+
+SIZES = (54, 46, 40, 36, 32, MIN_SIZE)
+
+MAX_CELL_WIDTHS = (TEXT_WIDTH * 2 // 3, 600, 400)
+"""The widths at which cells wrap. The next is tried only if a table is too wide."""
+
+MAX_CELL_ROWS = 3
+
+
+class Entry(NamedTuple):
+    cells: Line
+    is_new: bool = False
+    is_bad: bool = False
+
+
+Entries = list[list[Entry]]
+"""The heading and the rows of a table."""
+
+GAP = Entry(ELLIPSIS)
+
+
+class Layout(NamedTuple):
+    rows: list[TableRow]
+    widths: list[int]
+    size: int
+
+    @property
+    def height(self) -> int:
+        return sum(measure_row(row, self.size) for row in self.rows)
+
+
+def draw_table_picture(
+    now: Table, then: Table, hues: Hues, pids: Collection[str], top: int, bottom: int
+) -> Figure:
+    """Draw a table, with a frame around each cell that differs from the earlier table."""
+    whole = _drop_empty(_read_entries(now, then, hues), now, pids)
+    entries, columns_left_out = _fit_columns(whole, now.extras)
+    entries, rows_left_out = _fit_rows(entries, bottom - top)
+    layout = _choose_layout(entries, bottom - top)
+    x = (WIDTH - sum(layout.widths)) // 2
+    y = top + (bottom - top - layout.height) // 3
+    elements = draw_table(layout.rows, layout.widths, layout.size, x, y, _list_changed(entries))
+    counts = {"column": columns_left_out, "row": rows_left_out}
+    remarks = [f"without {format_count(n, noun)}" for noun, n in counts.items() if n]
+    return Figure([*elements], remarks)
+
+
+def _read_entries(now: Table, then: Table, hues: Hues) -> Entries:
+    earlier = {_name_row(row): dict(zip(then.head, row, strict=False)) for row in then.rows}
+    entries = [[Entry(line((make_visible(name), "dim"))) for name in now.head]]
+    for row in now.rows:
+        old = earlier.get(_name_row(row), {})
+        name = tuple((text, tag or "title") for text, tag in paint_value(row[0], hues))
+        entries.append([Entry(name)])
+        for heading, value in zip(now.head[1:], row[1:], strict=True):
+            is_new = text_of(old.get(heading, "")) != text_of(value)
+            entries[-1].append(Entry(paint_value(value, hues), is_new, mark_of(value) == "bad"))
+    return entries
+
+
+def _name_row(row: Sequence[object]) -> str:
+    return text_of(row[0]).removesuffix(LEADS).removesuffix(DOWN)
+
+
+def _drop_empty(entries: Entries, table: Table, pids: Collection[str]) -> Entries:
+    """Leave out empty rows and columns, unless their emptiness is the news.
+
+    It is for a node, as in a replica without entries, for a hole between numbered slots, and where
+    the step has just emptied a cell.
+    """
+
+    def is_needed(name: str, own: Iterable[Entry]) -> bool:
+        return name.rpartition(" ")[2] in pids or any(e.cells or e.is_new for e in own)
+
+    body = entries[1:]
+    if not any(entry.cells for row in body for entry in row[1:]):
+        return entries
+    columns = [x for x, name in enumerate(table.head) if is_needed(name, (r[x] for r in body))]
+    slots = [x for x, name in enumerate(table.head) if name.isdecimal() and x < columns[-1]]
+    named = zip(map(_name_row, table.rows), body, strict=True)
+    rows = [entries[0], *(row for name, row in named if is_needed(name, row[1:]))]
+    return [[row[x] for x in sorted({0, *columns, *slots})] for row in rows]
+
+
+def _fit_columns(entries: Entries, extras: Sequence[str]) -> tuple[Entries, int]:
+    """Keep the most important columns that fit. Also return the number of the others."""
+
+    def fits(columns: Entries) -> bool:
+        return (
+            sum(_lay_out(_transpose(columns), MIN_SIZE, MAX_CELL_WIDTHS[-1]).widths) <= TEXT_WIDTH
+        )
+
+    columns = _transpose(entries)
+    optional = [x for x, (head, *_) in enumerate(columns) if plain_text(head.cells) in extras]
+    kept, left_out = _select(columns, fits, optional)
+    return _transpose(kept), left_out
+
+
+def _fit_rows(entries: Entries, height: int) -> tuple[Entries, int]:
+    return _select(entries, lambda rows: _wrap_to_fit(rows, MIN_SIZE).height <= height)
+
+
+def _select(
+    lines: Entries, fits: Callable[[Entries], bool], optional: Collection[int] = ()
+) -> tuple[Entries, int]:
+    """Keep the first row or column, and of the others the bad, the new and the last, in that order.
+
+    Ballots and logs grow at their end, and a result is usually the last column.
+    """
+
+    def rank(index: int) -> tuple[bool, bool, bool, int]:
+        own = lines[index]
+        return any(e.is_bad for e in own), index not in optional, any(e.is_new for e in own), index
+
+    if fits(lines):
+        return lines, 0
+    kept = {0}
+    for index in sorted(range(1, len(lines)), key=rank, reverse=True):
+        if len(kept) > 1 and not fits(_mark_gaps(lines, kept | {index})):
+            break
+        kept.add(index)
+    return _mark_gaps(lines, kept), len(lines) - len(kept)
+
+
+def _mark_gaps(lines: Entries, kept: Collection[int]) -> Entries:
+    """Replace each run of the other rows or columns by one of ellipses."""
+    shown: Entries = []
+    for is_kept, run in groupby(range(len(lines)), kept.__contains__):
+        shown += [lines[index] for index in run] if is_kept else [[GAP] * len(lines[0])]
+    return shown
+
+
+def _transpose(entries: Entries) -> Entries:
+    return [[*column] for column in zip(*entries, strict=True)]
+
+
+def _choose_layout(entries: Entries, height: int) -> Layout:
+    """Return the largest layout in which no cell wraps, or else the smallest."""
+    for size in SIZES[:-1]:
+        layout = _lay_out(entries, size, TEXT_WIDTH)
+        is_unwrapped = all(len(cell) < 2 for row in layout.rows for cell in row)
+        if is_unwrapped and sum(layout.widths) <= TEXT_WIDTH and layout.height + size <= height:
+            return layout
+    return _wrap_to_fit(entries, MIN_SIZE)
+
+
+def _wrap_to_fit(entries: Entries, size: int) -> Layout:
+    for most in MAX_CELL_WIDTHS:
+        layout = _lay_out(entries, size, most)
+        if sum(layout.widths) <= TEXT_WIDTH:
+            break
+    return layout
+
+
+def _lay_out(entries: Entries, size: int, most: int) -> Layout:
+    rows: list[TableRow] = [[_wrap(entry.cells, size, most) for entry in row] for row in entries]
+    widths = []
+    for column in zip(*rows, strict=True):
+        widest = max(measure(cells, size) for cell in column for cells in cell)
+        widths.append(max(round(widest), size) + 2 * measure_padding(size))
+    return Layout(rows, widths, size)
+
+
+def _wrap(cells: Line, size: int, most: int) -> list[Line]:
+    if measure(cells, size) <= most:
+        return [cells]
+    return [row.cells for row in abridge(cells, size, MAX_CELL_ROWS, most)]
+
+
+def _list_changed(entries: Entries) -> set[tuple[int, int]]:
+    """Return the cells to frame. If everything is new, frames would single out nothing."""
+    cells = {
+        (y, x): entry for y, row in enumerate(entries) for x, entry in enumerate(row) if x and y
+    }
+    if all(entry.is_new for entry in cells.values() if entry.cells and entry is not GAP):
+        return set()
+    return {place for place, entry in cells.items() if entry.is_new}

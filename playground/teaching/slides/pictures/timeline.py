@@ -1,0 +1,215 @@
+"""Draws a picture that is a timeline. The ends of bars are in order, but not to scale."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from itertools import groupby
+from math import inf
+from typing import NamedTuple
+
+from playground.protocol.pictures import Bar, Cell, Timeline
+from playground.teaching.slides.geometry import trace_box, trace_line
+from playground.teaching.slides.pictures.values import ELLIPSIS, paint_value
+from playground.teaching.slides.prose import LINE_SPACING, abridge, measure, shorten
+from playground.teaching.slides.slide import (
+    MIN_SIZE,
+    TEXT_WIDTH,
+    WIDTH,
+    Element,
+    Figure,
+    Shape,
+    Text,
+)
+from playground.text.english import format_count
+from playground.text.styled_text import Line, line
+from playground.views.hues import Hues
+from playground.views.marks import add_symbol
+
+MAX_SIZE = 44
+
+MAX_NAME_WIDTH = 300
+
+LABEL_WIDTHS = (1200, 260)
+"""The widths at which labels wrap, at the smallest size. The second is for a crowded timeline."""
+
+MAX_LABEL_ROWS = 3
+
+MIN_ADVANCE = 0.6
+"""The least distance between two ends of bars, in units of the font size, as all lengths here."""
+
+PADDING = 0.4
+AXIS_HEIGHT = 1.6
+
+FILLS = {"bad": "alarm", "warn": "step"}
+
+Place = tuple[int, int]
+"""A lane, and the index of a bar in it."""
+
+
+class Span(NamedTuple):
+    """A bar with its label, or without a `bar` an ellipsis for some."""
+
+    start: float
+    end: float
+    label: Sequence[Line]
+    bar: Bar | None = None
+    is_new: bool = False
+
+
+class Lane(NamedTuple):
+    name: Line
+    spans: list[Span]
+
+
+class Layout(NamedTuple):
+    """Rows of spans that do not overlap, and the position of each of their ends."""
+
+    rows: list[Lane]
+    xs: dict[float, float]
+    row_height: float
+
+    @property
+    def width(self) -> float:
+        return max(self.xs.values())
+
+    @property
+    def height(self) -> float:
+        return len(self.rows) * self.row_height + AXIS_HEIGHT
+
+    def choose_size(self, height: int) -> int:
+        return int(min(MAX_SIZE, TEXT_WIDTH / self.width, height / self.height))
+
+
+def draw_timeline(now: Timeline, then: Timeline, hues: Hues, top: int, bottom: int) -> Figure:
+    """Draw a timeline that has bars. One that has not ended is open at the right."""
+    for room in LABEL_WIDTHS:
+        lanes = _read_lanes(now, then, hues, room)
+        layout = _lay_out(lanes)
+        if layout.choose_size(bottom - top) >= MIN_SIZE:
+            return Figure([*_draw(layout, top, bottom)])
+    kept = _select(lanes, bottom - top)
+    total = sum(len(lane.spans) for lane in lanes)
+    layout = _lay_out(_mark_gaps(lanes, kept))
+    return Figure(
+        [*_draw(layout, top, bottom)], [f"without {format_count(total - len(kept), 'bar')}"]
+    )
+
+
+def _read_lanes(now: Timeline, then: Timeline, hues: Hues, room: int) -> list[Lane]:
+    earlier = dict(then.lanes)
+    lanes = []
+    for name, bars in now.lanes:
+        known = {*earlier.get(name, ())}
+        spans = []
+        for bar in sorted(bars, key=lambda each: each.start):
+            cells = paint_value(Cell(add_symbol(bar.text, bar.mark), bar.mark), hues)
+            label = [row.cells for row in abridge(cells, MIN_SIZE, MAX_LABEL_ROWS, room)]
+            end = inf if bar.end is None else max(bar.end, bar.start + 0.5)
+            spans.append(Span(bar.start, end, label, bar, bar not in known))
+        if spans:
+            lanes.append(Lane(shorten(line((name, "title")), MIN_SIZE, MAX_NAME_WIDTH), spans))
+    return lanes
+
+
+def _select(lanes: Sequence[Lane], height: int) -> set[Place]:
+    """Return as many bars as fit: the marked, the new and the latest, in that order."""
+
+    def rank(place: Place) -> tuple[bool, bool, float, float]:
+        span = lanes[place[0]].spans[place[1]]
+        return bool(span.bar and span.bar.mark in FILLS), span.is_new, span.end, span.start
+
+    places = [(y, n) for y, lane in enumerate(lanes) for n in range(len(lane.spans))]
+    kept: set[Place] = set()
+    for place in sorted(places, key=rank, reverse=True):
+        if kept and _lay_out(_mark_gaps(lanes, kept | {place})).choose_size(height) < MIN_SIZE:
+            break
+        kept.add(place)
+    return kept
+
+
+def _mark_gaps(lanes: Sequence[Lane], kept: Collection[Place]) -> list[Lane]:
+    """Replace each run of the other bars by an ellipsis, and the lanes that have none by one."""
+    shown = []
+    for y in sorted({y for y, _ in kept}):
+        spans = []
+        flagged = (((y, n) in kept, span) for n, span in enumerate(lanes[y].spans))
+        for is_kept, pairs in groupby(flagged, lambda pair: pair[0]):
+            run = [span for _, span in pairs]
+            spans += run if is_kept else [Span(run[0].start, run[0].start + 0.5, [ELLIPSIS])]
+        shown.append(Lane(lanes[y].name, spans))
+    return shown if len(shown) == len(lanes) else [*shown, Lane(ELLIPSIS, [])]
+
+
+def _lay_out(lanes: Sequence[Lane]) -> Layout:
+    """Place each end of a bar right of the one before, and far enough for the bar's label."""
+    spans = [span for lane in lanes for span in lane.spans]
+    ending: dict[float, list[Span]] = {span.start: [] for span in spans}
+    for span in spans:
+        ending.setdefault(span.end, []).append(span)
+    xs: dict[float, float] = {}
+    x = max(measure(lane.name, 1) for lane in lanes)
+    for at in sorted(ending):
+        needed = (xs[span.start] + _measure_label(span) for span in ending[at])
+        x = xs[at] = max([x + MIN_ADVANCE, *needed])
+    row_height = max(len(span.label) for span in spans) * LINE_SPACING + 2 * PADDING
+    return Layout([row for lane in lanes for row in _stack(lane)], xs, row_height)
+
+
+def _measure_label(span: Span) -> float:
+    return max(measure(cells, 1) for cells in span.label) + 2 * PADDING
+
+
+def _stack(lane: Lane) -> list[Lane]:
+    """Give overlapping bars rows of their own."""
+    rows: list[list[Span]] = [[]]
+    for span in lane.spans:
+        free = next((row for row in rows if not row or row[-1].end <= span.start), None)
+        if free is None:
+            rows.append([span])
+        else:
+            free.append(span)
+    return [Lane(lane.name, row) for row in rows]
+
+
+def _draw(layout: Layout, top: int, bottom: int) -> Iterator[Element]:
+    size = max(layout.choose_size(bottom - top), MIN_SIZE)
+    left = (WIDTH - layout.width * size) / 2
+    xs = {at: left + x * size for at, x in layout.xs.items()}
+    first, last = min(xs.values()), max(xs.values())
+    height = layout.row_height * size
+    y = top + (bottom - top - layout.height * size) / 3 + height / 2
+    is_all_new = all(span.is_new for row in layout.rows for span in row.spans if span.bar)
+    for row in layout.rows:
+        yield Text(round(left), round(y + 0.35 * size), size, row.name)
+        yield Shape("lane", trace_line((first, y), (last, y)), "faint", width=2)
+        for span in row.spans:
+            box = xs[span.start], y - height / 2 + size / 5, xs[span.end], y + height / 2 - size / 5
+            yield _draw_bar(span, *box, is_framed=span.is_new and not is_all_new)
+            yield from _draw_label(span.label, xs[span.start], y, size)
+        y += height
+    yield from _draw_axis(first, last, y - height / 2 + size / 4)
+
+
+def _draw_bar(
+    span: Span, left: float, top: float, right: float, bottom: float, is_framed: bool
+) -> Shape:
+    if span.bar is None:
+        return Shape("gap", trace_box(left, top, right - left, bottom - top), fill="paper")
+    corners = (right, top), (left, top), (left, bottom), (right, bottom)
+    outline = trace_line(*corners, closed=span.bar.end is not None)
+    fill = FILLS.get(span.bar.mark, "card")
+    return Shape("bar", outline, "now" if is_framed else "wire", fill, 4 if is_framed else 2)
+
+
+def _draw_label(label: Sequence[Line], x: float, y: float, size: int) -> Iterator[Text]:
+    for n, cells in enumerate(label):
+        baseline = y + size * (0.35 + (n - (len(label) - 1) / 2) * LINE_SPACING)
+        yield Text(round(x + PADDING * size), round(baseline), size, cells)
+
+
+def _draw_axis(left: float, right: float, y: float) -> Iterator[Element]:
+    name = line(("time", "dim"))
+    head = trace_line((right, y), (right - 18, y - 8), (right - 18, y + 8), closed=True)
+    yield Shape("axis", trace_line((left, y), (right - 18, y)), "wire", width=2)
+    yield Shape("axis", head, fill="wire")
+    yield Text(round(right - measure(name, MIN_SIZE)), round(y + MIN_SIZE + 4), MIN_SIZE, name)

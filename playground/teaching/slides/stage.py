@@ -1,0 +1,180 @@
+"""Draws the stage: a card for each node, and the messages in flight.
+
+In a large cluster, nodes with equal cards share one. If there are still too many cards, those that
+the step has changed stay, and a last one counts the other nodes.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from math import ceil
+from typing import NamedTuple
+
+from playground.teaching.slides.geometry import trace_box
+from playground.teaching.slides.prose import LINE_SPACING, measure, shorten
+from playground.teaching.slides.slide import (
+    MIN_SIZE,
+    TEXT_WIDTH,
+    WIDTH,
+    Element,
+    Figure,
+    Shape,
+    Text,
+)
+from playground.teaching.slides.snapshots import Snapshot
+from playground.text.english import format_count, join_words
+from playground.text.styled_text import Line, line
+from playground.values import naturally
+from playground.views.node_rows import VariableRow, fit_value
+from playground.views.view import NodeView, node_view
+
+MAX_COLUMNS = 4
+
+MAX_SEPARATE_NODES = 8
+"""Up to two rows of cards, each node has its own."""
+
+MAX_FIELDS = 3
+MAX_NAMES = 3
+MAX_KINDS = 3
+
+VALUE_COLUMNS = 18
+"""The characters of a value that fit beside a short name on the narrowest card."""
+
+SIZES = (40, 34, MIN_SIZE)
+
+MAX_CARD_WIDTH = 560
+SPACING = 20
+
+EMPTY_VALUES = ("", "-", "{}", "()")
+
+
+class CardRow(NamedTuple):
+    cells: Line
+    is_new: bool = False
+
+
+class Card(NamedTuple):
+    pids: Sequence[str]
+    rows: Sequence[CardRow]
+    fill: str = "card"
+
+
+def draw_stage(run: Snapshot, top: int, bottom: int) -> Figure:
+    """Draw the nodes' state after a step, with a bar beside what has changed."""
+    cards = _make_cards(run)
+    flights = _describe_flights(run)
+    height = bottom - top - (2 * MIN_SIZE + SPACING if flights else SPACING)
+    most = MAX_COLUMNS * max(height // (_measure_card(cards, MIN_SIZE) + SPACING), 1)
+    remarks = []
+    if len(cards) > most:
+        cards, hidden = _keep_changed(cards, most - 1)
+        cards.append(Card([f"… {hidden} more nodes"], (), "paper"))
+        remarks.append(f"without {format_count(hidden, 'node')}")
+    elements = [*_draw_cards(cards, top, height)]
+    if flights:
+        x = round(WIDTH - measure(flights, MIN_SIZE)) // 2
+        elements.append(Text(x, bottom - MIN_SIZE, MIN_SIZE, flights, centred=True))
+    return Figure(elements, remarks)
+
+
+def _make_cards(run: Snapshot) -> list[Card]:
+    pids = run.state.world.rules.pids
+    groups: dict[tuple[str, tuple[CardRow, ...], str], list[str]] = {}
+    for pid in pids:
+        view = node_view(pid, run.before, run.state)
+        own = pid if len(pids) <= MAX_SEPARATE_NODES else view.role
+        groups.setdefault((own, (*_list_rows(view, run),), _choose_fill(view)), []).append(pid)
+    return [Card(names, rows, fill) for (_, rows, fill), names in groups.items()]
+
+
+def _choose_fill(view: NodeView) -> str:
+    if view.corrupt or not view.up:
+        return "alarm"
+    return "leader" if view.leads else "card"
+
+
+def _list_rows(view: NodeView, run: Snapshot) -> Iterator[CardRow]:
+    paint = run.track.hues.paint
+    flags = ["✗ down" if not view.up else "", "☠ traitor" if view.corrupt else "", view.cut]
+    if any(flags):
+        yield CardRow(line((" · ".join(filter(None, flags)), "bad")))
+    yield CardRow(paint(line((view.status or view.role, "dim"))), view.status_changed)
+    if view.decision:
+        yield CardRow(paint(line((f"→ {view.since or view.decision}", view.outcome_tag))))
+    for row in _choose_fields(view, run.track.beats[run.beat].fields):
+        value = "(none)" if row.now in EMPTY_VALUES else fit_value(row, VALUE_COLUMNS)
+        yield CardRow(paint(line((f"{row.name}: ", "dim"), value)), row.was is not None)
+
+
+def _choose_fields(view: NodeView, chosen: Sequence[str] | None) -> list[VariableRow]:
+    """Return the fields that the script has chosen, or else the changed and then the filled."""
+    if chosen is not None:
+        rows = {row.name: row for row in (*view.fields, *view.rows)}
+        return [rows[name] for name in chosen if name in rows][: 2 * MAX_FIELDS]
+    telling = [row for row in view.rows if row.was is not None or row.now not in EMPTY_VALUES]
+    best = sorted(telling, key=lambda row: row.was is None)[:MAX_FIELDS]
+    return [row for row in telling if row in best]
+
+
+def _keep_changed(cards: Sequence[Card], most: int) -> tuple[list[Card], int]:
+    """Return the cards of changed, special and many nodes, and the number of the other nodes."""
+
+    def rank(card: Card) -> tuple[bool, bool, int]:
+        return any(row.is_new for row in card.rows), card.fill != "card", len(card.pids)
+
+    best = sorted(cards, key=rank, reverse=True)
+    hidden = sum(len(card.pids) for card in best[most:])
+    return [card for card in cards if card in best[:most]], hidden
+
+
+def _name_nodes(pids: Sequence[str]) -> str:
+    if len(pids) > MAX_NAMES:
+        return f"{pids[0]} and {len(pids) - 1} others"
+    return ", ".join(pids)
+
+
+def _describe_flights(run: Snapshot) -> Line:
+    """Count the messages in flight by kind, and name a sole sender or receiver."""
+    envelopes = [flight.envelope for flight in run.state.in_flight()]
+    counts = Counter(type(envelope.message) for envelope in envelopes)
+    parts = []
+    for kind, count in counts.most_common(MAX_KINDS):
+        own = [envelope for envelope in envelopes if type(envelope.message) is kind]
+        ends = {"from": naturally({e.src for e in own}), "to": naturally({e.dst for e in own})}
+        sole = [f"{word} {pids[0]}" for word, pids in ends.items() if len(pids) == 1]
+        parts.append(" ".join([f"{count} × {kind.__name__}" if own[1:] else kind.__name__, *sole]))
+    parts += ["others"] if len(counts) > MAX_KINDS else []
+    cells = line(("in flight: ", "dim"), join_words(parts))
+    return shorten(cells, MIN_SIZE, TEXT_WIDTH) if parts else ()
+
+
+def _measure_card(cards: Sequence[Card], size: int) -> int:
+    rows = 1 + max(len(card.rows) for card in cards)
+    return round(rows * size * LINE_SPACING) + SPACING
+
+
+def _draw_cards(cards: Sequence[Card], top: int, height: int) -> Iterator[Element]:
+    rows = ceil(len(cards) / MAX_COLUMNS)
+    columns = ceil(len(cards) / rows)
+    width = min((TEXT_WIDTH + SPACING) // columns - SPACING, MAX_CARD_WIDTH)
+    widest = max(measure(row.cells, 1) for card in cards for row in card.rows)
+    for size in SIZES:
+        pitch = _measure_card(cards, size) + SPACING
+        if rows * pitch <= height and widest * size <= width - 2 * SPACING:
+            break
+    left = (WIDTH - columns * (width + SPACING) + SPACING) // 2
+    first = top + (height - rows * pitch + SPACING) // 2
+    for n, card in enumerate(cards):
+        x = left + n % columns * (width + SPACING)
+        y = first + n // columns * pitch
+        yield Shape("card", trace_box(x, y, width, pitch - SPACING, 12), fill=card.fill)
+        yield from _draw_rows(card, x, y + SPACING // 2, width, size)
+
+
+def _draw_rows(card: Card, x: int, y: int, width: int, size: int) -> Iterator[Element]:
+    for row in (CardRow(line((_name_nodes(card.pids), "title"))), *card.rows):
+        if row.is_new:
+            yield Shape("changed", trace_box(x, y + size / 6, 8, size, 0), fill="now")
+        yield Text(x + SPACING, y + size, size, shorten(row.cells, size, width - 2 * SPACING))
+        y += round(size * LINE_SPACING)
