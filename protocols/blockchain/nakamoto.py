@@ -48,7 +48,7 @@ from playground.protocol.results import each_result
 
 Coin = str  # an unspent transaction output
 MERCHANT = "shop"
-FORK = "\\_"  # in the picture, below the block at which a branch starts
+FORK = "└─"  # in the picture, below the block at which a branch starts
 RECENT = 8  # the number of heights in the picture
 
 

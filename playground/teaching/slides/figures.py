@@ -40,11 +40,15 @@ def list_pictures(run: Snapshot, unjudged: bool = False) -> Drawings:
     return [(replace(now, note="") if unjudged else now, then) for now, then in pictures]
 
 
-def draw_picture(run: Snapshot, top: int, bottom: int, unjudged: bool = False) -> Figure:
-    """Draw the picture that matters most at a step."""
+def choose_picture(run: Snapshot, unjudged: bool = False) -> tuple[Picture, Drawing, Drawing]:
+    """Return the picture that matters most at a step, as it is after and before that."""
     pairs = zip(run.session.protocol.pictures, list_pictures(run, unjudged), strict=True)
     picture, (now, then) = max(pairs, key=lambda pair: _rank(run, *pair[1]))
-    return _draw(run, picture, now, then, top, bottom)
+    return picture, now, then
+
+
+def draw_picture(run: Snapshot, top: int, bottom: int, unjudged: bool = False) -> Figure:
+    return _draw(run, *choose_picture(run, unjudged), top, bottom)
 
 
 def draw_every_picture(run: Snapshot, top: int) -> tuple[list[Element], int]:
@@ -58,15 +62,19 @@ def draw_every_picture(run: Snapshot, top: int) -> tuple[list[Element], int]:
     return elements, top
 
 
+def count_values(drawing: Drawing) -> int:
+    """Return the number of filled cells, of bars, or of arrows and nodes with a state."""
+    return sum(bool(text_of(value)) for value in _list_values(drawing))
+
+
 def _rank(run: Snapshot, now: Drawing, then: Drawing) -> tuple[bool, ...]:
     """Prefer a picture that shows something, that has changed, and that marks a failure.
 
     Before anything has happened, a network sets the scene.
     """
-    values = [*_list_values(now)]
-    is_bad = any(mark_of(value) == "bad" for value in (*values, now.note))
+    is_bad = any(mark_of(value) == "bad" for value in (*_list_values(now), now.note))
     is_scene = isinstance(now, Network) and not run.state.step
-    return is_scene, any(map(text_of, values)), now != then, is_bad
+    return is_scene, count_values(now) > 0, now != then, is_bad
 
 
 def _list_values(drawing: Drawing) -> Iterator[Any]:
@@ -94,7 +102,7 @@ def _draw(
 ) -> Figure:
     body = _draw_body(run, now, then, top + CAPTION_HEIGHT, bottom - _measure_note(run, now))
     texts = [each for each in body.elements if isinstance(each, Text)]
-    caption = make_caption(picture, " ".join(plain_text(each.cells) for each in texts))
+    caption = make_caption(picture, now, " ".join(plain_text(each.cells) for each in texts))
     elements = [_centre(caption, MIN_SIZE, top + MIN_SIZE + 6), *body.elements]
     lowest = max(each.y + each.size for each in texts)
     for n, cells in enumerate(_wrap_note(run, now), 1):

@@ -17,7 +17,7 @@ Places = dict[str, complex]
 MIN_GAP = 44
 """The least room between two nodes, which an arrowhead and a bit of its line need."""
 
-MAX_SPACING = complex(480, 280)
+MAX_SPACING = complex(560, 340)
 """The greatest distance between neighbours in a row and in a column."""
 
 

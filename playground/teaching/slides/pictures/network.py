@@ -76,7 +76,7 @@ def draw_network(now: Network, then: Network, hues: Hues, top: int, bottom: int)
         if offsets is None:
             continue
         places = {name: middle + offset for name, offset in offsets.items()}
-        texts = _label_arrows(arrows, places, node, hues)
+        texts = _label_arrows(arrows, places, node, hues, size)
         if texts is None:
             continue
         elements: list[Element] = []
@@ -153,7 +153,7 @@ def _draw_link(
 
 
 def _label_arrows(
-    arrows: Mapping[Link, Arrow], places: Places, node: complex, hues: Hues
+    arrows: Mapping[Link, Arrow], places: Places, node: complex, hues: Hues, size: int
 ) -> list[Label] | None:
     """Place each label on its arrow, clear of nodes and other labels, or else return None."""
     taken = [(centre, node + complex(HEAD_LENGTH, HEAD_LENGTH)) for centre in places.values()]
@@ -163,7 +163,7 @@ def _label_arrows(
         if not arrow.text or (opposite and opposite.text == arrow.text and link > link[::-1]):
             continue
         cells = paint_value(Cell(add_symbol(arrow.text, arrow.mark), arrow.mark), hues)
-        label = Label([shorten(cells, MIN_SIZE, MAX_LABEL_WIDTH)], MIN_SIZE)
+        label = Label([shorten(cells, size, MAX_LABEL_WIDTH)], size)
         start, end = _find_ends(link, places, node)
         # Of two labels on one line, each stands near its own arrowhead.
         is_shared = opposite and opposite.text not in ("", arrow.text)

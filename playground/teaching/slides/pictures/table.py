@@ -16,7 +16,7 @@ from playground.text.styled_text import Line, line, make_visible, plain_text
 from playground.views.hues import Hues
 from playground.views.marks import mark_of, text_of
 
-SIZES = (54, 46, 40, 36, 32, MIN_SIZE)
+SIZES = (60, 54, 46, 40, 36, 32, MIN_SIZE)
 
 MAX_CELL_WIDTHS = (TEXT_WIDTH * 2 // 3, 600, 400)
 """The widths at which cells wrap. The next is tried only if a table is too wide."""
@@ -55,7 +55,7 @@ def draw_table_picture(
     entries, rows_left_out = _fit_rows(entries, bottom - top)
     layout = _choose_layout(entries, bottom - top)
     x = (WIDTH - sum(layout.widths)) // 2
-    y = top + (bottom - top - layout.height) // 3
+    y = top + (bottom - top - layout.height) * 2 // 5
     elements = draw_table(layout.rows, layout.widths, layout.size, x, y, _list_changed(entries))
     counts = {"column": columns_left_out, "row": rows_left_out}
     remarks = [f"without {format_count(n, noun)}" for noun, n in counts.items() if n]
@@ -120,14 +120,14 @@ def _fit_rows(entries: Entries, height: int) -> tuple[Entries, int]:
 def _select(
     lines: Entries, fits: Callable[[Entries], bool], optional: Collection[int] = ()
 ) -> tuple[Entries, int]:
-    """Keep the first row or column, and of the others the bad, the new and the last, in that order.
+    """Keep the first row or column, and of the others the new, the bad and the last, in that order.
 
     Ballots and logs grow at their end, and a result is usually the last column.
     """
 
     def rank(index: int) -> tuple[bool, bool, bool, int]:
         own = lines[index]
-        return any(e.is_bad for e in own), index not in optional, any(e.is_new for e in own), index
+        return index not in optional, any(e.is_new for e in own), any(e.is_bad for e in own), index
 
     if fits(lines):
         return lines, 0

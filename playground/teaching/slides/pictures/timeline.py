@@ -25,7 +25,10 @@ from playground.text.styled_text import Line, line
 from playground.views.hues import Hues
 from playground.views.marks import add_symbol
 
-MAX_SIZE = 44
+MAX_SIZE = 50
+
+MIN_WIDTH = 1400
+"""The width in pixels to which a short timeline is stretched, so that its order is plain."""
 
 MAX_NAME_WIDTH = 300
 
@@ -39,6 +42,9 @@ MIN_ADVANCE = 0.6
 
 PADDING = 0.4
 AXIS_HEIGHT = 1.6
+
+TIP_LENGTH = 24
+"""In pixels. The tip of an ongoing bar may reach into the margin."""
 
 FILLS = {"bad": "alarm", "warn": "step"}
 
@@ -81,7 +87,7 @@ class Layout(NamedTuple):
 
 
 def draw_timeline(now: Timeline, then: Timeline, hues: Hues, top: int, bottom: int) -> Figure:
-    """Draw a timeline that has bars. One that has not ended is open at the right."""
+    """Draw a timeline that has bars. One that has not ended points to the right."""
     for room in LABEL_WIDTHS:
         lanes = _read_lanes(now, then, hues, room)
         layout = _lay_out(lanes)
@@ -173,11 +179,15 @@ def _stack(lane: Lane) -> list[Lane]:
 
 def _draw(layout: Layout, top: int, bottom: int) -> Iterator[Element]:
     size = max(layout.choose_size(bottom - top), MIN_SIZE)
-    left = (WIDTH - layout.width * size) / 2
-    xs = {at: left + x * size for at, x in layout.xs.items()}
-    first, last = min(xs.values()), max(xs.values())
+    width = max(layout.width * size, MIN_WIDTH)
+    left = (WIDTH - width) / 2
+    origin = min(layout.xs.values())
+    first = left + origin * size
+    last = left + width
+    scale = (last - first) / (layout.width - origin)
+    xs = {at: first + (x - origin) * scale for at, x in layout.xs.items()}
     height = layout.row_height * size
-    y = top + (bottom - top - layout.height * size) / 3 + height / 2
+    y = top + (bottom - top - layout.height * size) * 0.4 + height / 2
     is_all_new = all(span.is_new for row in layout.rows for span in row.spans if span.bar)
     for row in layout.rows:
         yield Text(round(left), round(y + 0.35 * size), size, row.name)
@@ -195,8 +205,10 @@ def _draw_bar(
 ) -> Shape:
     if span.bar is None:
         return Shape("gap", trace_box(left, top, right - left, bottom - top), fill="paper")
-    corners = (right, top), (left, top), (left, bottom), (right, bottom)
-    outline = trace_line(*corners, closed=span.bar.end is not None)
+    corners = [(right, top), (left, top), (left, bottom), (right, bottom)]
+    if span.bar.end is None:
+        corners.append((right + TIP_LENGTH, (top + bottom) / 2))
+    outline = trace_line(*corners, closed=True)
     fill = FILLS.get(span.bar.mark, "card")
     return Shape("bar", outline, "now" if is_framed else "wire", fill, 4 if is_framed else 2)
 
