@@ -66,7 +66,7 @@ class Deck:
         for run, explanation in frames[-1].failures:
             self.pages += make_why_pages(title, run, explanation)
         if script.over and conclusion is not None:
-            self.pages += make_ending(title, frames[-1], conclusion)
+            self.pages += make_ending(title, frames, conclusion)
         self.unmet += [
             f"{title}, step {frame.place}: {text}" for frame in frames for text in frame.unmet
         ]

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.protocol.pictures import Network
 from playground.teaching.slides.figure_page import divide_text, make_figure_page
-from playground.teaching.slides.figures import list_pictures
+from playground.teaching.slides.figures import choose_picture, count_values, list_pictures
 from playground.teaching.slides.frames import Frame
 from playground.teaching.slides.lane_shots import shoot_last_lanes
 from playground.teaching.slides.narration import parse_narration
@@ -15,9 +14,13 @@ from playground.teaching.slides.shots import Shot, shoot
 from playground.teaching.slides.snapshots import Snapshot
 from playground.teaching.slides.text_page import make_text_pages
 
+TELLING_VALUES = range(3, 33)
+"""How many values a picture needs to say something without narration, and not be a wall of text."""
 
-def make_ending(title: str, last: Frame, conclusion: str) -> list[Page]:
+
+def make_ending(title: str, frames: Sequence[Frame], conclusion: str) -> list[Page]:
     """Return the pages after a script's last step."""
+    last = frames[-1]
     run = last.runs[0]
     lines = parse_narration(conclusion)
     text = [Paragraph(run.track.hues.paint(cells, prose=True)) for cells in lines]
@@ -26,7 +29,7 @@ def make_ending(title: str, last: Frame, conclusion: str) -> list[Page]:
     if not run.state.step:
         return make_text_pages(title, "conclusion", text) if text else []
     settled = run._replace(before=run.state, known=run.verdicts)
-    pages = [] if "picture" in last.figures else _show_picture(title, settled)
+    pages = _show_picture(title, settled) if _is_picture_telling(settled, frames) else []
     [whole] = shoot(settled, ["run"], asking=False)
     return [*pages, *_conclude(title, whole, text)]
 
@@ -36,11 +39,19 @@ def _conclude(title: str, shot: Shot, text: Sequence[Paragraph]) -> list[Page]:
     return [make_figure_page(title, place, shot, part) for part in divide_text(text)]
 
 
+def _is_picture_telling(run: Snapshot, frames: Sequence[Frame]) -> bool:
+    """Check whether the run has changed the protocol's picture since a slide last showed it."""
+    if not run.session.protocol.pictures:
+        return False
+    _, final, _ = choose_picture(run)
+    shown = [frame.runs[0].state for frame in frames if "picture" in frame.figures]
+    earlier = list_pictures(run._replace(state=shown[-1] if shown else run.track.start))
+    is_new = all(final != drawing for drawing, _ in earlier)
+    return is_new and count_values(final) in TELLING_VALUES
+
+
 def _show_picture(title: str, run: Snapshot) -> list[Page]:
-    """Show the protocol's picture, if the run has changed it and all of it fits."""
-    pictures = list_pictures(run._replace(before=run.track.start))
-    if not any(now != then or isinstance(now, Network) for now, then in pictures):
-        return []
+    """Show the protocol's picture, if all of it fits."""
     [shot] = shoot(run, ["picture"], asking=False)
     page = make_figure_page(title, "final state", shot, ())
     return [] if page.figure.remarks else [page]

@@ -38,7 +38,7 @@ def make_figure_page(
     fitting = (size for size in NARRATION_SIZES if _measure(text, size) <= USUAL_TEXT_HEIGHT)
     size = next(fitting, MIN_SIZE)
     alarms = describe_alarms(shot.run, unmet)
-    text_height = max(_measure(text, size), USUAL_TEXT_HEIGHT) + 2 * TEXT_PADDING
+    text_height = max(_measure(text, size), USUAL_TEXT_HEIGHT) + 2 * TEXT_PADDING if text else 0
     bottom = HEIGHT - text_height - measure_alarms(alarms)
     name = f"{title} · {shot.run.name}" if shot.run and shot.run.name else title
     figure = shot.draw(HEADING_HEIGHT, bottom)
