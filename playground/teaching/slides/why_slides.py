@@ -24,9 +24,8 @@ MAX_ROWS = 3
 def make_why_pages(title: str, run: Snapshot, found: Explanation) -> list[Page]:
     """Return the page that explains a failure. Its notes have the whole explanation."""
     chosen = _choose_lines(run, found)
-    lines = [cells for cells, _ in chosen]
-    cited = frozenset(step for _, point in chosen for step in point.steps)
-    page = make_figure_page(title, "why", _shoot(run, found, cited), [*map(Paragraph, lines)])
+    shot = _shoot(run, found, [point for _, point in chosen])
+    page = make_figure_page(title, "why", shot, [Paragraph(cells) for cells, _ in chosen])
     return [page._replace(notes=[row.text for row in found.rows(style=EVENT_STYLE)])]
 
 
@@ -60,12 +59,14 @@ def _count_rows(cells: Line) -> int:
     return len(wrap_paragraphs([cells], MIN_SIZE, NARRATION_WIDTH))
 
 
-def _shoot(run: Snapshot, found: Explanation, cited: frozenset[int]) -> Shot:
+def _shoot(run: Snapshot, found: Explanation, points: list[Point]) -> Shot:
     """Return the run up to its failure, with a ring around the first decisive event if any."""
     bare = run._replace(verdicts=(), outside=())
     if not has_diagram(run):
         return Shot(partial(draw_stage, run), bare)
+    cited = frozenset(step for point in points for step in point.steps)
+    late = found.late if any(point.is_race for point in points) else []
     last = min(max(found.step, *cited, 0), run.state.step)
     decisive = next((n for n in found.decisive[:1] if n in cited), None)
-    draw = partial(draw_cited, run, last=last, cited=cited, decisive=decisive, late=found.late)
+    draw = partial(draw_cited, run, last=last, cited=cited, decisive=decisive, late=late)
     return Shot(draw, bare)

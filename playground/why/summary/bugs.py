@@ -12,10 +12,13 @@ from playground.views.view import node_view
 from playground.why.known_bug import Decisive
 from playground.why.phrases import name_nodes
 from playground.why.run import Move
-from playground.why.summary.events import describe_event, name_apart, name_in_full
+from playground.why.summary.events import describe_event, find_subject, name_apart, name_in_full
 from playground.why.summary.point import Point, make_point
 
 SENTENCE_BREAK = re.compile(r"(?<=[\w)\"]{2}\.) (?=[A-Z])")
+
+Difference = tuple[Pid, str]
+"""A node, and what it does differently."""
 
 Effects = dict[tuple[Pid, Event], set[Pid]]
 """What each node sends or outputs, with the receivers. An output has none."""
@@ -35,12 +38,16 @@ def describe_decision(bug: Decisive, move: Move) -> Point:
     event = describe_event(move)
     code = "original" if bug.is_change else "correct"
     differences = _list_differences(*bug.results, code) if bug.results else ()
-    clauses = [f"{event}; {difference}" for difference in differences]
+    subject = find_subject(move)
+    clauses = [
+        f"{event}{' and' if pid == subject else f'; {pid}'} {predicate}"
+        for pid, predicate in differences
+    ]
     clauses.append(f"{event}, where the {code} code acts differently")
     return make_point("The decisive event", clauses, [move.step])
 
 
-def _list_differences(wrong: Transition, right: Transition, code: str) -> Iterator[str]:
+def _list_differences(wrong: Transition, right: Transition, code: str) -> Iterator[Difference]:
     """Yield differences, the most visible first: what is done, left undone, and stored."""
     done = _list_effects(wrong)
     due = _list_effects(right)
@@ -51,13 +58,17 @@ def _list_differences(wrong: Transition, right: Transition, code: str) -> Iterat
         replaced = [other for own, other in missing if own == pid and type(other) is type(event)]
         if replaced and (pid, event) not in due:
             what = name_apart(event, replaced[:1])
-            yield f"{pid} {verb} {what} instead of {name_apart(replaced[0], [event])}"
+            instead = name_apart(replaced[0], [event])
+            if what != instead:  # their labels may hide the difference
+                yield pid, f"{verb} {what} instead of {instead}"
         else:
             what = _name_effect(event, receivers, [other for _, other in due])
-            yield f"{pid} {verb} {what}, unlike the {code} code"
+            yield pid, f"{verb} {what}, unlike the {code} code"
     for (pid, event), receivers in missing.items():
+        if any(own == pid and type(other) is type(event) for own, other in extra):
+            continue
         what = _name_effect(event, receivers, [other for _, other in done])
-        yield f"{pid} fails to {'send' if receivers else 'output'} {what}"
+        yield pid, f"fails to {'send' if receivers else 'output'} {what}"
     yield from _list_changed_rows(wrong, right)
 
 
@@ -67,7 +78,7 @@ def _name_effect(event: Event, receivers: set[Pid], others: list[Event]) -> str:
     return name_in_full(event)
 
 
-def _list_changed_rows(wrong: Transition, right: Transition) -> Iterator[str]:
+def _list_changed_rows(wrong: Transition, right: Transition) -> Iterator[Difference]:
     """Compare the rows of cards, which is how a diagram shows state."""
     for pid, node in wrong.state.world.nodes.items():
         if node == right.state.world.nodes.get(pid):
@@ -75,7 +86,7 @@ def _list_changed_rows(wrong: Transition, right: Transition) -> Iterator[str]:
         for row in node_view(pid, right.state, wrong.state).rows:
             if row.was is not None and row.was != row.now:
                 now, was = ("none" if text == "-" else text for text in (row.now, row.was))
-                yield f"{pid} has “{row.name}: {now}” instead of “{was}”"
+                yield pid, f"then has “{row.name}: {now}” instead of “{was}”"
 
 
 def _list_effects(result: Transition) -> Effects:

@@ -175,4 +175,4 @@ def _describe_race(race: Race, found: Explanation) -> Point:
         f"{message} has not reached {envelope.dst} when {event}",
     ]
     steps = [late.sent, late.arrives, late.lost, race.rival.step]
-    return make_point("A race", clauses, steps)
+    return make_point("A race", clauses, steps)._replace(is_race=True)

@@ -54,6 +54,13 @@ def describe_event(move: Move, others: Collection[Event] = ()) -> str:
     return phrases.describe_move(move)
 
 
+def find_subject(move: Move) -> Pid | None:
+    """Return the node that receives a message or an input, with which the event's clause begins."""
+    if move.delivered:
+        return move.delivered.dst
+    return move.action.pid if isinstance(move.action, Ask) else None
+
+
 def find_victim(fault: Fault) -> Pid | None:
     """Return the node that crashes or loses its disk."""
     action = fault.move.action
