@@ -55,7 +55,8 @@ def _choose_figures(run: Snapshot) -> Sequence[FigureName]:
         is_given = run.state.world.rules.given
         telling = (is_given or isinstance(now, Network) for now, _ in figures.list_pictures(run))
         return ["picture"] if any(telling) else ["diagram"]
-    if any(row.word == "livelock" and row not in run.known for row in run.verdicts):
+    is_still = run.state.step == run.before.step
+    if any(row.word == "livelock" and (is_still or row not in run.known) for row in run.verdicts):
         return ["run"]
     if has_diagram(run) and _count_arrows(run) > MAX_TRACEABLE_ARROWS:
         pictures = figures.list_pictures(run)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import IntEnum
@@ -19,11 +19,18 @@ from playground.teaching.slides.diagram.summary import (
     list_messages,
     list_words,
 )
-from playground.teaching.slides.diagram.wording import Wording, measure_label
+from playground.teaching.slides.diagram.wording import Rows, Wording, measure_label
 from playground.text.styled_text import Line, line, plain_text
 
 FLAT_GAP = 85
 """Between closer lifelines, the caption of a message is one row."""
+
+MAX_DETAILED_BATCHES = 9
+"""The overview of a run with more batches of messages is an outline: it names their kinds, and has
+values only where they count its attempts."""
+
+ATTEMPTS = range(3, 9)
+"""How many attempts, such as ballots or terms, an outline counts."""
 
 Subject = Event | Message | Step
 
@@ -124,6 +131,9 @@ class Captioner:
         changing = {e for e in self._events if self._changes[e] or e.outputs or e.status}
         self.idle = find_idle(self._messages, beat, changing)
         self.rings = find_rings(steps, focus)
+        self._labels = wording.label_messages(self._messages, beat)
+        self._batches = list_batches(self._messages, self._labels)
+        self._is_outline = self._is_overview and len(self._batches) > MAX_DETAILED_BATCHES
 
     def list_captions(self) -> list[Caption]:
         """Return the captions, the most needed first."""
@@ -133,6 +143,8 @@ class Captioner:
             captions += self._caption_cause(event, is_repeat=(event.pid, event.cause) in said)
             captions += self._caption_effect(event)
             said.add((event.pid, event.cause))
+        if self._is_outline:
+            captions = [caption for caption in captions if caption.rank <= Rank.KIND]
         return sorted(captions, key=lambda caption: caption.rank)
 
     def _caption_moments(self) -> Iterator[Caption]:
@@ -163,7 +175,7 @@ class Captioner:
         is_routine = self.idle.issuperset(event.sent) and not self._changes[event]
         if is_repeat or (is_routine and not self._beat.mentions(event.cause.partition(" ")[0])):
             return Rank.REPEAT
-        return Rank.VALUE if self._is_overview else Rank.KIND
+        return Rank.VALUE if self._is_outline else Rank.KIND
 
     def _caption_effect(self, event: Event) -> Iterator[Caption]:
         """Say an output, or else what the node's card does not show."""
@@ -195,21 +207,40 @@ class Captioner:
 
     def _caption_messages(self) -> Iterator[Caption]:
         kinds: set[str] = set()
-        labels: set[tuple[Line, ...]] = set()
-        for batch in _list_batches(self._messages):
+        said: set[Rows] = set()
+        attempts = self._find_attempts() if self._is_outline else ()
+        for batch in self._batches:
             first = batch[0]
-            rank = self._rank_batch(batch, first.kind in kinds, first.label in labels)
+            label = self._labels[first]
+            rank = self._rank_batch(batch, first.kind in kinds, label in said)
             if first not in self.idle:
                 kinds.add(first.kind)
-                labels.add(first.label)
-            yield caption_batch(batch, rank, self._gap)
+                said.add(label)
+            if first in attempts:
+                rank = min(rank, Rank.STORY)
+                label = self._wording.stack(first, first.parts[:1])
+            elif self._is_outline and rank != Rank.ESSENTIAL:
+                label = self._wording.stack(first, ())
+            yield caption_batch(batch, label, rank, self._gap)
+
+    def _find_attempts(self) -> Collection[Message]:
+        """Return the messages with which timers begin one attempt after another, if any do."""
+        by_kind: dict[str, dict[tuple[str, ...], Message]] = defaultdict(dict)
+        for first, *_ in self._batches:
+            if first.source.action and first not in self.idle:
+                by_kind[first.kind].setdefault(first.parts[:1], first)
+        series = ([*each.values()] for each in by_kind.values() if len(each) in ATTEMPTS)
+        retried = (each for each in series if any(m.source.action == "fire" for m in each))
+        return next(retried, ())
 
     def _rank_batch(self, batch: Sequence[Message], has_kind: bool, has_label: bool) -> Rank:
         first = batch[0]
         ended = [message for message in batch if message.end <= self._steps[-1].n]
         is_cited = any(message.end in self._focus.cited for message in ended)
-        if first.origin or first.late or is_cited:
+        if first.is_tampered or first.late or is_cited:
             return Rank.ESSENTIAL
+        if first.origin:
+            return Rank.STORY
         if first in self.idle:
             return Rank.REPEAT
         if any(message.fate == "lost" for message in ended) and not has_label:
@@ -221,30 +252,33 @@ class Captioner:
         return Rank.VALUE if first.source.received else Rank.OPENING
 
 
-def caption_batch(batch: Sequence[Message], rank: Rank, gap: int) -> Caption:
+def caption_batch(batch: Sequence[Message], label: Rows, rank: Rank, gap: int) -> Caption:
     """Return the one caption of equal messages."""
     first = batch[0]
     marks = [line(("late", "now"))] if first.late else []
     marks += [line((first.origin, "bad"))] if first.origin else []
-    rows = [*marks, *first.label]
+    rows = [*marks, *label]
     if gap < FLAT_GAP:
         rows = [tuple(cell for row in rows for cell in (*row, (" ", "")))[:-1]]
     return Caption(rank, "arrows", batch, rows, len(rows) if marks else 1)
 
 
-def _list_batches(messages: Sequence[Message]) -> list[list[Message]]:
+def list_batches(
+    messages: Sequence[Message], labels: Mapping[Message, Rows]
+) -> list[list[Message]]:
     """Group equal messages of one phase, such as a broadcast, or the replies to it.
 
     A message that is forwarded has come more hops, and one that is sent again is of a later wave.
     """
     hops: dict[Message, int] = {}
-    waves: Counter[object] = Counter()
+    senders: dict[object, dict[Event, int]] = defaultdict(dict)
     batches: dict[object, list[Message]] = defaultdict(list)
     for message in sorted(messages, key=lambda message: message.n):
         hops[message] = max(
             (hops.get(cause, 0) + 1 for cause in message.source.received), default=0
         )
-        look = message.label, message.origin, message.late
-        batches[look, hops[message], waves[look, message.link]].append(message)
-        waves[look, message.link] += 1
+        look = labels[message], message.origin, message.late
+        sendings = senders[look, message.link]
+        wave = sendings.setdefault(message.source, len(sendings))
+        batches[look, hops[message], wave].append(message)
     return [*batches.values()]

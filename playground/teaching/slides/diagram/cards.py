@@ -15,12 +15,12 @@ from playground.protocol import Pid
 from playground.protocol.labels import SEPARATOR
 from playground.session.state import State
 from playground.teaching.slides.diagram.record import Event, Step, find_operation
-from playground.teaching.slides.diagram.summary import Focus, Page, list_words
+from playground.teaching.slides.diagram.summary import Focus, Page
 from playground.teaching.slides.diagram.wording import ROW_HEIGHT, SIZE, Wording
 from playground.teaching.slides.geometry import trace_box
 from playground.teaching.slides.prose import measure, shorten
 from playground.teaching.slides.slide import Element, Shape, Text
-from playground.text.styled_text import Line, line, make_visible
+from playground.text.styled_text import Line, line, make_visible, plain_text
 from playground.views.node_rows import VariableRow
 from playground.views.partitions import node_list
 from playground.views.view import NodeView, event_text, node_view
@@ -29,6 +29,15 @@ MAX_ROW_WIDTH, CARD_PADDING = 420, 16
 
 MAX_ROWS, USUAL_ROWS = 5, 2
 """The most rows on a card, and the most fields that are there only because they have changed."""
+
+BLANKS = ("none", "(0,none)", "{}", "()")
+"""Values that say as little as an empty one. The second is the ballot before any other."""
+
+STATUS_RANK = 3
+"""A status matters more than a field with a value, and less than one that the script checks."""
+
+WORD_LIMIT = 14
+"""Rows that the narration does not need are left out, until the cards have this many words."""
 
 NAME_SIZE, MAX_NAME_WIDTH = 34, 230
 
@@ -44,12 +53,19 @@ class Need(IntEnum):
 
 
 class Row(NamedTuple):
-    """A row of a card. `field` is its name and whole value; that of a status has no name."""
+    """A row of a card.
 
+    topic  rows with the same stay or go together, so that cards can be compared
+    field  the name and whole value of a field; a status has no name
+    rank   that of its field
+    """
+
+    topic: str
     cells: Line
     need: Need
     is_new: bool = False
     field: tuple[str, str] | None = None
+    rank: int = 0
 
 
 class Card(NamedTuple):
@@ -113,16 +129,13 @@ class CardWriter:
     def list_cards(self, lanes: Sequence[Pid], gap: int) -> list[Card]:
         present = self._state.world.nodes
         rows = {pid: self._list_rows(pid) if pid in present else [] for pid in lanes}
-        cards = []
-        for _, group in groupby(lanes, lambda pid: [(r.cells, r.is_new) for r in rows[pid]]):
-            pids = [*group]
-            shared = rows[pids[0]]
-            if (len(pids) - 1) * len(shared) > 1:  # so the row of their names is worth it
-                names = shorten(line((node_list(pids), "title")), SIZE, MAX_ROW_WIDTH)
-                kept = _keep_needed(shared, gap * len(pids) - ROW_HEIGHT)
-                cards.append(Card(pids, [Row(names, Need.FAULT), *kept]))
-            elif shared:
-                cards += [Card([pid], _keep_needed(rows[pid], gap)) for pid in pids]
+        cards = _group(rows, gap)
+        for topic in _list_optional(rows):
+            if _count_words(cards) <= WORD_LIMIT:
+                break
+            for pid, own in rows.items():
+                rows[pid] = [row for row in own if row.topic != topic or row.need <= Need.ASKED]
+            cards = _group(rows, gap)
         return cards
 
     def _list_rows(self, pid: Pid) -> list[Row]:
@@ -130,7 +143,8 @@ class CardWriter:
         fields = self._list_fields(view)
         if self._focus.view == "overview":  # in which outputs and faults have captions
             has_output = any(event.outputs for event in self._events[pid])
-            rows = [] if has_output or not view.up else _keep_needed(fields, 3 * ROW_HEIGHT)
+            rows = [] if has_output or not view.up else [row for row in fields if row.rank >= 2]
+            rows = [row._replace(need=Need.CHANGED) for row in rows]
         else:
             rows = [*self._list_faults(view), *self._list_status(view), *self._list_calls(view)]
             rows += [*fields, *self._list_times(view)]
@@ -153,23 +167,33 @@ class CardWriter:
 
     def _list_faults(self, view: NodeView) -> Iterator[Row]:
         if not view.up and not self._has_done(view.pid, "crash"):
-            yield Row(line(("✗ down", "bad")), Need.FAULT)
+            yield Row("down", line(("✗ down", "bad")), Need.FAULT)
         if view.corrupt:
-            yield Row(line(("☠ traitor", "bad")), Need.FAULT)
+            yield Row("traitor", line(("☠ traitor", "bad")), Need.FAULT)
 
     def _list_status(self, view: NodeView) -> Iterator[Row]:
         known = "", view.role, *view.full_role.split(), f"round {self._state.ticks}"
-        parts = [part for part in view.status.split(SEPARATOR) if part not in known]
+        parts = [part for part in view.status.split(SEPARATOR) if part.lower() not in known]
+        if view.leads and not self._has_one_of_role(view):
+            parts = view.status.split(SEPARATOR)
         is_named = any(self._beat.mentions(part.split()[0]) for part in parts)
         is_asked = is_named and self._is_addressed(view)
-        # After the role, a status has only the phase, which the messages show.
+        # After the role, a status may have only the phase, which the messages show.
         is_phase = view.status.startswith(view.role + SEPARATOR) and not view.leads
         if is_phase and self._beat.fields is not None and not any(map(str.isdigit, view.status)):
             return
-        if parts and (view.leads or view.status_changed or is_asked):
-            need = Need.NEWS if view.status_changed and (is_asked or view.leads) else Need.CHANGED
+        if view.status_changed:
+            need = Need.NEWS if is_asked or view.leads else Need.CHANGED
+        elif view.leads or is_asked:
+            need = Need.ASKED if view.leads else Need.CONTEXT
+        else:
+            return
+        if parts:
             cells = line((SEPARATOR.join(parts), "strong"))
-            yield Row(cells, need, view.status_changed, ("", view.status))
+            yield Row("status", cells, need, view.status_changed, ("", view.status), STATUS_RANK)
+
+    def _has_one_of_role(self, view: NodeView) -> bool:
+        return sum(type(node) is type(view.node) for node in self._state.world.nodes.values()) == 1
 
     def _list_calls(self, view: NodeView) -> Iterator[Row]:
         """Yield an open operation or the last output, unless it stands beside its event."""
@@ -177,20 +201,24 @@ class CardWriter:
         output = view.since or view.decision
         if operation is not None:
             if not self._has_done(view.pid, "ask"):
-                yield Row(line(("called: ", "dim"), event_text(operation)), Need.CONTEXT)
+                yield Row("called", line(("called: ", "dim"), event_text(operation)), Need.CONTEXT)
         elif output and not any(event.outputs for event in self._events[view.pid]):
-            is_named = any(map(self._beat.mentions, output.split())) and self._is_addressed(view)
-            if is_named or self._has_violation or view.pid in self._named:
-                yield Row(line((f"→ {output}", "good")), Need.ASKED)
+            kind, *values = output.split()
+            cells = line((f"→ {output}", "good"))
+            is_addressed = self._is_addressed(view) and not view.corrupt
+            if self._has_violation or (is_addressed and self._beat.mentions(kind)):
+                yield Row("output", cells, Need.ASKED)
+            elif is_addressed and self._is_still and any(map(self._beat.mentions, values)):
+                yield Row("output", cells, Need.CONTEXT)
 
     def _list_times(self, view: NodeView) -> Iterator[Row]:
         if not self._is_addressed(view):
             return
         if view.clock and (self._beat.mentions("clock") or view.drifts):
-            yield Row(line((view.clock, "dim")), Need.ASKED)
+            yield Row("clock", line((view.clock, "dim")), Need.ASKED)
         for timer in view.timers:
             if not self._beat.words.isdisjoint((timer.text.split()[0], "timer")):
-                yield Row(line(("timer: ", "dim"), timer.text), Need.CONTEXT)
+                yield Row("timer", line(("timer: ", "dim"), timer.text), Need.CONTEXT)
 
     def _list_fields(self, view: NodeView) -> list[Row]:
         chosen = self._beat.fields
@@ -205,10 +233,12 @@ class CardWriter:
                 needs[row.name] = need
         return [
             Row(
+                f"field {row.name}",
                 self._wording.format_row(row, "dim", MAX_ROW_WIDTH),
                 needs[row.name],
                 row.was is not None or row.name in lost,
                 (row.name, row.now),
+                self._wording.rank(view, row),
             )
             for row in candidates
             if row.name in needs
@@ -217,12 +247,16 @@ class CardWriter:
     def _find_need(self, view: NodeView, row: VariableRow, is_new: bool) -> Need | None:
         """Return why a card has a field, or None. An empty one shows only as a loss."""
         is_asked = self._beat.fields is not None or self._is_mentioned(view, row)
-        if row.is_empty:
-            is_loss = is_new and (is_asked or self._has_done(view.pid, "recover"))
-            return Need.NEWS if is_loss and self._focus.view == "step" else None
+        events = self._events[view.pid]
+        if row.is_empty or row.now in BLANKS:
+            has_ended = any(event.outputs for event in events)  # and so it has tidied up
+            is_loss = self._has_done(view.pid, "recover") or (is_asked and not has_ended)
+            return Need.NEWS if is_new and is_loss and self._focus.view == "step" else None
         if is_asked:
             return Need.NEWS if is_new else Need.ASKED
-        if self._wording.is_told(view, row, self._events[view.pid], self._state):
+        if self._wording.is_told(view, row, events, self._state):
+            return None
+        if not self._wording.is_telling(view, row):
             return None
         if is_new and view.up:
             return Need.CHANGED
@@ -230,17 +264,45 @@ class CardWriter:
         return Need.CONTEXT if is_subject and self._wording.rank(view, row) >= 2 else None
 
     def _is_mentioned(self, view: NodeView, row: VariableRow) -> bool:
-        if self._beat.mentions(row.name):
-            return self._is_addressed(view)
-        values = (word for word in list_words(row.now) if self._wording.hues.find(word))
-        is_held = view.pid in self._named and not self._beat.words.isdisjoint(values)
-        return is_held and not self._wording.is_told(view, row, self._events[view.pid], self._state)
+        return self._beat.mentions(row.name) and self._is_addressed(view)
+
+
+def _group(rows: Mapping[Pid, Sequence[Row]], gap: int) -> list[Card]:
+    """Give neighbours with equal rows one card, where that is worth a row for their names."""
+    cards = []
+    for _, group in groupby(rows, lambda pid: [(row.cells, row.is_new) for row in rows[pid]]):
+        pids = [*group]
+        shared = rows[pids[0]]
+        if (len(pids) - 1) * sum(map(_count_row_words, shared)) > 3:
+            names = shorten(line((node_list(pids), "title")), SIZE, MAX_ROW_WIDTH)
+            kept = _keep_needed(shared, gap * len(pids) - ROW_HEIGHT)
+            cards.append(Card(pids, [Row("names", names, Need.FAULT), *kept]))
+        elif shared:
+            cards += [Card([pid], _keep_needed(rows[pid], gap)) for pid in pids]
+    return cards
+
+
+def _list_optional(rows: Mapping[Pid, Sequence[Row]]) -> list[str]:
+    """Return the topics that may go, the least needed first. The best change always stays."""
+    every = [row for own in rows.values() for row in own]
+    optional = sorted((r for r in every if r.need > Need.ASKED), key=lambda r: (r.need, -r.rank))
+    topics = [*dict.fromkeys(row.topic for row in optional)]
+    has_news = any(row.need == Need.NEWS and row.topic != "status" for row in every)
+    return topics[::-1] if has_news else topics[:0:-1]
+
+
+def _count_row_words(row: Row) -> int:
+    return len(plain_text(row.cells).split())
+
+
+def _count_words(cards: Sequence[Card]) -> int:
+    return sum(_count_row_words(row) for card in cards for row in card.rows)
 
 
 def _keep_needed(rows: Sequence[Row], height: int) -> list[Row]:
     """Return the rows that are needed most and fit into a height, in their order."""
     most = min(max((height - 8) // ROW_HEIGHT, 1), MAX_ROWS)
-    kept = sorted(rows, key=lambda row: row.need)[:most]
+    kept = sorted(rows, key=lambda row: (row.need, -row.rank))[:most]
     return [row for row in rows if row in kept]
 
 

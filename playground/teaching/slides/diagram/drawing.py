@@ -80,7 +80,7 @@ class Drawing:
         self._window = window
         self._layout = layout = window.layout
         self._first = scene.steps[0].n
-        self._omitted = {step.n for _, omitted in layout.breaks for step in omitted}
+        self._omitted = {step.n for each in layout.breaks for step in each.steps}
         self._past = scene.past if layout.shows_past else ()
         self._shown = [step for step in scene.steps if step.n not in self._omitted]
         self._around = Surroundings(window.area, [], [], [], [], [*window.ys.values()])
@@ -90,8 +90,8 @@ class Drawing:
         marks = [*self._draw_arrows(), *self._draw_events()]
         elements: list[Element] = [*self._draw_background()]
         elements += sorted(marks, key=lambda shape: not shape.faded)
-        for x, _ in self._layout.breaks:
-            elements += draw_break(self._window, x)
+        for each in self._layout.breaks:
+            elements += draw_break(self._window, each.x)
         captions = sorted(self._layout.captions, key=lambda caption: caption.rank)
         labels = [*self._label_breaks(), *self._label_cuts()]
         labels += filter(None, map(self._make_label, captions))
@@ -116,7 +116,7 @@ class Drawing:
     def _draw_background(self) -> Iterator[Shape]:
         layout = self._layout
         left, top, right, bottom = self._window.area
-        if layout.start > left and self._scene.past:
+        if layout.start > left and self._scene.focus.view == "step":
             band = trace_box(layout.start, top, layout.end - layout.start, bottom - top, 12)
             yield Shape("step", band, fill="step")
         for y in (y for pid, y in self._window.ys.items() if pid in self._scene.focus.marked):
@@ -174,7 +174,9 @@ class Drawing:
                 x, y = arrow.points[-1]
                 spots = [Anchor(0, x + 16, y, 1), Anchor(3, x - 16, y, -1)]
                 spots += [Anchor(2, x, y + 14 * down, 0, down) for down in (1, -1)]
-                labels.setdefault(message.label, Label([line(("lost", "bad"))], spots))
+                labels.setdefault(
+                    (message.kind, message.parts), Label([line(("lost", "bad"))], spots)
+                )
         return [*labels.values()] if len(labels) <= MAX_LOSS_LABELS else []
 
     # ---- events
@@ -240,7 +242,8 @@ class Drawing:
 
     def _label_breaks(self) -> Iterator[Label]:
         for x, omitted in self._layout.breaks:
-            words = f"{format_count(len(omitted), 'event')} omitted"
+            count = len(omitted) or self._scene.before.step  # the one at the start has no steps
+            words = f"{format_count(count, 'event')} omitted"
             yield Label([line((words, "dim"))], self._list_top_spots(x))
 
     def _label_cuts(self) -> Iterator[Label]:

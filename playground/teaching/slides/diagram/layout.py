@@ -14,7 +14,7 @@ from math import inf
 
 from playground.protocol import Pid
 from playground.teaching.slides.diagram.captions import Caption, Rank
-from playground.teaching.slides.diagram.positions import STUB, Positions
+from playground.teaching.slides.diagram.positions import STUB, Break, Positions
 from playground.teaching.slides.diagram.record import Event, Message, Step
 from playground.teaching.slides.diagram.summary import choose_shown
 
@@ -27,23 +27,30 @@ MIN_SCALE = 0.09
 BARE_SHARE = 0.6
 """The share of the width that the steps may take before any caption is added."""
 
-MAX_STRETCH = 2.8
+MAX_STRETCH = 3.4
 """Arrows that are stretched further get too flat to follow."""
 
 MAX_CAPTIONS, MAX_TRIED = 22, 48
 """The most captions in a figure, and the most that are tried."""
 
-WORD_LIMITS = {Rank.KIND: 50, Rank.OPENING: 40, Rank.VALUE: 34, Rank.CHANGE: 24, Rank.REPEAT: 12}
+WORD_LIMITS = {
+    Rank.STORY: 48,
+    Rank.KIND: 40,
+    Rank.OPENING: 32,
+    Rank.VALUE: 28,
+    Rank.CHANGE: 18,
+    Rank.REPEAT: 8,
+}
 """A caption of such a rank is added only if the figure then has at most this many words."""
 
 SQUEEZES = {Rank.ESSENTIAL: 1.8, Rank.STORY: 1.15, Rank.KIND: 1.1}
 """How much wider than its room a figure may get for such a caption. It is then squeezed."""
 
-PAST_WIDTH, CAPTIONED_PAST_WIDTH, MAX_PAST_SHARE = 70, 270, 0.3
+PAST_WIDTH, CAPTIONED_PAST_WIDTH, MAX_PAST_SHARE = 70, 270, 0.36
 """The least width of the past, without and with captions, and its greatest share of a figure."""
 
-MIN_PAST_SCALE = 0.4
-"""A past that would have to be squeezed more is not drawn."""
+MIN_PAST_SCALE, PAST_STRETCH = 0.45, 1.3
+"""A past that would have to be squeezed more is not drawn, and one with room is stretched."""
 
 
 @dataclass
@@ -61,13 +68,13 @@ class Layout:
     events: dict[Event, float] = field(default_factory=dict)
     moments: dict[Step, float] = field(default_factory=dict)
     tips: dict[Message, float] = field(default_factory=dict)
-    breaks: list[tuple[float, list[Step]]] = field(default_factory=list)
+    breaks: list[Break] = field(default_factory=list)
 
     def add(self, positions: Positions, origin: float, zoom: float) -> None:
         self.events |= {event: origin + x * zoom for event, x in positions.events.items()}
         self.moments |= {step: origin + x * zoom for step, x in positions.moments.items()}
         self.tips |= {message: origin + x * zoom for message, x in positions.tips.items()}
-        self.breaks += [(origin + x * zoom, omitted) for x, omitted in positions.breaks]
+        self.breaks += [Break(origin + x * zoom, omitted) for x, omitted in positions.breaks]
 
 
 @dataclass
@@ -77,17 +84,19 @@ class Past:
     steps     those that are drawn if there is room
     messages  earlier ones that are drawn in any case, because they end in the figure or outlast it
     captions  those of forgeries, violations, and messages that the narration mentions
+    is_cut    it is left out of an overview, and needs a break
     """
 
     steps: Sequence[Step] = ()
     messages: Sequence[Message] = ()
     captions: Sequence[Caption] = ()
+    is_cut: bool = False
 
     @property
     def least_width(self) -> float:
         if self.captions:
             return max(CAPTIONED_PAST_WIDTH, *(each.width + PAST_WIDTH for each in self.captions))
-        return PAST_WIDTH if self.steps or self.messages else 0
+        return PAST_WIDTH if self.steps or self.messages or self.is_cut else 0
 
 
 class Fitter:
@@ -159,7 +168,7 @@ class Fitter:
         first_free = self._left + PAST_WIDTH / 2
         if past.steps:
             positions = Positions(past.steps, self._lanes, self._gap, past.captions)
-            wanted = min(positions.width + PAST_WIDTH, MAX_PAST_SHARE * self._room)
+            wanted = min(PAST_STRETCH * positions.width + PAST_WIDTH, MAX_PAST_SHARE * self._room)
             width = max(min(wanted, spare / 2), past.least_width)
             zoom = (self._left + width - first_free) / positions.width
             if zoom >= MIN_PAST_SCALE:
@@ -172,6 +181,8 @@ class Fitter:
         for message in past.messages:
             reach = max(layout.events[message.source] + STUB, layout.start - PAST_WIDTH / 4)
             layout.tips[message] = reach
+        if past.is_cut:
+            layout.breaks.append(Break((first_free + layout.start) / 2, []))
         layout.captions += past.captions
         return layout
 

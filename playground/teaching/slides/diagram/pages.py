@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 
 from playground.protocol import Pid
+from playground.session.state import State
 from playground.teaching.slides.diagram import cards
 from playground.teaching.slides.diagram.captions import (
     Caption,
@@ -12,10 +13,11 @@ from playground.teaching.slides.diagram.captions import (
     Rank,
     caption_batch,
     find_rings,
+    list_batches,
 )
 from playground.teaching.slides.diagram.cuts import number_sides
 from playground.teaching.slides.diagram.drawing import Drawing, Scene
-from playground.teaching.slides.diagram.layout import Fitter, Past
+from playground.teaching.slides.diagram.layout import Fitter, Layout, Past
 from playground.teaching.slides.diagram.lifelines import Window, space_lifelines
 from playground.teaching.slides.diagram.placement import Box
 from playground.teaching.slides.diagram.record import Message, Step
@@ -30,6 +32,7 @@ from playground.teaching.slides.diagram.summary import (
 from playground.teaching.slides.diagram.wording import Wording
 from playground.teaching.slides.slide import MARGIN, TEXT_WIDTH, WIDTH, Figure
 from playground.text.english import format_count
+from playground.text.styled_text import Line
 from playground.views.hues import Hues
 from playground.views.view import node_view
 
@@ -46,6 +49,8 @@ MAX_STEPS_WITH_CARDS = 30
 
 MAX_ROW_STEPS = 30
 """The most steps in one row of a figure that labels everything."""
+
+MIN_GAP_FOR_ROLES = 75
 
 SPACING = 16
 """The room between the names, the lifelines and the cards."""
@@ -111,43 +116,66 @@ class Diagram:
         left: int = MARGIN,
         right: int = WIDTH - MARGIN,
     ) -> Figure:
-        steps = self.list_steps(page)
-        before = self.steps[max(page.steps.start - 1, 0)].state
-        state = steps[-1].state
+        """Draw a page within these bounds: the names, then the lifelines, and then the cards."""
         ys, gap = space_lifelines(self.lanes, top, bottom)
         is_wide = right - left > TEXT_WIDTH / 2
-        views = [node_view(pid, None, state) for pid in self.lanes if pid in state.world.nodes]
-        names = cards.list_names(views, has_roles=is_wide and gap > 75)
-        is_small = len(steps) <= MAX_STEPS_WITH_CARDS and is_wide and not focus.cited
-        shown_cards = []
-        if focus.view == "step" or (focus.view == "overview" and is_small):
-            writer = cards.CardWriter(steps, before, page, focus, self.wording)
-            shown_cards = writer.list_cards(self.lanes, gap)
-        cards_left = right - cards.measure_cards(shown_cards)
-        area = Box(left + cards.measure_names(names) + SPACING, top, cards_left, bottom)
+        names = self._list_names(page, has_roles=is_wide and gap > MIN_GAP_FOR_ROLES)
+        shown_cards = self._list_cards(page, focus, gap) if is_wide else []
+        start = left + cards.measure_names(names) + SPACING
+        end = right - cards.measure_cards(shown_cards)
+        scene, layout = self._lay_out(page, focus, shown_cards, gap, start, end - SPACING)
+        figure = Drawing(scene, Window(Box(start, top, end, bottom), ys, gap, layout)).finish()
+        elements = [*figure.elements]
+        for pid, rows in names.items():
+            elements += cards.draw_name(rows, left, ys[pid], gap)
+        elements += cards.draw_cards(shown_cards, ys, end, top, bottom)
+        remarks = [*figure.remarks, *self._describe_unseen(page, scene.carried)]
+        return figure._replace(elements=elements, remarks=remarks)
 
+    def _get_state_before(self, page: Page) -> State:
+        return self.steps[max(page.steps.start - 1, 0)].state
+
+    def _list_names(self, page: Page, has_roles: bool) -> dict[Pid, list[Line]]:
+        state = self.steps[page.steps.stop - 1].state
+        views = [node_view(pid, None, state) for pid in self.lanes if pid in state.world.nodes]
+        return cards.list_names(views, has_roles)
+
+    def _list_cards(self, page: Page, focus: Focus, gap: int) -> list[cards.Card]:
+        is_short = len(page.steps) <= MAX_STEPS_WITH_CARDS and not focus.cited
+        if focus.view == "row" or (focus.view == "overview" and not is_short):
+            return []
+        before = self._get_state_before(page)
+        writer = cards.CardWriter(self.list_steps(page), before, page, focus, self.wording)
+        return writer.list_cards(self.lanes, gap)
+
+    def _lay_out(
+        self,
+        page: Page,
+        focus: Focus,
+        shown_cards: Sequence[cards.Card],
+        gap: int,
+        left: float,
+        right: float,
+    ) -> tuple[Scene, Layout]:
+        steps = self.list_steps(page)
+        past = self._recall(page, focus, gap)
+        fitter = Fitter(self.lanes, gap, left, right)
+        violations = [step.n for step in steps if step.violates and step.n <= focus.judged]
+        shown = fitter.choose_steps(steps, past, needed={*focus.cited, *violations})
         on_cards = {
             pid: {row.field for row in card.rows if row.field}
             for card in shown_cards
             for pid in card.pids
         }
-        past = self._recall(page, focus, gap)
-        fitter = Fitter(self.lanes, gap, area.left, area.right - SPACING)
-        needed = [s.n for s in steps if s.n in focus.cited or (s.violates and s.n <= focus.judged)]
-        shown = fitter.choose_steps(steps, past, needed)
         captioner = Captioner(shown, page.beat, focus, self.wording, on_cards, gap)
-        captions = captioner.list_captions()
-        layout = fitter.fit(steps, shown, past, captions, is_complete=focus.view == "row")
-
+        is_complete = focus.view == "row"
+        layout = fitter.fit(steps, shown, past, captioner.list_captions(), is_complete)
         rings = find_rings(past.steps, focus) | captioner.rings
-        idle = () if focus.view == "row" else captioner.idle
-        scene = Scene(self.steps, steps, before, past.steps, past.messages, idle, rings, focus)
-        figure = Drawing(scene, Window(area, ys, gap, layout)).finish()
-        elements = [*figure.elements, *cards.draw_cards(shown_cards, ys, cards_left, top, bottom)]
-        for pid, rows in names.items():
-            elements += cards.draw_name(rows, left, ys[pid], gap)
-        remarks = [*figure.remarks, *self._describe_unseen(page, past)]
-        return figure._replace(elements=elements, remarks=remarks)
+        idle = () if is_complete else captioner.idle
+        before = self._get_state_before(page)
+        return Scene(
+            self.steps, steps, before, past.steps, past.messages, idle, rings, focus
+        ), layout
 
     def _recall(self, page: Page, focus: Focus, gap: int) -> Past:
         """Return what a page shows of the time before it."""
@@ -156,28 +184,27 @@ class Diagram:
         # An edited message or a copy starts where the original did.
         arriving = [m for m in list_messages(own) if m.source.n < own[0].n]
         if focus.view != "step":
-            return Past((), arriving)
+            has_more = self._get_state_before(page).step > 0
+            return Past((), arriving, is_cut=focus.view == "overview" and has_more)
         flying = [message for message in page.carried if message.end > now]
         mentioned = find_mentioned(flying, page.beat, self.lanes, focus.is_question)
         bystanders = flying if len(flying) <= MAX_BYSTANDERS else []
         steps = self.steps[page.past : page.steps.start]
         ended = (m for step in steps for m in step.ended if m.fate != "withdrawn")
         forged = [message for message in (*ended, *flying) if message.is_tampered]
-        batches: dict[object, list[Message]] = {}
-        for message in dict.fromkeys([*mentioned, *forged]):
-            batches.setdefault((message.label, message.origin), []).append(message)
-        captions = [caption_batch(batch, Rank.STORY, gap) for batch in batches.values()]
-        captions[MAX_PAST_CAPTIONS:] = []
+        labels = self.wording.label_messages([*dict.fromkeys([*mentioned, *forged])], page.beat)
+        batches = list_batches([*labels], labels)[-MAX_PAST_CAPTIONS:]
+        captions = [caption_batch(batch, labels[batch[0]], Rank.STORY, gap) for batch in batches]
         for event, words in find_rings(steps, focus).items():
             captions += [Caption(Rank.STORY, "above", [event], words)] if words else []
         messages = [*arriving, *mentioned, *bystanders, *(m for m in flying if m.is_tampered)]
         return Past(steps, [*dict.fromkeys(messages)], captions)
 
-    def _describe_unseen(self, page: Page, past: Past) -> Iterator[str]:
+    def _describe_unseen(self, page: Page, carried: Sequence[Message]) -> Iterator[str]:
         state = self.steps[page.steps.stop - 1].state
         if unused := len(state.world.nodes.keys() - {*self.lanes}):
             yield f"{format_count(unused, 'idle node')} not drawn"
-        drawn = {*past.messages}
+        drawn = {*carried}
         if unseen := [m for m in page.carried if m.end > state.step and m not in drawn]:
             yield f"also in flight: {count_kinds(unseen)}"
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from math import ceil, copysign
+from typing import NamedTuple
 
 from playground.protocol import Pid
 from playground.teaching.slides.diagram.captions import Caption, list_moments
@@ -43,8 +44,20 @@ BREAK_WIDTH = 60
 TIGHT_GAP = 62
 """Lifelines that are closer have no room for a caption between them, so it lies on its own."""
 
+OVERHANG = 0.3
+"""The share of a caption that may reach beyond each end of its arrows, in a compressed figure."""
+
+LOSS_LABEL_WIDTH = 50
+
 BEFORE = -30
 """Where an event of an earlier step is taken to be."""
+
+
+class Break(NamedTuple):
+    """A stretch of omitted steps, all of whose events lie at `x`."""
+
+    x: float
+    steps: list[Step]
 
 
 class Positions:
@@ -53,7 +66,6 @@ class Positions:
     events   the position of each; those of omitted steps lie at their break
     moments  that of each step that has a vertical line
     tips     where each message ends that is lost or still in flight
-    breaks   the position of each stretch of omitted steps, with those steps
     extents  how much room is used after each step
     """
 
@@ -69,7 +81,7 @@ class Positions:
         self.events: dict[Event, float] = {}
         self.moments: dict[Step, float] = {}
         self.tips: dict[Message, float] = {}
-        self.breaks: list[tuple[float, list[Step]]] = []
+        self.breaks: list[Break] = []
         self.extents: list[float] = []
         self._lanes = lanes
         self._gap = gap
@@ -83,6 +95,7 @@ class Positions:
         self._ends: dict[tuple[str, int], float] = defaultdict(float)  # on and beside lifelines
         self._orders: dict[str, float] = defaultdict(float)  # the last input, output and moment
         self._reserved: dict[Caption, float] = {}
+        self._overhang = OVERHANG if scale < 0.5 else 0
         self._place_steps(steps, shown)
 
     @property
@@ -102,7 +115,7 @@ class Positions:
 
     def _omit(self, step: Step, is_first: bool) -> None:
         if is_first:
-            self.breaks.append((max(self._reach, self._extent) + BREAK_WIDTH, []))
+            self.breaks.append(Break(max(self._reach, self._extent) + BREAK_WIDTH, []))
         x, omitted = self.breaks[-1]
         omitted.append(step)
         self.events |= dict.fromkeys(step.events.values(), x)
@@ -179,7 +192,8 @@ class Positions:
             limits.append(self._orders["input"] + event_gap)
         if event.outputs:
             limits += [self._orders["input"] + order_gap, self._orders["output"]]
-        return max(limits)
+        x = max(limits)
+        return max((self._miss_copies(message, x) for message in event.received), default=x)
 
     def _find_start(self, message: Message) -> float:
         sent = self.events.get(message.source, BEFORE)
@@ -193,7 +207,7 @@ class Positions:
         if caption := self._captions.get(("arrows", message)):
             if caption not in self._reserved:
                 self._reserved[caption] = self._reserve(message, sent, caption)
-            limits += [self._reserved[caption], sent + 0.6 * caption.width]
+            limits += [self._reserved[caption], sent + (0.6 - self._overhang) * caption.width]
         return max(limits)
 
     def _reserve(self, message: Message, sent: float, caption: Caption) -> float:
@@ -202,27 +216,32 @@ class Positions:
         gaps_per_caption = ceil((len(caption.rows) * ROW_HEIGHT + 16) / self._gap)
         gaps = [("gap", n // gaps_per_caption) for n in range(top, max(bottom, top + 1))]
         gap = min(gaps, key=self._ends.__getitem__)
-        self._ends[gap] = max(sent, self._ends[gap]) + 0.9 * caption.width + EVENT_GAP
-        return self._ends[gap]
+        overhang = self._overhang * caption.width
+        self._ends[gap] = max(sent - overhang, self._ends[gap]) + 0.9 * caption.width + EVENT_GAP
+        return self._ends[gap] - overhang
 
     def _place_loss(self, message: Message, step: Step) -> None:
         has_expired = message.n < step.n and step in self.moments
-        x = self.moments[step] if has_expired else self._find_loss(message)
+        x = self.moments[step] if has_expired else max(self._floor, self._find_arrival(message))
+        x = x if has_expired else self._miss_copies(message, x, LOSS_GAP)
         self.tips[message] = x
         on = "on", self._lanes[message.envelope.dst]  # its next message must miss the cross
         self._ends[on] = max(self._ends[on], x - 2 * EVENT_GAP * self._scale)
         self._reach = max(self._reach, x)
+        self._extent = max(self._extent, x + LOSS_LABEL_WIDTH)
 
-    def _find_loss(self, message: Message) -> float:
-        """Return where a lost message ends, so that it does not hide a copy that has arrived."""
-        x = max(self._floor, self._find_arrival(message))
+    def _miss_copies(self, message: Message, x: float, shortfall: float = 0) -> float:
+        """Move the end of an arrow from `x`, if it would seem to pass through a copy's arrival.
+
+        It ends `shortfall` gaps before its receiver.
+        """
         sent = self.events.get(message.source, BEFORE)
         src, dst = (self._lanes[pid] for pid in message.link)
         copies = (m.target for m in message.source.sent if m.target and m.end < message.end)
         arrivals = sorted((self.events[e], self._lanes[e.pid]) for e in copies if e in self.events)
         clearance = EVENT_GAP * self._scale
         for arrival, lane in arrivals:
-            share = (lane - src) / (dst - src - copysign(LOSS_GAP, dst - src))
+            share = (lane - src) / (dst - src - copysign(shortfall, dst - src) or 1)
             if 0 < share < 1 and abs(sent + share * (x - sent) - arrival) < clearance:
                 x = sent + (arrival + clearance - sent) / share
         return x

@@ -23,7 +23,6 @@ from playground.session.transitions import (
     SessionAction,
     Transition,
 )
-from playground.text.styled_text import Line
 from playground.views.partitions import node_list
 from playground.views.view import NodeView, event_text, node_view
 
@@ -80,6 +79,7 @@ class Message:
     fate    an edit, and a crash in the middle of the sending step, withdraw a message
     healed  the step that ended its wait at a partition
     late    it comes late or never in a race that the run's failure needs
+    parts   what its label could say besides its kind, the most telling first
     """
 
     source: Event
@@ -91,8 +91,8 @@ class Message:
     target: Event | None = None
     healed: Step | None = None
     late: bool = False
-    hue: str = ""  # `wording` sets this and the label
-    label: tuple[Line, ...] = ()
+    hue: str = ""  # `wording` sets this and the parts
+    parts: tuple[str, ...] = ()
 
     @property
     def kind(self) -> str:

@@ -12,6 +12,7 @@ from playground.protocol.labels import SEPARATOR
 from playground.session.state import State
 from playground.teaching.slides.diagram.cuts import describe_cuts
 from playground.teaching.slides.diagram.record import Event, Message, Step, find_operation
+from playground.teaching.slides.diagram.summary import Beat
 from playground.teaching.slides.prose import abridge, measure, shorten
 from playground.teaching.slides.slide import MIN_SIZE
 from playground.text.styled_text import Line, line
@@ -24,6 +25,8 @@ SIZE, ROW_HEIGHT = MIN_SIZE, 34
 
 PART_WIDTH, JOINED_WIDTH, NOTE_WIDTH = 300, 170, 400
 """The widest part of a message, the widest row that holds two parts, and the widest note."""
+
+Rows = tuple[Line, ...]
 
 MAX_CUTS_WIDTH = 640
 
@@ -59,7 +62,8 @@ class Wording:
         self._card_rows = {row.name for view in views for row in view.rows}
         times = [step.state.world.time for step in steps]
         self._skewed = any(t.local(pid) != t.now for t in times if t for pid in t.clocks)
-        self._label_messages(steps, 2 if len(steps[-1].state.world.nodes) < 7 else 1)
+        self._colour(steps)
+        self._rank_parts(steps)
 
     def is_narrated(self, *words: str) -> bool:
         return any(word in self._narrated for word in words)
@@ -82,11 +86,8 @@ class Wording:
 
     # ---- messages
 
-    def _label_messages(self, steps: Sequence[Step], most: int) -> None:
-        parts = {m: _split_message(m) for step in steps for m in step.sent}
-        constant: dict[str, set[str]] = {}  # the parts that all messages of a kind share
-        for message, own in parts.items():
-            constant[message.kind] = constant.get(message.kind, {*own}) & {*own}
+    def _colour(self, steps: Sequence[Step]) -> None:
+        """Give events and messages the colour of their value, or else that of their cause."""
         inputs = (e for step in steps[::-1] for e in step.events.values() if e.action == "ask")
         # A node's timers have the colour of its latest value, or else of its first.
         proposed = {e.pid: hue for e in inputs if (hue := self.hues.find(e.cause))}
@@ -98,14 +99,29 @@ class Wording:
                 led = proposed.get(event.pid, "") if event.action not in ("", "ask") else ""
                 event.hue = hue or next(inherited, "") or led
             for message in step.sent:
-                echoed = {part for cause in message.source.received for part in parts[cause]}
-                own, shared = parts[message], constant[message.kind]
-                worth = {part: self._weigh(part, message, shared, echoed) for part in own}
-                best = sorted((p for p in own if worth[p] > 0), key=lambda p: -worth[p])[:most]
-                best = best or [part for part in own if worth[part] == 0][:1]
-                message.label = self._stack(message, best)
+                message.parts = _split_message(message)
                 tampered = "bad" if message.is_tampered else ""
-                message.hue = self.hues.find(" ".join(own)) or tampered or message.source.hue
+                own = self.hues.find(" ".join(message.parts))
+                message.hue = own or tampered or message.source.hue
+
+    def _rank_parts(self, steps: Sequence[Step]) -> None:
+        """Sort the parts of each message, and remove those that tell nothing."""
+        parts = {message: message.parts for step in steps for message in step.sent}
+        constant: dict[str, set[str]] = {}  # the parts that all messages of a kind share
+        for message, own in parts.items():
+            constant[message.kind] = constant.get(message.kind, {*own}) & {*own}
+        for step in steps:
+            replaced = {part for message in step.ended for part in parts[message]}
+            for message in step.sent:
+                echoed = {part for cause in message.source.received for part in parts[cause]}
+                shared = constant[message.kind]
+                worth = {p: self._weigh(p, message, shared, echoed) for p in parts[message]}
+                if message.origin == "edited":
+                    worth |= {part: 4 for part in worth if part not in replaced}
+                elif message.origin == "forged":
+                    worth = {part: max(value, 1) for part, value in worth.items()}
+                telling = (part for part in worth if worth[part] > 0)
+                message.parts = tuple(sorted(telling, key=lambda part: -worth[part]))
 
     def _weigh(self, part: str, message: Message, constant: set[str], echoed: set[str]) -> int:
         """Prefer values and ballots, then what varies and does not just repeat the request."""
@@ -115,10 +131,35 @@ class Wording:
             return -1  # an operation's id, the sender's name, or nothing
         if part in constant or part in echoed:
             name, _, value = part.partition(" ")
-            return 1 if value not in ("", "0", "none") and self.is_narrated(name) else 0
+            is_named = value not in ("0", "none") and self.is_narrated(name)
+            return 1 if is_named or not value else 0  # one word, such as "yes", costs little
         return 1 if part.endswith((" 0", ",none)")) else 2
 
-    def _stack(self, message: Message, parts: Sequence[str]) -> tuple[Line, ...]:
+    def label_messages(self, messages: Sequence[Message], beat: Beat) -> dict[Message, Rows]:
+        """Label the messages of one figure with their kinds, and with one or two parts.
+
+        The second must be a value, be narrated or forged, or tell the message from another here.
+        """
+        others: dict[object, set[tuple[str, ...]]] = defaultdict(set)
+        for message in messages:
+            others[message.kind, message.parts[:1], message.link].add(message.parts[1:])
+        labels = {}
+        for message in messages:
+            first, rest = message.parts[:1], message.parts[1:]
+            alike = others[message.kind, first, message.link]
+            needed = [
+                part
+                for part in rest
+                if self.hues.find(part)
+                or message.is_tampered
+                or beat.mentions(part)
+                or not all(part in parts for parts in alike)
+            ]
+            labels[message] = self.stack(message, [*first, *needed[:1]])
+        return labels
+
+    def stack(self, message: Message, parts: Sequence[str]) -> Rows:
+        """Return the rows of a message's label: its kind, and then these parts."""
         event = message.envelope.message
         refused = is_refusal(event) or event_text(event).split()[-1] in REFUSAL_WORDS
         rows = [shorten(line((message.kind, "bad" if refused else "strong")), SIZE, NOTE_WIDTH)]
@@ -165,6 +206,10 @@ class Wording:
     def rank(self, view: NodeView, row: VariableRow) -> int:
         return self._ranks.get((view.role, row.name), 0)
 
+    def is_telling(self, view: NodeView, row: VariableRow) -> bool:
+        """Check whether a field is among those of its role that matter most."""
+        return self.rank(view, row) >= self._least[view.role]
+
     def is_told(
         self, view: NodeView, row: VariableRow, events: Sequence[Event], now: State
     ) -> bool:
@@ -184,7 +229,7 @@ class Wording:
         if event.action == "ask" and event.mode == "waits":
             return []  # a client's fields only repeat its request
         rows = [row for row in view.rows if row.was is not None]
-        rows = [row for row in rows if self.rank(view, row) >= self._least[view.role]]
+        rows = [row for row in rows if self.is_telling(view, row)]
         rows = [row for row in rows if not _repeats(row, [event.cause, *event.outputs])]
         return sorted(rows, key=lambda row: -self.rank(view, row))
 
@@ -251,8 +296,8 @@ def spell_none(value: str) -> str:
     return "(none)" if value == "-" else value
 
 
-def _split_message(message: Message) -> list[str]:
+def _split_message(message: Message) -> tuple[str, ...]:
     parts = event_text(message.envelope.message).removeprefix(message.kind).strip()
     node = message.source.view.node
     layer = one_of_many(node, message.envelope.path) if node and message.envelope.path else ""
-    return [part for part in (*parts.split(SEPARATOR), layer) if part]
+    return tuple(part for part in (*parts.split(SEPARATOR), layer) if part)
