@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 from functools import partial
 
-from playground.teaching.slides import figures
 from playground.teaching.slides.compose import NARRATION_WIDTH
 from playground.teaching.slides.figure_page import make_figure_page
 from playground.teaching.slides.page import Page, Paragraph
@@ -14,6 +13,7 @@ from playground.teaching.slides.run_figure import draw_cited
 from playground.teaching.slides.shots import Shot, has_diagram
 from playground.teaching.slides.slide import MIN_SIZE
 from playground.teaching.slides.snapshots import Snapshot
+from playground.teaching.slides.stage import draw_stage
 from playground.text.styled_text import Line
 from playground.why import EVENT_STYLE, Explanation
 from playground.why.summary import Point, list_causes, state_failure
@@ -64,7 +64,7 @@ def _shoot(run: Snapshot, found: Explanation, cited: frozenset[int]) -> Shot:
     """Return the run up to its failure, with a ring around the first decisive event if any."""
     bare = run._replace(verdicts=(), outside=())
     if not has_diagram(run):
-        return Shot(partial(figures.draw_stage, run), bare)
+        return Shot(partial(draw_stage, run), bare)
     last = min(max(found.step, *cited, 0), run.state.step)
     decisive = next((n for n in found.decisive[:1] if n in cited), None)
     draw = partial(draw_cited, run, last=last, cited=cited, decisive=decisive, late=found.late)
