@@ -1,7 +1,7 @@
 """Draws the stage: a card for each node, and the messages in flight.
 
-In a large cluster, nodes with equal cards share one. If there are still too many cards, those that
-the step has changed stay, and a last one counts the other nodes.
+Nodes with equal cards share one. If there are still too many cards, those that the step has changed
+stay, and a last one counts the other nodes.
 """
 
 from __future__ import annotations
@@ -31,9 +31,6 @@ from playground.views.view import NodeView, node_view
 
 MAX_COLUMNS = 4
 
-MAX_SEPARATE_NODES = 8
-"""Up to two rows of cards, each node has its own."""
-
 MAX_FIELDS = 3
 MAX_NAMES = 3
 MAX_KINDS = 3
@@ -55,7 +52,8 @@ class CardRow(NamedTuple):
 
 
 class Card(NamedTuple):
-    pids: Sequence[str]
+    title: str
+    nodes: int
     rows: Sequence[CardRow]
     fill: str = "card"
 
@@ -69,7 +67,7 @@ def draw_stage(run: Snapshot, top: int, bottom: int) -> Figure:
     remarks = []
     if len(cards) > most:
         cards, hidden = _keep_changed(cards, most - 1)
-        cards.append(Card([f"… {hidden} more nodes"], (), "paper"))
+        cards.append(Card(f"… {hidden} more nodes", hidden, (), "paper"))
         remarks.append(f"without {format_count(hidden, 'node')}")
     elements = [*_draw_cards(cards, top, height)]
     if flights:
@@ -83,9 +81,13 @@ def _make_cards(run: Snapshot) -> list[Card]:
     groups: dict[tuple[str, tuple[CardRow, ...], str], list[str]] = {}
     for pid in pids:
         view = node_view(pid, run.before, run.state)
-        own = pid if len(pids) <= MAX_SEPARATE_NODES else view.role
-        groups.setdefault((own, (*_list_rows(view, run),), _choose_fill(view)), []).append(pid)
-    return [Card(names, rows, fill) for (_, rows, fill), names in groups.items()]
+        groups.setdefault((view.role, (*_list_rows(view, run),), _choose_fill(view)), []).append(
+            pid
+        )
+    return [
+        Card(_name_nodes(own, pids), len(own), rows, fill)
+        for (_, rows, fill), own in groups.items()
+    ]
 
 
 def _choose_fill(view: NodeView) -> str:
@@ -121,17 +123,19 @@ def _keep_changed(cards: Sequence[Card], most: int) -> tuple[list[Card], int]:
     """Return the cards of changed, special and many nodes, and the number of the other nodes."""
 
     def rank(card: Card) -> tuple[bool, bool, int]:
-        return any(row.is_new for row in card.rows), card.fill != "card", len(card.pids)
+        return any(row.is_new for row in card.rows), card.fill != "card", card.nodes
 
     best = sorted(cards, key=rank, reverse=True)
-    hidden = sum(len(card.pids) for card in best[most:])
+    hidden = sum(card.nodes for card in best[most:])
     return [card for card in cards if card in best[:most]], hidden
 
 
-def _name_nodes(pids: Sequence[str]) -> str:
-    if len(pids) > MAX_NAMES:
-        return f"{pids[0]} and {len(pids) - 1} others"
-    return ", ".join(pids)
+def _name_nodes(pids: Sequence[str], cluster: Sequence[str]) -> str:
+    if len(pids) <= MAX_NAMES:
+        return ", ".join(pids)
+    if cluster.index(pids[-1]) - cluster.index(pids[0]) == len(pids) - 1:
+        return f"{pids[0]} to {pids[-1]}"
+    return f"{pids[0]} and {len(pids) - 1} others"
 
 
 def _describe_flights(run: Snapshot) -> Line:
@@ -173,7 +177,7 @@ def _draw_cards(cards: Sequence[Card], top: int, height: int) -> Iterator[Elemen
 
 
 def _draw_rows(card: Card, x: int, y: int, width: int, size: int) -> Iterator[Element]:
-    for row in (CardRow(line((_name_nodes(card.pids), "title"))), *card.rows):
+    for row in (CardRow(line((card.title, "title"))), *card.rows):
         if row.is_new:
             yield Shape("changed", trace_box(x, y + size / 6, 8, size, 0), fill="now")
         yield Text(x + SPACING, y + size, size, shorten(row.cells, size, width - 2 * SPACING))

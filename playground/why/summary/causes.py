@@ -1,7 +1,8 @@
 """Ranks what an explanation has found by what a class learns from it.
 
 First comes the mechanism: a bug, a cycle, or who waits for whom. Then follows what sets it off:
-lost state, the needed faults, or a race. Last comes why the protocol is not to blame.
+lost state, the needed faults, a race, or the bug's decisive event. Last comes why the protocol is
+not to blame.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ from playground.why.explanation import Explanation
 from playground.why.lost_state import LostState
 from playground.why.phrases import name_nodes, name_sent
 from playground.why.races.race import Race
+from playground.why.run import Move
 from playground.why.summary.bugs import describe_bug, describe_decision
 from playground.why.summary.events import (
     describe_event,
@@ -45,7 +47,7 @@ def _name_failure(found: Explanation) -> str:
     failed = found.failed
     title = name_in_sentence(failed, short=True)
     if found.verdict == "livelock":
-        return f"A livelock {'kept' if found.ended else 'keeps'} the run from the {title}"
+        return f"A livelock {'kept' if found.ended else 'keeps'} the run from reaching the {title}"
     has_name = failed.label and failed.kind != "eventually"
     subject = quote_title(failed.label) if has_name else f"The {title}"
     return f"{subject} {'was' if found.ended else 'is'} {found.verdict}"
@@ -59,7 +61,7 @@ def list_causes(found: Explanation, bug_doc: str) -> list[Point]:
 
 def _describe_mechanism(found: Explanation, bug_doc: str) -> Iterator[Point]:
     if found.bug and found.bug.steps:
-        move = next((m for m in found.run.moves if m.step == found.bug.steps[0]), None)
+        move = _find_decisive(found)
         if bug_doc:
             yield describe_bug(found.bug, bug_doc, move)
         elif move:
@@ -89,12 +91,17 @@ def _describe_triggers(found: Explanation, bug_doc: str) -> Iterator[Point]:
         yield _describe_loss(lost, found)
     if any(not lost or find_victim(fault) != lost.pid for fault in needed):
         yield _describe_needed(found)
-    if found.bug and found.bug.steps and bug_doc:
-        moves = (move for move in found.run.moves if move.step == found.bug.steps[0])
-        yield from (describe_decision(found.bug, move) for move in moves)
     # A race of a message that is lost only repeats that its loss is needed.
     if found.race and found.race.late[0].lost not in {fault.move.step for fault in needed}:
         yield _describe_race(found.race, found)
+    if found.bug and bug_doc and (move := _find_decisive(found)):
+        yield describe_decision(found.bug, move)
+
+
+def _find_decisive(found: Explanation) -> Move | None:
+    """Return the first move at which the bug matters, unless that is before or after the run."""
+    steps = found.bug.steps[:1] if found.bug else ()
+    return next((move for move in found.run.moves if move.step in steps), None)
 
 
 def _describe_innocence(found: Explanation) -> Iterator[Point]:
@@ -163,7 +170,7 @@ def _describe_race(race: Race, found: Explanation) -> Point:
     rival = race.rival.delivered
     peers = [envelope.message, rival.message] if rival and rival.src == envelope.src else []
     what = name_apart(envelope.message, peers)
-    message = f"{'the copy of ' if late.is_duplicate else ''}{what} from {envelope.src}"
+    message = f"the late {'copy of ' if late.is_duplicate else ''}{what} from {envelope.src}"
     event = describe_event(race.rival, peers)
     outcome = "the goal is reached" if found.stalled else "the violation is avoided"
     if race.late[1:] or race.answers:

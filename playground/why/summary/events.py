@@ -98,8 +98,9 @@ def _describe_group(faults: Sequence[Fault]) -> str:
 
 def _describe_fate(envelopes: Sequence[Envelope], fate: str) -> str:
     first = envelopes[0]
-    receivers = name_nodes(envelope.dst for envelope in envelopes)
-    return f"{name_kind(first.message)} from {first.src} to {receivers} {fate}"
+    receivers = {envelope.dst for envelope in envelopes}
+    what = f"{name_kind(first.message)} from {first.src} to {name_nodes(receivers)}"
+    return f"{what} {fate}{' more than once' if len(envelopes) > len(receivers) else ''}"
 
 
 def _describe_cut(move: Move, cut: Cut) -> str:

@@ -118,11 +118,11 @@ def test_a_mesh_is_arranged_in_rows_and_a_tree_from_its_root_down() -> None:
     assert tree and tree["a"].imag < tree["b"].imag == tree["c"].imag < tree["d"].imag
 
 
-def test_the_stage_has_a_card_for_each_node_and_counts_the_messages(tmp_path: Path) -> None:
+def test_the_stage_shows_every_node_and_counts_the_messages(tmp_path: Path) -> None:
     step = {"say": "Look.", "do": [PROPOSE, "deliver m1"], "figure": "stage"}
     slide = next(s for s in make_slides(tmp_path, step=[step]) if "in flight" in read_figure(s))
     texts = list_texts(slide)
-    assert {"p1", "a1", "a2", "a3", "promised: (1,p1)"} <= {*texts}
+    assert {"p1", "a1", "a2, a3", "promised: (1,p1)"} <= {*texts}
     assert texts[-1] == "in flight: 2 × Prepare from p1 and Promise from a1 to p1"
 
 
@@ -130,7 +130,7 @@ def test_equal_nodes_of_a_large_cluster_share_a_card(tmp_path: Path) -> None:
     step = {"say": "An election.", "do": ["fire p1 ElectionTimeout"]}
     slides = make_slides(tmp_path, protocol="raft", setup={"n": 60}, step=[step])
     slide = next(each for each in slides if list_shapes(each, "card"))
-    assert {"p1", "p2 and 58 others", "in flight: 59 × RequestVote from p1"} <= {*list_texts(slide)}
+    assert {"p1", "p2 to p60", "in flight: 59 × RequestVote from p1"} <= {*list_texts(slide)}
 
 
 @pytest.mark.parametrize(
@@ -139,3 +139,12 @@ def test_equal_nodes_of_a_large_cluster_share_a_card(tmp_path: Path) -> None:
 def test_a_final_picture_is_neither_repeated_nor_trivial(name: str, is_shown: bool) -> None:
     places = [page.place for page in make_deck(scenarios.find(name)).pages]
     assert ("final state" in places) == is_shown
+
+
+def test_a_stage_with_too_many_different_nodes_counts_the_rest(tmp_path: Path) -> None:
+    do = [f"fire p{n} ElectionTimeout" for n in range(1, 21) for _ in range(n)]
+    step = {"say": "Elections.", "do": do, "figure": "stage"}
+    slides = make_slides(tmp_path, protocol="raft", setup={"n": 20}, step=[step])
+    slide = next(each for each in slides if list_shapes(each, "card"))
+    named = len(list_shapes(slide, "card")) - 1
+    assert f"… {20 - named} more nodes" in list_texts(slide)
