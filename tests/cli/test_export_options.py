@@ -57,6 +57,7 @@ def test_a_week_that_does_not_apply_is_refused(
         ("slides", "deck.png", "slide-001.svg"),
         ("slides", "deck.pptx", "--to pptx"),
         ("slides", "deck.html", "is a folder"),
+        ("markdown", "deck.pdf", "pandoc slides.md -t beamer"),
         ("text", "fig.svg", "--to svg"),
     ],
 )

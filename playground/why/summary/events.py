@@ -54,6 +54,13 @@ def describe_event(move: Move, others: Collection[Event] = ()) -> str:
     return phrases.describe_move(move)
 
 
+def find_subject(move: Move) -> Pid | None:
+    """Return the node that receives a message or an input, with which the event's clause begins."""
+    if move.delivered:
+        return move.delivered.dst
+    return move.action.pid if isinstance(move.action, Ask) else None
+
+
 def find_victim(fault: Fault) -> Pid | None:
     """Return the node that crashes or loses its disk."""
     action = fault.move.action
@@ -91,8 +98,9 @@ def _describe_group(faults: Sequence[Fault]) -> str:
 
 def _describe_fate(envelopes: Sequence[Envelope], fate: str) -> str:
     first = envelopes[0]
-    receivers = name_nodes(envelope.dst for envelope in envelopes)
-    return f"{name_kind(first.message)} from {first.src} to {receivers} {fate}"
+    receivers = {envelope.dst for envelope in envelopes}
+    what = f"{name_kind(first.message)} from {first.src} to {name_nodes(receivers)}"
+    return f"{what} {fate}{' more than once' if len(envelopes) > len(receivers) else ''}"
 
 
 def _describe_cut(move: Move, cut: Cut) -> str:

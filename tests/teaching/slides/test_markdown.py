@@ -109,7 +109,7 @@ def test_nothing_is_left_for_quarto_to_expand_or_run(tmp_path: Path) -> None:
     write_markdown(make_hostile_pages(300)[0], tmp_path)
     for name in ("slides.md", "handout.md"):
         text = (tmp_path / name).read_text("utf-8")
-        assert "{{<" not in text and not re.search(r"(?m)^[ >]*```+ *\{\w", text)
+        assert "{{<" not in text.replace("\\", "") and not re.search(r"(?m)^[ >]*```+ *\{\w", text)
 
 
 @needs("pandoc")

@@ -17,7 +17,7 @@ from playground.teaching.slides.markdown.fitting import measure_share
 from playground.teaching.slides.markdown.inline import render_image, render_plain
 from playground.teaching.slides.markdown.pictures import Pictures
 from playground.teaching.slides.page import Block, Image, Page, Paragraph
-from playground.teaching.slides.slide import Grid, Shape, Text
+from playground.teaching.slides.slide import Shape, Text
 from playground.text.styled_text import Line, line
 
 _SETTINGS = "geometry: margin=2cm"
@@ -165,8 +165,6 @@ def _list_contents(page: Page) -> Hashable:
                 contents.append((element.cells, element.faded))
             case Shape():
                 contents.append((element.name, element.stroke, element.fill, element.dashes))
-            case Grid():
-                contents += element.rows
     return tuple(contents)
 
 
