@@ -27,6 +27,14 @@ def test_a_week_is_exported_alone_under_its_name(cli: Cli, term: Path, tmp_path:
     assert "Week 2: Quorums" in index and "On Quorums" in index and "Clocks" not in index
 
 
+def test_a_week_is_exported_as_markdown(cli: Cli, term: Path, tmp_path: Path) -> None:
+    assert cli("export", term, "--to", "markdown", "--week", "2", "-o", tmp_path).status == 0
+    for name in ("slides.md", "handout.md"):
+        text = (tmp_path / name).read_text("utf-8")
+        assert 'title: "Week 2: Quorums"' in text and "# On Quorums" in text
+        assert "Clocks" not in text
+
+
 @pytest.mark.parametrize(
     ("arguments", "why"),
     [

@@ -83,7 +83,7 @@ def test_users_text_stays_text(tmp_path: Path) -> None:
     pages, expected = make_hostile_pages(300)
     write_markdown(pages, tmp_path)
     tree = parse(tmp_path / "slides.md")
-    assert read_text(tree["meta"]["title"]) == pages[0].title.replace(" ", "")
+    assert read_text(tree["meta"]["title"]).replace("\u200b", "") == pages[0].title.replace(" ", "")
     assert read_text(tree["meta"]["subtitle"]) == "#[a](b)..."
     *blocks, _signature = tree["blocks"]
     assert read_text(blocks) == expected
@@ -109,7 +109,9 @@ def test_nothing_is_left_for_quarto_to_expand_or_run(tmp_path: Path) -> None:
     write_markdown(make_hostile_pages(300)[0], tmp_path)
     for name in ("slides.md", "handout.md"):
         text = (tmp_path / name).read_text("utf-8")
-        assert "{{<" not in text.replace("\\", "") and not re.search(r"(?m)^[ >]*```+ *\{\w", text)
+        header = text.partition("\n---\n")[0].replace("\\", "")
+        assert "{{<" not in header and ">}}" not in header
+        assert "{{<" not in text and not re.search(r"(?m)^[ >]*```+ *\{\w", text)
 
 
 @needs("pandoc")

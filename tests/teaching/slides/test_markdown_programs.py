@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import subprocess
 from collections.abc import Sequence
 from pathlib import Path
@@ -42,8 +41,7 @@ def check_frames(pages: Sequence[Page], folder: Path, engine: str) -> list[str]:
     frames, log = print_pdf(folder / "slides.md", engine, "beamer")
     assert len(frames) == len(pages)
     assert "Overfull" not in log and "Missing character" not in log
-    shrunk = re.findall(r"shrunk by a factor of ([\d.]+) percent", " ".join(log.split()))
-    assert all(float(percent) < 20 for percent in shrunk)  # no more than the headings ask for
+    assert "shrunk" not in log  # Beamer says so if a frame needs more than its heading asks for
     return frames
 
 

@@ -39,7 +39,7 @@ _BLOCK_MARK = re.compile(
 """What stands before the character that would make a line begin a block."""
 
 _INSIDE_SHORTCODE = re.compile(r"(?<=\{)(?=\{)")
-"""Quarto expands `{{< x >}}` even in code and in an escaped title, unless they are cut here."""
+"""Quarto expands `{{< x >}}` even in code, unless it is cut here."""
 
 
 def clean(text: str) -> str:
@@ -49,8 +49,7 @@ def clean(text: str) -> str:
 
 def escape(text: str) -> str:
     """Escape text that does not begin a line."""
-    pieces = _INSIDE_SHORTCODE.split(clean(text))
-    return EMPTY_SPAN.join(_MARKUP.sub(r"\\\g<0>", piece) for piece in pieces)
+    return _MARKUP.sub(r"\\\g<0>", clean(text))
 
 
 def _render_prose(text: str) -> str:
